@@ -105,8 +105,8 @@ pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::verdict_entries;
-pub(super) use view_states::EventsViewState;
 use view_states::ViewStates;
+pub(super) use view_states::{DraggedAxis, EventsViewState};
 pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;
 

@@ -56,6 +56,7 @@ mod settings;
 mod sizes;
 mod sql;
 pub(crate) mod stage;
+mod timeline_laws;
 mod topics;
 mod tour;
 mod traffic;

@@ -5,6 +5,7 @@
 //! key_chart        the parts of a chart, each of bounded size
 //! follower         a second simulation that repeats the run and extends the chart
 //! cache_recorder   the part of the follower that charts the cache
+//! services         the part of the follower that notes when replicas serve operations
 //! cone             the causal past of an event
 //! ```
 
@@ -12,11 +13,14 @@ mod cache_recorder;
 mod cone;
 mod follower;
 mod key_chart;
+mod services;
 #[cfg(test)]
 mod tests;
 
 pub use cone::CausalPast;
+pub use follower::MAX_CHARTS;
 pub(crate) use follower::{ChartCache, Detail};
 pub use key_chart::{
-    ChartEvent, Cut, Disagreement, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd,
+    ChartEvent, Cut, Disagreement, Holding, KeyChart, MarkKind, OperationMark, Service,
+    ServiceKind, Wire, WireEnd,
 };

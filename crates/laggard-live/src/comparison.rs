@@ -8,6 +8,7 @@
 //! ```
 
 mod difference;
+mod result;
 
 use std::{mem::discriminant, sync::Arc};
 
@@ -146,7 +147,7 @@ impl ComparisonRun {
             lags: false,
             followed: None,
             cache: SnapshotCache::default(),
-            differences: DifferenceWatch::default(),
+            differences: DifferenceWatch::after(main_run),
         })
     }
 

@@ -406,7 +406,10 @@ impl Laboratory {
             Request::SkipScriptTo(step) => self.skip_script_to(step),
             Request::Switch(index) => self.start_rewrite(self.timeline.prepare_switch(index)),
             Request::Frame => {}
-            Request::Comparison(with) => self.compare_with(with),
+            Request::Comparison(with) => {
+                self.compare_with(with);
+                self.play_comparison();
+            }
             Request::Explain(about) => self.diagnoses.explain(about),
             Request::ExplainLatest(about) => self.diagnoses.explain_latest(about),
             Request::KeepProblem(problem) => self.diagnoses.kept_problem = Some(problem),

@@ -6,6 +6,7 @@
 //! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
 pub(crate) mod availability;
+mod branch_end;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod client_messages;

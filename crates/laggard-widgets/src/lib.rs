@@ -20,6 +20,7 @@ pub mod drawings;
 pub mod events;
 pub mod flow;
 mod junction;
+pub mod lanes;
 pub mod latency_range;
 pub mod list_window;
 pub mod members;

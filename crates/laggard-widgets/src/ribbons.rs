@@ -1,17 +1,20 @@
-//! The timeline. Each replica has a ribbon, coloured by the value that it held at each time.
+//! The timeline. Each replica has a ribbon, coloured by the value that it held at each time, and
+//! each client has a lane with its operations.
 //!
 //! ```text
-//!                      ▼ Ann wrote
-//! oslo    blue v1 ░░░░░ green v2 ▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
-//!                      ╰─────────────╮                  wires
-//!                 Ben read, STALE ▼  ▼                  marks
-//! lima    blue v1 ░░░░░░░░░░░░░░░░░░░ green v2 ▓▓▓
-//!        ┬─────────────┬─────────────┬────────────      axis, ruler
-//!        0             1 s           2 s       now
+//! Ann    ·········[write green]·······················      clients, story
+//! Ben    ·········│················[read blue] STALE ·
+//!                 ▼                     ▲                   stems
+//! oslo    blue v1 ▓ green v2 ▓▓▓▓▓▓▓▓▓▓▓│▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
+//!                 ╰──────────────────────────────────►      wires, walls, marks
+//! lima    blue v1 ░░░░░░░░░░░░░░░░░░░░░░●░░░░░░░░░░░░░
+//!        ┬────────└───────────┘────└────────────────┘─      axis, ruler
+//!        0           at 1 s             at 1.5 s   now
 //! ```
 
 mod axis;
 mod bands;
+mod clients;
 mod clocks;
 mod grid;
 mod lag;
@@ -19,16 +22,22 @@ mod marks;
 mod rows;
 mod ruler;
 mod scene;
+mod stems;
+mod story;
+mod time_row;
+mod walls;
 mod wires;
 
-use std::ops::Range;
+use std::{collections::BTreeMap, ops::Range, sync::Arc};
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{
     Snapshot,
-    chart::{CausalPast, Holding, KeyChart},
+    chart::{CausalPast, Cut, Holding, KeyChart, MAX_CHARTS, MarkKind, OperationMark, Wire},
 };
-use laggard_sim::{NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape,
+};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -45,6 +54,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use axis::TimeAxis;
+use clients::Clients;
 use clocks::ClockLabels;
 use grid::{Content, Grid};
 use lag::LagBars;
@@ -52,6 +62,9 @@ use rows::{Lane, Rows};
 pub use ruler::Bookmark;
 pub use scene::RibbonsLayout;
 use scene::Scene;
+use stems::Stem;
+use story::Story;
+pub use time_row::{TimeRow, TimeRowLayout};
 
 const MIN_AXIS_WIDTH: u16 = 12;
 const MIN_NAMES_WIDTH: u16 = 5;
@@ -63,6 +76,8 @@ const MIN_RIBBON_ROWS: u16 = 3;
 const LOOKAHEAD: SimDuration = SimDuration::secs(10);
 /// While a workload runs, the axis reaches at least this far.
 const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).as_nanos());
+/// Under traffic, the axis moves on by this span, and only the last two spans are shown in detail.
+const TRAFFIC_SPAN: SimDuration = SimDuration::secs(10);
 
 /// The ribbons of the shown key. Their state receives their layout, which the mouse needs.
 pub struct Ribbons<'a> {
@@ -71,6 +86,14 @@ pub struct Ribbons<'a> {
     selected: Option<NodeId>,
     bookmarks: Vec<Bookmark>,
     shows_causes: bool,
+    has_lanes: bool,
+    acting: Option<ClientId>,
+}
+
+/// The chart of one key, with a snapshot that has this key in focus.
+struct ChartedKey {
+    snapshot: Snapshot,
+    chart: Arc<KeyChart>,
 }
 
 /// The highlighted causes of an event.
@@ -90,6 +113,8 @@ impl<'a> Ribbons<'a> {
             selected: None,
             bookmarks: Vec::new(),
             shows_causes: false,
+            has_lanes: false,
+            acting: None,
         }
     }
 
@@ -97,6 +122,15 @@ impl<'a> Ribbons<'a> {
     #[must_use]
     pub fn selected(mut self, node: NodeId) -> Self {
         self.selected = Some(node);
+        self
+    }
+
+    /// Gives each client a lane, unless the script shows clocks, and marks the `acting` client.
+    #[must_use]
+    pub fn with_lanes(mut self, acting: Option<ClientId>) -> Self {
+        self.has_lanes = !self.snapshot.drawing().has_clocks();
+        // A client that joins only with its first operation has no lane yet.
+        self.acting = acting.filter(|client| client.index() < self.snapshot.view.clients.len());
         self
     }
 
@@ -153,7 +187,7 @@ impl<'a> Ribbons<'a> {
 
     /// Returns the rows of the ribbons. The cache stands above the replicas if there is room for
     /// it. It is left out of the causes, which are traced only between replicas.
-    fn rows(&self, chart: &KeyChart, room: Range<u16>) -> Rows {
+    fn rows(&self, chart: &KeyChart, keys: usize, room: Range<u16>) -> Rows {
         let height = room.end - room.start;
         let mut nodes = self.replicas(chart, height);
         let first_entry = chart.cache.iter().find(|holding| holding.held.is_some());
@@ -161,32 +195,190 @@ impl<'a> Ribbons<'a> {
         if has_cache && nodes.len() < usize::from(height) && !self.shows_causes {
             nodes.insert(0, KeyChart::CACHE);
         }
-        Rows::new(&nodes, room)
+        let mut rows = Rows::new(&nodes, keys, room.clone());
+        rows.open_for_walls(room.end, |upper, lower| {
+            self.walls(chart).any(|cut| cut.shape.blocks(upper, lower))
+        });
+        rows
     }
 
-    fn axis(&self, chart: &KeyChart, width: u16) -> TimeAxis {
+    /// Returns the partitions with sides that have begun, oldest first.
+    fn walls<'c>(&self, chart: &'c KeyChart) -> impl DoubleEndedIterator<Item = &'c Cut> {
+        let end = self.end();
+        chart
+            .cuts
+            .iter()
+            .filter(move |cut| cut.shape.is_wall() && cut.from.step <= end.step)
+    }
+
+    /// Returns the time from which a run with traffic is shown in detail, or `None` for another run.
+    fn recent_traffic(&self) -> Option<SimTime> {
+        let mut operations = self.snapshot.operations.operations.iter();
+        let latest = operations.rfind(|operation| operation.by_workload)?;
+        let span = TRAFFIC_SPAN.as_nanos();
+        Some(SimTime(
+            (latest.invoked.time().as_nanos() / span).saturating_sub(1) * span,
+        ))
+    }
+
+    /// Returns the last time of the axis, and the periods that it must not compress.
+    fn extent(
+        &self,
+        keys: &[ChartedKey],
+        story: Option<&Story<'_>>,
+    ) -> (SimTime, Vec<Range<SimTime>>) {
         let end = self.end();
         let mut last = end.time;
-        let mut busy: Vec<Range<SimTime>> = chart.busy.clone();
+        let mut busy: Vec<_> = keys.iter().flat_map(|key| key.chart.busy.clone()).collect();
         let looks_ahead = self.snapshot.is_running() && !self.snapshot.is_in_past();
+        let has_workload = self.snapshot.run.simulation().workload_running();
         // The messages of a workload come and go too quickly to fit the axis to them.
-        if looks_ahead && self.snapshot.scenario.workload.is_some() && end.time < WORKLOAD_SPAN {
-            let period = SimTime::ZERO..WORKLOAD_SPAN;
-            return TimeAxis::new(width, period.clone(), &[period]);
+        if looks_ahead && has_workload && end.time < WORKLOAD_SPAN {
+            last = WORKLOAD_SPAN;
+            busy.push(SimTime::ZERO..last);
         }
-        for wire in chart
-            .in_flight
-            .iter()
-            .filter(|wire| wire.sent.step <= end.step)
-        {
-            if looks_ahead && self.snapshot.scenario.workload.is_none() {
+        let in_flight = keys.iter().flat_map(|key| &key.chart.in_flight);
+        for wire in in_flight.filter(|wire| wire.sent.step <= end.step) {
+            if looks_ahead && !has_workload {
                 last = last.max(wire.due.min(end.time + LOOKAHEAD));
             }
             busy.push(wire.sent.time..last);
         }
+        if let Some(story) = story {
+            if let Some(from) = self.recent_traffic() {
+                let to = from + TRAFFIC_SPAN + TRAFFIC_SPAN;
+                busy.retain(|period| period.start > to && !has_workload);
+                busy.push(from..to);
+            }
+            for operation in story.operations() {
+                let points = operation.returned.into_iter().chain([operation.invoked]);
+                busy.extend(points.map(|point| point.time()..point.time()));
+            }
+        }
         busy.retain(|period| period.start <= last);
         busy.shared_sort_by_key(|period| period.start);
-        TimeAxis::new(width, chart.beginning()..last, &busy)
+        (last, busy)
+    }
+
+    /// Returns the keys that should have a row in each ribbon. Each chart repeats the run, so a busy run
+    /// has only one.
+    fn wanted_keys(&self, chart: &KeyChart, story: &Story<'_>) -> Vec<KeyId> {
+        let mut keys = story.keys(self.snapshot.focus);
+        keys.retain(|key| key.index() < self.snapshot.view.keys.len());
+        if keys.len() > MAX_CHARTS || chart.marks.is_none() || self.recent_traffic().is_some() {
+            return vec![self.snapshot.focus];
+        }
+        keys
+    }
+
+    /// Divides `room` among the lanes and the ribbons. Also returns the keys that the ribbons show.
+    fn arrange(
+        &self,
+        chart: &Arc<KeyChart>,
+        clients: Option<&mut Clients<'_>>,
+        room: Range<u16>,
+    ) -> (Rows, Vec<ChartedKey>) {
+        let mut rows = self.rows(chart, 1, room.clone());
+        if let Some(clients) = clients {
+            let keys = self.wanted_keys(chart, &clients.story);
+            let nodes: Vec<NodeId> = rows.lanes.iter().map(|lane| lane.nodes[0]).collect();
+            let wall = self.walls(chart).next_back();
+            rows = clients.arrange(room, &nodes, wall, |room| {
+                self.rows(chart, keys.len(), room)
+            });
+            if rows.is_split_by_key {
+                let snapshots = keys.into_iter().map(|key| self.snapshot.with_focus(key));
+                let charted = snapshots.map(|snapshot| ChartedKey {
+                    chart: snapshot.chart(),
+                    snapshot,
+                });
+                return (rows, charted.collect());
+            }
+        }
+        let focus = ChartedKey {
+            snapshot: self.snapshot.clone(),
+            chart: Arc::clone(chart),
+        };
+        (rows, vec![focus])
+    }
+
+    /// Draws the wires and the marks of one key beside the bars of `story`.
+    fn draw_details(&self, scene: Scene<'_>, story: &Story<'_>, grid: &mut Grid<'_>) {
+        let has_bar = |wire: &Wire| {
+            story
+                .operations()
+                .any(|operation| operation.write() == Some(wire.version.id))
+        };
+        let since = self.recent_traffic().unwrap_or(SimTime::ZERO);
+        if !wires::draw_wires(scene, grid, |wire| wire.sent.time >= since || has_bar(wire)) {
+            wires::draw_wires(scene, grid, has_bar);
+        }
+        let is_extra = |mark: &OperationMark| {
+            matches!(mark.kind, MarkKind::Repeated(_) | MarkKind::Invalidated)
+        };
+        marks::draw(scene, is_extra, grid);
+    }
+
+    /// Draws everything on the axis of time. `scene` is that of the focused key.
+    fn draw_plot(
+        &self,
+        scene: Scene<'_>,
+        keys: &[ChartedKey],
+        clients: Option<&Clients<'_>>,
+        buffer: &mut Buffer,
+    ) {
+        let story = clients.map(|clients| &clients.story);
+        let names_keys = story.is_some_and(|story| story.keys(self.snapshot.focus).len() > 1);
+        let scenes: Vec<Scene<'_>> = keys
+            .iter()
+            .map(|ChartedKey { snapshot, chart }| Scene {
+                snapshot,
+                chart,
+                key_name: names_keys.then(|| snapshot.key_name(snapshot.focus)),
+                ..scene
+            })
+            .collect();
+        let ids: Vec<KeyId> = keys.iter().map(|key| key.snapshot.focus).collect();
+        let stems = story.map_or_else(Vec::new, |story| stems::stems(scene, story, &ids));
+        let mut notes = Vec::from_iter(draw_ribbons(&scenes, &stems, buffer));
+
+        let mut grid = Grid::new(scene.layout.area, &scene.layout.rows, buffer);
+        if let Some(clients) = clients {
+            clients.draw(scene, &mut grid);
+            notes.extend(clients.notes());
+        }
+        let walls = walls::walls(scene);
+        for wall in &walls {
+            wall.draw(scene, &mut grid);
+        }
+        let clocks = ClockLabels::of(scene);
+        match (&clocks, story) {
+            _ if scene.layout.rows.gap == 0 => {}
+            (Some(clocks), _) => clocks.draw(&mut grid),
+            (None, Some(story)) => {
+                for scene in scenes {
+                    self.draw_details(scene, story, &mut grid);
+                }
+            }
+            (None, None) => {
+                wires::draw_wires(scene, &mut grid, |_| true);
+                marks::draw(scene, |_| true, &mut grid);
+            }
+        }
+        for stem in &stems {
+            stem.draw(scene, &walls, &mut grid);
+        }
+        for wall in &walls {
+            wall.label(wall.name(scene), scene, &mut grid);
+        }
+        notes.extend(match clocks {
+            Some(clocks) => Some(clocks.note()),
+            None if story.is_none() && scene.chart.marks.is_none() => {
+                Some("too much has happened to mark each operation".to_owned())
+            }
+            None => disagreement_note(scene),
+        });
+        draw_note(scene, notes, &mut grid);
     }
 
     fn name(&self, lane: &Lane) -> String {
@@ -199,9 +391,12 @@ impl<'a> Ribbons<'a> {
     }
 
     /// Returns the width of the column of names, which takes at most a quarter of a wide area.
-    fn names_width(&self, rows: &Rows, area: Rect) -> u16 {
+    fn names_width(&self, rows: &Rows, source: &Snapshot, area: Rect) -> u16 {
         let longest = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
-        let wanted = cells(longest.unwrap_or(0)) + NAME_GAP;
+        let mut wanted = cells(longest.unwrap_or(0)) + NAME_GAP;
+        if self.has_lanes {
+            wanted = wanted.max(cells(clients::name_width(source)) + 1);
+        }
         wanted.min(area.width / 4).max(MIN_NAMES_WIDTH)
     }
 
@@ -261,18 +456,46 @@ impl StatefulWidget for Ribbons<'_> {
             return;
         }
 
-        let rows = self.rows(&chart, area.y..area.y + height);
-        let names_width = self.names_width(&rows, area);
-        let [drawn, legend_area] =
-            Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
-        let [names, plot] = Layout::horizontal([Length(names_width), Fill(1)]).areas(drawn);
+        let shows_future = self.has_lanes && self.end() != snapshot.run.position();
+        let future = if shows_future {
+            snapshot.at_end()
+        } else {
+            None
+        };
+        let source = future.as_ref().unwrap_or(snapshot);
+        let room = area.y..area.y + height;
+        let alone = self.rows(&chart, 1, room.clone());
+        let names_width = self.names_width(&alone, source, area);
+        let [names, plot] =
+            Layout::horizontal([Length(names_width), Fill(1)]).areas(Rect { height, ..area });
         if plot.width < MIN_AXIS_WIDTH {
             return;
         }
+        let mut clients = None;
+        if self.has_lanes {
+            clients = Clients::new(snapshot, source, self.acting, alone.lanes.len(), plot);
+        }
+        let (rows, keys) = self.arrange(&chart, clients.as_mut(), room);
+        let [drawn, legend_area] =
+            Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
+
+        let (last, busy) = self.extent(&keys, clients.as_ref().map(|clients| &clients.story));
+        let axis_of = |width| TimeAxis::new(width, chart.beginning()..last, &busy);
+        let (axis, bars, instants) = match &clients {
+            Some(clients) => {
+                let (axis, columns) = clients.story.fit(plot.width, last, axis_of);
+                (axis, clients.areas(&columns.bars, plot.x), columns.instants)
+            }
+            None => (axis_of(plot.width), BTreeMap::new(), Vec::new()),
+        };
         let mut layout = RibbonsLayout {
-            area: plot,
-            axis: self.axis(&chart, plot.width),
+            area: Rect {
+                height: drawn.height,
+                ..plot
+            },
+            axis,
             rows,
+            bars,
         };
         let scene = Scene {
             snapshot,
@@ -285,20 +508,16 @@ impl StatefulWidget for Ribbons<'_> {
                 .then_some(KeyChart::CACHE)
                 .or(snapshot.hidden_replica()),
             causes: past.as_ref(),
+            key_name: None,
         };
 
-        let lag = LagBars::of(scene);
-        if let Some(lag) = &lag {
-            lag.draw(buffer);
-        } else {
-            for lane in &layout.rows.lanes {
-                bands::draw(scene, lane, buffer);
-            }
+        if let Some(clients) = &mut clients {
+            clients.fade(scene);
+            clients.draw_names(self.styles, names, buffer);
         }
         self.draw_names(&layout.rows, names, buffer);
-        let note = lag.map(|lag| lag.note()).or_else(|| note(scene));
-        draw_between_ribbons(scene, note, buffer);
-        ruler::draw(scene, &self.bookmarks, buffer);
+        self.draw_plot(scene, &keys, clients.as_ref(), buffer);
+        ruler::draw(scene, &instants, &self.bookmarks, buffer);
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);
@@ -327,46 +546,56 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
     }
 }
 
-/// Draws the partitions, the messages, the marks and the note in the rows between the ribbons.
-fn draw_between_ribbons(scene: Scene<'_>, note: Option<String>, buffer: &mut Buffer) {
-    let layout = scene.layout;
-    let mut grid = Grid::new(layout.area, &layout.rows, buffer);
-    let clocks = ClockLabels::of(scene);
-    if layout.rows.gap > 0 {
-        wires::draw_walls(scene, &mut grid);
-        if let Some(clocks) = &clocks {
-            clocks.draw(&mut grid);
-        } else {
-            wires::draw_wires(scene, &mut grid);
-            marks::draw(scene, &mut grid);
+/// Draws the ribbons, with one row for each of several `scenes`. Returns a note if they need one.
+fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Option<String> {
+    let rows = &scenes[0].layout.rows;
+    let draw_feet = |buffer: &mut Buffer| {
+        for stem in stems {
+            stem.draw_foot(buffer);
         }
-        wires::label_walls(scene, &mut grid);
+    };
+    if let [scene] = scenes
+        && let Some(lag) = LagBars::of(*scene)
+    {
+        lag.draw(buffer);
+        draw_feet(buffer);
+        return Some(lag.note());
     }
-    if let Some(note) = clocks.map(|clocks| clocks.note()).or(note) {
+    draw_feet(buffer);
+    for lane in &rows.lanes {
+        for (y, scene) in lane.rows.clone().zip(scenes) {
+            let mut part = lane.clone();
+            if rows.is_split_by_key {
+                part.rows = y..y + 1;
+            }
+            bands::draw(*scene, &part, buffer);
+        }
+    }
+    draw_feet(buffer);
+    let has_groups = rows.lanes.iter().any(|lane| lane.nodes.len() > 1);
+    has_groups.then(|| "a ribbon shows the oldest value in its group".to_owned())
+}
+
+/// Draws the first of `notes` that has room in the first row.
+fn draw_note(scene: Scene<'_>, notes: Vec<String>, grid: &mut Grid<'_>) {
+    let layout = scene.layout;
+    for note in notes {
         let note = grid::padded([scene.styles.span(note, ColourRole::Dim)]);
         let width = cells(note.width());
         let y = layout.area.y;
         let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);
         let mut starts = layout.area.x..=layout.area.right().saturating_sub(width);
         if let Some(x) = starts.rfind(is_free) {
-            grid.text(x, y, &note);
+            return grid.text(x, y, &note);
         }
     }
 }
 
-/// Returns the note above the ribbons, which usually says how long the replicas have differed.
-fn note(scene: Scene<'_>) -> Option<String> {
+/// Returns the note that says how long the replicas have differed.
+fn disagreement_note(scene: Scene<'_>) -> Option<String> {
     if scene.snapshot.has_question() {
         return None;
     }
-    let lanes = &scene.layout.rows.lanes;
-    if lanes.iter().any(|lane| lane.nodes.len() > 1) {
-        return Some("a ribbon shows the oldest value in its group".to_owned());
-    }
-    if scene.chart.marks.is_none() {
-        return Some("too much has happened to mark each operation".to_owned());
-    }
-
     let now = scene.playhead();
     let last = scene
         .chart
@@ -375,8 +604,10 @@ fn note(scene: Scene<'_>) -> Option<String> {
         .rfind(|period| period.from.is_none_or(|from| from.step <= now.step))?;
     let from = last.from?.time;
     let (verb, to) = match last.to {
-        Some(to) if to.step <= now.step => ("last differed", to.time),
-        _ => ("have differed", now.time),
+        Some(to) if to.step > now.step => ("have differed", now.time),
+        Some(to) if scene.chart.disagreements.front() == Some(last) => ("differed", to.time),
+        Some(to) => ("last differed", to.time),
+        None => ("have differed", now.time),
     };
     if to == from {
         return None;

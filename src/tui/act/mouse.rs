@@ -1,6 +1,6 @@
 //! Clicks select a card, mark an answer or press a key hint. They also edit the network: a click
 //! picks a link or a message, sets or removes a wall, and a drag moves a card to another side. A
-//! click or a drag on the ribbons travels in time. The wheel scrolls.
+//! click or a drag on the ribbons or the row of time travels in time. The wheel scrolls.
 
 use laggard_live::Snapshot;
 use laggard_sim::NodeId;
@@ -19,13 +19,11 @@ impl Ui {
         let at = Position::new(mouse.column, mouse.row);
         match mouse.kind {
             MouseEventKind::Down(MouseButton::Left) => {
-                self.views.timeline.is_dragging = false;
+                self.views.timeline.dragged = None;
                 self.dragged_card = None;
                 self.on_click(at, snapshot)
             }
-            MouseEventKind::Drag(MouseButton::Left) if self.views.timeline.is_dragging => {
-                self.drag_playhead(at, snapshot)
-            }
+            MouseEventKind::Drag(MouseButton::Left) => self.drag_playhead(at, snapshot),
             MouseEventKind::Up(MouseButton::Left) => self.drop_card(at, snapshot),
             MouseEventKind::ScrollDown => self.on_scroll(3, snapshot),
             MouseEventKind::ScrollUp => self.on_scroll(-3, snapshot),
@@ -49,7 +47,7 @@ impl Ui {
         if let Some(effects) = views::on_click(self, at, snapshot) {
             return effects;
         }
-        if let Some(effects) = self.click_ribbons(at, snapshot) {
+        if let Some(effects) = self.click_axis(at, snapshot) {
             return effects;
         }
         self.click_picture(at, snapshot)

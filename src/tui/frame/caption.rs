@@ -83,6 +83,16 @@ impl<'a> Caption<'a> {
             return Self::of_headline(styles, finding);
         }
 
+        // The caption of the user's latest command stays until something follows from it.
+        if let Some(result) = snapshot.comparison_result()
+            && !ui.status.confirms_latest_event(snapshot)
+        {
+            return Self {
+                status: notice::response_sentence(ui, snapshot),
+                ..Self::of_headline(styles, result)
+            };
+        }
+
         let latest = snapshot.caption();
         let advice = advice(ui, snapshot, latest.kind);
         // An anomaly that has happened since the last key needs the second row for its cause.

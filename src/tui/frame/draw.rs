@@ -22,7 +22,7 @@ use laggard_widgets::{
     drawings::ScriptDrawing,
     events::EventTable,
     metrics::{Metrics, score_line},
-    ribbons::{Bookmark, Ribbons},
+    ribbons::{Bookmark, Ribbons, TimeRow},
     spacing::row_if,
 };
 use ratatui::{
@@ -159,6 +159,7 @@ impl Canvas<'_> {
         let [header, area] = Layout::vertical([Length(2), Fill(1)])
             .spacing(self.blank())
             .areas(area);
+        let area = self.draw_time_row(area);
         let mut height = FooterHeight::of_preset(self.ui, self.snapshot, area.width, self.blank());
         if let Some(panel) = self.open_panel() {
             self.draw_body_and_panel(area, panel, height.rows());
@@ -169,6 +170,32 @@ impl Canvas<'_> {
         }
         self.frame.footer = Some(height);
         self.draw_header(header);
+    }
+
+    /// After a rewind, draws the row of time into the blank row above `area`, or else into its first row.
+    /// Returns the rest. The Timeline has its own axis, and a script must not give away what follows.
+    fn draw_time_row(&mut self, area: Rect) -> Rect {
+        let snapshot = self.snapshot;
+        let is_in_script = snapshot.script.said.is_some() || snapshot.script.waits_for.is_some();
+        if !snapshot.is_in_past()
+            || is_in_script
+            || self.ui.is_export
+            || self.ui.view == View::Timeline
+        {
+            return area;
+        }
+        let with_blank = Rect {
+            y: area.y - self.blank(),
+            height: area.height + self.blank(),
+            ..area
+        };
+        let [row, rest] = Layout::vertical([Length(1), Fill(1)]).areas(with_blank);
+        let time_row = TimeRow {
+            snapshot,
+            styles: self.ui.styles(),
+        };
+        time_row.render(row, self.buffer, &mut self.frame.time_row);
+        rest
     }
 
     /// Draws the body, and below it a panel that takes at least the rows of the footer.
@@ -224,7 +251,7 @@ impl Canvas<'_> {
         self.frame.views.push((area, view));
         match view {
             View::Replicas => self.draw_replicas_tab(area),
-            View::Timeline => self.draw_ribbons(area),
+            View::Timeline => self.draw_timeline(area),
             View::Events => self.draw_events(area),
             View::Metrics => self.draw_metrics(area),
         }
@@ -331,26 +358,41 @@ impl Canvas<'_> {
         metrics.render(area, self.buffer);
     }
 
-    /// Draws the ribbons. Only the Timeline tab has room for causes and for the curve of stale
-    /// reads.
+    /// Draws the ribbons beside the cards, without the lanes of the clients.
     fn draw_ribbons(&mut self, area: Rect) {
-        let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
-        if !self.ui.is_export {
-            let bookmarks = self.ui.marks.iter().map(|mark| Bookmark {
-                number: mark.number,
-                time: mark.position.time,
-            });
-            ribbons = ribbons.bookmarks(bookmarks.collect());
+        let ribbons = Ribbons::new(self.snapshot, self.ui.styles()).bookmarks(self.bookmarks());
+        ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+    }
+
+    fn draw_timeline(&mut self, area: Rect) {
+        let ui = self.ui;
+        let acting = ui
+            .selection
+            .acting_client(self.snapshot)
+            .map(|client| client.id);
+        let mut ribbons = Ribbons::new(ui.calm_picture.shown(self.snapshot), ui.styles())
+            .with_lanes(acting.filter(|_| !ui.is_export))
+            .bookmarks(self.bookmarks());
+        if !ui.is_export || ui.views.timeline.shows_causes {
+            ribbons = ribbons.selected(ui.selection.replica);
         }
-        if self.ui.view == View::Timeline {
-            if !self.ui.is_export || self.ui.views.timeline.shows_causes {
-                ribbons = ribbons.selected(self.ui.selection.replica);
-            }
-            if self.ui.views.timeline.shows_causes {
-                ribbons = ribbons.with_causes();
-            }
+        if ui.views.timeline.shows_causes {
+            ribbons = ribbons.with_causes();
         }
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+    }
+
+    fn bookmarks(&self) -> Vec<Bookmark> {
+        if self.ui.is_export {
+            return Vec::new();
+        }
+        let marks = self.ui.marks.iter();
+        marks
+            .map(|mark| Bookmark {
+                number: mark.number,
+                time: mark.position.time,
+            })
+            .collect()
     }
 
     /// Returns the rows of the notice below a panel or a page. Only trouble gets more than one.

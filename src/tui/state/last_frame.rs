@@ -1,7 +1,11 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
 use laggard_sim::NodeId;
-use laggard_widgets::{cluster::NetworkLayout, list_window::ListWindow, ribbons::RibbonsLayout};
+use laggard_widgets::{
+    cluster::NetworkLayout,
+    list_window::ListWindow,
+    ribbons::{RibbonsLayout, TimeRowLayout},
+};
 use ratatui::layout::{Position, Rect, Size};
 
 use crate::tui::{
@@ -29,6 +33,7 @@ pub struct LastFrame {
     /// The rows of the Events tab.
     pub(crate) list: ListWindow,
     pub(crate) ribbons: Option<RibbonsLayout>,
+    pub(crate) time_row: Option<TimeRowLayout>,
     /// The number of rows of the details panel that did not fit.
     pub(crate) hidden_detail_rows: usize,
 }

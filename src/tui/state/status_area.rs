@@ -6,7 +6,7 @@ use std::{
 };
 
 use laggard_live::{Notification, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal};
-use laggard_sim::RunPosition;
+use laggard_sim::{RunPosition, action::Command};
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum StatusLine {
@@ -68,6 +68,17 @@ impl StatusArea {
     pub(crate) fn has_newer_event(&self, snapshot: &Snapshot) -> bool {
         let has_moved_on = snapshot.caption_step() > self.asked_at.step;
         has_moved_on && !snapshot.is_busy()
+    }
+
+    /// Returns true if the last key gave a command other than a read or a write, and nothing notable has
+    /// happened since.
+    pub(crate) fn confirms_latest_event(&self, snapshot: &Snapshot) -> bool {
+        let Some(latest) = snapshot.run.log().last() else {
+            return false;
+        };
+        matches!(self.line, Some(StatusLine::Executed(_)))
+            && !matches!(latest.command, Command::Submit(_))
+            && snapshot.caption_step() <= latest.position.step + 1
     }
 
     pub(crate) fn show(&mut self, text: impl Into<String>) {

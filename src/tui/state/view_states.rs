@@ -1,6 +1,9 @@
 //! The state of each view and page.
 
-use laggard_widgets::events::TableState;
+use laggard_widgets::{
+    events::TableState,
+    ribbons::{RibbonsLayout, TimeRowLayout},
+};
 
 use crate::tui::settings::SettingId;
 
@@ -17,8 +20,15 @@ pub(crate) struct ViewStates {
 pub(crate) struct TimelineViewState {
     /// True while the causal past of an event is highlighted.
     pub(crate) shows_causes: bool,
-    /// True if the last click was on the ribbons, so that a drag moves the playhead.
-    pub(crate) is_dragging: bool,
+    /// The axis of the last click, along which a drag moves the playhead.
+    pub(crate) dragged: Option<DraggedAxis>,
+}
+
+/// An axis of time as it was at a click. It may change or disappear while the user drags.
+#[derive(Debug)]
+pub(crate) enum DraggedAxis {
+    Ribbons(RibbonsLayout),
+    Row(TimeRowLayout),
 }
 
 #[derive(Debug, Default)]

@@ -204,3 +204,27 @@ fn an_other_run_that_never_converges_is_not_called_converged() {
     stage.keys("g");
     stage.assert_shows(&["the other run never will"]);
 }
+
+#[test]
+fn a_fix_plays_to_its_end_and_states_its_result() {
+    let mut stage = Stage::launched("favorite-color");
+    stage.keys("w|2re|⏎");
+    assert!(stage.snapshot().is_running() && stage.snapshot().comparison_result().is_none());
+    stage.wait_secs(15);
+    stage.assert_shows(&[
+        "read blue  STALE",
+        "read green",
+        "took 4 s",
+        "The change prevents 1 stale read.",
+        "up to 4 s instead of 0 s",
+    ]);
+    stage.keys("p");
+    assert!(!stage.text(80, 24).contains("The change"));
+}
+
+#[test]
+fn the_result_names_what_a_change_makes_worse() {
+    let mut stage = Stage::after(3, "3p1w|3rVread level all⏎");
+    stage.wait_secs(40);
+    stage.assert_shows(&["The change prevents 1 stale read, but leads to 1 failed request."]);
+}

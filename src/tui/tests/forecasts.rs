@@ -72,7 +72,7 @@ fn the_timeline_and_the_caption_agree_on_how_long_the_replicas_differed() {
     let since = |second| short_duration(agreed.since(SimTime::ZERO + SimDuration::secs(second)));
     let (differed, healed) = (since(2), since(12));
     stage.assert_shows(&[
-        &format!("last differed for {differed}"),
+        &format!("the replicas differed for {differed}"),
         &format!("They differed for {differed}, and agreed {healed} after the heal."),
     ]);
 }

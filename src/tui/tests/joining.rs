@@ -29,7 +29,8 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     stage.ui.view = View::Timeline;
     let text = stage.text(120, 40);
     assert!(
-        text.contains("▼ Ann wrote") || text.contains("Ann wrote ▼"),
+        text.lines()
+            .any(|row| row.contains("► Ann") && row.contains("write green")),
         "{text}"
     );
     stage.ui.view = View::Replicas;

@@ -20,7 +20,10 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::tui::state::{Ui, View};
+use crate::tui::{
+    keys::{Action, KeymapLayer},
+    state::{Ui, View},
+};
 
 fn layout(stage: &Stage) -> RibbonsLayout {
     stage.ui.frame.ribbons.clone().expect("ribbons")
@@ -99,18 +102,22 @@ fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
 }
 
 #[test]
-fn a_stale_read_is_shown_by_marks_a_wire_and_a_note() {
+fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
     let mut stage = Stage::after(3, "·w|2r⇥");
     let words = [
         "blue v1",
         "green v2",
-        "wrote",
-        "read, STALE",
+        "write green",
+        "read blue  STALE",
+        "breaks read your writes",
+        "●",
         "►",
         "have differed for 1 s",
         "now",
     ];
     stage.assert_shows(&words);
+    stage.keys("⎋");
+    assert!(stage.text(120, 36).contains("read, STALE"));
 }
 
 #[test]
@@ -169,7 +176,10 @@ fn many_replicas_are_grouped_and_no_size_panics() {
         let snapshot = stage.snapshot();
         for width in [0, 1, 5, 16, 17, 18, 25, 40, 81] {
             for height in 0..30 {
-                let (_, layout) = render(&stage.ui, &snapshot, Rect::new(3, 2, width, height));
+                let area = Rect::new(3, 2, width, height);
+                let with_lanes = Ribbons::new(&snapshot, stage.ui.styles()).with_lanes(None);
+                with_lanes.render(area, &mut Buffer::empty(area), &mut None);
+                let (_, layout) = render(&stage.ui, &snapshot, area);
                 let Some(layout) = layout else {
                     assert!(width < 25 || height < 3);
                     continue;
@@ -342,4 +352,60 @@ workload: {rate: 100/s, reads: 10%}
         bottom.expect("a ribbon").contains('█')
     };
     assert!(!has_full_cell(0) && has_full_cell(2), "{text}");
+}
+
+#[test]
+fn a_repaired_read_is_named_on_its_bar() {
+    let preset = "title: Repair
+cluster: {replicas: [a, b], replication: {leaderless: {read: all, read_repair: blocking}}}
+network: {latency: 200ms}
+data: {x: blue}
+";
+    Stage::played(scenario(preset), "2c1w|2C1r||⇥").assert_shows(&["read green", "REPAIRED b"]);
+}
+
+#[test]
+fn each_key_has_a_row_in_the_ribbons_and_is_named_on_its_bars() {
+    let mut stage = Stage::after(3, "W1 key=x⏎|W2 key=y⏎|||·⇥");
+    stage.assert_shows(&["write x = 1", "write y = 2"]);
+    let text = stage.text(120, 36);
+    let lines: Vec<_> = text.lines().collect();
+    let first = usize::from(layout(&stage).rows.lanes[0].rows.start);
+    assert!(
+        lines[first].contains("x = 1") && lines[first + 1].contains("y = 2"),
+        "{text}"
+    );
+}
+
+#[test]
+fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
+    let mut stage = Stage::after(3, "|w|3p||P|· ");
+    stage.text(80, 24);
+    assert!(stage.ui.frame.time_row.is_none());
+    let cards = stage.ui.frame.cards.clone();
+    let end = stage.snapshot().end;
+    stage.act(KeymapLayer::Main, Action::ToStart);
+    stage.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "End "]);
+    assert_eq!(stage.ui.frame.cards, cards);
+
+    let track = stage
+        .ui
+        .frame
+        .time_row
+        .as_ref()
+        .expect("a row of time")
+        .area;
+    stage.mouse(MouseEventKind::Down(MouseButton::Left), track.x, track.y);
+    let mut visited = Vec::new();
+    for x in (track.x..track.right()).rev() {
+        stage.mouse(MouseEventKind::Drag(MouseButton::Left), x, track.y);
+        stage.text(80, 24);
+        visited.insert(0, stage.snapshot().view.position);
+    }
+    assert!(visited.is_sorted(), "{visited:?}");
+    assert_eq!(visited.last(), Some(&end));
+    assert_eq!(stage.snapshot().end, end);
+    for logged in stage.snapshot().run.log() {
+        assert!(visited.iter().any(|at| at.time == logged.position.time));
+    }
 }

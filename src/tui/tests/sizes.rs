@@ -80,6 +80,7 @@ fn clickable_areas(frame: &LastFrame) -> Vec<Rect> {
     if let Some(ribbons) = &frame.ribbons {
         areas.push(ribbons.area);
     }
+    areas.extend(frame.time_row.iter().map(|row| row.area));
     areas
 }
 

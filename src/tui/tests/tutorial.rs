@@ -165,11 +165,11 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
             "Siblings",
         ]);
         stage.keys_slowly("⏎", pace);
-        stage.assert_shows(&["with siblings", "PAUSED"]);
+        stage.assert_shows(&["with siblings"]);
         assert_eq!(values(&other_run(&stage))[1], "green+red", "{pace} s");
 
-        stage.keys_slowly("g", pace);
         stage.wait(10_000);
+        stage.assert_shows(&["The change prevents 1 lost write."]);
         let other = other_run(&stage);
         assert_eq!(values(&other), ["green+red"; 3], "{pace} s");
         assert!(other.losses.is_empty(), "{pace} s");

@@ -6,7 +6,7 @@ use ratatui::layout::Position;
 
 use crate::tui::{
     keys::Action,
-    state::{Effect, Ui},
+    state::{DraggedAxis, Effect, Ui},
 };
 
 impl Ui {
@@ -87,31 +87,41 @@ impl Ui {
     }
 
     /// Goes to the time under the mouse, and selects the replica there. Returns `None` outside
-    /// the ribbons.
-    pub(crate) fn click_ribbons(
-        &mut self,
-        at: Position,
-        snapshot: &Snapshot,
-    ) -> Option<Vec<Effect>> {
-        let layout = self.frame.ribbons.as_ref()?;
+    /// the ribbons and the row of time.
+    pub(crate) fn click_axis(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        if let Some(row) = &self.frame.time_row
+            && row.area.contains(at)
+        {
+            self.views.timeline.dragged = Some(DraggedAxis::Row(row.clone()));
+            return Some(self.drag_playhead(at, snapshot));
+        }
+        let layout = self.frame.ribbons.clone()?;
         if !layout.area.contains(at) {
             return None;
         }
         if let Some(node) = layout.replica_at(at) {
             self.select_replica(node.index());
         }
-        self.views.timeline.is_dragging = true;
+        self.views.timeline.dragged = Some(DraggedAxis::Ribbons(layout));
         Some(self.drag_playhead(at, snapshot))
     }
 
     /// Moves the playhead into the period of the column under the mouse. It prefers an anomaly,
     /// then an event, then a bookmark, then the start of the period.
     pub(crate) fn drag_playhead(&self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
-        let Some(layout) = &self.frame.ribbons else {
-            return Vec::new();
+        let layout = match &self.views.timeline.dragged {
+            Some(DraggedAxis::Ribbons(layout)) => layout,
+            Some(DraggedAxis::Row(row)) => {
+                return vec![Effect::Request(row.request_at(at.x, snapshot.end.time))];
+            }
+            None => return Vec::new(),
         };
-        let period = layout.axis.period(at.x.saturating_sub(layout.area.x));
-        let is_inside = |position: &RunPosition| period.contains(&position.time);
+        let column = at.x.saturating_sub(layout.area.x);
+        let period = layout.axis.period(column);
+        // One instant may be stretched over many columns.
+        let is_inside = |position: &RunPosition| {
+            position.time >= period.start && layout.axis.column_at(*position) <= column
+        };
         let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
         let chart = snapshot.chart();
         let event = chart

@@ -11,14 +11,18 @@ use laggard_sim::{
     action::{Membership, NodeStatus, OperationKind},
     cache::{CacheEvent, CacheEventKind},
     data::Version,
+    net::PartitionShape,
     protocol::MessageKind,
 };
 
 use super::{
     cache_recorder::{CacheRecorder, record_entry},
     key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd},
+    services::ServiceRecorder,
 };
 
+/// The number of keys whose charts can be followed together.
+pub const MAX_CHARTS: usize = 3;
 /// A follower that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
 /// The same limit for [`Detail::Samples`].
@@ -38,10 +42,11 @@ pub(crate) enum Detail {
     Samples,
 }
 
-/// The most recently requested chart, with the follower that extends it.
+/// The most recently requested charts, each with the follower that extends it.
 #[derive(Debug, Default)]
 pub(crate) struct ChartCache {
-    latest: Option<FollowedChart>,
+    /// The most recent one comes last.
+    latest: Vec<FollowedChart>,
 }
 
 #[derive(Debug)]
@@ -53,9 +58,15 @@ struct FollowedChart {
 impl ChartCache {
     /// Returns the chart of `key` up to the end of the timeline's branch.
     pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
-        self.latest
-            .take_if(|latest| !latest.follower.is_on(timeline, key));
-        let FollowedChart { follower, chart } = self.latest.get_or_insert_with(|| {
+        self.latest.retain(|known| known.follower.is_on(timeline));
+        let known = self
+            .latest
+            .extract_if(.., |known| known.follower.key == key)
+            .next();
+        let FollowedChart {
+            mut follower,
+            mut chart,
+        } = known.unwrap_or_else(|| {
             let follower = Follower::new(&timeline.restarted(), timeline, key);
             let mut chart = KeyChart::new(follower.simulation.node_ids().count());
             follower.record_everything(&mut chart);
@@ -65,9 +76,16 @@ impl ChartCache {
             }
         });
         if follower.simulation.position().step < timeline.end().step {
-            follower.catch_up(timeline, detail, Arc::make_mut(chart));
+            follower.catch_up(timeline, detail, Arc::make_mut(&mut chart));
         }
-        Arc::clone(chart)
+        if self.latest.len() == MAX_CHARTS {
+            self.latest.remove(0);
+        }
+        self.latest.push(FollowedChart {
+            follower,
+            chart: Arc::clone(&chart),
+        });
+        chart
     }
 }
 
@@ -86,6 +104,7 @@ struct Follower {
     requests: BTreeMap<OperationId, Request>,
     versions: BTreeMap<WriteId, Arc<Version>>,
     cache: CacheRecorder,
+    services: ServiceRecorder,
 }
 
 /// A message in flight.
@@ -147,18 +166,19 @@ impl Follower {
             requests: BTreeMap::new(),
             versions: BTreeMap::new(),
             cache: CacheRecorder::default(),
+            services: ServiceRecorder::default(),
         }
     }
 
-    /// Returns true if this follower charts `key`, and has so far performed the same steps as
-    /// `timeline`.
-    fn is_on(&self, timeline: &Timeline, key: KeyId) -> bool {
+    /// Returns true if this follower has so far performed the same steps as `timeline`.
+    fn is_on(&self, timeline: &Timeline) -> bool {
+        // Under a workload, the screen may keep an earlier snapshot for a moment.
+        let may_be_ahead = timeline.simulation().workload_running();
         let shared_log = timeline.log().get(..self.cursor);
-        self.key == key
-            && self.seed == timeline.seed()
+        self.seed == timeline.seed()
             && self.generation == timeline.generation()
             && Arc::ptr_eq(self.simulation.scenario(), timeline.simulation().scenario())
-            && self.simulation.position().step <= timeline.end().step
+            && (may_be_ahead || self.simulation.position().step <= timeline.end().step)
             && shared_log.is_some_and(|log| log.last() == self.last_command.as_ref())
     }
 
@@ -287,6 +307,7 @@ impl Follower {
             if let EventKind::Cache(event) = &fact.kind {
                 self.record_cache_event(event, fact.position, chart);
             }
+            self.services.record(fact, chart);
             if let Some(mark) = self.follow_operation(fact) {
                 chart.add_mark(mark);
             }
@@ -365,9 +386,19 @@ impl Follower {
         }
         for partition in active {
             if chart.cuts.iter().all(|cut| cut.id != partition.id) {
+                let blocks = |from, to| {
+                    self.simulation.partitions().first_partition(from, to) == Some(partition.id)
+                };
+                let shape = match partition.shape {
+                    // Over TCP, a cut in one direction stops the other too.
+                    PartitionShape::OneWay { from, to } if blocks(to, from) => {
+                        PartitionShape::Link(from, to)
+                    }
+                    ref shape => shape.clone(),
+                };
                 chart.add_cut(Cut {
                     id: partition.id,
-                    shape: partition.shape.clone(),
+                    shape,
                     from: RunPosition {
                         time: partition.since,
                         ..now

@@ -1,6 +1,10 @@
 //! The parts of a chart. Each list has a limit, so a chart stays small however long the run is.
 
-use std::{collections::VecDeque, ops::Range, sync::Arc};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    ops::Range,
+    sync::Arc,
+};
 
 use laggard_sim::{
     ClientId, DropReason, NodeId, OperationId, PartitionId, RunPosition, SimTime,
@@ -14,6 +18,8 @@ const MAX_DETAILS: usize = 256;
 const MAX_EVENTS: usize = 4_096;
 /// A replica with more holdings than this keeps only the last one of each short period.
 const MAX_HOLDINGS: usize = 1_024;
+/// This many of the latest holdings are always kept, because the timeline magnifies them.
+const EXACT_HOLDINGS: usize = 256;
 
 /// The history of one key, from the beginning of a branch to its end.
 #[derive(Debug, Clone, Default)]
@@ -30,6 +36,8 @@ pub struct KeyChart {
     pub in_flight: Vec<Wire>,
     /// The operations of clients. `None` if there were too many.
     pub marks: Option<Vec<OperationMark>>,
+    /// What the replicas did for the latest operations on any key.
+    pub services: BTreeMap<OperationId, Vec<Service>>,
     /// The latest partitions.
     pub cuts: VecDeque<Cut>,
     /// The latest periods in which the replicas differed.
@@ -38,9 +46,6 @@ pub struct KeyChart {
     pub events: VecDeque<ChartEvent>,
     /// The periods in which something happened, sorted and disjoint. Each includes its end.
     pub busy: Vec<Range<SimTime>>,
-    /// The length of a period, in nanoseconds. If several holdings begin in the same period, only
-    /// the last is kept.
-    resolution: u64,
 }
 
 /// The state of one replica from a position on.
@@ -117,6 +122,28 @@ pub enum MarkKind {
     Unanswered(OperationKind),
 }
 
+/// What one replica, or the cache, did for an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Service {
+    /// When it did so.
+    pub position: RunPosition,
+    /// The replica, or [`KeyChart::CACHE`].
+    pub node: NodeId,
+    /// What it did.
+    pub kind: ServiceKind,
+}
+
+/// The kinds of [`Service`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ServiceKind {
+    /// It gave a write its version.
+    Accepted,
+    /// It read its value or confirmed a write. The answer need not have arrived.
+    Answered,
+    /// It refused the operation, or left it to another replica.
+    Declined,
+}
+
 /// A partition with its period.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Cut {
@@ -189,13 +216,6 @@ impl KeyChart {
             Self::CACHE => &mut self.cache,
             _ => &mut self.holdings[node.index()],
         };
-        if holdings.len() > 1
-            && holdings
-                .last()
-                .is_some_and(|last| share_period(last, &holding, self.resolution))
-        {
-            holdings.pop();
-        }
         let now = holding.from.time;
         holdings.push(holding);
         if holdings.len() > MAX_HOLDINGS {
@@ -205,12 +225,12 @@ impl KeyChart {
     }
 
     fn coarsen(&mut self, resolution: u64) {
-        self.resolution = resolution;
         for holdings in self.holdings.iter_mut().chain([&mut self.cache]) {
+            let exact = holdings.split_off(holdings.len().saturating_sub(EXACT_HOLDINGS));
             let mut later = holdings.split_off(holdings.len().min(1));
             later.reverse();
             later.dedup_by(|earlier, last| share_period(earlier, last, resolution));
-            holdings.extend(later.into_iter().rev());
+            holdings.extend(later.into_iter().rev().chain(exact));
         }
     }
 
@@ -286,8 +306,7 @@ impl KeyChart {
 }
 
 fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
-    resolution > 0
-        && one.from.time.as_nanos() / resolution == other.from.time.as_nanos() / resolution
+    one.from.time.as_nanos() / resolution == other.from.time.as_nanos() / resolution
 }
 
 /// Appends an item, or drops the whole list if it has too many items to draw.

@@ -14,6 +14,8 @@ pub(super) struct DifferenceWatch {
     /// The number of operations at the start of both runs that have the same answers.
     alike: usize,
     differs: bool,
+    /// The number of operations before the comparison began. They are played without a stop.
+    earlier: usize,
 }
 
 /// The playhead and the generation of the main run at one check.
@@ -24,6 +26,14 @@ struct Check {
 }
 
 impl DifferenceWatch {
+    /// Watches the operations that follow the playhead of `main_run`.
+    pub(super) fn after(main_run: &Timeline) -> Self {
+        Self {
+            earlier: kept_numbers(main_run).end,
+            ..Self::default()
+        }
+    }
+
     /// Returns a sentence about the first difference, if it has appeared since the last check.
     pub(super) fn check(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
         let now = Check {
@@ -34,7 +44,8 @@ impl DifferenceWatch {
         let has_gone_on = last
             .is_some_and(|last| last.position <= now.position && last.generation == now.generation);
         if !has_gone_on {
-            self.alike = 0;
+            self.earlier = self.earlier.min(kept_numbers(this).end);
+            self.alike = self.earlier;
             self.differs = false;
         }
         if self.differs {

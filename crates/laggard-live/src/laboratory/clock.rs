@@ -3,7 +3,7 @@
 //! | the clock stops for | it runs again |
 //! |-|-|
 //! | the user, who pauses it, takes a single step or tries a goal | when the user asks |
-//! | anything else, such as an anomaly, a prompt or a jump | also at the next typed write or fault |
+//! | anything else, such as an anomaly, a prompt or a jump | also at the next typed write, fault or comparison |
 //! | a hold, which gives a newcomer time to read | also when its countdown ends |
 
 use std::time::Duration;
@@ -92,6 +92,15 @@ impl Laboratory {
     pub(super) fn resume_after(&mut self, commands: &[Command]) {
         let is_unasked = !self.is_running() && self.pause_kind() != PauseKind::Chosen;
         if is_unasked && commands.iter().any(|command| self.needs_time(command)) {
+            self.set_clock(ClockState::Running);
+        }
+    }
+
+    /// Ends a pause that the user did not ask for, so that a new comparison plays to its end. In the
+    /// middle of a script, the time is left to the script.
+    pub(super) fn play_comparison(&mut self) {
+        let is_in_script = self.shows_prompt() && self.script.next < self.script.steps;
+        if self.comparison.is_some() && self.pause_kind() != PauseKind::Chosen && !is_in_script {
             self.set_clock(ClockState::Running);
         }
     }

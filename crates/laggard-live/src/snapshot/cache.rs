@@ -5,7 +5,9 @@ use std::sync::{Arc, Mutex};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
-use super::{events::EventLineCache, freshness::ForecastCache, gossip_scaling::ScalingCache};
+use super::{
+    Snapshot, events::EventLineCache, freshness::ForecastCache, gossip_scaling::ScalingCache,
+};
 use crate::{chart::ChartCache, forecast::ArrivalForecaster, sentences::Headline};
 
 #[derive(Debug, Default)]
@@ -23,6 +25,8 @@ pub(crate) struct AnswerCache {
     pub(crate) forecasts: ForecastCache,
     pub(crate) arrival: ArrivalForecaster,
     pub(crate) chart: ChartCache,
+    /// See [`Snapshot::at_end`].
+    pub(crate) at_end: Option<Box<Snapshot>>,
     pub(crate) scaling: ScalingCache,
     pub(crate) busy_caption: Option<BusyCaption>,
 }

@@ -12,18 +12,18 @@
 //! The axis keeps only the order of events, so two bars share a column exactly if their operations
 //! overlapped. A bracket on the axis is one instant.
 
-mod bar;
-mod columns;
-
 use laggard_explain::sentences::short_duration;
 use laggard_live::Snapshot;
-use laggard_run::{check::run_history::RunOperation, script::submitted};
+use laggard_run::{
+    check::run_history::RunOperation,
+    script::{LessonPrompt, submitted},
+};
 use laggard_sim::{
     KeyId, SharedSort, SimTime,
     action::Condition,
     scenario::{Drawing, ScriptStep, StepAction},
 };
-use laggard_support::text::{clip, join};
+use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::Rect,
@@ -32,13 +32,17 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::GAP;
-use bar::{Bar, Form};
-use columns::Columns;
+use crate::lanes::{
+    bar::{self, Bar, Form},
+    columns::{Columns, instant_mark},
+    lane::{Lane, lanes},
+    verdict::Verdict,
+};
 
 const MAX_BARS: usize = 16;
 /// The number of recent requests among which the latest answers are looked for.
 const SEARCHED_OPERATIONS: usize = 64;
-const MAX_NAME_WIDTH: usize = 10;
+const FORMS: [Form; 4] = [Form::Detailed, Form::Full, Form::Brief, Form::Flat];
 const WIDE_BRACKET: usize = 9;
 const AXIS_NAME: &str = "time";
 /// The line of the axis, and its times.
@@ -163,17 +167,10 @@ pub(super) fn lines(
 ) -> Option<Vec<Line<'static>>> {
     let latest = latest_operations(snapshot);
     let chart = (0..latest.len()).find_map(|first| {
-        let mut forms = Form::ALL.into_iter();
+        let mut forms = FORMS.into_iter();
         forms.find_map(|form| Chart::new(snapshot, styles, &latest[first..], form, area))
     })?;
     Some(chart.lines())
-}
-
-/// One row of bars. A client has several lanes if its own operations overlap.
-struct Lane {
-    name: String,
-    /// The indexes of the bars, from left to right.
-    bars: Vec<usize>,
 }
 
 /// Some operations, arranged in an area that they fit.
@@ -208,7 +205,7 @@ impl<'a> Chart<'a> {
         let names = lanes.iter().map(|lane| lane.name.width());
         let left = names.fold(AXIS_NAME.len(), usize::max) + GAP;
         let width = usize::from(area.width);
-        let now = snapshot.view.position.time;
+        let now = snapshot.view.position;
         let chart = Self {
             // The last column is for the arrow of the axis.
             columns: Columns::new(&bars, &lanes, now, left..width.checked_sub(1)?)?,
@@ -290,7 +287,10 @@ impl<'a> Chart<'a> {
             let next = lane.bars.get(place + 1);
             let end = next.map_or(self.width, |next| self.columns.bars[*next].start - 1);
             row += gap_to(start, &row, " ");
-            row.extend(self.bars[index].caption(end - start, self.styles));
+            let bar = &self.bars[index];
+            // No room is kept for the verdict, so that no bar moves when a question is answered.
+            let verdict = verdict(self.snapshot, bar.operation);
+            row.extend(bar.caption(verdict.as_ref(), end - start, self.styles));
         }
         row
     }
@@ -302,7 +302,7 @@ impl<'a> Chart<'a> {
         for &index in &lane.bars {
             let columns = &self.columns.bars[index];
             row += gap_to(columns.start, &row, "·").style(border);
-            row += self.bars[index].body(columns.len(), self.styles);
+            row.extend(self.bars[index].body(columns.len(), self.styles));
         }
         row += gap_to(self.width, &row, "·").style(border);
         row
@@ -313,12 +313,8 @@ impl<'a> Chart<'a> {
         let border = self.styles.style(ColourRole::Border);
         let mut line = Line::from(dim(format!("{AXIS_NAME} ")));
         for (_, columns) in &self.columns.instants {
-            let mark = match columns.len() {
-                1 => "│".to_owned(),
-                width => format!("└{}┘", "─".repeat(width - 2)),
-            };
             line += gap_to(columns.start, &line, "·").style(border);
-            line += dim(mark);
+            line += dim(instant_mark(columns.len()));
         }
         line += gap_to(self.width - 1, &line, "·").style(border);
         line + Span::styled("►", border)
@@ -358,22 +354,17 @@ fn gap_to(column: usize, line: &Line<'_>, sign: &str) -> Span<'static> {
     sign.repeat(column.saturating_sub(line.width())).into()
 }
 
-/// Puts each bar into the first free lane of its client. `bars` is sorted by client and start.
-fn lanes(snapshot: &Snapshot, bars: &[Bar<'_>]) -> Vec<Lane> {
-    let mut lanes: Vec<Lane> = Vec::new();
-    for (index, bar) in bars.iter().enumerate() {
-        let client = bar.operation.client;
-        let precedes = |other: &usize| {
-            bars[*other].operation.client == client
-                && bars[*other].end.is_some_and(|end| end < bar.start)
-        };
-        match lanes.iter_mut().find(|lane| lane.bars.iter().all(precedes)) {
-            Some(lane) => lane.bars.push(index),
-            None => lanes.push(Lane {
-                name: clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…"),
-                bars: vec![index],
-            }),
-        }
+/// Returns what is wrong with a read, or that a write is lost, unless the script is leading up to a
+/// question.
+fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<Verdict> {
+    let step = snapshot.script.focus.as_ref()?.step;
+    let mut coming = snapshot.scenario.script.iter().skip(step);
+    let prompt = coming.find_map(LessonPrompt::of);
+    if matches!(prompt, Some(LessonPrompt::Question { .. })) {
+        None
+    } else if operation.act.is_read() {
+        Verdict::of(snapshot, operation)
+    } else {
+        Verdict::of_loss(snapshot, operation)
     }
-    lanes
 }

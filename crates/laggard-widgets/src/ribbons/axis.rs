@@ -1,9 +1,10 @@
 //! The time axis of the ribbons. It covers the whole run and compresses long idle stretches. Its
-//! scale grows in a few large steps, so that the past rarely moves on the screen.
+//! scale grows in a few large steps, so that the past rarely moves on the screen. Where a bar
+//! needs more room than its duration gives it, the axis is stretched.
 
 use std::{cmp::Reverse, ops::Range};
 
-use laggard_sim::{SharedSort, SimTime};
+use laggard_sim::{RunPosition, SharedSort, SimTime};
 
 use crate::scale::{SECOND, tick_label, tick_step};
 
@@ -16,9 +17,67 @@ const LEAD_COLUMNS: u16 = 10;
 /// The minimum number of columns between two ticks.
 const TICK_DISTANCE: u64 = 10;
 
-/// The mapping between simulated time and columns, in which idle stretches are compressed.
+/// The mapping between the positions of a run and columns. It keeps their order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TimeAxis {
+    /// One extra entry marks the end of the last column.
+    columns: Vec<Column>,
+    /// The duration of an even column, in nanoseconds.
+    scale: u64,
+    tick_times: Vec<u64>,
+    /// What [`Self::place`] has placed last.
+    placed: Option<Placed>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Column {
+    start: Moment,
+    pace: Pace,
+}
+
+/// How fast time passes in a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Pace {
+    Even,
+    Compressed,
+    Stretched,
+}
+
+/// A position that is ordered by its time first, so that it need not belong to the run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Moment {
+    nanos: u64,
+    step: u64,
+}
+
+impl Moment {
+    fn at(position: RunPosition) -> Self {
+        Self {
+            nanos: position.time.as_nanos(),
+            step: position.step,
+        }
+    }
+
+    fn start_of(nanos: u64) -> Self {
+        Self { nanos, step: 0 }
+    }
+
+    fn next(self) -> Self {
+        Self {
+            step: self.step + 1,
+            ..self
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Placed {
+    moment: Moment,
+    column: usize,
+}
+
+/// The columns of an axis before anything is stretched.
+struct Division {
     /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last
     /// column.
     starts: Vec<u64>,
@@ -38,6 +97,140 @@ impl TimeAxis {
     /// Fits `period`, including its end, into `width` columns. The `busy` periods are never
     /// compressed, and must be sorted by their starts.
     pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
+        Self::from_division(&Division::new(width, period, busy))
+    }
+
+    /// Divides `period`, including its end, into `width` equal columns.
+    pub(super) fn even(width: u16, period: Range<SimTime>) -> Self {
+        let width = u64::from(width.max(1));
+        let scale = period.end.since(period.start).as_nanos() / width + 1;
+        let start = |column: u64| {
+            period
+                .start
+                .as_nanos()
+                .saturating_add(column.saturating_mul(scale))
+        };
+        Self::from_division(&Division {
+            starts: (0..=width).map(start).collect(),
+            idle: Vec::new(),
+            scale,
+        })
+    }
+
+    fn from_division(division: &Division) -> Self {
+        let even = |nanos: &u64| Column {
+            start: Moment::start_of(*nanos),
+            pace: Pace::Even,
+        };
+        let mut columns: Vec<Column> = division.starts.iter().map(even).collect();
+        for idle in &division.idle {
+            for column in columns.iter_mut().take(idle.end).skip(idle.start) {
+                column.pace = Pace::Compressed;
+            }
+        }
+        Self {
+            columns,
+            scale: division.scale,
+            tick_times: division.tick_times(),
+            placed: None,
+        }
+    }
+
+    /// Returns the column of `position`, which is made to be at least `least` by stretching the time
+    /// since the last call. The axis grows by that. Positions must come in their order, and one that
+    /// is repeated stands for the moment just after its step.
+    pub(super) fn place(&mut self, position: RunPosition, least: usize) -> usize {
+        let from = self.placed.unwrap_or(Placed {
+            moment: self.columns[0].start,
+            column: 0,
+        });
+        let to = Moment::at(position).max(from.moment.next());
+        let natural = self.index_of(to).max(from.column);
+        if natural < least {
+            let count = (least - from.column) as u64;
+            let length = (to.nanos - from.moment.nanos) / count;
+            let between = (1..count).map(|part| {
+                Moment::start_of(from.moment.nanos + part * length).max(from.moment.next())
+            });
+            let stretched = between.chain([to]).map(|start| Column {
+                start,
+                pace: Pace::Stretched,
+            });
+            self.columns.splice(from.column + 1..=natural, stretched);
+        }
+        let column = natural.max(least);
+        self.placed = Some(Placed {
+            moment: Moment::at(position),
+            column,
+        });
+        column
+    }
+
+    /// Removes columns at the end, or adds even ones.
+    pub(super) fn resize(&mut self, width: u16) {
+        self.columns.truncate(usize::from(width) + 1);
+        let mut nanos = self.columns[self.columns.len() - 1].start.nanos;
+        self.tick_times.retain(|time| *time < nanos);
+        self.columns.resize_with(usize::from(width) + 1, || {
+            nanos = nanos.saturating_add(self.scale);
+            Column {
+                start: Moment::start_of(nanos),
+                pace: Pace::Even,
+            }
+        });
+    }
+
+    pub(super) fn width(&self) -> u16 {
+        to_column(self.columns.len() - 1)
+    }
+
+    fn index_of(&self, moment: Moment) -> usize {
+        let after = self
+            .columns
+            .partition_point(|column| column.start <= moment);
+        after.saturating_sub(1).min(self.columns.len() - 2)
+    }
+
+    /// Returns the last column of a time. A time outside the axis gets the nearest column.
+    pub fn column(&self, at: SimTime) -> u16 {
+        self.column_at(RunPosition {
+            step: u64::MAX,
+            time: at,
+        })
+    }
+
+    /// Returns the column of a position. The steps of one instant may have different columns.
+    pub fn column_at(&self, position: RunPosition) -> u16 {
+        to_column(self.index_of(Moment::at(position)))
+    }
+
+    /// Returns true if `position` lies in `column` or before it.
+    pub(super) fn has_reached(&self, column: u16, position: RunPosition) -> bool {
+        Moment::at(position) < self.columns[usize::from(column) + 1].start
+    }
+
+    /// Returns the period of a column, without its end. It is empty within a stretched instant.
+    pub fn period(&self, column: u16) -> Range<SimTime> {
+        let index = usize::from(column.min(self.width() - 1));
+        SimTime(self.columns[index].start.nanos)..SimTime(self.columns[index + 1].start.nanos)
+    }
+
+    pub(super) fn pace(&self, column: u16) -> Pace {
+        self.columns[usize::from(column)].pace
+    }
+
+    pub(super) fn ticks(&self) -> Vec<Tick> {
+        let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
+        let tick = |time: &u64| Tick {
+            column: self.column(SimTime(*time)),
+            label: tick_label(*time, step),
+        };
+        self.tick_times.iter().map(tick).collect()
+    }
+}
+
+impl Division {
+    fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
         let is_busy_at_once = busy
             .first()
             .is_some_and(|first| first.start <= period.start);
@@ -125,30 +318,8 @@ impl TimeAxis {
         }
     }
 
-    pub(super) fn width(&self) -> u16 {
-        to_column(self.starts.len() - 1)
-    }
-
-    /// Returns the column of a time. A time outside the axis gets the nearest column.
-    pub fn column(&self, at: SimTime) -> u16 {
-        let after = self.starts.partition_point(|start| *start <= at.as_nanos());
-        to_column(after.saturating_sub(1)).min(self.width() - 1)
-    }
-
-    /// Returns the period of a column, without its end.
-    pub fn period(&self, column: u16) -> Range<SimTime> {
-        let index = usize::from(column.min(self.width() - 1));
-        SimTime(self.starts[index])..SimTime(self.starts[index + 1])
-    }
-
-    pub(super) fn is_idle(&self, column: u16) -> bool {
-        self.idle
-            .iter()
-            .any(|columns| columns.contains(&usize::from(column)))
-    }
-
-    /// Returns ticks at round times. A stretch without a round time has one at its beginning.
-    pub(super) fn ticks(&self) -> Vec<Tick> {
+    /// Returns round times. A stretch without a round time has a tick at its beginning.
+    fn tick_times(&self) -> Vec<u64> {
         let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
         let width = self.starts.len() - 1;
         let firsts = std::iter::once(0).chain(self.idle.iter().map(|idle| idle.end));
@@ -166,10 +337,7 @@ impl TimeAxis {
             if times.is_empty() {
                 times.push(from);
             }
-            ticks.extend(times.into_iter().map(|time| Tick {
-                column: self.column(SimTime(time)),
-                label: tick_label(time, step),
-            }));
+            ticks.extend(times);
         }
         ticks
     }
@@ -279,12 +447,26 @@ mod tests {
                 times.push(SimTime(end));
             }
             let busy: Vec<_> = times.chunks_exact(2).map(|pair| pair[0]..pair[1]).collect();
-            let axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
+            let mut axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
             prop_assert_eq!(axis.width(), width);
-            prop_assert!(axis.starts.is_sorted());
+            prop_assert!(axis.columns.is_sorted_by_key(|column| column.start));
             prop_assert!(axis.ticks().len() <= usize::from(width));
-            for time in times {
+            for &time in &times {
                 prop_assert!(axis.period(axis.column(time)).contains(&time), "{time:?}");
+            }
+
+            let mut placed: Vec<(RunPosition, usize)> = Vec::new();
+            let mut least = 0;
+            for (step, time) in (1..).zip(times) {
+                let position = RunPosition { step, time };
+                let column = axis.place(position, least);
+                prop_assert!(column >= least);
+                placed.push((position, column));
+                least = axis.place(position, column + 3) + 1;
+            }
+            prop_assert!(axis.columns.is_sorted_by_key(|column| column.start));
+            for (position, column) in placed {
+                prop_assert_eq!(usize::from(axis.column_at(position)), column);
             }
         }
     }

@@ -22,7 +22,11 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{rows::Lane, scene::Scene};
+use super::{
+    rows::Lane,
+    scene::Scene,
+    stems::{ANSWERED, DECLINED},
+};
 
 /// Siblings beyond this number are only counted.
 const MAX_SIBLINGS: usize = 3;
@@ -68,7 +72,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
             draw_absence(scene, lane, area, buffer);
             continue;
         }
-        draw_values(scene.styles, held, status, area, buffer);
+        draw_values(scene, held, status, area, buffer);
         if stretch.columns.end > bright_end {
             let faded = stretch.columns.start.max(bright_end)..stretch.columns.end;
             fade(scene.styles, held, area_of(&faded), buffer);
@@ -79,7 +83,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
         && scene.chart.marks.is_some()
     {
         let free = area_of(&(columns.end..layout.axis.width()));
-        draw_label_behind(scene.styles, last, free, buffer);
+        draw_label_behind(scene, last, free, buffer);
     }
 }
 
@@ -103,7 +107,7 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
             .max(),
         None => Some(scene.playhead()),
     };
-    last.map_or(0, |last| scene.layout.axis.column(last.time) + 1)
+    last.map_or(0, |last| scene.last_column_of(last) + 1)
 }
 
 /// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
@@ -116,17 +120,14 @@ pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<St
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
         let mut index = 0;
         for (column, oldest) in (0..).zip(&mut shown) {
-            let end = scene.layout.axis.period(column).end;
-            while holdings
-                .get(index + 1)
-                .is_some_and(|next| next.from.time < end)
-            {
+            let has_begun = |holding: &Holding| scene.layout.axis.has_reached(column, holding.from);
+            while holdings.get(index + 1).is_some_and(has_begun) {
                 index += 1;
             }
             let Some(holding) = holdings.get(index) else {
                 break;
             };
-            let has_joined = !added.contains(&node.index()) || holding.from.time < end;
+            let has_joined = !added.contains(&node.index()) || has_begun(holding);
             if has_joined
                 && oldest.is_none_or(|other| newest_number(holding) < newest_number(other))
             {
@@ -168,8 +169,16 @@ pub(super) fn newest_number(holding: &Holding) -> Option<u32> {
 
 fn paint(area: Rect, symbol: &str, style: Style, buffer: &mut Buffer) {
     for position in area.positions() {
-        buffer[position].set_symbol(symbol).set_style(style);
+        let cell = buffer[position].set_style(style);
+        if !is_foot(cell.symbol()) {
+            cell.set_symbol(symbol);
+        }
     }
+}
+
+/// Returns true for the end of a stem. These are drawn first, so that the labels can avoid them.
+fn is_foot(symbol: &str) -> bool {
+    matches!(symbol, ANSWERED | DECLINED)
 }
 
 /// Returns the row of a ribbon that has its label.
@@ -187,14 +196,19 @@ fn draw_label<'a>(
     area: Rect,
     buffer: &mut Buffer,
 ) -> bool {
-    let Some(label) = labels
-        .into_iter()
-        .find(|label| label.width() <= usize::from(area.width))
-    else {
-        return false;
-    };
-    label.render(label_row(area), buffer);
-    true
+    let row = label_row(area);
+    for label in labels {
+        let width = cells(label.width());
+        // A foot may stand in the padding with which the stretch begins.
+        let is_free = |x: &u16| {
+            ((*x).max(row.x + 1)..x + width).all(|x| !is_foot(buffer[(x, row.y)].symbol()))
+        };
+        if let Some(x) = (row.x..(row.right() + 1).saturating_sub(width)).find(is_free) {
+            label.render(Rect { x, width, ..row }, buffer);
+            return true;
+        }
+    }
+    false
 }
 
 fn draw_grey(styles: Styles<'_>, text: &str, area: Rect, buffer: &mut Buffer) {
@@ -211,7 +225,10 @@ fn draw_absence(scene: Scene<'_>, lane: &Lane, area: Rect, buffer: &mut Buffer) 
     let simulation = scene.snapshot.run.simulation();
     let mut nodes = lane.nodes.iter();
     if nodes.any(|node| simulation.is_owner(*node, scene.snapshot.focus)) {
-        return draw_grey(scene.styles, "nothing", area, buffer);
+        let text = scene
+            .key_name
+            .map_or_else(|| "nothing".to_owned(), |key| format!("no {key}"));
+        return draw_grey(scene.styles, &text, area, buffer);
     }
     let border = scene.styles.style(ColourRole::Border);
     paint(label_row(area), "╌", border, buffer);
@@ -231,18 +248,19 @@ fn draw_crash(styles: Styles<'_>, area: Rect, buffer: &mut Buffer) {
 }
 
 fn draw_values(
-    styles: Styles<'_>,
+    scene: Scene<'_>,
     held: &KeyState,
     status: NodeStatus,
     area: Rect,
     buffer: &mut Buffer,
 ) {
+    let styles = scene.styles;
     let versions = held.versions();
     if versions.len() > 1 && versions.len() <= usize::from(area.height) {
         let bands = Layout::vertical(versions.iter().map(|_| Constraint::Fill(1))).split(area);
         for (version, band) in versions.iter().zip(bands.iter()) {
             let sibling = KeyState::One(Arc::clone(version));
-            draw_values(styles, &sibling, status, *band, buffer);
+            draw_values(scene, &sibling, status, *band, buffer);
         }
         return;
     }
@@ -261,8 +279,7 @@ fn draw_values(
 
     let mut is_labelled = false;
     if area.width >= 4 {
-        let forms = [LabelForm::Full, LabelForm::Short].into_iter();
-        let labels = forms.map(|form| label(styles, held, form));
+        let labels = label_forms(scene).map(|form| label(styles, held, form));
         is_labelled = draw_label(labels, area, buffer);
     }
     // A thin line separates neighbouring values that have the same colour, or none.
@@ -287,17 +304,32 @@ fn draw_sibling_stripes(styles: Styles<'_>, held: &KeyState, area: Rect, buffer:
         let style = Style::new().fg(colour(2 * index)).bg(colour(2 * index + 1));
         paint(row, "▀", style, buffer);
     }
+    for position in area.positions() {
+        if is_foot(buffer[position].symbol()) {
+            buffer[position].set_style(styles.fill(&versions[0].value.to_string()));
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum LabelForm {
+enum LabelForm<'a> {
+    /// The value with the name of its key: `x = 1`.
+    Keyed(&'a str),
+    /// Only the value: `green`.
+    Value,
     /// The value and its version: `green v2`.
     Full,
     /// Only the version: `v2`.
     Short,
 }
 
-fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> {
+/// Returns the forms of a label, the longest first.
+fn label_forms(scene: Scene<'_>) -> [LabelForm<'_>; 3] {
+    let longest = scene.key_name.map_or(LabelForm::Full, LabelForm::Keyed);
+    [longest, LabelForm::Value, LabelForm::Short]
+}
+
+fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm<'_>) -> Line<'static> {
     let versions = held.versions();
     let chip = |version: &Version| {
         let text = label_text(version, held, form);
@@ -313,7 +345,7 @@ fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> 
 
 /// Returns the text on a ribbon. A counter or a set combines many writes, so it has no version
 /// number.
-fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
+fn label_text(version: &Version, held: &KeyState, form: LabelForm<'_>) -> String {
     let value = match version.value {
         Value::Tombstone if held.as_crdt().is_some() => "nothing".to_owned(),
         Value::Tombstone if version.is_expired() => "expired".to_owned(),
@@ -321,6 +353,8 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
         _ => compact_value(&version.value.to_string()).to_string(),
     };
     match (form, held.as_crdt()) {
+        (LabelForm::Keyed(key), _) => format!("{key} = {}", clip(&value, MAX_VALUE_WIDTH, "…")),
+        (LabelForm::Value, _) => clip(&value, MAX_VALUE_WIDTH, "…"),
         (LabelForm::Full, None) => {
             format!("{} v{}", clip(&value, MAX_VALUE_WIDTH, "…"), version.number)
         }
@@ -332,7 +366,7 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
 
 /// Writes the present value to the right of the ribbon if the value's stretch is still too short to
 /// hold a label.
-fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
+fn draw_label_behind(scene: Scene<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
     let Some(held) = &last.holding.held else {
         return;
     };
@@ -344,8 +378,9 @@ fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer:
     if has_label || last.holding.status == NodeStatus::Crashed {
         return;
     }
-    let texts = [label_text(version, held, LabelForm::Full), short];
-    let labels = texts.map(|text| Line::from(styles.span(format!(" {text}"), ColourRole::Text)));
+    let texts = label_forms(scene).map(|form| label_text(version, held, form));
+    let labels =
+        texts.map(|text| Line::from(scene.styles.span(format!(" {text}"), ColourRole::Text)));
     draw_label(labels, free, buffer);
 }
 

@@ -20,7 +20,7 @@ use ratatui::text::Span;
 use super::{
     grid::{Content, Grid, padded},
     scene::Scene,
-    wires::draw_some_wires,
+    wires::draw_wires,
 };
 
 /// The clocks of the events up to the playhead.
@@ -94,11 +94,11 @@ impl<'a> ClockLabels<'a> {
     pub(super) fn draw(&self, grid: &mut Grid<'_>) {
         let scene = self.scene;
         let has_ended = |wire: &Wire| wire.end.is_some_and(|end| scene.has_happened(end.position));
-        draw_some_wires(scene, grid, has_ended);
+        draw_wires(scene, grid, has_ended);
         for event in self.events.iter().rev() {
             self.place(event, grid);
         }
-        draw_some_wires(scene, grid, |wire| !has_ended(wire));
+        draw_wires(scene, grid, |wire| !has_ended(wire));
     }
 
     fn clock(&self, event: &ClockedEvent) -> String {

@@ -1,7 +1,7 @@
 //! The cells between the ribbons. The grid knows what each cell holds, so that lines join and
 //! texts do not cover each other.
 
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 
 use ratatui::{
     buffer::Buffer,
@@ -109,9 +109,11 @@ impl<'a> Grid<'a> {
         }
     }
 
-    pub(super) fn wall(&mut self, columns: RangeInclusive<u16>, y: u16, style: Style) {
-        for x in columns {
-            self.put(Position::new(x, y), "━", style, Content::Wall);
+    /// Draws a vertical line across a ribbon, in the ribbon's colours, unless a label is in the way.
+    pub(super) fn cross_ribbon(&mut self, at: Position) {
+        let mut around = at.x - 1..(at.x + 2).min(self.area.right());
+        if around.all(|x| matches!(self.buffer[(x, at.y)].symbol(), " " | "░")) {
+            self.buffer[at].set_symbol(symbol_of(UP | DOWN));
         }
     }
 

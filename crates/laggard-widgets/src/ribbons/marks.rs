@@ -1,4 +1,5 @@
-//! Draws the operations of clients, lost writes and freezes as marks beside the ribbons.
+//! Draws the operations of clients, lost writes and freezes as marks beside the ribbons. Where the
+//! clients have lanes, only what a bar cannot show is marked.
 
 use std::cmp::Reverse;
 
@@ -32,10 +33,17 @@ struct Mark {
 
 /// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the
 /// newest marks.
-pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
+pub(super) fn draw(
+    scene: Scene<'_>,
+    is_wanted: impl Fn(&OperationMark) -> bool,
+    grid: &mut Grid<'_>,
+) {
     let operations = scene.chart.marks.as_deref().unwrap_or_default();
     let mut marks: Vec<Mark> = Vec::new();
     for (index, mark) in operations.iter().enumerate() {
+        if !is_wanted(mark) {
+            continue;
+        }
         // An attempt that is accepted at once has one mark, which gives its number.
         let is_repetition = |earlier: &OperationMark| {
             earlier.position == mark.position && matches!(earlier.kind, MarkKind::Repeated(_))
@@ -217,7 +225,7 @@ fn place(scene: Scene<'_>, mark: &Mark, waiting: &[Mark], grid: &mut Grid<'_>) {
     if rows.gap > 1 || lane + 1 == rows.lanes.len() {
         sides.push((ribbon.end, "▲"));
     }
-    let x = scene.layout.x(mark.position.time);
+    let x = scene.layout.x_at(mark.position);
     let [full, short, none] = texts(scene, mark);
     let role = match mark.trouble {
         _ if scene.is_faded(mark.node, mark.position) => ColourRole::Dim,
@@ -229,7 +237,7 @@ fn place(scene: Scene<'_>, mark: &Mark, waiting: &[Mark], grid: &mut Grid<'_>) {
     let reserved: Vec<u16> = waiting
         .iter()
         .filter(|other| sides.len() == 1 && rows.lane_of(other.node) == Some(lane))
-        .map(|other| scene.layout.x(other.position.time))
+        .map(|other| scene.layout.x_at(other.position))
         .filter(|column| *column != x)
         .collect();
 

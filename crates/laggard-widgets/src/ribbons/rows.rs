@@ -33,13 +33,16 @@ pub struct Rows {
     pub lanes: Vec<Lane>,
     /// The number of free rows between two ribbons.
     pub(super) gap: u16,
-    /// The rows of all ribbons, with their marks.
+    /// True if each row of a ribbon shows another key.
+    pub(super) is_split_by_key: bool,
+    /// The rows of all ribbons, with their marks and the lanes of the clients.
     pub(super) all: Range<u16>,
 }
 
 impl Rows {
-    /// Arranges `nodes` from the top of `room`, which must not be empty.
-    pub(super) fn new(nodes: &[NodeId], room: Range<u16>) -> Self {
+    /// Arranges `nodes` from the top of `room`, which must not be empty. If there are several `keys`
+    /// and enough rows, a ribbon has one row for each.
+    pub(super) fn new(nodes: &[NodeId], keys: usize, room: Range<u16>) -> Self {
         let height = room.end - room.start;
         // If replicas must share ribbons, one row is kept for the note that explains this.
         let group_size = if nodes.len() <= usize::from(height) {
@@ -56,11 +59,16 @@ impl Rows {
 
         // Spare rows first widen the gaps, then thicken the ribbons, then widen the gaps again.
         let mut gap = 0;
-        let mut thickness = 1;
+        let is_split_by_key = keys > 1 && group_size == 1 && fits(1, cells(keys));
+        let mut thickness = if is_split_by_key { cells(keys) } else { 1 };
         while group_size == 1 && gap < FULL_GAP && fits(gap + 1, thickness) {
             gap += 1;
         }
-        while gap == FULL_GAP && thickness < MAX_THICKNESS && fits(gap, thickness + 1) {
+        while !is_split_by_key
+            && gap == FULL_GAP
+            && thickness < MAX_THICKNESS
+            && fits(gap, thickness + 1)
+        {
             thickness += 1;
         }
         while thickness == MAX_THICKNESS && gap < MAX_GAP && fits(gap + 1, thickness) {
@@ -87,8 +95,34 @@ impl Rows {
         Self {
             lanes,
             gap,
+            is_split_by_key,
             all: room.start..bottom,
         }
+    }
+
+    /// If the ribbons have no gaps, opens one wherever `has_wall` holds for two neighbours, as long as
+    /// they end by the row `limit`.
+    pub(super) fn open_for_walls(&mut self, limit: u16, has_wall: impl Fn(NodeId, NodeId) -> bool) {
+        if self.gap > 0 || self.lanes.iter().any(|lane| lane.nodes.len() > 1) {
+            return;
+        }
+        for lower in 1..self.lanes.len() {
+            let upper = &self.lanes[lower - 1];
+            if self.all.end < limit
+                && !upper.is_cache()
+                && has_wall(upper.nodes[0], self.lanes[lower].nodes[0])
+            {
+                for lane in &mut self.lanes[lower..] {
+                    lane.rows = lane.rows.start + 1..lane.rows.end + 1;
+                }
+                self.all.end += 1;
+            }
+        }
+    }
+
+    /// Returns the rows in which this many ribbons have room for all their wires and walls.
+    pub(super) fn full_height(ribbons: usize) -> usize {
+        1 + ribbons + ribbons.saturating_sub(1) * usize::from(FULL_GAP)
     }
 
     /// Returns the index of the lane that shows a replica.

@@ -3,14 +3,21 @@
 use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
-use laggard_sim::SimTime;
+use laggard_sim::{SharedSort, SimTime};
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 
-use super::{scene::Scene, wires};
+use super::{
+    axis::{Pace, Tick},
+    scene::Scene,
+    walls::walls,
+};
+use crate::lanes::columns::instant_mark;
 
 pub(super) const HEIGHT: u16 = 2;
+/// An instant that is stretched over this many columns gets a bracket.
+const MIN_BRACKET: usize = 3;
 
 /// A moment that the user has marked.
 #[derive(Debug, Clone, Copy)]
@@ -21,7 +28,13 @@ pub struct Bookmark {
     pub time: SimTime,
 }
 
-pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer) {
+/// Draws the ruler. `instants` has the columns of each instant at which bars begin or end.
+pub(super) fn draw(
+    scene: Scene<'_>,
+    instants: &[(SimTime, Range<usize>)],
+    bookmarks: &[Bookmark],
+    buffer: &mut Buffer,
+) {
     let layout = scene.layout;
     let y = layout.rows.all.end;
     let mut put = |x: u16, symbol: &str, role| {
@@ -30,31 +43,51 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
     };
 
     for column in 0..layout.axis.width() {
-        let symbol = if layout.axis.is_idle(column) {
-            "╌"
-        } else {
-            "─"
+        let symbol = match layout.axis.pace(column) {
+            Pace::Even => "─",
+            Pace::Compressed => "╌",
+            Pace::Stretched => "·",
         };
         put(layout.area.x + column, symbol, ColourRole::Border);
     }
-    let ticks = layout.axis.ticks();
+    let mut ticks = layout.axis.ticks();
     for tick in &ticks {
         put(layout.area.x + tick.column, "┬", ColourRole::Border);
     }
-    // Without gaps between the ribbons, partitions are drawn on the axis.
-    if layout.rows.gap == 0 {
-        for cut in wires::cuts(scene) {
-            let columns = wires::cut_columns(scene, cut);
-            let word = if columns.len() > 13 {
-                "━ partition "
-            } else {
-                "×"
-            };
-            let mut letters = word.chars();
-            for x in columns {
-                let symbol = letters.next().unwrap_or('━');
-                put(x, &symbol.to_string(), ColourRole::Trouble);
-            }
+    for (time, columns) in instants
+        .iter()
+        .filter(|(_, columns)| columns.len() >= MIN_BRACKET)
+    {
+        let column = cells(columns.start);
+        put(
+            layout.area.x + column,
+            &instant_mark(columns.len()),
+            ColourRole::Dim,
+        );
+        ticks.retain(|tick| {
+            usize::from(tick.column) + tick.label.width() < columns.start
+                || usize::from(tick.column) >= columns.end
+        });
+        let time = short_duration(time.since(SimTime::ZERO));
+        ticks.retain(|tick| tick.label != time);
+        let label = format!("at {time}");
+        ticks.push(Tick {
+            column: column + cells(columns.len().saturating_sub(label.width()) / 2),
+            label,
+        });
+    }
+    ticks.shared_sort_by_key(|tick| tick.column);
+    for wall in walls(scene).iter().filter(|wall| wall.row == y) {
+        put(
+            wall.columns.start,
+            &wall.symbol().repeat(wall.columns.len()),
+            ColourRole::Trouble,
+        );
+        let name = format!(" {} ", wall.name(scene));
+        if wall.columns.len() > name.width() + 2 {
+            put(wall.columns.start + 1, &name, ColourRole::Trouble);
+        } else {
+            put(wall.columns.start, "×", ColourRole::Trouble);
         }
     }
 
@@ -88,7 +121,7 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
 fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
     let layout = scene.layout;
     let now = scene.playhead().time;
-    let x = layout.x(now);
+    let x = layout.area.x + scene.last_column_of(scene.playhead());
     let y = layout.rows.all.end;
     let is_in_past = scene.snapshot.is_in_past() && !scene.snapshot.has_question();
     if !is_in_past {
@@ -100,7 +133,7 @@ fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
     let accent = scene.styles.style(ColourRole::Accent);
     for row in layout.rows.all.clone() {
         let mut around = x - 1..(x + 2).min(layout.area.right());
-        let is_blank = around.all(|x| buffer[(x, row)].symbol() == " ");
+        let is_blank = around.all(|x| buffer[(x, row)] == Cell::EMPTY);
         if is_blank && !layout.rows.is_ribbon(row) {
             buffer.set_string(x, row, "╎", accent);
         }

@@ -1,10 +1,12 @@
 //! The data and the layout that all parts of the timeline share.
 
+use std::collections::BTreeMap;
+
 use laggard_live::{
     Snapshot,
     chart::{CausalPast, KeyChart},
 };
-use laggard_sim::{NodeId, RunPosition, SimTime};
+use laggard_sim::{NodeId, OperationId, RunPosition, SimTime};
 use laggard_term::theme::Styles;
 use ratatui::layout::{Position, Rect};
 
@@ -19,12 +21,19 @@ pub struct RibbonsLayout {
     pub axis: TimeAxis,
     /// The rows of each ribbon.
     pub rows: Rows,
+    /// The bar of each operation that has one.
+    pub bars: BTreeMap<OperationId, Rect>,
 }
 
 impl RibbonsLayout {
-    /// Returns the screen column of a time.
+    /// Returns the last screen column of a time.
     pub fn x(&self, at: SimTime) -> u16 {
         self.area.x + self.axis.column(at)
+    }
+
+    /// Returns the screen column of a position.
+    pub fn x_at(&self, position: RunPosition) -> u16 {
+        self.area.x + self.axis.column_at(position)
     }
 
     /// Returns the replica whose ribbon is at a position.
@@ -52,11 +61,26 @@ pub(super) struct Scene<'a> {
     pub(super) hidden: Option<NodeId>,
     /// The highlighted causal past. Everything outside it is faded.
     pub(super) causes: Option<&'a CausalPast>,
+    /// The name of the chart's key, if the timeline shows several.
+    pub(super) key_name: Option<&'a str>,
 }
 
 impl Scene<'_> {
     pub(super) fn playhead(&self) -> RunPosition {
         self.snapshot.run.position()
+    }
+
+    /// Returns the last column in which nothing after `position` has happened, or else its own.
+    pub(super) fn last_column_of(&self, position: RunPosition) -> u16 {
+        let axis = &self.layout.axis;
+        if position == self.end {
+            return axis.column(position.time);
+        }
+        let next = axis.column_at(RunPosition {
+            step: position.step + 1,
+            ..position
+        });
+        axis.column_at(position).max(next.saturating_sub(1))
     }
 
     /// Returns how many marks, or wires, can be drawn before they become too dense to read.

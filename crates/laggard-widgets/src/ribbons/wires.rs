@@ -1,9 +1,8 @@
-//! Draws messages as wires between the ribbons, and partitions as lines that stop them.
+//! Draws messages as wires between the ribbons. The network checks a cut when a message is due, so a
+//! wire stays on its sender's side of a wall until it is dropped there or passes after the heal.
 
-use std::ops::RangeInclusive;
-
-use laggard_live::chart::{Cut, Wire};
-use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
+use laggard_live::chart::Wire;
+use laggard_sim::{DropReason, SharedSort};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{layout::Position, style::Style, text::Span};
 
@@ -11,112 +10,34 @@ use super::{
     grid::{Content, Grid, padded},
     rows::Rows,
     scene::Scene,
+    walls::{Wall, walls},
 };
 use crate::junction::{DOWN, LEFT, RIGHT, UP};
 
-/// Returns the partitions that have begun.
-pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
-    scene
-        .chart
-        .cuts
-        .iter()
-        .filter(move |cut| scene.has_happened(cut.from))
-}
-
-pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {
-    let end = cut.to.filter(|to| scene.has_happened(*to));
-    scene.layout.x(cut.from.time)..=scene.layout.x(end.unwrap_or(scene.end).time)
-}
-
-/// Returns the indexes of the lanes below which the line of a partition is drawn.
-fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
-    let rows = &scene.layout.rows;
-    match cut.shape {
-        PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
-            match (rows.lane_of(from), rows.lane_of(to)) {
-                (Some(from), Some(to)) => vec![from.min(to)],
-                _ => Vec::new(),
-            }
-        }
-        PartitionShape::Groups(_)
-        | PartitionShape::GroupsWithClients { .. }
-        | PartitionShape::Isolate(_)
-        | PartitionShape::Clients(_) => {
-            let node = |lane: usize| rows.lanes[lane].nodes[0];
-            let uppers = 0..rows.lanes.len().saturating_sub(1);
-            let is_cut = |upper: &usize| {
-                !rows.lanes[*upper].is_cache() && cut.shape.blocks(node(*upper), node(upper + 1))
-            };
-            uppers.filter(is_cut).collect()
-        }
-    }
-}
-
-pub(super) fn draw_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
-    let style = scene.styles.style(ColourRole::Trouble);
-    for cut in cuts(scene) {
-        for upper in lanes_above(scene, cut) {
-            let row = scene.layout.rows.wall_row(upper);
-            grid.wall(cut_columns(scene, cut), row, style);
-        }
-    }
-}
-
-/// Names each partition as far to the right on its line as possible, or else beside the line.
-pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
-    let name = |node: NodeId| scene.snapshot.replica_name(node);
-    for cut in cuts(scene) {
-        let text = match cut.shape {
-            PartitionShape::Link(from, to) => format!("{} ↔ {} cut", name(from), name(to)),
-            PartitionShape::OneWay { from, to } => format!("{} → {} cut", name(from), name(to)),
-            PartitionShape::Groups(_)
-            | PartitionShape::GroupsWithClients { .. }
-            | PartitionShape::Isolate(_)
-            | PartitionShape::Clients(_) => "partition".to_owned(),
-        };
-        let (first, last) = cut_columns(scene, cut).into_inner();
-        for upper in lanes_above(scene, cut) {
-            let row = scene.layout.rows.wall_row(upper);
-            let label = padded([scene.styles.span(&text, ColourRole::Trouble)]);
-            let width = cells(label.width());
-            let is_wall =
-                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Wall);
-            let is_free =
-                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Free);
-            let on_line = (first + 1..last.saturating_sub(width)).rfind(is_wall);
-            let beside = [first.saturating_sub(width), last + 1]
-                .into_iter()
-                .find(is_free);
-            if let Some(x) = on_line.or(beside) {
-                grid.text(x, row, &label);
-            }
-        }
-    }
-}
-
-/// Draws the wires unless there are too many. Of two wires that would overlap, the first is drawn.
-pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
-    draw_some_wires(scene, grid, |_| true);
-}
-
-/// Draws those of the wires for which `is_wanted` returns true.
-pub(super) fn draw_some_wires(
+/// Draws the wires for which `is_wanted` returns true. Of two that would overlap, the first is drawn.
+/// Returns false if they are too many to be drawn.
+pub(super) fn draw_wires(
     scene: Scene<'_>,
     grid: &mut Grid<'_>,
     is_wanted: impl Fn(&Wire) -> bool,
-) {
+) -> bool {
     let Some(ended) = &scene.chart.wires else {
-        return;
+        return false;
     };
 
     let all = ended.iter().chain(&scene.chart.in_flight);
-    let wires: Vec<&Wire> = all.filter(|wire| is_shown(scene, wire)).collect();
+    let wires: Vec<&Wire> = all
+        .filter(|wire| is_shown(scene, wire) && is_wanted(wire))
+        .collect();
     if wires.len() > scene.capacity() {
-        return;
+        return false;
     }
+    let walls = walls(scene);
     let mut routes: Vec<Route> = Vec::new();
-    let wanted = wires.into_iter().filter(|wire| is_wanted(wire));
-    for route in wanted.filter_map(|wire| Route::of(scene, wire)) {
+    for route in wires
+        .into_iter()
+        .filter_map(|wire| Route::of(scene, wire, &walls))
+    {
         match routes.iter_mut().find(|other| other.can_carry(&route)) {
             Some(other) => other.destinations.extend(route.destinations),
             None => routes.push(route),
@@ -125,6 +46,7 @@ pub(super) fn draw_some_wires(
     for route in routes {
         route.draw(grid);
     }
+    true
 }
 
 /// Returns true if a message has been sent, and neither of its ends is hidden by a question.
@@ -168,14 +90,15 @@ fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
     let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_gap).collect();
     tracks.push(tip_index);
 
-    // In earlier gaps, a wire avoids the row above each ribbon, which is needed for marks.
+    // In earlier gaps, the row above each ribbon is the last resort, because marks need it.
     let is_spare = |index: &usize| is_in_gap(index) && !rows.is_ribbon(path[*index] + 1);
     tracks.extend((0..tip_index).rev().filter(is_spare));
+    tracks.extend((0..tip_index).rev().filter(is_in_gap));
     tracks
 }
 
 impl Route {
-    fn of(scene: Scene<'_>, wire: &Wire) -> Option<Self> {
+    fn of(scene: Scene<'_>, wire: &Wire, walls: &[Wall<'_>]) -> Option<Self> {
         let layout = scene.layout;
         let from = layout.rows.lane_of(wire.from)?;
         let to = layout.rows.lane_of(wire.to)?;
@@ -190,12 +113,13 @@ impl Route {
 
         let end = wire.end.filter(|end| scene.has_happened(end.position));
         let dropped = end.and_then(|end| end.dropped);
-        if let Some(DropReason::Partition(id)) = dropped
-            && let Some(cut) = cuts(scene).find(|cut| cut.id == id)
-        {
-            let uppers = lanes_above(scene, cut).into_iter();
-            let walls: Vec<u16> = uppers.map(|upper| layout.rows.wall_row(upper)).collect();
-            if let Some(index) = rows.iter().position(|row| walls.contains(row)) {
+        if let Some(DropReason::Partition(id)) = dropped {
+            let has_wall = |row: &u16| {
+                walls
+                    .iter()
+                    .any(|wall| wall.cut.id == id && wall.row == *row)
+            };
+            if let Some(index) = rows.iter().position(has_wall) {
                 rows.truncate(index + 1);
             }
         }
@@ -243,9 +167,9 @@ impl Route {
                 destinations.push(scene.snapshot.replica_name(wire.to).to_owned());
             }
         }
-        Some(Self {
-            first_column: layout.x(wire.sent.time),
-            last_column: layout.x(end.map_or(scene.end.time, |end| end.position.time)),
+        let route = Self {
+            first_column: layout.x_at(wire.sent),
+            last_column: end.map_or(layout.x(scene.end.time), |end| layout.x_at(end.position)),
             tracks,
             destinations,
             rows,
@@ -253,7 +177,34 @@ impl Route {
             ahead,
             style,
             tip,
-        })
+        };
+        route.avoiding(walls, wire)
+    }
+
+    /// Removes the tracks on which the wire would cross a wall, or wait beyond one that may still drop
+    /// it. Returns `None` if even its tip would lie on a wall that it has passed.
+    fn avoiding(mut self, walls: &[Wall<'_>], wire: &Wire) -> Option<Self> {
+        for wall in walls {
+            let Some(index) = self.rows.iter().position(|row| *row == wall.row) else {
+                continue;
+            };
+            let is_meanwhile =
+                wall.columns.start <= self.last_column && self.first_column < wall.columns.end;
+            if !is_meanwhile || !(wall.is_whole() || wall.blocks(wire.from, wire.to)) {
+                continue;
+            }
+            self.tracks.retain(|track| *track < index);
+            if let Some(tip) = self.tip
+                && wall.columns.contains(&self.last_column)
+            {
+                if index + 1 < self.rows.len() {
+                    self.tracks.clear();
+                } else if !tip.is_dropped {
+                    return None;
+                }
+            }
+        }
+        Some(self)
     }
 
     /// Returns true if two messages in flight left together, so that one arrow can name both ends.

@@ -5,15 +5,17 @@
 //!  read level ONE                      │    read level QUORUM
 //! 1 ams       2 lon       3 nyc        │   1 ams       2 lon       3 nyc
 //! ░░░ 150 ░░░ ░░░ 150 ░░░ ░░░ 100 ░░░  │   ░░░ 150 ░░░ ░░░ 150 ░░░ ░░░ 100 ░░░
+//! Ben [read 100] STALE        at once  │   Ben [read 150]                  4 s
 //! stale reads                       1  │   stale reads                       0
 //! ```
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{Comparison, ComparisonKind, Snapshot};
-use laggard_sim::{OperationOutcome, SharedSort, SimTime, action::OperationKind};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{OperationOutcome, SharedSort, SimDuration, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
-use laggard_widgets::{cluster::ClusterPicture, spacing::row_if};
+use laggard_widgets::{cluster::ClusterPicture, lanes::single_bar, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -36,12 +38,20 @@ const GUTTER: u16 = 5;
 /// The rows that a run's picture needs for clients, names and low cards. Figures are left out if
 /// they would leave the picture fewer rows.
 const MIN_PICTURE_HEIGHT: u16 = 7;
+/// The rows of the lowest cards, which the operations leave to the picture.
+const LOW_PICTURE_HEIGHT: u16 = 2;
+const MAX_OPERATIONS: usize = 4;
+/// Figures follow the operations while both take no more than this many rows.
+const SUMMARY_ROWS: u16 = 3;
+const MAX_NAME_WIDTH: usize = 8;
 
 /// Both runs of a comparison. Its state receives the areas of this run's cards.
 pub(crate) struct ComparisonPicture<'a> {
     ui: &'a Ui,
     sides: [Side<'a>; 2],
     notes: Vec<String>,
+    /// The listed operations, by their numbers among those that commands have submitted.
+    listed: Vec<usize>,
 }
 
 /// One of the two runs.
@@ -78,6 +88,36 @@ impl<'a> ComparisonPicture<'a> {
             ui,
             sides,
             notes: notes(comparison),
+            listed: listed_operations(snapshot, &comparison.other),
+        }
+    }
+
+    /// Draws the last of the listed operations, each with its client, its verdict and its duration.
+    fn render_operations(&self, snapshot: &Snapshot, area: Rect, buffer: &mut Buffer) {
+        let styles = self.ui.styles();
+        let all = commanded_operations(snapshot);
+        let numbers = &self.listed[self.listed.len() - usize::from(area.height)..];
+        let shown: Vec<_> = numbers
+            .iter()
+            .filter_map(|number| all.get(*number).copied())
+            .collect();
+        for (operation, row) in shown.iter().zip(area.rows()) {
+            let name = clip(&snapshot.client_name(operation.client), MAX_NAME_WIDTH, "…");
+            let mut line = Line::from(styles.span(format!("{name} "), ColourRole::Title));
+            let width = usize::from(row.width).saturating_sub(line.width());
+            line.extend(single_bar(snapshot, operation, &shown, width, styles));
+            let duration = match operation
+                .returned
+                .map(|end| end.time().since(operation.invoked.time()))
+            {
+                None => "waits".to_owned(),
+                Some(SimDuration::ZERO) => "at once".to_owned(),
+                Some(duration) => format!("took {}", short_duration(duration)),
+            };
+            if line.width() + duration.width() < row.width.into() {
+                Line::from(duration).right_aligned().render(row, buffer);
+            }
+            line.render(row, buffer);
         }
     }
 
@@ -87,10 +127,20 @@ impl<'a> ComparisonPicture<'a> {
         let spare = area
             .height
             .saturating_sub(1 + 2 * blank + MIN_PICTURE_HEIGHT);
-        let figure_rows = cells(side.figures.len()).min(spare);
-        let [title, picture, figures] = Layout::vertical([Length(1), Fill(1), Length(figure_rows)])
-            .spacing(blank)
-            .areas(area);
+        let room = area
+            .height
+            .saturating_sub(1 + 2 * blank + LOW_PICTURE_HEIGHT);
+        let operation_rows = cells(self.listed.len()).min(room);
+        let figure_rows = cells(side.figures.len())
+            .min(SUMMARY_ROWS.saturating_sub(operation_rows).max(1))
+            .min(spare.saturating_sub(operation_rows));
+        let [title, picture, summary] =
+            Layout::vertical([Length(1), Fill(1), Length(operation_rows + figure_rows)])
+                .spacing(blank)
+                .areas(area);
+        let [operations, figures] =
+            Layout::vertical([Length(operation_rows), Fill(1)]).areas(summary);
+        self.render_operations(side.snapshot, operations, buffer);
 
         let text = clip(&side.title, usize::from(area.width.saturating_sub(2)), "…");
         let label = styles.span(format!(" {text} "), ColourRole::Title);
@@ -166,6 +216,39 @@ impl StatefulWidget for ComparisonPicture<'_> {
         self.render_side(&self.sides[0], areas[0], buffer, cards);
         self.render_side(&self.sides[1], areas[1], buffer, &mut Vec::new());
     }
+}
+
+fn commanded_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
+    let operations = snapshot.operations.operations.iter();
+    operations
+        .filter(|operation| !operation.by_workload)
+        .collect()
+}
+
+/// Returns the numbers of the operations of this run's latest anomaly, and of the latest others. A
+/// lesson's own comparison lists none, because its sentences speak of the figures.
+fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<usize> {
+    let is_scripted = this
+        .script
+        .focus
+        .as_ref()
+        .is_some_and(|focus| focus.comparison.is_some());
+    if is_scripted
+        || [this, other]
+            .iter()
+            .any(|run| run.operations.operations.forgotten() > 0)
+    {
+        return Vec::new();
+    }
+    let all = commanded_operations(this);
+    let involved = this
+        .latest_commanded_incident()
+        .map_or_else(Vec::new, |incident| incident.operations);
+    let mut numbers: Vec<usize> = (0..all.len()).rev().collect();
+    numbers.shared_sort_by_key(|number| !involved.contains(&all[*number].op));
+    numbers.truncate(MAX_OPERATIONS);
+    numbers.sort_unstable();
+    numbers
 }
 
 /// Returns the titles of this run and of the other one.

@@ -1,51 +1,53 @@
 //! The texts on and above the bar of one operation.
 
-use laggard_live::Snapshot;
-use laggard_run::{
-    check::run_history::{Point, RunOperation},
-    script::LessonPrompt,
-};
+use laggard_live::{IncidentKind, Snapshot};
+use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 use unicode_width::UnicodeWidthStr;
 
+use super::verdict::{Verdict, failure_word};
 use crate::cluster::waiting_time;
 
 /// A longer value is clipped before an older operation gives way.
 const LONG_VALUE_WIDTH: usize = 20;
 /// The columns of a bar beside its text.
 const PADDING: usize = 2;
-const STALE: &str = "STALE";
+/// Every caption has room for a verdict of this width.
+const SHORT_VERDICT_WIDTH: usize = 5;
 
 /// How much room the bars take.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(crate) enum Form {
     /// The caption also says who answered and how long that took.
     Detailed,
     /// The value is on the bar, and a caption above it has the rest.
     Full,
     /// Long values are clipped, and a successful operation has no consistency level.
     Brief,
+    /// Everything is on the bar: `write x = 1`.
+    Inline,
     /// Without a caption, for a low area: `W x=1`.
     Flat,
 }
 
-impl Form {
-    pub(super) const ALL: [Self; 4] = [Self::Detailed, Self::Full, Self::Brief, Self::Flat];
-}
-
-pub(super) struct Bar<'a> {
-    pub(super) operation: &'a RunOperation,
+pub(crate) struct Bar<'a> {
+    pub(crate) operation: &'a RunOperation,
     /// The bar begins just before the point of the history with this number.
-    pub(super) start: u64,
+    pub(crate) start: u64,
     /// The number of the point of the answer. An open bar has none.
-    pub(super) end: Option<u64>,
+    pub(crate) end: Option<u64>,
     /// The value that decides the colour. It is empty for a grey bar.
     colour: String,
     text: String,
+    /// What the client waits for. It follows the text if the bar is long enough.
+    wait: Option<String>,
     caption: Option<Caption>,
+    /// The verdict for which room is kept, in the caption or else at the end of the bar.
+    pub(crate) verdict: Option<Verdict>,
+    pub(crate) is_faded: bool,
 }
 
 struct Caption {
@@ -56,12 +58,11 @@ struct Caption {
     remark: Option<String>,
     /// Why the client has no OK and no value.
     failure: Option<&'static str>,
-    verdict: Option<&'static str>,
 }
 
 impl<'a> Bar<'a> {
     /// Returns the bar of `operation`, which is one of the `shown` operations.
-    pub(super) fn new(
+    pub(crate) fn new(
         snapshot: &Snapshot,
         operation: &'a RunOperation,
         shown: &[&RunOperation],
@@ -72,17 +73,30 @@ impl<'a> Bar<'a> {
         let key = has_other_keys.then(|| snapshot.key_name(operation.key));
         let mut text = match form {
             Form::Detailed | Form::Full => value.clone(),
-            Form::Brief | Form::Flat => clip(&value, LONG_VALUE_WIDTH, "…"),
+            Form::Brief | Form::Inline | Form::Flat => clip(&value, LONG_VALUE_WIDTH, "…"),
         };
         let mut caption = None;
-        if form == Form::Flat {
+        if form == Form::Inline {
+            text = match key {
+                Some(key) if verb == "delete" => format!("{verb} {key}"),
+                Some(key) if matches!(*operation.act, KeyOperation::Update(_)) => {
+                    format!("{key}: {verb} {text}")
+                }
+                Some(key) => format!("{verb} {key} = {text}"),
+                None if verb == "delete" => verb.to_owned(),
+                None => format!("{verb} {text}"),
+            };
+            if does_level_matter(operation, shown, form) {
+                text = format!("{text} at {}", operation.level);
+            }
+        } else if form == Form::Flat {
             let verb = match verb {
                 "read" => "R",
                 "write" => "W",
                 other => other,
             };
             let subject = key.map_or_else(|| text.clone(), |key| format!("{key}={text}"));
-            text = join([verb, &subject].into_iter().chain(failure(operation)), " ");
+            text = format!("{verb} {subject}");
         } else {
             let mut details = key.map_or_else(String::new, |key| format!(" {key}"));
             let has_level = does_level_matter(operation, shown, form);
@@ -103,26 +117,36 @@ impl<'a> Bar<'a> {
                 details,
                 remark,
                 failure: failure(operation),
-                verdict: verdict(snapshot, operation),
             });
         }
-        let is_refused = operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_refusal);
+        let failure = operation.answer.as_ref().and_then(failure_word);
         Self {
             operation,
             start: operation.start_among(shown),
             end: operation.returned.map(|point| point.order),
-            colour: if is_refused { String::new() } else { value },
+            colour: colour(operation),
             text,
+            wait: if form == Form::Inline {
+                wait_text(snapshot, operation)
+            } else {
+                None
+            },
+            verdict: failure.filter(|_| caption.is_none()).map(Verdict::alarm),
             caption,
+            is_faded: false,
         }
     }
 
     /// Returns the least width of the bar.
-    pub(super) fn body_width(&self) -> usize {
-        self.text.width() + PADDING + self.tip().width()
+    pub(crate) fn body_width(&self) -> usize {
+        let verdict = self
+            .verdict_on_body()
+            .map_or(0, |verdict| verdict.word.width() + PADDING);
+        self.text.width() + PADDING + self.tip().width() + verdict
+    }
+
+    fn verdict_on_body(&self) -> Option<&Verdict> {
+        self.verdict.as_ref().filter(|_| self.caption.is_none())
     }
 
     fn tip(&self) -> &'static str {
@@ -134,54 +158,126 @@ impl<'a> Bar<'a> {
     }
 
     /// Returns the bar in `width` columns, which must be at least [`Self::body_width`].
-    pub(super) fn body(&self, width: usize, styles: Styles<'_>) -> Span<'static> {
-        let spare = width - self.body_width();
-        let [left, right] = [spare / 2, spare.div_ceil(2)].map(|count| " ".repeat(count));
-        styles.chip(
-            &self.colour,
-            [left.as_str(), &self.text, &right, self.tip()].concat(),
-        )
+    pub(crate) fn body(&self, width: usize, styles: Styles<'_>) -> Line<'static> {
+        let mut spare = width - self.body_width();
+        let wait = self
+            .wait
+            .as_deref()
+            .filter(|wait| wait.width() <= spare)
+            .unwrap_or_default();
+        spare -= wait.width();
+        // The text of a bar without a caption stays in place while the bar grows.
+        let indent = if self.caption.is_some() { spare / 2 } else { 0 };
+        let [left, right] = [indent, spare - indent].map(|count| " ".repeat(count));
+        let label = [left.as_str(), &self.text, wait, &right, self.tip()].concat();
+        let mut line = Line::from(if self.is_faded {
+            styles.faded_chip(&self.colour, label)
+        } else {
+            styles.chip(&self.colour, label)
+        });
+        line.extend(
+            self.verdict_on_body()
+                .map(|verdict| verdict.span(" ", styles)),
+        );
+        line
     }
 
-    /// Returns the least width of the caption. It does not depend on the verdict, so that no bar
-    /// moves when a question is answered.
-    pub(super) fn caption_width(&self) -> usize {
+    /// Returns the least width of the caption.
+    pub(crate) fn caption_width(&self) -> usize {
         self.caption.as_ref().map_or(0, |caption| {
-            let failure = caption.failure.map_or(0, |word| word.len() + 1);
+            let verdict = self.verdict.as_ref().map(|verdict| verdict.word.as_str());
+            let word = verdict
+                .or(caption.failure)
+                .map_or(0, |word| word.width() + 1);
             let words = match &caption.remark {
-                Some(remark) => caption.verb.len() + failure.max(STALE.len() + 1) + remark.width(),
-                None => caption.verb.len().max(STALE.len()) + failure,
+                Some(remark) => {
+                    caption.verb.len() + word.max(SHORT_VERDICT_WIDTH + 1) + remark.width()
+                }
+                None => caption.verb.len().max(SHORT_VERDICT_WIDTH) + word,
             };
             words + caption.details.width()
         })
     }
 
-    /// Returns the caption. A verdict replaces the verb if both would need more than `width`.
-    pub(super) fn caption(&self, width: usize, styles: Styles<'_>) -> Line<'static> {
+    /// Returns the caption in at most `width` columns. A verdict may replace the verb, and a stale
+    /// read is only called so if a longer verdict has no room.
+    pub(crate) fn caption(
+        &self,
+        verdict: Option<&Verdict>,
+        width: usize,
+        styles: Styles<'_>,
+    ) -> Line<'static> {
         let Some(Caption {
             verb,
             details,
             remark,
             failure,
-            verdict,
         }) = &self.caption
         else {
             return Line::default();
         };
-        let mut line = Line::from(styles.span(format!("{verb}{details}"), ColourRole::Text));
-        if let Some(word) = failure.or(*verdict) {
-            line += styles.span(format!(" {word}"), ColourRole::Trouble);
-            if line.width() > width {
-                return styles
-                    .span(format!("{word}{details}"), ColourRole::Trouble)
-                    .into();
+        let role = if self.is_faded {
+            ColourRole::Dim
+        } else {
+            ColourRole::Text
+        };
+        let plain = Line::from(styles.span(format!("{verb}{details}"), role));
+        let mut words = Vec::new();
+        if let Some(verdict) = verdict {
+            words.push(verdict.span("", styles));
+            if self.operation.staleness.is_some() {
+                words.push(Verdict::alarm(IncidentKind::StaleRead.word()).span("", styles));
             }
         }
-        if let Some(remark) = remark {
+        words.extend(failure.map(|word| styles.span(word, ColourRole::Trouble)));
+
+        let mut forms = words.into_iter().flat_map(|word| {
+            [
+                plain.clone() + styles.span(" ", role) + word.clone(),
+                Line::from(word) + styles.span(details, role),
+            ]
+        });
+        let mut line = forms
+            .find(|line| line.width() <= width)
+            .unwrap_or_else(|| plain.clone());
+        if let Some(remark) = remark
+            && line.width() + remark.width() <= width
+        {
             line += styles.span(remark, ColourRole::Dim);
         }
         line
     }
+}
+
+/// Returns the value that decides the colour of an operation. It is empty if it was refused.
+pub(crate) fn colour(operation: &RunOperation) -> String {
+    if operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_refusal)
+    {
+        return String::new();
+    }
+    let (_, value) = verb_and_value(operation);
+    value
+}
+
+/// Returns what the client of an operation lacks, or lacked when it gave up: `: 1 of 2 answered`.
+fn wait_text(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
+    if let Some(message) = snapshot.lost_message(operation) {
+        return Some(format!(": {} lost", message.name()));
+    }
+    let (received, required) = match operation.answer {
+        None => {
+            let answers = snapshot.wait_of(operation).answers?;
+            (answers.received, answers.required)
+        }
+        Some(OperationOutcome::TimedOut {
+            received, required, ..
+        }) if required > 1 => (received.into(), required.into()),
+        Some(_) => return None,
+    };
+    Some(format!(": {received} of {required} answered"))
 }
 
 /// Returns the replicas that answered a read, if there were several.
@@ -196,7 +292,7 @@ fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
 }
 
 /// Returns what a bar shows as a sentence: `Ann: write x, 7. Requested at 0s, answered at 2s.`
-pub(super) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
+pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
     let (verb, value) = verb_and_value(operation);
     let began = operation.invoked.time();
     let end = match operation.returned.map(Point::time) {
@@ -237,31 +333,8 @@ fn verb_and_value(operation: &RunOperation) -> (&'static str, String) {
 fn failure(operation: &RunOperation) -> Option<&'static str> {
     match &operation.answer {
         None => Some("still open"),
-        Some(outcome) if outcome.is_ok() => None,
-        Some(OperationOutcome::TimedOut { .. }) => Some("TIMEOUT"),
-        Some(outcome) if outcome.last_answer().is_refusal() => Some("REFUSED"),
-        Some(_) => Some("NO ANSWER"),
+        Some(outcome) => failure_word(outcome),
     }
-}
-
-/// Returns what the checkers have found, unless a question is open or the script is leading up
-/// to one.
-fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'static str> {
-    let step = snapshot.script.focus.as_ref()?.step;
-    let mut coming = snapshot.scenario.script.iter().skip(step);
-    let prompt = coming.find_map(LessonPrompt::of);
-    if snapshot.has_question() || matches!(prompt, Some(LessonPrompt::Question { .. })) {
-        return None;
-    }
-    if operation.staleness.is_some() {
-        return Some(STALE);
-    }
-    let write = operation.write()?;
-    snapshot
-        .losses
-        .iter()
-        .any(|loss| loss.write == write)
-        .then_some("LOST")
 }
 
 /// Returns true if operations of this kind and key differ in their level. A shorter form names it
@@ -274,7 +347,7 @@ fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation], form: Fo
     let has_failure =
         alike.any(|other| other.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
     match form {
-        Form::Detailed => differs,
+        Form::Detailed | Form::Inline => differs,
         Form::Full => differs && has_failure,
         Form::Brief | Form::Flat => differs && has_failure && failure(operation).is_some(),
     }

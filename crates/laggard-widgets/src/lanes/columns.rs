@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
-use laggard_run::check::run_history::Point;
-use laggard_sim::{SharedSort, SimTime};
+use laggard_sim::{RunPosition, SharedSort, SimTime};
 
-use super::{Lane, bar::Bar};
+use super::{bar::Bar, lane::Lane};
 
 /// The least distance of two edges. It leaves a free column between bars that do not overlap.
 const MIN_STEP: usize = 2;
@@ -13,10 +12,12 @@ const MIN_STEP: usize = 2;
 const MAX_STRETCH: usize = 12;
 
 /// The places of the bars and of the marks on the axis.
-pub(super) struct Columns {
-    pub(super) bars: Vec<Range<usize>>,
+pub(crate) struct Columns {
+    pub(crate) bars: Vec<Range<usize>>,
     /// Each instant with a request or an answer, and the columns from its first to its last.
-    pub(super) instants: Vec<(SimTime, Range<usize>)>,
+    pub(crate) instants: Vec<(SimTime, Range<usize>)>,
+    /// The column after the last bar or caption.
+    pub(crate) end: usize,
 }
 
 /// The first or the last column of a bar.
@@ -25,29 +26,50 @@ struct Edge {
     order: Option<u64>,
     is_end: bool,
     bar: usize,
-    time: SimTime,
+    position: RunPosition,
     column: usize,
 }
 
 impl Columns {
     /// Spreads the bars over `room`. Returns `None` if their texts need more. Open bars end `now`.
-    pub(super) fn new(
+    pub(crate) fn new(
         bars: &[Bar<'_>],
         lanes: &[Lane],
-        now: SimTime,
+        now: RunPosition,
         room: Range<usize>,
     ) -> Option<Self> {
         let mut edges = edges(bars, now);
-        let needed = pack(&mut edges, bars, lanes);
+        let needed = pack(&mut edges, bars, lanes, |_, least| least);
         let steps = edges.len().checked_sub(1)?;
         let spare = room.len().checked_sub(needed)?.min(steps * MAX_STRETCH);
 
+        for (step, edge) in edges.iter_mut().enumerate() {
+            edge.column += room.start + spare * step / steps;
+        }
+        Some(Self::from_edges(&edges, bars, needed + room.start + spare))
+    }
+
+    /// Lets `place` choose the column of each request and answer, in the order of time. It gets the
+    /// position, and the least column that the texts allow.
+    pub(crate) fn placed(
+        bars: &[Bar<'_>],
+        lanes: &[Lane],
+        now: RunPosition,
+        place: impl FnMut(RunPosition, usize) -> usize,
+    ) -> Self {
+        let mut edges = edges(bars, now);
+        let end = pack(&mut edges, bars, lanes, place);
+        Self::from_edges(&edges, bars, end)
+    }
+
+    fn from_edges(edges: &[Edge], bars: &[Bar<'_>], end: usize) -> Self {
         let mut columns = Self {
+            end,
             bars: vec![Range::default(); bars.len()],
             instants: Vec::new(),
         };
-        for (step, edge) in edges.iter().enumerate() {
-            let column = room.start + edge.column + spare * step / steps;
+        for edge in edges {
+            let column = edge.column;
             let after = column + 1;
             if edge.is_end {
                 columns.bars[edge.bar].end = after;
@@ -55,29 +77,37 @@ impl Columns {
                 columns.bars[edge.bar].start = column;
             }
             match columns.instants.last_mut() {
-                Some((time, stretch)) if *time == edge.time => stretch.end = after,
-                _ => columns.instants.push((edge.time, column..after)),
+                Some((time, stretch)) if *time == edge.position.time => stretch.end = after,
+                _ => columns.instants.push((edge.position.time, column..after)),
             }
         }
-        Some(columns)
+        columns
+    }
+}
+
+/// Returns the mark on the axis for an instant that takes `width` columns.
+pub(crate) fn instant_mark(width: usize) -> String {
+    match width {
+        0 | 1 => "│".to_owned(),
+        _ => format!("└{}┘", "─".repeat(width - 2)),
     }
 }
 
 /// Returns the edges of all bars in the order of time.
-fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
+fn edges(bars: &[Bar<'_>], now: RunPosition) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (index, bar) in bars.iter().enumerate() {
         let request = Edge {
             order: Some(bar.start),
             is_end: false,
             bar: index,
-            time: bar.operation.invoked.time(),
+            position: bar.operation.invoked.position,
             column: 0,
         };
         let answer = Edge {
             order: bar.end,
             is_end: true,
-            time: bar.operation.returned.map_or(now, Point::time),
+            position: bar.operation.returned.map_or(now, |end| end.position),
             ..request
         };
         edges.extend([request, answer]);
@@ -87,8 +117,13 @@ fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
     edges
 }
 
-/// Puts each edge as far to the left as the texts allow. Returns the number of columns used.
-fn pack(edges: &mut [Edge], bars: &[Bar<'_>], lanes: &[Lane]) -> usize {
+/// Puts each edge as far to the left as the texts and `place` allow. Returns the columns used.
+fn pack(
+    edges: &mut [Edge],
+    bars: &[Bar<'_>],
+    lanes: &[Lane],
+    mut place: impl FnMut(RunPosition, usize) -> usize,
+) -> usize {
     let neighbours = || lanes.iter().flat_map(|lane| lane.bars.windows(2));
     let mut starts = vec![0; bars.len()];
     let mut next = 0;
@@ -105,6 +140,7 @@ fn pack(edges: &mut [Edge], bars: &[Bar<'_>], lanes: &[Lane]) -> usize {
                 let caption_end = starts[edge.bar] + bar.caption_width();
                 edge.column = edge.column.max(caption_end.saturating_sub(1));
             }
+            edge.column = place(edge.position, edge.column);
             used = used.max(edge.column + 1);
         } else {
             // A caption may be longer than its bar, but must end before the next one in its lane.
@@ -114,7 +150,7 @@ fn pack(edges: &mut [Edge], bars: &[Bar<'_>], lanes: &[Lane]) -> usize {
             let free = before.map_or(0, |earlier| {
                 starts[earlier] + bars[earlier].caption_width() + 1
             });
-            edge.column = next.max(free);
+            edge.column = place(edge.position, next.max(free));
             starts[edge.bar] = edge.column;
             used = used.max(edge.column + bar.caption_width());
         }

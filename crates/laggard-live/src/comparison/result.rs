@@ -1,0 +1,161 @@
+//! States the result of a comparison: the anomalies that only one run has, and the longer waits.
+
+use laggard_explain::{
+    is_quiescent,
+    sentences::{guarantee_text, short_duration},
+    why_never,
+};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::{
+    OperationOutcome, SharedSort,
+    action::{Condition, OperationKind},
+};
+use laggard_support::text::pluralize;
+
+use crate::{
+    sentences::Headline,
+    snapshot::{ComparisonKind, Snapshot},
+};
+
+/// How often one kind of anomaly has happened in this run and in the other.
+struct Difference {
+    kind: AnomalyKind,
+    here: u64,
+    there: u64,
+}
+
+impl Snapshot {
+    /// Returns the result of the comparison, once both runs have played all commands to their end.
+    /// Under traffic, it returns the result so far while the clock is stopped.
+    pub fn comparison_result(&self) -> Option<Headline> {
+        let comparison = self.comparison.as_ref()?;
+        let other = &comparison.other;
+        if comparison.waiting > 0
+            || self.operations.operations.is_empty()
+            || !has_ended(self)
+            || !has_ended(other)
+        {
+            return None;
+        }
+        let (subject, prevents) = match comparison.kind {
+            ComparisonKind::Branch { .. } => ("The other branch", "avoids"),
+            ComparisonKind::Changed { .. } => ("The change", "prevents"),
+        };
+        let mut differences = AnomalyKind::ALL.map(|kind| Difference {
+            kind,
+            here: count(self, kind),
+            there: count(other, kind),
+        });
+        // A broken guarantee is mostly a stale read or a lost write as well.
+        differences
+            .shared_sort_by_key(|difference| matches!(difference.kind, AnomalyKind::Broken(_)));
+        let gain = differences
+            .iter()
+            .find(|difference| difference.there < difference.here);
+        let cost = differences
+            .iter()
+            .find(|difference| difference.there > difference.here);
+        let shared = differences.iter().find(|difference| difference.here > 0);
+        let lead = match (gain, cost, shared) {
+            (Some(gain), Some(cost), _) => format!(
+                "{subject} {}, but {}.",
+                gain.text(prevents),
+                cost.text(prevents)
+            ),
+            (Some(only), None, _) | (None, Some(only), _) => {
+                format!("{subject} {}.", only.text(prevents))
+            }
+            (None, None, Some(shared)) => {
+                format!("Both runs have {}.", shared.counted(shared.here))
+            }
+            (None, None, None) => "Nothing has gone wrong in either run.".to_owned(),
+        };
+        Some(Headline::new(lead, waits_text(self, other)))
+    }
+}
+
+impl Difference {
+    /// Returns a count with its noun: `2 stale reads`.
+    fn counted(&self, count: u64) -> String {
+        let noun = match self.kind {
+            AnomalyKind::Broken(guarantee) => {
+                return format!(
+                    "{} of {}",
+                    pluralize(count, "violation"),
+                    guarantee_text(guarantee)
+                );
+            }
+            AnomalyKind::LostWrite => "lost write",
+            AnomalyKind::Unavailable => "failed request",
+            AnomalyKind::CountedTwice => "double count",
+            AnomalyKind::StaleRead | AnomalyKind::LostUpdate | AnomalyKind::SplitBrain => {
+                self.kind.name()
+            }
+        };
+        pluralize(count, noun)
+    }
+
+    fn text(&self, prevents: &str) -> String {
+        match (self.here, self.there) {
+            (here, 0) => format!("{prevents} {}", self.counted(here)),
+            (0, there) => format!("leads to {}", self.counted(there)),
+            (here, there) => format!("leads to {} instead of {here}", self.counted(there)),
+        }
+    }
+}
+
+fn has_ended(snapshot: &Snapshot) -> bool {
+    let run = &snapshot.run;
+    let simulation = run.simulation();
+    if simulation.workload_running() {
+        return !snapshot.is_running();
+    }
+    let converged = Condition::Converged { within: None };
+    simulation.open_operations() == 0
+        && snapshot.commands.so_far == snapshot.commands.total
+        && (run.meets(&converged) || is_quiescent(run) || why_never(&converged, run).is_some())
+}
+
+fn count(snapshot: &Snapshot, kind: AnomalyKind) -> u64 {
+    let ledger = snapshot.run.ledger();
+    match kind {
+        AnomalyKind::LostWrite => ledger.lost_writes(snapshot.run.simulation()),
+        AnomalyKind::Unavailable => snapshot.tally.refused + snapshot.tally.timed_out,
+        _ => ledger.anomalies().count_of(kind),
+    }
+}
+
+/// Compares the slowest successful reads and writes. It is empty if they took equally long.
+fn waits_text(this: &Snapshot, other: &Snapshot) -> String {
+    let change = |kind| {
+        let (here, there) = (longest_wait(this, kind)?, longest_wait(other, kind)?);
+        (here != there).then(|| format!("up to {there} instead of {here}"))
+    };
+    match (change(OperationKind::Read), change(OperationKind::Write)) {
+        (Some(read), Some(write)) if read == write => format!("Reads and writes then take {read}."),
+        (Some(read), Some(write)) => format!("Reads then take {read}, writes {write}."),
+        (Some(read), None) => format!("Reads then take {read}."),
+        (None, Some(write)) => format!("Writes then take {write}."),
+        (None, None) => String::new(),
+    }
+}
+
+/// Returns `None` if no such operation has succeeded, or if the run has forgotten some.
+fn longest_wait(snapshot: &Snapshot, kind: OperationKind) -> Option<String> {
+    let operations = &snapshot.operations.operations;
+    if operations.forgotten() > 0 {
+        return None;
+    }
+    operations
+        .iter()
+        .filter(|operation| {
+            operation.act.kind() == kind
+                && operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(OperationOutcome::is_ok)
+        })
+        .filter_map(|operation| Some(operation.returned?.time().since(operation.invoked.time())))
+        .max()
+        .map(short_duration)
+}

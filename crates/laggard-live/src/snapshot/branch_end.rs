@@ -1,0 +1,28 @@
+//! The run at the end of its branch, from which the timeline draws the operations after a rewind.
+
+use std::sync::Arc;
+
+use super::{Snapshot, cache::SnapshotCache};
+
+impl Snapshot {
+    /// Returns the snapshot at the end of this branch. Returns `None` if the run has forgotten
+    /// operations by then that it still knows now.
+    pub fn at_end(&self) -> Option<Self> {
+        let mut answers = self.answers();
+        answers.at_end.take_if(|known| !self.ends_in(known));
+        let end = answers.at_end.get_or_insert_with(|| {
+            let mut run = self.run.copy(None);
+            run.seek(run.end());
+            Box::new(Self::of(&run, self.focus, &mut SnapshotCache::default()))
+        });
+        let forgotten = |snapshot: &Self| snapshot.operations.operations.forgotten();
+        (forgotten(end) == forgotten(self)).then(|| end.with_focus(self.focus))
+    }
+
+    fn ends_in(&self, end: &Self) -> bool {
+        Arc::ptr_eq(&self.scenario, &end.scenario)
+            && self.seed == end.seed
+            && self.run.generation() == end.run.generation()
+            && self.run.end() == end.run.position()
+    }
+}

@@ -1,0 +1,83 @@
+//! The large word on a bar: a failure, an anomaly or a cure.
+
+use laggard_live::{CureKind, IncidentKind, Snapshot};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::OperationOutcome;
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::text::Span;
+
+#[derive(Clone)]
+pub(crate) struct Verdict {
+    pub(crate) word: String,
+    pub(crate) tone: Tone,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tone {
+    Alarm,
+    Cure,
+    /// The verdict lies after the playhead.
+    Faded,
+}
+
+impl Verdict {
+    /// Returns the verdict on an operation. During a question, only a failure has one.
+    pub(crate) fn of(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
+        if let Some(word) = operation.answer.as_ref().and_then(failure_word) {
+            return Some(Self::alarm(word));
+        }
+        if snapshot.has_question() {
+            return None;
+        }
+        if let Some(incident) = snapshot.incident_of(operation) {
+            return Some(Self::alarm(incident.kind.word()));
+        }
+        let Some(cure) = snapshot.cure_of(operation) else {
+            return Self::of_loss(snapshot, operation);
+        };
+        let word = match (cure.kind, &cure.nodes[..]) {
+            (CureKind::Repaired, [node]) => {
+                format!("{} {}", cure.kind.word(), snapshot.replica_name(*node))
+            }
+            _ => cure.kind.word().to_owned(),
+        };
+        Some(Self {
+            word,
+            tone: Tone::Cure,
+        })
+    }
+
+    /// Returns the verdict on a write that is lost, however long ago.
+    pub(crate) fn of_loss(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
+        let write = operation.write()?;
+        let is_lost = snapshot.losses.iter().any(|loss| loss.write == write);
+        (is_lost && !snapshot.has_question()).then(|| Self::alarm(IncidentKind::LostWrite.word()))
+    }
+
+    pub(crate) fn alarm(word: &str) -> Self {
+        Self {
+            word: word.to_owned(),
+            tone: Tone::Alarm,
+        }
+    }
+
+    /// Returns the word on its background, with `padding` on both sides.
+    pub(super) fn span(&self, padding: &str, styles: Styles<'_>) -> Span<'static> {
+        let style = match self.tone {
+            Tone::Alarm => styles.alarm(),
+            Tone::Cure => styles.style(ColourRole::Selected),
+            Tone::Faded => styles.style(ColourRole::Dim),
+        };
+        Span::styled([padding, &self.word, padding].concat(), style)
+    }
+}
+
+/// Returns the word for an answer that is not a success.
+pub(super) fn failure_word(outcome: &OperationOutcome) -> Option<&'static str> {
+    match outcome {
+        _ if outcome.is_ok() => None,
+        OperationOutcome::TimedOut { .. } => Some("TIMEOUT"),
+        _ if outcome.last_answer().is_refusal() => Some("REFUSED"),
+        _ => Some("NO ANSWER"),
+    }
+}
