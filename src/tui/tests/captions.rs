@@ -526,6 +526,13 @@ impl Judge<'_> {
         )
     }
 
+    fn is_true_of_inversion(&self, reads: [OperationId; 2]) -> bool {
+        let [first, second] = reads.map(|read| self.operation(read));
+        first.returned < Some(second.invoked)
+            && first.versions() != second.versions()
+            && !self.is_stale(second.op)
+    }
+
     fn is_true_of_cure(&self, operation: &RunOperation) -> bool {
         let cure = self.snapshot.cure_of(operation).expect("a cure");
         self.is_acknowledged(operation.op)
@@ -609,12 +616,7 @@ impl Judge<'_> {
             CaptionKind::StaleCacheEntry(key) => {
                 self.have_converged() && self.is_true_of_cache(key)
             }
-            CaptionKind::Inversion(reads) => {
-                let [first, second] = reads.map(|read| self.operation(read));
-                first.returned < Some(second.invoked)
-                    && first.versions() != second.versions()
-                    && !self.is_stale(second.op)
-            }
+            CaptionKind::Inversion(reads) => self.is_true_of_inversion(reads),
             CaptionKind::Cure(op) => self.is_true_of_cure(self.operation(op)),
             CaptionKind::Gossiping { write, lagging } => self.is_true_of_copy(write, lagging),
             CaptionKind::Gossiped(node) => {

@@ -48,13 +48,13 @@ workload: {rate: 20/s, reads: 90%}",
     let stretch = report.stretch.expect("a stretch");
     assert!(stretch.end().since(*stretch.start()) < SimDuration::secs(10));
     let operations = snapshot.operations.operations.iter();
-    let stale = operations
+    let wrong_reads = operations
         .filter(|read| read.staleness.is_some() && stretch.contains(&read.invoked.time()));
     let mut counts = report.named.iter().flat_map(|fix| fix.rerun.counts());
     let counted = counts
         .find(|change| change.count == Count::StaleReads)
         .expect("fewer stale reads");
-    assert_eq!(counted.before, stale.count() as u64);
+    assert_eq!(counted.before, wrong_reads.count() as u64);
 
     let subject = snapshot.explanation.subject.as_ref().expect("a subject");
     assert_eq!(
