@@ -35,7 +35,7 @@ script:
   - cache: {do: hold, message: invalidation}
   - write: {by: ann, key: price, value: 11}
   - pause: 100ms
-  - write: {by: ben, key: price, value: 12}
+  - write: {by: ben, key: price, value: 12, context: none}
   - until: converged
   - cache: {do: deliver, message: invalidation}
   - pause: 100ms

@@ -61,7 +61,8 @@ impl ShownProblem {
         let newest = newer
             .first()
             .and_then(|operation| Self::of_operation(timeline, operation));
-        if has_newer_conflict(timeline, latest) {
+        // The writes of a workload conflict throughout a partition, which is no news.
+        if !timeline.simulation().workload_running() && has_newer_conflict(timeline, latest) {
             return told_problem;
         }
         let is_replaced = operation_of(timeline, latest).is_some_and(|old| {
@@ -138,6 +139,20 @@ fn latest_anomaly(timeline: &Timeline) -> Option<&Arc<Anomaly>> {
             .take_while(|anomaly| anomaly.position > logged.position);
         last = later
             .find(|anomaly| !timeline.is_by_workload(anomaly))
+            .unwrap_or(last);
+    }
+    // Of the many anomalies of a workload, the screen counts only these.
+    if timeline.is_by_workload(last) && last.position != timeline.position() {
+        let counted = [
+            AnomalyKind::StaleRead,
+            AnomalyKind::LostWrite,
+            AnomalyKind::Unavailable,
+        ];
+        last = anomalies
+            .iter()
+            .rev()
+            .take(MAX_LOOKBACK)
+            .find(|anomaly| counted.contains(&anomaly.kind))
             .unwrap_or(last);
     }
     let mut in_step = anomalies.in_step(last.position.step);

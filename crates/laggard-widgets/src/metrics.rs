@@ -191,6 +191,7 @@ impl Metrics<'_> {
 /// The counts keep their places while they grow, if `width` allows that.
 pub fn score_line(score: &Score, width: u16, styles: Styles<'_>) -> Line<'static> {
     const COUNT_WIDTH: usize = 14;
+    const LABEL: &str = "all clients";
     let counts = [
         styles.span(format!("{} fresh", score.fresh_reads), ColourRole::Text),
         trouble_count(score.stale_reads, "stale", styles),
@@ -198,7 +199,10 @@ pub fn score_line(score: &Score, width: u16, styles: Styles<'_>) -> Line<'static
         trouble_count(score.failed(), "failed", styles),
     ];
     let mut line = Line::default();
-    let is_roomy = usize::from(width) >= counts.len() * COUNT_WIDTH;
+    let is_roomy = usize::from(width) >= LABEL.len() + counts.len() * COUNT_WIDTH;
+    if is_roomy {
+        line.push_span(styles.span(LABEL, ColourRole::Dim));
+    }
     for count in counts {
         let padding = if is_roomy {
             COUNT_WIDTH.saturating_sub(count.width())
@@ -208,7 +212,7 @@ pub fn score_line(score: &Score, width: u16, styles: Styles<'_>) -> Line<'static
         line.push_span(" ".repeat(padding.max(1)));
         line.push_span(count);
     }
-    line.centered()
+    line
 }
 
 /// Returns a count of things that went wrong, which stands out unless it is 0.

@@ -131,7 +131,7 @@ impl<'a> Header<'a> {
     /// Says that the replicas differ in keys that are not shown. Under a workload they always do.
     fn other_keys_note(&self) -> Option<String> {
         let snapshot = self.snapshot;
-        if snapshot.has_question() || snapshot.scenario.workload.is_some() {
+        if snapshot.has_question() || snapshot.run.simulation().workload_running() {
             return None;
         }
         let others = snapshot

@@ -109,7 +109,7 @@ fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
         "green v2",
         "write green",
         "read blue  STALE",
-        "breaks read your writes",
+        "breaks \"read your writes\"",
         "●",
         "►",
         "have differed for 1 s",

@@ -2,8 +2,12 @@
 
 use std::sync::Arc;
 
+use laggard_explain::diagnosis::DiagnosisSubject;
 use laggard_live::{LaboratoryRequest, Snapshot, encode_session};
-use laggard_run::{Player, Progress, Timeline, check::run_history::OperationStatus};
+use laggard_run::{
+    Player, Progress, Timeline,
+    check::{AnomalyKind, run_history::OperationStatus},
+};
 use laggard_sim::{SimDuration, action::TrafficLevel};
 use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 
@@ -81,6 +85,14 @@ fn a_healthy_cluster_loses_no_write_and_each_client_stays_at_its_replica() {
 }
 
 #[test]
+fn traffic_does_not_repeat_the_value_that_the_user_has_written() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("w");
+    stage.keys(MORE_TRAFFIC);
+    assert_eq!(stage.wait_secs(6).values(), ["red"; 3]);
+}
+
+#[test]
 fn traffic_is_undone_as_one_action_and_survives_a_restart() {
     let level = |stage: &Stage| Some(stage.snapshot().run.simulation().traffic()?.level);
     let mut stage = Stage::built_in("favorite-color");
@@ -116,6 +128,21 @@ fn the_caption_and_the_explanation_stay_with_the_stale_read_of_the_user() {
     assert_eq!(later.caption().lead, paused.caption().lead);
     let subject = |snapshot: &Snapshot| snapshot.shown_problem().expect("a stale read").subject;
     assert_eq!(subject(&later), subject(&paused));
+}
+
+#[test]
+fn the_failures_of_traffic_are_explained_although_the_sides_conflict() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲▲►▲►⎋p");
+    stage.keys(HEAVY_TRAFFIC);
+    let problem = stage
+        .wait_secs(14)
+        .snapshot()
+        .shown_problem()
+        .expect("a problem");
+    assert!(
+        matches!(problem.subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.kind == AnomalyKind::Unavailable)
+    );
 }
 
 /// Starts traffic in several presets, presses random `keys`, and calls `check` after each.

@@ -90,10 +90,20 @@ impl<'a> RunWords<'a> {
     pub fn write_words(self, operation: &RunOperation) -> Option<WriteWords> {
         let version = &operation.accepted.as_ref()?.version;
         Some(WriteWords {
-            client: self.client(operation.client),
+            client: self.author(operation),
             replica: self.contact(operation),
             ..self.version_words(version, Some(operation))
         })
+    }
+
+    /// Returns the name of an operation's client. A workload borrows the client called "you", but the
+    /// user did not make its requests.
+    pub fn author(self, operation: &RunOperation) -> String {
+        let client = self.client(operation.client);
+        if operation.by_workload && is_second_person(&client) {
+            return "The workload".to_owned();
+        }
+        client
     }
 
     /// Returns the name of the replica that the client of an operation contacted last.
@@ -273,11 +283,7 @@ impl<'a> RunWords<'a> {
     }
 
     fn actor(self, operation: &RunOperation) -> String {
-        let client = self.client(operation.client);
-        if operation.by_workload && is_second_person(&client) {
-            return "the workload".to_owned();
-        }
-        mid_sentence(&client).to_owned()
+        mid_sentence(&self.author(operation)).to_owned()
     }
 
     /// Returns the successful reads of `key` that the client of `later` made before it, the newest first.

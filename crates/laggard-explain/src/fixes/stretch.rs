@@ -117,11 +117,7 @@ fn repeat(operation: &RunOperation, long: &Timeline) -> Repetition {
     } else {
         let mut request =
             ClientOperation::new(operation.client, operation.key, (*operation.act).clone());
-        if long.simulation().clients()[operation.client.index()]
-            .policy
-            .route
-            == RoutingPolicy::Fixed
-        {
+        if long.simulation().client_policy(operation.client).route == RoutingPolicy::Fixed {
             request.node = operation.contacts.first().copied();
         }
         Command::Submit(request)

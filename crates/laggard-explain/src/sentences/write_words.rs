@@ -294,6 +294,8 @@ pub fn possessive(client: &str) -> String {
 pub fn mid_sentence(name: &str) -> &str {
     match name {
         "You" => "you",
+        "The workload" => "the workload",
+        "The workload's" => "the workload's",
         "Your" => "your",
         name => name,
     }

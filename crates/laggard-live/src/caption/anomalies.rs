@@ -124,9 +124,17 @@ impl Snapshot {
 
     /// Returns a caption that needs no operation from the history.
     fn general_anomaly_caption(&self, anomaly: &Anomaly) -> Caption {
-        let client = anomaly
-            .client
-            .map_or_else(String::new, |client| self.client_name(client));
+        let client = match self
+            .operation_of(anomaly)
+            .or_else(|| self.write_of(anomaly))
+        {
+            Some(operation) if Some(operation.client) == anomaly.client => {
+                self.short_client_name(operation)
+            }
+            _ => anomaly
+                .client
+                .map_or_else(String::new, |client| self.client_name(client)),
+        };
         let replica = self.short_replica_name(anomaly.node);
         let AnomalyKind::Broken(guarantee) = anomaly.kind else {
             return unknown_write_caption(anomaly.op, &client, "a value", &replica);

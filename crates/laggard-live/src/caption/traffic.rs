@@ -161,7 +161,7 @@ fn fault_score_text(article: &str, phases: &[Phase]) -> Option<String> {
     );
     let short = format!("{during}: {counts}.");
     Some(match level_label(&phases[0].settings) {
-        Some(level) => first_fitting(format!("{during} at {level}: {counts}."), short),
+        Some(level) => first_fitting(format!("{during} ({level}): {counts}."), short),
         None => short,
     })
 }

@@ -60,7 +60,7 @@ impl Snapshot {
     }
 
     pub(super) fn short_client_name(&self, operation: &RunOperation) -> String {
-        short_name(&self.client_name(operation.client))
+        self.words().author(operation)
     }
 
     /// Returns the operation that made `write`, if the run still remembers it.

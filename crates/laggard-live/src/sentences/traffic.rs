@@ -20,11 +20,19 @@ pub(crate) fn traffic_meaning(level: TrafficLevel) -> String {
 }
 
 /// Returns the consistency levels of a cluster in a word or two, such as `QUORUM` or `W=ALL R=ONE`.
-/// Returns `None` if its protocol has no levels.
+/// For a primary, it says what a write waits for. Returns `None` if the protocol has no such choice.
 pub fn level_label(settings: &ClusterSettings) -> Option<String> {
     let (write, read) = (settings.write_level, settings.read_level);
     if read.freshness().is_some() {
         return Some(read.to_string());
+    }
+    if let Some(policy) = settings.sql() {
+        return Some(followers_label(policy.synchronous_standbys()));
+    }
+    if settings.primary().is_some() && settings.regions().is_none() {
+        return Some(followers_label(
+            settings.block_for(write, None).count.saturating_sub(1),
+        ));
     }
     settings.leaderless()?;
     Some(if write == read {
@@ -32,4 +40,11 @@ pub fn level_label(settings: &ClusterSettings) -> Option<String> {
     } else {
         format!("W={write} R={read}")
     })
+}
+
+fn followers_label(awaited: u16) -> String {
+    match awaited {
+        0 => "async".to_owned(),
+        count => format!("sync to {count}"),
+    }
 }

@@ -193,11 +193,11 @@ pub(crate) fn is_reported(run: &Timeline, anomaly: &Anomaly) -> bool {
         // order has reason to complain.
         (AnomalyKind::Broken(guarantee), Some((key, _))) if key == anomaly.key => {
             let simulation = run.simulation();
-            let client = anomaly
+            let policy = anomaly
                 .client
-                .and_then(|id| simulation.clients().get(id.index()));
+                .map(|client| simulation.client_policy(client));
             simulation.settings().is_crdt(key)
-                || client.is_some_and(|client| client.policy.guarantees.contains(&guarantee))
+                || policy.is_some_and(|policy| policy.guarantees.contains(&guarantee))
         }
         _ => true,
     }

@@ -75,6 +75,7 @@ impl Simulation {
         match command {
             Command::Submit(request) => {
                 let seed_key = self.clients[request.client.index()].next_seed_key(request.client);
+                self.workload.observe(request);
                 self.submit(request, OperationSource::Command, seed_key);
             }
             Command::AddKey(name) => {

@@ -7,7 +7,7 @@ use super::{
     clients::balancer::Balancer, clients::state::OperationSource, view,
 };
 use crate::{
-    action::{ClientSpec, ClusterSettings, NodeStatus, Traffic},
+    action::{ClientPolicy, ClientSpec, ClusterSettings, NodeStatus, Traffic},
     base::{
         ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimDuration, SimTime, WriteId,
     },
@@ -289,6 +289,11 @@ impl Simulation {
     /// Returns every client that has ever taken part, indexed by [`ClientId`].
     pub fn clients(&self) -> &[ClientSpec] {
         &self.client_specs
+    }
+
+    /// Returns the present rules of a client, which commands may have changed since it joined.
+    pub fn client_policy(&self, client: ClientId) -> &ClientPolicy {
+        &self.clients[client.index()].policy
     }
 
     /// Returns the client with this name, unless it has left.

@@ -7,7 +7,7 @@
 //!
 //! ```text
 //! log  free   bob            log  free  [bob]       log  free  ● [bob]
-//!      ╰─  alice  × LOST     applies in 350 ms      1 is not committed
+//!      ╰─  alice  × LOST     applies in 350 ms      1 uncommitted write
 //! ```
 
 mod entries;

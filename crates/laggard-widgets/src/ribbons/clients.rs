@@ -319,7 +319,7 @@ impl<'a> Clients<'a> {
             let witness = self.source.operations.operation(incident.witness)?;
             let owner = possessive(&self.source.client_name(witness.client));
             [
-                format!("{owner} {} breaks {guarantee}", witness.act.verb()),
+                format!("{owner} {} breaks \"{guarantee}\"", witness.act.verb()),
                 format!("breaks {guarantee}"),
             ]
         };

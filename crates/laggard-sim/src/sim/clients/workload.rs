@@ -29,6 +29,8 @@ pub(in crate::sim) struct WorkloadGenerator {
     /// The number of the traffic's writes so far.
     traffic_writes: usize,
     last_traffic_write: Option<SimTime>,
+    /// The value of the last write of a command or the traffic, which the traffic must not repeat.
+    last_value: Option<Value>,
 }
 
 impl WorkloadGenerator {
@@ -43,6 +45,7 @@ impl WorkloadGenerator {
             traffic: None,
             traffic_writes: 0,
             last_traffic_write: None,
+            last_value: None,
         }
     }
 
@@ -117,7 +120,7 @@ impl WorkloadGenerator {
     /// Returns the request for the operation that was drawn last, whose key holds a `value`.
     #[inline]
     pub(super) fn request(
-        &self,
+        &mut self,
         drawn: DrawnOperation,
         value: ValueKind,
         scenario: &Scenario,
@@ -131,9 +134,23 @@ impl WorkloadGenerator {
                 Value::Number(first.saturating_add_unsigned(nth))
             }),
             _ if traffic.values.is_empty() => drawn.request(value, count, number),
-            _ => drawn.request(value, count, |_| {
-                traffic.values[(self.traffic_writes - 1) % traffic.values.len()].clone()
-            }),
+            _ => {
+                let last = traffic
+                    .values
+                    .iter()
+                    .position(|known| Some(known) == self.last_value.as_ref());
+                let next =
+                    &traffic.values[last.map_or(0, |index| (index + 1) % traffic.values.len())];
+                self.last_value = Some(next.clone());
+                drawn.request(value, count, |_| next.clone())
+            }
+        }
+    }
+
+    /// Notes an operation that a command has submitted.
+    pub(in crate::sim) fn observe(&mut self, request: &ClientOperation) {
+        if let KeyOperation::Write { value, .. } = &request.action {
+            self.last_value = Some(value.clone());
         }
     }
 

@@ -104,9 +104,9 @@ impl<'a> Notes<'a> {
         let last = self.log.length;
         let forms = match self.log.committed.map(|committed| last - committed) {
             None | Some(0) => return Note::new(),
-            Some(1) => ["1 is not committed".into(), "uncommitted".into()],
+            Some(1) => ["1 uncommitted write".into(), "uncommitted".into()],
             Some(count) => [
-                format!("{count} are not committed"),
+                format!("{count} uncommitted writes"),
                 format!("{count} uncommitted"),
             ],
         };
