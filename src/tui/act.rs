@@ -170,6 +170,7 @@ impl Ui {
             Messages => self.open_messages(snapshot)?,
             WriteTyped => self.open_prompt(PromptKind::Write, ""),
             ReadTyped => self.open_prompt(PromptKind::Read, ""),
+            AddClient => self.add_client(snapshot),
             SkewClock => self.open_prompt(PromptKind::Clock, ""),
             LinkFaults => self.open_prompt(PromptKind::Links, "loss="),
             Pick(_) | Left | Right | Up | Down | Client | NextKey | PreviousKey => {

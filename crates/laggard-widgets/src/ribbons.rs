@@ -583,7 +583,14 @@ fn draw_note(scene: Scene<'_>, notes: Vec<String>, grid: &mut Grid<'_>) {
         let note = grid::padded([scene.styles.span(note, ColourRole::Dim)]);
         let width = cells(note.width());
         let y = layout.area.y;
-        let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);
+        // The note keeps its distance from the name of an anomaly.
+        let is_free = |x: &u16| {
+            grid.all(
+                x.saturating_sub(2).max(layout.area.x)..x + width,
+                y,
+                |content| content == Content::Free,
+            )
+        };
         let mut starts = layout.area.x..=layout.area.right().saturating_sub(width);
         if let Some(x) = starts.rfind(is_free) {
             return grid.text(x, y, &note);

@@ -65,6 +65,13 @@ impl Ui {
         )
     }
 
+    pub(super) fn add_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let client = newcomer(self.selection.replica, snapshot);
+        let confirmation = format!("{} joins; press i to pick a client", client.name);
+        let plan = CommandPlan::new(Command::Join(client), confirmation);
+        self.execute(Action::AddClient, plan, snapshot)
+    }
+
     /// Adds a replica, removes or replaces the selected one, or cleans up after such a change.
     pub(super) fn change_members(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let selected = self.selection.replica;

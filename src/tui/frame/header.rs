@@ -115,7 +115,7 @@ impl<'a> Header<'a> {
         let place = match self.drawn_keys.len() {
             0 | 1 => format!("{name}, key {number} of {keys}"),
             drawn if drawn == keys => format!("key: {name}"),
-            drawn => format!("key: {name} · {} not shown", keys.saturating_sub(drawn)),
+            drawn => format!("key: {name} · {drawn} of {keys} keys shown"),
         };
         let mut forms = Vec::new();
         if let Some(note) = self.other_keys_note() {

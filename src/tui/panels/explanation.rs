@@ -120,7 +120,7 @@ impl<'a> WhyPanel<'a> {
         lines
     }
 
-    /// Names causal consistency if the explained read breaks it. The lines of the cause name the
+    /// Names the causal order if the explained read breaks it. The lines of the cause name the
     /// other guarantees.
     fn causal_breach(&self) -> Option<String> {
         let Some(DiagnosisSubject::Anomaly(anomaly)) = &self.snapshot.explanation.subject else {
@@ -128,7 +128,9 @@ impl<'a> WhyPanel<'a> {
         };
         let read = self.snapshot.operations.operation(anomaly.op?)?;
         match self.snapshot.incident_of(read)?.kind {
-            kind @ IncidentKind::EffectBeforeCause => kind.breach_text(),
+            kind @ (IncidentKind::EffectBeforeCause | IncidentKind::InconsistentPrefix) => {
+                kind.breach_text()
+            }
             _ => None,
         }
     }

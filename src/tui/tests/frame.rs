@@ -83,6 +83,11 @@ fn the_header_shows_a_level_that_one_operation_asks_for() {
     let mut stage = Stage::after(3, "Wgreen level=all⏎");
     assert!(row(&mut stage, 80, 24, 1).contains("this write waits for 3"));
     stage.keys("r");
+    assert!(
+        row(&mut stage, 80, 24, 1).contains("this write"),
+        "it still waits"
+    );
+    stage.wait_secs(10);
     assert!(row(&mut stage, 80, 24, 1).contains("· write waits for 1"));
 }
 

@@ -65,10 +65,10 @@ fn an_effect_before_its_cause_is_named_with_both_keys() {
     stage.keys("3rar");
     assert_tells(
         &stage,
-        "Ben read x=1 and then color=blue. This breaks \"causal consistency\".",
+        "Ben read x=1 and then color=blue. This breaks \"consistent prefix\".",
     );
     stage.keys("e");
-    stage.assert_shows(&["causal consistency"]);
+    stage.assert_shows(&["consistent prefix"]);
 }
 
 #[test]
@@ -140,11 +140,11 @@ fn check_incident(snapshot: &Snapshot) {
         IncidentKind::LostWrite => is_logged(AnomalyKind::LostWrite),
         IncidentKind::LostUpdate => is_logged(AnomalyKind::LostUpdate),
         IncidentKind::Counted(_) => is_logged(AnomalyKind::CountedTwice),
-        IncidentKind::Inversion | IncidentKind::EffectBeforeCause => {
-            snapshot.verdicts.iter().any(|judged| {
-                judged.subject == VerdictSubject::Linearizable && judged.verdict != Verdict::Holds
-            })
-        }
+        IncidentKind::Inversion
+        | IncidentKind::EffectBeforeCause
+        | IncidentKind::InconsistentPrefix => snapshot.verdicts.iter().any(|judged| {
+            judged.subject == VerdictSubject::Linearizable && judged.verdict != Verdict::Holds
+        }),
     };
     assert!(is_confirmed, "{incident:?}");
 }

@@ -112,9 +112,9 @@ fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
         "breaks \"read your writes\"",
         "●",
         "►",
-        "have differed for 1 s",
         "now",
     ];
+    assert!(stage.text(100, 24).contains("have differed for 1 s"));
     stage.assert_shows(&words);
     stage.keys("⎋");
     assert!(stage.text(120, 36).contains("read, STALE"));
@@ -408,4 +408,14 @@ fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
     for logged in stage.snapshot().run.log() {
         assert!(visited.iter().any(|at| at.time == logged.position.time));
     }
+}
+
+#[test]
+fn a_promotion_and_a_late_copy_are_named() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("3p1w||||P");
+    stage.wait_secs(12).keys("⇥");
+    stage.assert_shows(&["anti-entropy"]);
+    stage.keys(":primary⏎⎋1w|c2:promote⏎||⇥");
+    stage.assert_shows(&["promoted"]);
 }

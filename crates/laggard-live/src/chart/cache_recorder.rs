@@ -103,6 +103,7 @@ impl CacheRecorder {
         let wire = Wire {
             from: node,
             to: KeyChart::CACHE,
+            kind: None,
             sent: at,
             due: at.time,
             version: Arc::clone(version),

@@ -143,6 +143,7 @@ impl Flight {
         Wire {
             from: self.from,
             to: self.to,
+            kind: Some(self.kind),
             sent: self.sent,
             due: self.due,
             version,

@@ -11,6 +11,7 @@ use laggard_sim::{
     action::{NodeStatus, OperationKind},
     data::{KeyState, Value, Version},
     net::PartitionShape,
+    protocol::MessageKind,
 };
 
 /// The limit for wires, marks, cuts, disagreements and busy periods.
@@ -69,6 +70,8 @@ pub struct Wire {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
+    /// The kind of the message, or `None` for one to the cache.
+    pub kind: Option<MessageKind>,
     /// The position at which the message was sent.
     pub sent: RunPosition,
     /// The planned time of its arrival.

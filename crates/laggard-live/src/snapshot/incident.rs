@@ -56,6 +56,8 @@ pub enum IncidentKind {
     Broken(SessionGuarantee),
     /// A client read a write, and then missed an earlier write on which that one depends.
     EffectBeforeCause,
+    /// The same, where one replica has answered both reads.
+    InconsistentPrefix,
     /// A read was not stale, but returned an older value than another client's earlier read.
     Inversion,
     /// An acknowledged write is lost.
@@ -72,7 +74,7 @@ impl IncidentKind {
         match self {
             Self::StaleRead | Self::Broken(SessionGuarantee::ReadYourWrites) => "STALE",
             Self::Broken(SessionGuarantee::MonotonicReads) | Self::Inversion => "WENT BACK",
-            Self::Broken(_) | Self::EffectBeforeCause => "OUT OF ORDER",
+            Self::Broken(_) | Self::EffectBeforeCause | Self::InconsistentPrefix => "OUT OF ORDER",
             Self::LostWrite => "LOST",
             Self::LostUpdate => "LOST UPDATE",
             Self::Counted(times) => times_label(times),
@@ -89,6 +91,7 @@ impl IncidentKind {
         match self {
             Self::Broken(guarantee) => Some(guarantee_text(guarantee)),
             Self::EffectBeforeCause => Some("causal consistency".into()),
+            Self::InconsistentPrefix => Some("consistent prefix".into()),
             Self::Inversion => Some("linearizability".into()),
             Self::StaleRead | Self::LostWrite | Self::LostUpdate | Self::Counted(_) => None,
         }
@@ -339,10 +342,19 @@ fn find_effect_before_cause(
         Some(previous),
         Some(read),
     ]);
+    let is_one_replica = previous.source == read.source
+        && [previous, read]
+            .iter()
+            .all(|read| read.answered.len() <= 1 && read.cached.is_none());
+    let kind = if is_one_replica {
+        IncidentKind::InconsistentPrefix
+    } else {
+        IncidentKind::EffectBeforeCause
+    };
     let causal = VerdictSubject::Model(ConsistencyModel::Causal);
     let incident = Incident {
         operations,
-        ..read_incident(IncidentKind::EffectBeforeCause, read, Some(previous), None)?
+        ..read_incident(kind, read, Some(previous), None)?
     };
     find_violation(run, &incident, causal).map(|_| incident)
 }

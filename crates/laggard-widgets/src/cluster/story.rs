@@ -20,6 +20,9 @@ use super::{
     scene::Scene,
 };
 
+/// Stands between the steps of two clients within a row.
+const SEPARATOR: &str = "· ";
+
 /// An anomaly of several operations.
 pub(super) struct Story {
     pub(super) steps: Vec<Step>,
@@ -151,7 +154,7 @@ impl Story {
             let (joint, mut piece) = match previous.replace(step) {
                 Some(previous) if previous.client == step.client => ("then ", step.deed.clone()),
                 Some(previous) if previous.is_read && step.is_read => ("then ", step.line()),
-                _ => ("· ", step.line()),
+                _ => (SEPARATOR, step.line()),
             };
             if !pieces.is_empty() {
                 piece.spans.insert(0, styles.span(joint, ColourRole::Text));
@@ -199,14 +202,19 @@ impl Step {
 fn fill_rows(pieces: Vec<Line<'static>>, room: Size) -> Option<Vec<Line<'static>>> {
     let width = usize::from(room.width);
     let mut rows: Vec<Line<'static>> = Vec::new();
-    for piece in pieces {
+    for mut piece in pieces {
         let has_free_row = rows.len() < room.height.into();
         match rows.last_mut() {
             Some(row) if row.width() + piece.width() < width => {
                 row.push_span(" ");
                 row.extend(piece.spans);
             }
-            _ if piece.width() <= width && has_free_row => rows.push(piece),
+            _ if piece.width() <= width && has_free_row => {
+                if piece.spans[0].content == SEPARATOR {
+                    piece.spans.remove(0);
+                }
+                rows.push(piece);
+            }
             _ => return None,
         }
     }

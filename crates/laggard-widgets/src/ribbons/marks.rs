@@ -1,8 +1,9 @@
-//! Draws the operations of clients, lost writes and freezes as marks beside the ribbons. Where the
-//! clients have lanes, only what a bar cannot show is marked.
+//! Draws the operations of clients, lost writes, freezes and promotions as marks beside the ribbons.
+//! Where the clients have lanes, only what a bar cannot show is marked.
 
 use std::cmp::Reverse;
 
+use laggard_explain::cause::promotions;
 use laggard_explain::sentences::{possessive, times_label};
 use laggard_live::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
@@ -56,6 +57,13 @@ pub(super) fn draw(
     }
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
+    marks.extend(promotions(&scene.snapshot.run).map(|promotion| Mark {
+        position: promotion.position,
+        node: promotion.node,
+        who: String::new(),
+        what: "promoted".to_owned(),
+        trouble: None,
+    }));
     marks.retain(|mark| scene.has_happened(mark.position));
     let limit = scene.capacity();
     if marks.len() > limit {

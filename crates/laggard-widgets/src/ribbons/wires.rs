@@ -2,6 +2,7 @@
 //! wire stays on its sender's side of a wall until it is dropped there or passes after the heal.
 
 use laggard_live::chart::Wire;
+use laggard_sim::protocol::MessageKind;
 use laggard_sim::{DropReason, SharedSort};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{layout::Position, style::Style, text::Span};
@@ -43,8 +44,11 @@ pub(super) fn draw_wires(
             None => routes.push(route),
         }
     }
-    for route in routes {
-        route.draw(grid);
+    routes.retain(|route| route.draw(grid));
+    if !scene.snapshot.drawing().has_clocks() {
+        for route in &routes {
+            route.draw_remark(grid);
+        }
     }
     true
 }
@@ -80,6 +84,8 @@ struct Tip {
     symbol: &'static str,
     style: Style,
     is_dropped: bool,
+    /// The word beside the tip, for a message that is not a plain copy.
+    remark: Option<&'static str>,
 }
 
 /// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path`
@@ -95,6 +101,17 @@ fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
     tracks.extend((0..tip_index).rev().filter(is_spare));
     tracks.extend((0..tip_index).rev().filter(is_in_gap));
     tracks
+}
+
+fn remark(kind: Option<MessageKind>, has_effect: bool) -> Option<&'static str> {
+    match kind? {
+        _ if !has_effect => None,
+        MessageKind::Hint => Some("hint"),
+        MessageKind::Repair => Some("repair"),
+        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare => Some("anti-entropy"),
+        MessageKind::FullResync => Some("resync"),
+        _ => None,
+    }
 }
 
 impl Route {
@@ -145,6 +162,7 @@ impl Route {
                     symbol: "×",
                     style: scene.styles.style(ColourRole::Trouble),
                     is_dropped: true,
+                    remark: None,
                 };
             }
             let arrow = if is_downward { "▼" } else { "▲" };
@@ -153,6 +171,7 @@ impl Route {
                 symbol,
                 style,
                 is_dropped: false,
+                remark: remark(wire.kind, end.has_effect),
             }
         });
         let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
@@ -215,7 +234,28 @@ impl Route {
             && start(self) == start(other)
     }
 
-    fn draw(&self, grid: &mut Grid<'_>) {
+    /// Writes the remark on whichever side of the tip is free.
+    fn draw_remark(&self, grid: &mut Grid<'_>) {
+        let Some(Tip {
+            remark: Some(word),
+            style,
+            ..
+        }) = self.tip
+        else {
+            return;
+        };
+        let label = padded([Span::styled(word, style)]);
+        let width = cells(label.width());
+        let y = self.rows[self.rows.len() - 1];
+        let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);
+        let sides = [self.last_column + 1, self.last_column.saturating_sub(width)];
+        if let Some(x) = sides.into_iter().find(is_free) {
+            grid.text(x, y, &label);
+        }
+    }
+
+    /// Returns false if there was no room for the wire.
+    fn draw(&self, grid: &mut Grid<'_>) -> bool {
         let first = self.first_column;
         let last = self.last_column;
         let is_free =
@@ -226,12 +266,13 @@ impl Route {
         } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
             // There is no room for the wire. The only tip that is worth drawing without its wire is
             // the cross of a dropped message.
-            return;
+            return false;
         }
         if let Some(Tip { symbol, style, .. }) = self.tip {
             let at = Position::new(last, self.rows[tip_index]);
             grid.put(at, symbol, style, Content::Solid);
         }
+        true
     }
 
     fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {

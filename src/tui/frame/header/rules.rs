@@ -23,6 +23,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::tui::state::Selection;
 
+const SEARCHED_COMMANDS: usize = 64;
 const SEPARATOR: &str = " · ";
 
 /// The statements about a cluster, in the order in which they are shown.
@@ -311,8 +312,8 @@ impl Rules {
 }
 
 impl Level {
-    /// Returns the level that the latest command asked for. The fallbacks are the selected client's
-    /// level, then the cluster's.
+    /// Returns the level that a waiting operation or the latest command asked for. The fallbacks are
+    /// the selected client's level, then the cluster's.
     fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
         let client = snapshot.scenario.client(selection.client);
@@ -329,7 +330,9 @@ impl Level {
             None => None,
         };
 
-        let latest = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+        let waiting = applied.iter().rev().take(SEARCHED_COMMANDS).find(|logged| matches!(&logged.command, Command::Submit(operation) if operation.action.kind() == kind)).filter(|logged| snapshot.operations.operation(logged.op).is_some_and(|operation| operation.answer.is_none()));
+        let latest = waiting.or(applied.last());
         if let Some(Command::Submit(operation)) = latest.map(|logged| &logged.command)
             && operation.action.kind() == kind
             && let Some(level) = operation.level
