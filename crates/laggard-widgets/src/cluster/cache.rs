@@ -37,12 +37,12 @@ use super::{
     card::{Card, CardName, CardVersion, Face},
     clients::operation_line,
     draw_scene,
-    key_rows::KeyRows,
     key_view::KeyView,
     network::NetworkLayout,
     placement::Placement,
     row::CARD_HEIGHT,
     scene::Scene,
+    story::Story,
     verdict::VerdictPlace,
 };
 use crate::spacing::{RowBudget, row_if, split_top};
@@ -164,7 +164,7 @@ impl<'a> CacheAndStore<'a> {
         let cache_rows = cache_height(area.height);
         let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
         let [stage, order] = split_top(stage, stage.height - order_rows);
-        let anomaly = self.scene.story.as_ref().filter(|story| story.is_long());
+        let anomaly = Story::of(self.scene).filter(Story::is_long);
         let anomaly =
             anomaly.and_then(|story| story.rows(order.as_size(), false, self.scene.styles).pop());
         if let Some(line) = anomaly.or_else(|| self.order_line(order.width)) {
@@ -281,7 +281,9 @@ impl<'a> CacheAndStore<'a> {
             banner: self.scene.verdict_at(VerdictPlace::Cache, view.key()),
             ..Self::card(view)
         };
-        KeyRows::new(self.scene, card.height).draw(&[card], card.width, content, buffer);
+        self.scene
+            .key_rows(card.height)
+            .draw(&[card], card.width, content, buffer);
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.

@@ -7,34 +7,40 @@
 //! ▒version 2▒▒▒▒▒▒▒▒▒▒▒▒   ▓version 1▓▓▓1 behind▓
 //! ```
 
+use laggard_sim::KeyId;
 use laggard_term::{paint::cells, theme::Styles};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     card::{Card, CardKey, draw_cards},
     key_view::KeyView,
-    scene::Scene,
 };
 use crate::spacing::row_if;
 
 /// The keys that have room in cards of one height.
 pub(super) struct KeyRows<'a> {
-    scene: &'a Scene<'a>,
+    styles: Styles<'a>,
+    /// The key to underline, because the user's next operation goes to it.
+    marked: Option<KeyId>,
     /// The keys, from the top. The chosen key is always among them.
     pub(super) views: &'a [KeyView],
 }
 
 impl<'a> KeyRows<'a> {
-    pub(super) fn new(scene: &'a Scene<'a>, height: u16) -> Self {
-        let count = scene.views.len().min(height.max(1).into());
-        let chosen = scene
-            .views
-            .iter()
-            .position(|view| view.key() == scene.snapshot.focus);
+    pub(super) fn new(
+        views: &'a [KeyView],
+        focus: KeyId,
+        marked: Option<KeyId>,
+        height: u16,
+        styles: Styles<'a>,
+    ) -> Self {
+        let count = views.len().min(height.max(1).into());
+        let chosen = views.iter().position(|view| view.key() == focus);
         let first = chosen.map_or(0, |index| (index + 1).saturating_sub(count));
         Self {
-            scene,
-            views: &scene.views[first..first + count],
+            styles,
+            marked,
+            views: &views[first..first + count],
         }
     }
 
@@ -47,7 +53,6 @@ impl<'a> KeyRows<'a> {
         card_at: impl Fn(&KeyView, usize) -> Card,
         buffer: &mut Buffer,
     ) {
-        let snapshot = self.scene.snapshot;
         let has_several = self.views.len() > 1;
         let words: Vec<String> = self
             .views
@@ -57,8 +62,8 @@ impl<'a> KeyRows<'a> {
         for (row, view) in (0..).zip(self.views) {
             let card = |(index, area): (usize, &Rect)| Card {
                 key: has_several.then(|| CardKey {
-                    name: snapshot.key_name(view.key()).to_owned(),
-                    is_chosen: self.scene.selected.is_some() && view.key() == snapshot.focus,
+                    name: view.snapshot.key_name(view.key()).to_owned(),
+                    is_chosen: self.marked == Some(view.key()),
                     is_compact: area.height < 2 * cells(self.views.len()),
                     banner_rows: area.height / 2,
                 }),
@@ -67,13 +72,13 @@ impl<'a> KeyRows<'a> {
             let cards: Vec<Card> = areas.iter().enumerate().map(card).collect();
             let rows: Vec<Rect> = areas.iter().map(|area| self.row_of(*area, row)).collect();
             // Without colours, each key has its own newest value in reverse video.
-            let mut colours = self.scene.styles.colours.clone();
+            let mut colours = self.styles.colours.clone();
             if has_several {
                 colours.set_newest(view.newest_value());
             }
             let styles = Styles {
                 colours: &colours,
-                ..self.scene.styles
+                ..self.styles
             };
             draw_cards(&cards, &rows, words.clone(), least_width, styles, buffer);
         }

@@ -31,6 +31,7 @@ use super::{
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
     sides::Sides,
+    story::Story,
     transfer::Transfer,
     verdict::VerdictPlace,
 };
@@ -265,8 +266,9 @@ impl<'a> Legend<'a> {
     /// next row.
     fn add_operations(&self, entries: &mut Entries, is_column: bool) {
         let latest = self.scene.clients.first().and_then(|line| line.operation);
-        let story = self.scene.story.iter().filter(|story| story.is_long());
+        let story = Story::of(self.scene).filter(Story::is_long);
         let earlier = story
+            .iter()
             .flat_map(|story| &story.steps)
             .filter(|step| Some(step.operation) != latest);
         for step in earlier.clone() {

@@ -38,6 +38,7 @@ use super::{
     quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
+    story::Story,
     strip::{STRIP_HEIGHT, Strip, strip_cells},
     verdict::VerdictPlace,
     zones::draw_boxes,
@@ -387,7 +388,9 @@ impl<'a> CardRow<'a> {
         buffer: &mut Buffer,
     ) {
         let scene = self.scene;
-        let Some(story) = &scene.story else { return };
+        let Some(story) = Story::of(scene) else {
+            return;
+        };
         let has_line = |op| lines.iter().any(|line| line.operation == Some(op));
         if !story.is_long() && story.steps.iter().all(|step| has_line(step.operation)) {
             return;

@@ -32,7 +32,6 @@ use super::{
     logs::ReplicaLogs,
     placement::Placement,
     slide::Slide,
-    story::Story,
     verdict::{Verdict, VerdictPlace, verdicts},
 };
 use crate::{
@@ -86,8 +85,6 @@ pub(super) struct Scene<'a> {
     pub(super) fork: Option<Fork<'a>>,
     /// The anomalies that get a banner, the newest first.
     pub(super) verdicts: Vec<Verdict>,
-    /// The operations that make up the newest verdict, if there are several.
-    pub(super) story: Option<Story>,
     pub(super) acting: Option<ActingClient>,
     /// The keys that the cards have had room for. It is empty until cards are drawn.
     pub(super) drawn_keys: RefCell<Vec<KeyId>>,
@@ -112,7 +109,6 @@ impl<'a> Scene<'a> {
             replicas,
             ring_places: ring_places(snapshot),
             views: key_views(snapshot, &keys),
-            story: None,
             acting: options.acting,
             drawn_keys: RefCell::default(),
             clients: Vec::new(),
@@ -127,7 +123,6 @@ impl<'a> Scene<'a> {
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
         scene.fork = Fork::of(&scene.focus().snapshot, styles);
         scene.verdicts = verdicts(&scene.views, scene.focus());
-        scene.story = Story::of(&scene);
         scene
     }
 
@@ -325,6 +320,13 @@ impl<'a> Scene<'a> {
         forms
     }
 
+    /// Returns the keys that have room in cards of this height.
+    pub(super) fn key_rows(&self, height: u16) -> KeyRows<'_> {
+        let focus = self.snapshot.focus;
+        let marked = self.selected.is_some().then_some(focus);
+        KeyRows::new(&self.views, focus, marked, height, self.styles)
+    }
+
     /// Draws a card in each place, with a row for each key that fits.
     pub(super) fn draw_cards(&self, placements: &[Placement], buffer: &mut Buffer) {
         self.draw_labelled_cards(placements, &CardLabels::new(), u16::MAX, buffer);
@@ -340,7 +342,7 @@ impl<'a> Scene<'a> {
     ) {
         let areas: Vec<Rect> = placements.iter().map(|place| place.area).collect();
         let height = areas.iter().map(|area| area.height).min();
-        let rows = KeyRows::new(self, height.unwrap_or(0));
+        let rows = self.key_rows(height.unwrap_or(0));
         // A quorum belongs to the chosen key, and a role to the whole card.
         let labelled = if self.snapshot.view.settings.protocol.has_no_leader() {
             self.focus()
