@@ -67,7 +67,8 @@ impl Ui {
 
     pub(super) fn add_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let client = newcomer(self.selection.replica, snapshot);
-        let confirmation = format!("{} joins; press i to pick a client", client.name);
+        let confirmation = format!("{} joins", client.name);
+        self.selection.joining = Some(client.name.clone());
         let plan = CommandPlan::new(Command::Join(client), confirmation);
         self.execute(Action::AddClient, plan, snapshot)
     }

@@ -188,7 +188,7 @@ actions! {
         ", even one behind a partition"
         ". If the preset names only one, add a second.",
     AddClient "add-client" Move Hidden "add a client" also "new third another user" =>
-        "Add a client at the selected replica.",
+        "Add a client at the selected replica, and act as that client.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
         "Change the selected client's guarantees, and how its requests are routed.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>

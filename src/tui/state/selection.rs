@@ -1,5 +1,7 @@
 //! The selected replica, client and data key, which key presses act on.
 
+use std::sync::Arc;
+
 use laggard_explain::sentences::client_name;
 use laggard_live::Snapshot;
 use laggard_sim::{
@@ -29,6 +31,8 @@ pub(crate) struct Selection {
     client_chosen_for: Option<NodeId>,
     /// True if the user has chosen `client` although a wall separates it from the selected replica.
     may_cross: bool,
+    /// The name of a client that the user has added, and that is selected once it has joined.
+    pub(crate) joining: Option<Arc<str>>,
     chosen_key: Option<ChosenKey>,
 }
 
@@ -171,6 +175,12 @@ impl Selection {
                 .map_or(ClientId(0), |(id, _)| id);
         }
 
+        if let Some(name) = &self.joining
+            && let Some(client) = snapshot.run.simulation().client_named(name)
+        {
+            self.joining = None;
+            self.keep_client(client);
+        }
         let has_moved = self.client_chosen_for != Some(self.replica);
         self.client_chosen_for = Some(self.replica);
         self.link.take_if(|link| {

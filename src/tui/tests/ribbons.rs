@@ -419,3 +419,22 @@ fn a_promotion_and_a_late_copy_are_named() {
     stage.keys(":primary⏎⎋1w|c2:promote⏎||⇥");
     stage.assert_shows(&["promoted"]);
 }
+
+#[test]
+fn a_redirected_read_names_the_guarantee_that_it_keeps() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(":session⏎⏎▼▼▼▼▼⏎⎋w2r||||⇥");
+    stage.assert_shows(&["REDIRECTED", "Ann's read keeps \"read your writes\""]);
+}
+
+#[test]
+fn the_cut_of_a_client_lies_on_its_lane() {
+    let preset = "{title: Cut, clients: [{name: ann, at: a}], data: {x: 0}, script: [{isolate: ann}, {pause: 5s}, {say: Done.}]}";
+    let mut stage = Stage::played(scenario(preset), "n||||||⇥");
+    let text = stage.text(80, 24);
+    let lane = text.lines().find(|row| row.contains("cut off"));
+    assert!(
+        lane.is_some_and(|row| row.contains("Ann") && row.contains('━')),
+        "{text}"
+    );
+}

@@ -268,6 +268,15 @@ fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
             .ledger()
             .score_columns(54, SimDuration::ZERO, run.simulation());
         assert!(chart.columns.len() <= 54);
+        // A replica that has lost data is stale although no write is lagging.
+        let simulation = run.simulation();
+        let has_gap = |node| {
+            simulation
+                .key_ids()
+                .any(|key| run.ledger().last_gap(node, key).is_some())
+        };
+        let has_lost_data =
+            run.ledger().lost_writes(simulation) > 0 || simulation.node_ids().any(has_gap);
         let mut start = chart.start;
         for column in &chart.columns {
             let period = start..start + chart.length;
@@ -293,7 +302,7 @@ fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
             {
                 assert_eq!(column.lag, SimDuration::ZERO);
             }
-            if stale > 0 && run.ledger().lost_writes(run.simulation()) == 0 {
+            if stale > 0 && !has_lost_data {
                 assert!(column.lag > SimDuration::ZERO);
             }
             start = period.end;

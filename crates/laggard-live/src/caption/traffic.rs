@@ -4,7 +4,6 @@
 use laggard_explain::sentences::name_list;
 use laggard_run::check::{Anomaly, Phase, Score};
 use laggard_sim::{SimDuration, action::Command};
-use laggard_support::text::pluralize;
 
 use super::{
     Caption, CaptionKind,
@@ -153,12 +152,8 @@ fn fault_score_text(article: &str, phases: &[Phase]) -> Option<String> {
         .iter()
         .map(|fault| fault.name().to_owned())
         .collect();
-    let during = format!("In {article} {}", name_list(&names));
-    let counts = format!(
-        "{} and {}",
-        pluralize(score.stale_reads, "stale read"),
-        pluralize(score.failed(), "failed operation")
-    );
+    let during = format!("Requests made in {article} {}", name_list(&names));
+    let counts = format!("{} stale, {} failed", score.stale_reads, score.failed());
     let short = format!("{during}: {counts}.");
     Some(match level_label(&phases[0].settings) {
         Some(level) => first_fitting(format!("{during} ({level}): {counts}."), short),

@@ -145,6 +145,15 @@ impl<'a> Bar<'a> {
         self.text.width() + PADDING + self.tip().width() + verdict
     }
 
+    /// Returns the least width of the bar in a lane. A verdict in the caption must stand above its own
+    /// bar, or it would seem to belong to the lane above.
+    pub(crate) fn least_width(&self) -> usize {
+        match self.verdict {
+            Some(_) => self.body_width().max(self.caption_width()),
+            None => self.body_width(),
+        }
+    }
+
     fn verdict_on_body(&self) -> Option<&Verdict> {
         self.verdict.as_ref().filter(|_| self.caption.is_none())
     }

@@ -131,7 +131,7 @@ fn pack(
     for edge in edges {
         let bar = &bars[edge.bar];
         if edge.is_end {
-            edge.column = next.max(starts[edge.bar] + bar.body_width() - 1);
+            edge.column = next.max(starts[edge.bar] + bar.least_width() - 1);
             let next_point = bar.end.map(|end| end + 1);
             if neighbours()
                 .any(|pair| pair[0] == edge.bar && Some(bars[pair[1]].start) == next_point)

@@ -57,7 +57,7 @@ impl Measure {
             Self::StaleReads => "stale reads",
             Self::LostWrites => "lost writes",
             Self::Failed => "failed",
-            Self::Latency => "latency",
+            Self::Latency => "latency (OK)",
             Self::Lag => "replica lag",
         }
     }

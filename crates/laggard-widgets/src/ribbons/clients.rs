@@ -6,9 +6,9 @@ use std::{
     ops::Range,
 };
 
-use laggard_explain::sentences::possessive;
+use laggard_explain::sentences::{guarantee_text, possessive};
 use laggard_live::{
-    Incident, Snapshot,
+    CureKind, Incident, Snapshot,
     chart::{Cut, KeyChart},
 };
 use laggard_run::check::run_history::RunOperation;
@@ -258,7 +258,36 @@ impl<'a> Clients<'a> {
                 layout.area.y,
                 &Line::from(styles.span(heading, ColourRole::Trouble)),
             );
+        } else if let Some(heading) = self.cure_heading(scene) {
+            grid.text(
+                layout.area.x,
+                layout.area.y,
+                &Line::from(styles.span(heading, ColourRole::Accent)),
+            );
         }
+    }
+
+    /// Returns the guarantee for which the latest operation with a bar was redirected or had to wait.
+    fn cure_heading(&self, scene: Scene<'_>) -> Option<String> {
+        let snapshot = scene.snapshot;
+        let latest = snapshot.operations.operation(
+            self.story
+                .operations()
+                .map(|operation| operation.op)
+                .max()?,
+        )?;
+        let (CureKind::Redirected(guarantee) | CureKind::Waited(guarantee)) =
+            snapshot.cure_of(latest)?.kind
+        else {
+            return None;
+        };
+        let owner = possessive(&snapshot.client_name(latest.client));
+        let text = format!(
+            "{owner} {} keeps \"{}\"",
+            latest.act.verb(),
+            guarantee_text(guarantee)
+        );
+        (!snapshot.has_question() && cells(text.width()) <= scene.layout.area.width).then_some(text)
     }
 
     /// Draws each operation without a bar as one letter, at the time of its request. Of several in one

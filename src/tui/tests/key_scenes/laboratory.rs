@@ -45,12 +45,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "client", "i", &["You act as ben"]),
             shows(Main, "session", ":session", &["Session of Ben"]),
             close("⎋", &["Session of Ben"]),
-            shows(
-                Main,
-                "add-client",
-                ":add-client",
-                &["has joined as a client"],
-            ),
+            shows(Main, "add-client", ":add-client", &["w Cleo writes"]),
             shows(Main, "next-key", "a", &["key: drink"]),
             shows(
                 Main,
