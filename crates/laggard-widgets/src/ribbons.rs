@@ -340,7 +340,7 @@ impl<'a> Ribbons<'a> {
             .collect();
         let ids: Vec<KeyId> = keys.iter().map(|key| key.snapshot.focus).collect();
         let stems = story.map_or_else(Vec::new, |story| stems::stems(scene, story, &ids));
-        let mut notes = Vec::from_iter(draw_ribbons(&scenes, &stems, buffer));
+        let mut notes = draw_ribbons(&scenes, &stems, buffer);
 
         let mut grid = Grid::new(scene.layout.area, &scene.layout.rows, buffer);
         if let Some(clients) = clients {
@@ -546,8 +546,9 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
     }
 }
 
-/// Draws the ribbons, with one row for each of several `scenes`. Returns a note if they need one.
-fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Option<String> {
+/// Draws the ribbons, with one row for each of several `scenes`. If they need a note, returns its
+/// forms, the longest first.
+fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Vec<String> {
     let rows = &scenes[0].layout.rows;
     let draw_feet = |buffer: &mut Buffer| {
         for stem in stems {
@@ -559,7 +560,7 @@ fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Op
     {
         lag.draw(buffer);
         draw_feet(buffer);
-        return Some(lag.note());
+        return lag.notes();
     }
     draw_feet(buffer);
     for lane in &rows.lanes {
@@ -573,7 +574,14 @@ fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Op
     }
     draw_feet(buffer);
     let has_groups = rows.lanes.iter().any(|lane| lane.nodes.len() > 1);
-    has_groups.then(|| "a ribbon shows the oldest value in its group".to_owned())
+    if has_groups {
+        vec![
+            "a ribbon shows the oldest value in its group".to_owned(),
+            "oldest of each group".to_owned(),
+        ]
+    } else {
+        Vec::new()
+    }
 }
 
 /// Draws the first of `notes` that has room in the first row.

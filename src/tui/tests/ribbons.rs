@@ -347,11 +347,15 @@ workload: {rate: 100/s, reads: 10%}
     let text = stage.text(80, 24);
     assert!(text.contains("height: versions behind"), "{text}");
     let lanes = &stage.ui.frame.ribbons.as_ref().expect("ribbons").rows.lanes;
-    let has_full_cell = |lane: usize| {
+    let tallest = |lane: usize| {
         let bottom = text.lines().nth(usize::from(lanes[lane].rows.end - 1));
-        bottom.expect("a ribbon").contains('█')
+        bottom
+            .expect("a ribbon")
+            .chars()
+            .filter(|sign| ('▁'..='█').contains(sign))
+            .max()
     };
-    assert!(!has_full_cell(0) && has_full_cell(2), "{text}");
+    assert!(tallest(0) <= Some('▂') && tallest(2) >= Some('▅'), "{text}");
 }
 
 #[test]

@@ -108,12 +108,17 @@ fn traffic_is_undone_as_one_action_and_survives_a_restart() {
 }
 
 #[test]
-fn the_screen_opens_on_a_key_that_the_workload_uses() {
-    let stage = Stage::new(scenario(
+fn the_screen_shows_the_key_of_a_workload_and_does_not_call_it_you() {
+    let mut stage = Stage::new(scenario(
         "{title: Busy, data: {color: blue}, workload: {keys: 1}}",
     ));
     let snapshot = stage.snapshot();
     assert_eq!(snapshot.key_name(snapshot.focus), "k1");
+    for keys in ["||| ", "⇥"] {
+        stage.keys(keys);
+        let text = stage.text(80, 24);
+        assert!(text.contains("Client") && !text.contains("You"), "{text}");
+    }
 }
 
 #[test]

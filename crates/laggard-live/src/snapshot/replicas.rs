@@ -52,6 +52,10 @@ impl Snapshot {
 
     /// Returns the name of a client as sentences write it: `Ann`.
     pub fn client_name(&self, client: ClientId) -> String {
+        // The workload of a preset without clients shares this client with the user.
+        if self.scenario.workload.is_some() && self.run.simulation().is_keyboard(client) {
+            return "Client".to_owned();
+        }
         let client = self.view.clients.get(client.index());
         client.map_or_else(String::new, |client| client_name(&client.name))
     }

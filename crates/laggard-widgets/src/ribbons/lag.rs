@@ -96,9 +96,13 @@ impl<'a> LagBars<'a> {
         Some(bars)
     }
 
-    /// Returns the note that explains the bars.
-    pub(super) fn note(&self) -> String {
-        format!("height: versions behind, 0 to {}", self.full)
+    /// Returns the notes that explain the bars, the longest first.
+    pub(super) fn notes(&self) -> Vec<String> {
+        vec![
+            format!("height: versions behind, 0 to {}", self.full),
+            "height: versions behind".to_owned(),
+            "height: lag".to_owned(),
+        ]
     }
 
     /// Returns the versions by which a ribbon was behind, on average, in each bar.
