@@ -187,6 +187,10 @@ paths:
   /partition: *step
   /isolate: *step
   /heal: *step
+  /drop_request: *step
+  /drop_answer: *step
+  /message: *step
+  /cache: *step
   /skew: *step
   /repair: *step
   /promote: *step
@@ -211,7 +215,7 @@ paths:
       responses: {<<: *any, '200': *done, '409': *409, '413': *413}
   /state:
     get:
-      summary: 'What every replica holds, which ones are up, and which reach each other.'
+      summary: 'What every replica holds, which ones are up, which reach each other, and the faults of the network.'
       responses:
         <<: *any
         '200': {description: Done., content: {application/json: {schema: {$ref: '#/$defs/ClusterSummary'}}}}

@@ -16,6 +16,7 @@ mod new;
 mod notes;
 mod paths;
 mod progress;
+mod sample_requests;
 mod serve;
 mod staleness;
 mod sweep;

@@ -5,10 +5,13 @@ mod conditions;
 #[cfg(unix)]
 mod documented;
 mod expiry;
+mod faults;
 mod identity;
 mod journal;
 mod log_file;
 mod members;
+#[cfg(unix)]
+mod samples;
 mod truth;
 
 use std::{

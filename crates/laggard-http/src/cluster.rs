@@ -13,8 +13,9 @@ use laggard_live::{ClockMode, ClockState, Snapshot};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{
-    NodeId, NodeStatus, ReplicaView, SimDuration,
+    ClientId, ClusterView, NodeId, NodeStatus, ReplicaView, SimDuration,
     action::{Command, HealTarget, Membership},
+    net::{ClientCut, ClientMessage, Partition, PartitionShape},
     scenario::{ScriptStep, StepAction, StepTiming},
 };
 use serde::Serialize;
@@ -26,12 +27,20 @@ use crate::{
     service::ServiceState,
 };
 
+const MAX_MESSAGES: usize = 100;
+
 /// The cluster at one moment.
 #[derive(Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(crate) struct ClusterSummary<'a> {
     clients: Vec<&'a str>,
     clock: &'static str,
+    /// The messages that `/drop_request` and `/drop_answer` have yet to drop, by client.
+    drops: BTreeMap<&'a str, DropSummary>,
+    /// Up to 100 of the messages that are in flight between replicas.
+    messages: Vec<MessageSummary<'a>>,
+    /// The partitions and cut links, oldest first.
+    partitions: Vec<PartitionSummary<'a>>,
     replicas: Vec<ReplicaSummary<'a>>,
     /// Groups of replicas that reach each other, also by way of others.
     sides: Vec<Vec<&'a str>>,
@@ -65,6 +74,45 @@ struct ReplicaSummary<'a> {
     status: &'static str,
 }
 
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct MessageSummary<'a> {
+    /// The number that `/message` takes.
+    number: u32,
+    from: &'a str,
+    to: &'a str,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct DropSummary {
+    requests: u8,
+    answers: u8,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct PartitionSummary<'a> {
+    /// The name that `/heal` takes.
+    name: String,
+    cut: CutSummary<'a>,
+}
+
+/// What a partition separates. Each name is that of a replica or a client.
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+enum CutSummary<'a> {
+    /// No message passes between these groups. The other replicas form one more group.
+    Groups(Vec<Vec<&'a str>>),
+    /// These reach no other replica.
+    Isolate(Vec<&'a str>),
+    /// No message passes between these two.
+    Between([&'a str; 2]),
+    /// No message passes from the first to the second.
+    OneWay([&'a str; 2]),
+}
+
 pub(crate) async fn state(service: ServiceState) -> Response {
     let snapshot = service.handle.fresh_snapshot().await;
     axum::Json(summarize(&snapshot)).into_response()
@@ -82,7 +130,26 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
         .replicas
         .iter()
         .map(|replica| summarize_replica(replica, &view.keys));
+    let mut drops = BTreeMap::new();
+    for (_, client) in view.active_clients() {
+        let (requests, answers) = (client.requests_to_drop, client.answers_to_drop);
+        if requests > 0 || answers > 0 {
+            drops.insert(&*client.name, DropSummary { requests, answers });
+        }
+    }
+    let partitions = view.partitions.iter().map(|partition| PartitionSummary {
+        name: partition_name(partition),
+        cut: summarize_cut(&partition.shape, view),
+    });
+    let messages = view.messages.iter().map(|message| MessageSummary {
+        number: message.id.0,
+        from: name(&message.from),
+        to: name(&message.to),
+    });
     ClusterSummary {
+        drops,
+        messages: messages.take(MAX_MESSAGES).collect(),
+        partitions: partitions.collect(),
         clients: view
             .active_clients()
             .map(|(_, client)| &*client.name)
@@ -100,6 +167,54 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
             .collect(),
         time_s: SimDuration(view.position.time.as_nanos()).as_secs_f64(),
         verdicts: snapshot.verdicts.iter().map(verdict).collect(),
+    }
+}
+
+/// Returns the name of a partition, or else its number as a preset writes it.
+fn partition_name(partition: &Partition) -> String {
+    match &partition.name {
+        Some(name) => name.to_string(),
+        None => format!("#{}", partition.id.0),
+    }
+}
+
+fn summarize_cut<'a>(shape: &PartitionShape, view: &'a ClusterView) -> CutSummary<'a> {
+    let replica = |node: &NodeId| &*view.replicas[node.index()].name;
+    let client = |client: &ClientId| &*view.clients[client.index()].name;
+    let group = |nodes: &[NodeId], clients: &[ClientId]| {
+        nodes
+            .iter()
+            .map(replica)
+            .chain(clients.iter().map(client))
+            .collect()
+    };
+    match shape {
+        PartitionShape::Groups(groups) => {
+            CutSummary::Groups(groups.iter().map(|nodes| group(nodes, &[])).collect())
+        }
+        PartitionShape::GroupsWithClients { groups, clients } => {
+            let sides = groups.iter().zip(clients);
+            CutSummary::Groups(
+                sides
+                    .map(|(nodes, clients)| group(nodes, clients))
+                    .collect(),
+            )
+        }
+        PartitionShape::Isolate(node) => CutSummary::Isolate(vec![replica(node)]),
+        PartitionShape::Link(one, other) => CutSummary::Between([one, other].map(replica)),
+        PartitionShape::OneWay { from, to } => CutSummary::OneWay([from, to].map(replica)),
+        PartitionShape::Clients(ClientCut::Isolate(clients)) => {
+            CutSummary::Isolate(group(&[], clients))
+        }
+        PartitionShape::Clients(ClientCut::Link {
+            client: id,
+            node,
+            only,
+        }) => match only {
+            None => CutSummary::Between([client(id), replica(node)]),
+            Some(ClientMessage::Request) => CutSummary::OneWay([client(id), replica(node)]),
+            Some(ClientMessage::Answer) => CutSummary::OneWay([replica(node), client(id)]),
+        },
     }
 }
 
@@ -135,20 +250,21 @@ pub(crate) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) 
         .as_ref()
         .map_or_else(|| body.trim().to_owned(), Json::to_string);
 
-    let snapshot = service.snapshot();
+    let snapshot = service.handle.fresh_snapshot().await;
     let view = &snapshot.view;
     // Partitions and clients that appeared during the run are looked up here. The preset does not
     // know them, and a name with `@` is not a plain YAML scalar.
     let partition = view
         .partitions
         .iter()
-        .find(|partition| partition.name.as_deref() == Some(name));
+        .find(|partition| partition_name(partition) == name);
     let client = view
         .active_clients()
         .find(|(_, client)| *client.name == *name);
     let commands = match (step_name, partition, client) {
         ("heal", Some(partition), _) => vec![Command::Heal(HealTarget::One(partition.id))],
         ("leave", _, Some((client, _))) => vec![Command::Leave(client)],
+        (_, _, Some(_)) => parse_step(&snapshot, step_name, &Json::from(name).to_string())?,
         _ => parse_step(&snapshot, step_name, &body)?,
     };
 
@@ -224,14 +340,21 @@ fn added_replicas(snapshot: &Snapshot) -> Vec<String> {
 
 /// Reads the step `step_name: body` as part of the running preset. A `set` may give several commands.
 fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Vec<Command>> {
-    let scenario = &snapshot.scenario;
+    // The script first repeats all joins and leaves, so that each client gets the same id as in the
+    // run. If no preset could have these clients, steps about replicas must still work.
+    let replicas = added_replicas(snapshot);
+    let members = [replicas.clone(), joins_and_leaves(snapshot)].concat();
+    parse_step_after(&members, snapshot, step_name, body)
+        .or_else(|error| parse_step_after(&replicas, snapshot, step_name, body).or(Err(error)))
+}
 
-    // A `set` may name a client. The script first repeats all joins and leaves, so that each client
-    // gets the same id as in the run.
-    let mut before = added_replicas(snapshot);
-    if step_name == "set" {
-        before.extend(joins_and_leaves(snapshot));
-    }
+fn parse_step_after(
+    before: &[String],
+    snapshot: &Snapshot,
+    step_name: &str,
+    body: &str,
+) -> HttpResult<Vec<Command>> {
+    let scenario = &snapshot.scenario;
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
     let settings = [script, "expect=[]".into()];
     let changed = scenario
@@ -261,7 +384,10 @@ fn invalid_step(step_name: &str, why: &str) -> HttpError {
         "add_replica" => "a new name, or {name: rome, bootstrap: false}",
         "heal" | "repair" | "cleanup" => "all, or a name",
         "skew" => "{replica: oslo, by: 5s}",
-        "leave" => "the name of a client",
+        "leave" | "drop_request" | "drop_answer" => "the name of a client that /state lists",
+        "isolate" => "the name of a replica, or of a client that /state lists",
+        "message" => "{number: 0, do: drop}, with a number that /state lists",
+        "cache" => "{do: drop, message: invalidation}",
         "set" => "{latency: 100ms, loss: 1%}",
         _ => "the name of a replica",
     };

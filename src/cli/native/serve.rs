@@ -8,6 +8,7 @@ use std::{
     thread,
 };
 
+use super::sample_requests::sample_requests;
 use laggard_live::{
     AccessCodes, ActorHandle, ClockMode, ClockState, EndedSession, JournalFile, JournalFolder,
     JournalReadError, JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo,
@@ -80,9 +81,10 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
             resume(&handle, session, &server.info).await;
         }
         print(&format!(
-            "{}: {}\n",
+            "{}: {}\n\n{}",
             scenario.title,
-            startup_text(&server.info)
+            startup_text(&server.info),
+            sample_requests(&server.info, &handle.snapshots.borrow())
         ));
         flush();
         tokio::spawn(print_journal_failures(handle.clone()));
