@@ -331,15 +331,14 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
     let variable = |name: &str| std::env::var(name).ok();
 
     let theme = flags.theme.or(saved.get("theme"));
-    let chosen = theme
-        .and_then(ThemeArg::kind)
-        .or_else(|| ThemeKind::detect(variable));
-    let backdrop = if chosen.is_some() {
+    let chosen = theme.and_then(ThemeArg::kind);
+    let known = chosen.or_else(|| ThemeKind::detect(variable));
+    let backdrop = if known.is_some() {
         BackgroundQuery::Known
     } else {
         BackgroundQuery::of_terminal(variable)
     };
-    let kind = chosen.unwrap_or(ThemeKind::Dark);
+    let kind = known.unwrap_or(ThemeKind::Dark);
 
     let color = flags.color.or(saved.get("color"));
     let depth = color
@@ -364,7 +363,11 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         ..UiOptions::default()
     };
     Ok(Appearance {
-        theme: Theme::new(kind, depth),
+        theme: Theme {
+            kind,
+            depth,
+            is_chosen: chosen.is_some(),
+        },
         backdrop,
         glyphs,
         mouse,

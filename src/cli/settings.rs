@@ -32,7 +32,7 @@ pub(super) static SETTINGS: [ScreenSetting; 6] = [
         choices: choice_names::<ThemeArg>,
         default: "auto",
         doc: "The colour theme. `auto` uses `COLORFGBG`, or else the background that the terminal \
-             reports, or else `dark`.",
+             reports, or else `dark`. A theme that you choose paints its own background, except for `mono`.",
     },
     ScreenSetting {
         key: "color",

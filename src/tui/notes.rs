@@ -13,7 +13,7 @@ use laggard_term::{
     paint::wrap,
     platform::events::{KeyCode, KeyModifiers},
     screen::Screen,
-    theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
+    theme::{ColourRole, Glyphs, Styles, Theme, ValueColours},
 };
 use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
@@ -177,11 +177,10 @@ impl Application for NotesApp {
                 colours: &ValueColours::default(),
             },
         };
+        let styles = widget.styles;
         screen.show(|buffer| {
             widget.render(buffer.area.inner(Margin::new(1, 0)), buffer);
-            if self.glyphs.is_ascii() {
-                replace_with_ascii(buffer);
-            }
+            styles.finish_frame(buffer);
             None
         })?;
         Ok(())

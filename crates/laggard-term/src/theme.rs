@@ -12,7 +12,6 @@ mod palette;
 mod roles;
 mod styles;
 
-pub use ascii::replace_with_ascii;
 pub use colour::ColourDepth;
 pub use colour::{ColourByDepth, Rgb, ansi_index};
 pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};

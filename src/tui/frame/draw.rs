@@ -16,7 +16,7 @@
 mod hidden_names;
 
 use laggard_live::{Snapshot, class::participants::NameVisibility};
-use laggard_term::{paint::cells, theme::replace_with_ascii};
+use laggard_term::paint::cells;
 use laggard_widgets::{
     cluster::ClusterPicture,
     drawings::ScriptDrawing,
@@ -75,6 +75,7 @@ pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
         frame,
     };
     canvas.draw();
+    ui.styles().finish_frame(canvas.buffer);
     canvas.frame
 }
 
@@ -132,9 +133,6 @@ impl Canvas<'_> {
         let class = self.ui.class.state();
         if class.names == NameVisibility::Hidden {
             hidden_names::hide_names(self.buffer, &class, "·");
-        }
-        if self.ui.glyphs.is_ascii() {
-            replace_with_ascii(self.buffer);
         }
     }
 

@@ -5,7 +5,7 @@ use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
-    theme::{ColourRole, Styles, replace_with_ascii},
+    theme::{ColourRole, Styles},
 };
 use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{
@@ -53,9 +53,7 @@ pub(super) fn draw(game: &GameScreen, buffer: &mut Buffer) -> DrawnAreas {
         let page = &game.session.page();
         PageWidget { game, page, styles }.render(area, buffer, &mut drawn);
     }
-    if styles.glyphs.is_ascii() {
-        replace_with_ascii(buffer);
-    }
+    styles.finish_frame(buffer);
     drawn
 }
 

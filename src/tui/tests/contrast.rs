@@ -20,15 +20,11 @@ const MIN_CONTRAST: f64 = 4.5;
 
 /// The themes whose shades the program chooses itself.
 pub(crate) const MEASURABLE_THEMES: [Theme; 4] = [
-    theme(ThemeKind::Dark, ColourDepth::True),
-    theme(ThemeKind::Light, ColourDepth::Indexed),
-    theme(ThemeKind::Dark, ColourDepth::Indexed),
-    theme(ThemeKind::Light, ColourDepth::True),
+    Theme::new(ThemeKind::Dark, ColourDepth::True),
+    Theme::new(ThemeKind::Light, ColourDepth::Indexed),
+    Theme::new(ThemeKind::Dark, ColourDepth::Indexed),
+    Theme::new(ThemeKind::Light, ColourDepth::True),
 ];
-
-const fn theme(kind: ThemeKind, depth: ColourDepth) -> Theme {
-    Theme { kind, depth }
-}
 
 /// Returns the first cell whose text cannot be read, with the screen. A theme without colours or
 /// with the user's own 16 always passes.
@@ -36,6 +32,12 @@ pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> Result<(), String
     if theme.kind == ThemeKind::Mono || theme.depth < ColourDepth::Indexed {
         return Ok(());
     }
+    // A theme that was not chosen by hand is that of the terminal.
+    let terminals = if theme.is_chosen {
+        [ThemeKind::Dark, ThemeKind::Light]
+    } else {
+        [theme.kind; 2]
+    };
     // Most cells have the style of their neighbour, and the arithmetic is slow.
     let mut last_style = None;
     for at in buffer.area.positions() {
@@ -45,7 +47,7 @@ pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> Result<(), String
             continue;
         }
         last_style = style;
-        let contrast = contrast_of(cell, theme.kind);
+        let contrast = contrast_of(cell, terminals[0]).min(contrast_of(cell, terminals[1]));
         if contrast < MIN_CONTRAST {
             return Err(format!(
                 "{:?} at {at} is {} on {}, which is {contrast:.2} to 1 in {theme:?}\n{}",
@@ -65,8 +67,8 @@ fn is_text(sign: char) -> bool {
 }
 
 /// Returns the contrast within a cell. Reverse video swaps the two colours, and so keeps the ratio.
-fn contrast_of(cell: &Cell, kind: ThemeKind) -> f64 {
-    let (own_text, own_ground) = if kind == ThemeKind::Light {
+fn contrast_of(cell: &Cell, terminal: ThemeKind) -> f64 {
+    let (own_text, own_ground) = if terminal == ThemeKind::Light {
         ([40, 42, 48], [251, 250, 247])
     } else {
         ([220, 222, 228], [17, 19, 25])
@@ -149,6 +151,27 @@ fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
             check_themes(name, &mut stage);
         }
         check_views_and_panels(name, &mut stage);
+    }
+}
+
+#[test]
+fn a_theme_that_is_chosen_by_hand_can_be_read_on_a_dark_and_on_a_light_terminal() {
+    let depths = [ColourDepth::True, ColourDepth::Indexed]
+        .into_iter()
+        .cycle();
+    for ((name, mut stage), depth) in play_sample(states(), 9).into_iter().zip(depths) {
+        stage.theme(ThemeKind::Dark, depth);
+        stage.keys("⎋⎋");
+        for _ in ThemeKind::VARIANTS {
+            stage.run("next-theme");
+            assert!(stage.ui.theme.is_chosen, "{name}");
+            for keys in ["", "⇥", "⇥", "⇥", "⇥K", "⎋?"] {
+                stage.keys(keys);
+                check_contrast(&stage.buffer(80, 24), stage.ui.theme)
+                    .unwrap_or_else(|why| panic!("{name}: {why}"));
+            }
+            stage.keys("⎋");
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use ratatui::buffer::Buffer;
 
 /// Replaces the signs that the program draws with. Letters in the user's text stay as they are.
-pub fn replace_with_ascii(buffer: &mut Buffer) {
+pub(super) fn replace_with_ascii(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         if let Some(ascii) = cell.symbol().chars().next().and_then(ascii_for) {
             cell.set_char(ascii);

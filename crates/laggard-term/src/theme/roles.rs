@@ -1,6 +1,9 @@
 //! The meanings of colours, and their look in each theme.
 
-use ratatui::style::{Color, Modifier, Style};
+use ratatui::{
+    buffer::Buffer,
+    style::{Color, Modifier, Style},
+};
 use strum::{IntoStaticStr, VariantArray};
 
 use super::colour::{ColourByDepth, ColourDepth, Rgb};
@@ -96,6 +99,16 @@ const RAISED: RoleColour = RoleColour {
     light: by_depth(Rgb(226, 226, 226), 254, Color::Gray),
 };
 
+/// The text and the background of a theme that the user has chosen.
+const TEXT: RoleColour = RoleColour {
+    dark: by_depth(Rgb(224, 228, 236), 254, Color::White),
+    light: by_depth(Rgb(28, 32, 40), 234, Color::Black),
+};
+const GROUND: RoleColour = RoleColour {
+    dark: by_depth(Rgb::DARK_BACKGROUND, 233, Color::Black),
+    light: by_depth(Rgb::LIGHT_BACKGROUND, 231, Color::White),
+};
+
 const fn by_depth(full: Rgb, indexed: u8, sixteen: Color) -> ColourByDepth {
     ColourByDepth {
         full,
@@ -121,20 +134,50 @@ pub struct Theme {
     pub kind: ThemeKind,
     /// How many colours the terminal shows.
     pub depth: ColourDepth,
+    /// True if the user has chosen the theme, so that it may not suit the terminal's own colours.
+    pub is_chosen: bool,
 }
 
 impl Theme {
-    /// Creates a theme. With [`ColourDepth::None`] it still uses bold and reverse video.
-    pub fn new(kind: ThemeKind, depth: ColourDepth) -> Self {
-        Self { kind, depth }
+    /// Creates a theme that keeps the terminal's background and text colour. With
+    /// [`ColourDepth::None`] it still uses bold and reverse video.
+    pub const fn new(kind: ThemeKind, depth: ColourDepth) -> Self {
+        Self {
+            kind,
+            depth,
+            is_chosen: false,
+        }
     }
 
-    /// Returns the next theme, at the same depth.
+    /// Creates a theme that paints its own background and text, and so can be read on any terminal.
+    pub const fn chosen(kind: ThemeKind, depth: ColourDepth) -> Self {
+        Self {
+            kind,
+            depth,
+            is_chosen: true,
+        }
+    }
+
+    /// Chooses the next theme, at the same depth.
     #[must_use]
     pub fn next(self) -> Self {
-        Self {
-            kind: self.kind.next(),
-            ..self
+        Self::chosen(self.kind.next(), self.depth)
+    }
+
+    /// Replaces the terminal's own colours in a finished frame, if the user has chosen this theme.
+    pub(super) fn paint_ground(self, buffer: &mut Buffer) {
+        if self.is_chosen
+            && let Some(text) = self.role_colour(&TEXT)
+            && let Some(ground) = self.role_colour(&GROUND)
+        {
+            for cell in &mut buffer.content {
+                if cell.fg == Color::Reset {
+                    cell.fg = text;
+                }
+                if cell.bg == Color::Reset {
+                    cell.bg = ground;
+                }
+            }
         }
     }
 

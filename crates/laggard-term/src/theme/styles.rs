@@ -1,12 +1,14 @@
 //! What a widget needs to colour its text: the theme, the glyphs and the colours of values.
 
 use ratatui::{
+    buffer::Buffer,
     style::{Color, Modifier, Style},
     text::Span,
 };
 
 use super::{
     ansi_fills::ansi_style,
+    ascii::replace_with_ascii,
     colour::{ColourDepth, MIN_CONTRAST, Rgb},
     glyphs::Glyphs,
     palette::{ALARM, Fill, GREY, Swatch, ValueColours},
@@ -25,6 +27,14 @@ pub struct Styles<'a> {
 }
 
 impl Styles<'_> {
+    /// Adapts a whole frame to the glyphs and the theme. Call it after everything has been drawn.
+    pub fn finish_frame(self, buffer: &mut Buffer) {
+        if self.glyphs.is_ascii() {
+            replace_with_ascii(buffer);
+        }
+        self.theme.paint_ground(buffer);
+    }
+
     /// Returns the style of `role`.
     pub fn style(self, role: ColourRole) -> Style {
         self.theme.style(role)
