@@ -33,6 +33,7 @@ mod lesson_menu;
 pub mod linear;
 pub mod notes;
 mod panels;
+mod replica_names;
 mod settings;
 pub mod state;
 pub(crate) mod views;

@@ -29,7 +29,7 @@ use laggard_sim::{
 };
 pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
-pub(super) use restart::new_name;
+
 pub(super) use traffic::with_clients;
 
 /// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use crate::tui::replica_names::new_name;
 use laggard_explain::sentences::setting_text;
 use laggard_live::{NewRun, Snapshot, is_replaced_by};
 use laggard_run::CommandSource;
@@ -26,11 +27,6 @@ use super::{
     },
     traffic,
 };
-
-/// The names for new replicas, if the names of the others do not end in numbers.
-const CITIES: [&str; 9] = [
-    "rome", "cairo", "perth", "quito", "delhi", "bern", "cork", "dakar", "seoul",
-];
 
 /// Up to this many replicas, the links that the preset names keep their latency. In a larger
 /// cluster they would be holes in the wave of a write.
@@ -473,25 +469,6 @@ fn mentions_any(value: &Value, names: &[String]) -> bool {
         Value::Mapping(map) => map.values().any(|item| mentions_any(item, names)),
         _ => false,
     }
-}
-
-/// Returns an unused name in the style of the existing ones, such as `db4` after `db3`. If they do
-/// not end in numbers, returns the name of a city.
-pub(crate) fn new_name(names: &[String]) -> String {
-    let is_free = |name: &str| names.iter().all(|taken| taken != name);
-    let last = names.last().map_or("", String::as_str);
-    let mut stem = last.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    if stem == last {
-        if let Some(city) = CITIES.into_iter().find(|city| is_free(city)) {
-            return city.to_owned();
-        }
-        stem = "n";
-    }
-    let mut number = names.len() + 1;
-    while !is_free(&format!("{stem}{number}")) {
-        number += 1;
-    }
-    format!("{stem}{number}")
 }
 
 /// Returns the latest command for each setting that has been changed so far.

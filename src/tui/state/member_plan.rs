@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::{CommandPlan, Selection};
-use crate::tui::{keys::Action, settings::new_name};
+use crate::tui::{keys::Action, replica_names::new_name};
 
 impl CommandPlan {
     /// Plans a new replica in the zone of the selected one. If the selected one has left the
