@@ -95,16 +95,29 @@ impl Ui {
         self.set_sides(&next, snapshot)
     }
 
-    /// Moves the dragged card to the side of the card that is nearest to the pointer.
+    /// Moves the dragged card to the side that is near the pointer. On an empty place, it gets a side
+    /// of its own.
     fn drop_card(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
-        let Some((node, neighbour)) = self.dragged_card.take().zip(self.frame.card_near(at)) else {
+        let Some(node) = self.dragged_card.take() else {
             return Vec::new();
         };
-        let sides = Sides::of(snapshot);
-        if sides.side_of(node).contains(&neighbour) {
+        let target = self.frame.cards.iter().position(|card| card.contains(at));
+        if target == Some(node.index()) || node.index() >= snapshot.view.replicas.len() {
             return Vec::new();
         }
-        self.set_sides(&sides.with_move(node, neighbour), snapshot)
+        let sides = Sides::of(snapshot);
+        let own_side = sides.side_of(node);
+        let name = snapshot.replica_name(node);
+        match self.frame.card_near(at) {
+            Some(neighbour) if !own_side.contains(&neighbour) => {
+                self.set_sides(&sides.with_move(node, neighbour), snapshot)
+            }
+            _ if target.is_some() => self.refuse_action(format!(
+                "{name} is already on that side; drop it on an empty place to cut it off"
+            )),
+            _ if own_side.len() == 1 => self.refuse_action(format!("{name} is already alone")),
+            _ => self.set_sides(&sides.with_new_side(&[node]), snapshot),
+        }
     }
 
     fn set_sides(&mut self, sides: &Sides, snapshot: &Snapshot) -> Vec<Effect> {

@@ -8,6 +8,7 @@ use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Co
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{proptest_config, runs, scenario};
 use proptest::prelude::*;
+use proptest::sample::select;
 use ratatui::layout::{Position, Rect};
 
 use super::stage::{Stage, values};
@@ -294,6 +295,26 @@ fn a_click_between_cards_sets_or_removes_a_wall_and_a_drag_crosses_it() {
 }
 
 #[test]
+fn wherever_a_card_is_dropped_the_sides_change_or_a_notice_says_why_not() {
+    let draws = (
+        select(&["", "2p", "1p2p"]),
+        1..=5_usize,
+        0..80_u16,
+        0..24_u16,
+    );
+    laggard_testkit::for_draws(runs(20, 300), &draws, |(keys, number, x, y)| {
+        let mut stage = Stage::after(5, keys);
+        let before = sides(&stage);
+        let from = card(&mut stage, number);
+        let to = Position::new(x, y);
+        drag(&mut stage, from.as_position(), to);
+        let is_answered = sides(&stage) != before || stage.refusal().is_some();
+        assert_eq!(is_answered, !from.contains(to));
+        Ok(())
+    });
+}
+
+#[test]
 fn a_click_picks_a_link_for_the_wheel_or_opens_a_message() {
     let mut stage = after("w|·");
     stage.text(80, 24);
@@ -384,7 +405,7 @@ proptest! {
 
     #[test]
     fn every_edit_is_one_undo_step_and_replays_from_a_preset_and_from_a_link(
-        (preset, first) in prop::sample::select(vec![
+        (preset, first) in select(vec![
             ("favorite-color", ""),
             ("favorite-color", FIVE),
             ("favorite-color", "K►►►►►►⎋:write-level⏎"),
