@@ -42,6 +42,7 @@ mod message_list;
 mod network_plan;
 mod options;
 mod overlay;
+mod pictures;
 mod program;
 mod prompt;
 mod prompt_parser;
@@ -80,6 +81,7 @@ use laggard_live::{
     sentences::Refusal,
 };
 use laggard_sim::NodeId;
+use laggard_sim::scenario::Drawing;
 use laggard_term::theme::{Glyphs, Styles, Theme};
 pub use last_frame::LastFrame;
 pub(super) use list_contents::{
@@ -121,6 +123,8 @@ pub struct Ui {
     pub(crate) watch_notice: Option<WatchNotice>,
     pub(crate) frame: LastFrame,
     pub(crate) view: View,
+    /// The picture of a lesson that the user has chosen for this run.
+    pub(crate) picture: Option<Drawing>,
     pub(crate) views: ViewStates,
     pub(crate) overlay: Overlay,
     /// The action of the last key, unless the mouse has been used since. Some keys mean something
@@ -284,7 +288,11 @@ impl Ui {
     /// Returns a copy of `published` that is focused on the key that the screen shows. Drawing and
     /// actions need this copy.
     pub fn shown(&self, published: &Snapshot) -> Snapshot {
-        published.with_focus(self.selection.key(published))
+        let mut shown = published.with_focus(self.selection.key(published));
+        shown.chosen_drawing = self
+            .picture
+            .filter(|drawing| pictures::suits(*drawing, &shown));
+        shown
     }
 
     /// Returns the request that makes the laboratory's explanation match the panel, or `None` if it

@@ -90,6 +90,8 @@ pub struct Snapshot {
     /// Increases whenever the script or a new preset names a key, which the screen then switches
     /// to.
     pub focus_changes: u64,
+    /// The drawing that the user has asked for, in place of that of the script.
+    pub chosen_drawing: Option<Drawing>,
     /// How far the replicas agree on the focused key.
     pub convergence: LazyValue<ConvergenceStatus>,
     /// For each ring, all replicas in the order of preference for the focused key, and whether each
@@ -418,6 +420,7 @@ impl Snapshot {
             view: on_demand(&run, |run| run.simulation().view()),
             focus,
             focus_changes: 0,
+            chosen_drawing: None,
             convergence: on_demand(&run, move |run| ConvergenceStatus::of(run, focus)),
             preference: on_demand(&run, move |run| run.simulation().preference_list(focus)),
             delivery_previews: on_demand(&run, move |run| preview_deliveries(run, focus)),
@@ -530,8 +533,11 @@ impl Snapshot {
         self.answers().chart.of(&self.run, self.focus, detail)
     }
 
-    /// Returns the drawing that the script asks for at this point.
+    /// Returns the drawing that the user or else the script asks for at this point.
     pub fn drawing(&self) -> Drawing {
+        if let Some(chosen) = self.chosen_drawing {
+            return chosen;
+        }
         let focus = self.script.focus.as_ref();
         focus.map_or(Drawing::Replicas, |focus| focus.drawing)
     }
@@ -605,12 +611,31 @@ impl Snapshot {
 
     /// Returns how a replica's value of the focused key compares with the acknowledged writes.
     pub fn freshness(&self, node: NodeId) -> ReplicaFreshness<'_> {
+        // Consensus has no conflicts, because only one of two rival entries can be committed.
+        let has_consensus = self
+            .view
+            .settings
+            .regions()
+            .is_some_and(|regions| regions.names.len() == 1);
         match &self.convergence.staleness[node.index()] {
             _ if self.has_question() => ReplicaFreshness::Hidden,
-            _ if self.convergence.conflicts[node.index()] => ReplicaFreshness::InConflict,
+            _ if self.convergence.conflicts[node.index()] && !has_consensus => {
+                ReplicaFreshness::InConflict
+            }
             Some(stale) => ReplicaFreshness::Stale(stale),
             None => ReplicaFreshness::Fresh,
         }
+    }
+
+    /// Returns true if a replica hides its value of the focused key from readers, because that value
+    /// is not committed. It is false during a question.
+    pub fn hides_uncommitted(&self, node: NodeId) -> bool {
+        !self.has_question()
+            && self
+                .run
+                .simulation()
+                .committed_state(node, self.focus)
+                .is_some()
     }
 
     /// Returns true if the replica lacks an acknowledged write of the focused key, even while a

@@ -1,5 +1,6 @@
-//! The drawings that a script can ask for with `show`. They stand below low cards, or take the place
-//! of a cluster that is too large for those. The timeline draws the clocks of events itself.
+//! The drawings that a script can ask for with `show`, and that the user can choose. They stand below
+//! low cards, or take the place of a cluster that is too large for those. The timeline draws the
+//! clocks of events itself.
 
 mod exchange;
 mod merge;
@@ -13,7 +14,10 @@ use laggard_sim::{
     scenario::Drawing,
 };
 use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::Styles};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 pub use operations::{latest_operations, operation_sentences};
 use ratatui::{
     buffer::Buffer,
@@ -45,25 +49,43 @@ pub struct ScriptDrawing {
 }
 
 impl ScriptDrawing {
-    /// Returns `None` if the script asks for no drawing, if the run has nothing for it yet, or if
-    /// it does not fit `area`. The cluster is then drawn as usual.
+    /// Returns `None` if no drawing is asked for. If the run has nothing for a drawing yet, or if it
+    /// does not fit `area`, a script gets `None` too, while the user gets a sentence that says why.
     pub fn of(snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
         let lines = match snapshot.drawing() {
-            Drawing::Replicas | Drawing::LamportClocks | Drawing::VectorClocks => None,
+            Drawing::Replicas | Drawing::LamportClocks | Drawing::VectorClocks => return None,
             Drawing::VersionVectors => vectors::lines(snapshot, styles),
             Drawing::Merge => merge::lines(snapshot, styles),
             Drawing::Rounds => rounds::lines(snapshot, styles, area),
             Drawing::Exchange => exchange::lines(snapshot, styles, area.width),
             Drawing::Operations => operations::lines(snapshot, styles, area),
             Drawing::Metrics => Some(TimeChart::of_all(snapshot, styles).lines(area.as_size())),
-        }?;
+        };
+        let Some(lines) = lines else {
+            return Self::notice(absence_text(snapshot.drawing()), snapshot, styles, area);
+        };
         let width = lines.iter().map(Line::width).max().unwrap_or(0);
         if cells(width) > area.width || cells(lines.len()) > area.height {
-            return None;
+            return Self::notice(
+                "This picture needs a larger window.",
+                snapshot,
+                styles,
+                area,
+            );
         }
         let has_cards =
             snapshot.view.replicas.len() <= MAX_CARDS && snapshot.drawing() != Drawing::Metrics;
         Some(Self { lines, has_cards })
+    }
+
+    fn notice(text: &str, snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+        if snapshot.chosen_drawing.is_none() || area.is_empty() {
+            return None;
+        }
+        Some(Self {
+            lines: vec![styles.span(text, ColourRole::Dim).into()],
+            has_cards: true,
+        })
     }
 
     /// Returns the rows that the cards leave free at every step, because some step has a table.
@@ -90,6 +112,15 @@ impl ScriptDrawing {
         }
         Paragraph::new(self.lines).render(place.centered(Length(width), Length(height)), buffer);
         cards
+    }
+}
+
+/// Says why the run has nothing for `drawing`.
+fn absence_text(drawing: Drawing) -> &'static str {
+    match drawing {
+        Drawing::Merge => "There is no recent merge to draw.",
+        Drawing::Exchange => "No exchange will repair this key soon.",
+        _ => "This picture begins with a write.",
     }
 }
 

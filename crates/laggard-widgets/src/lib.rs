@@ -18,6 +18,7 @@ pub mod absence;
 pub mod cluster;
 pub mod drawings;
 pub mod events;
+mod failure;
 pub mod flow;
 mod junction;
 pub mod lanes;

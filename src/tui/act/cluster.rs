@@ -1,6 +1,7 @@
 //! Operations of clients, and partitions, and faults of replicas and messages.
 
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_sim::client_name;
 use laggard_sim::{
     MessageId,
     action::{Command, KeyOperation, PromotionMethod},
@@ -50,11 +51,11 @@ impl Ui {
     pub(super) fn next_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         if snapshot.view.active_clients().nth(1).is_some() || snapshot.scenario.has_no_clients() {
             self.selection.next_client(snapshot);
-            let client = &snapshot.view.clients[self.selection.client.index()];
-            return self.done(format!("you act as {}", client.name));
+            let name = snapshot.client_name(self.selection.client);
+            return self.done(format!("{name} will make the next read or write"));
         }
         let client = newcomer(self.selection.replica, snapshot);
-        let name = &client.name;
+        let name = client_name(&client.name);
         let confirmation =
             format!("{name} joins as a second client; press i again to act as {name}");
         let join = Command::Join(client);
@@ -67,7 +68,7 @@ impl Ui {
 
     pub(super) fn add_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let client = newcomer(self.selection.replica, snapshot);
-        let confirmation = format!("{} joins", client.name);
+        let confirmation = format!("{} joins", client_name(&client.name));
         self.selection.joining = Some(client.name.clone());
         let plan = CommandPlan::new(Command::Join(client), confirmation);
         self.execute(Action::AddClient, plan, snapshot)

@@ -3,6 +3,7 @@
 use std::mem;
 
 use laggard_live::Snapshot;
+use laggard_sim::scenario::Drawing;
 use laggard_term::theme::Theme;
 use strum::VariantArray;
 
@@ -57,6 +58,18 @@ impl Ui {
         Vec::new()
     }
 
+    /// Draws one of the lessons' pictures for this run.
+    pub(crate) fn show_picture(&mut self, drawing: Drawing) -> Vec<Effect> {
+        self.picture = Some(drawing);
+        self.status
+            .show("this picture follows the run until you press Esc");
+        self.show_view(if drawing.has_clocks() {
+            View::Timeline
+        } else {
+            View::Replicas
+        })
+    }
+
     pub(super) fn toggle_join_page(&mut self) -> Vec<Effect> {
         if self.views.join.is_open && !self.overlay.is_open() {
             self.views.join.is_open = false;
@@ -84,6 +97,7 @@ impl Ui {
             }
             Overlay::None => {
                 self.view = View::Replicas;
+                self.picture = None;
                 return self.back_to_question();
             }
             Overlay::Choice(_, list) if list.covers_question => {
@@ -110,6 +124,6 @@ impl Ui {
 
     pub(super) fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.theme = theme;
-        self.done(format!("theme: {}", theme.kind.name()))
+        self.done(format!("the theme is now {}", theme.kind.name()))
     }
 }

@@ -75,6 +75,12 @@ impl Ui {
         } else if self.step_focus.as_ref().and_then(view_of) == Some(self.view) {
             self.view = View::Replicas;
         }
+        if focus
+            .as_ref()
+            .is_some_and(|focus| focus.drawing != Drawing::Replicas)
+        {
+            self.picture = None;
+        }
         self.step_focus.clone_from(focus);
         if let Some(Endpoints { client, node }) = focus.as_ref().and_then(|focus| focus.endpoints) {
             self.select_replica(node.index());

@@ -204,7 +204,8 @@ impl Ui {
     fn set_option(&mut self, choice: &ListChoice) -> Vec<Effect> {
         match *choice {
             ListChoice::View(view) => self.show_view(view),
-            ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth)),
+            ListChoice::Theme(kind) => self.set_theme(Theme::chosen(kind, self.theme.depth)),
+            ListChoice::Picture(drawing) => self.show_picture(drawing),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
                 self.done(format!("motion {}: {}", motion.name(), motion.doc()))

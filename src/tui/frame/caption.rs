@@ -101,6 +101,7 @@ impl<'a> Caption<'a> {
         if status.is_none() && !is_new_anomaly {
             status = wait_text(ui, snapshot);
         }
+        let status = status.or_else(|| coach::conclusion(ui, snapshot));
         let mut headline = fault_scores(ui, snapshot, latest.kind).unwrap_or_else(|| latest.into());
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);

@@ -4,30 +4,33 @@
 //!
 //! ```text
 //! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides
-//!   ─► P ─► g ─► a write is lost ─► , ─► a command in the past ─► B
+//!   ─► P ─► g ─► a write is lost ─► Space ─► the settings, the presets and the course
 //! ```
+//!
+//! Any other command ends this tour. From then on, the caption names only remedies.
 
 mod advice;
 mod partition;
 mod replication;
 mod sql;
 
+use laggard_explain::sentences::{mid_sentence, possessive};
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_live::Snapshot;
-use laggard_run::check::{Loss, run_history::FaultKind};
-use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
+use laggard_live::{Snapshot, caption::CaptionKind};
+use laggard_run::{CommandSource, check::Loss};
+use laggard_sim::{NodeId, action::KeyOperation, client_name, data::CrdtUpdate};
 use laggard_support::text::{clip, pluralize};
 use laggard_widgets::{
     members::{present_replicas, waits_for_copy},
     sql_status::SqlStatus,
 };
 
-use self::advice::{Advice, NAME_WIDTH, clip_name, name, repair, run_until_converged};
+use self::advice::{Advice, AdviceKind, NAME_WIDTH, clip_name, name, repair, run_until_converged};
 use crate::{
     presets::lab_stage_titled,
     tui::{
-        keys::Action,
-        state::{SidePanel, Ui, next_write},
+        keys::{Action, main_key},
+        state::{SidePanel, Ui, View, key_source, next_write},
     },
 };
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
@@ -48,9 +51,76 @@ const TOPICS: [Topic; 11] = [
     about_divergence,
 ];
 
-/// Returns the advice as a sentence, or `None` if the user should only wait.
+/// The actions that the tour asks for, with any kind of replication.
+const TOUR_ACTIONS: [Action; 6] = [
+    Action::Write,
+    Action::Read,
+    Action::Isolate,
+    Action::Heal,
+    Action::Promote,
+    Action::RepairNow,
+];
+
+/// A run with more commands than this has left the tour far behind.
+const MAX_TOUR_COMMANDS: usize = 64;
+
+/// Returns the advice as a sentence, or `None` if the user should only wait or needs none.
 pub(crate) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    Some(choose_advice(ui, snapshot)?.text(snapshot))
+    let advice = choose_advice(ui, snapshot)?;
+    // A lost write is the goal of the tour, and only a look back at it remains.
+    let is_over = !snapshot.losses.is_empty() && advice.action != Action::StepBack;
+    if advice.kind == AdviceKind::Tour && (is_over || has_left_tour(snapshot)) {
+        return None;
+    }
+    Some(advice.text(snapshot))
+}
+
+/// Returns the sentence that says how to go on from the result of a conflict. Unlike other advice, it
+/// may take the row of the caption's second sentence.
+pub(crate) fn conclusion(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    if !is_at_rest(ui, snapshot) || ui.view != View::Replicas {
+        return None;
+    }
+    if let Some(advice) = about_siblings(ui, snapshot) {
+        return Some(advice.text(snapshot));
+    }
+    let has_just_lost = matches!(
+        snapshot.caption().kind,
+        CaptionKind::LostWrite(_) | CaptionKind::Converged
+    ) && !snapshot.losses.is_empty();
+    if !has_just_lost || !has_finished_tour(ui, snapshot) || has_left_tour(snapshot) {
+        return None;
+    }
+    let [settings, presets] = [Action::Settings, Action::OpenPreset].map(main_key);
+    Some(format!(
+        "Next: {settings} changes the settings, and {presets} opens the presets and the course."
+    ))
+}
+
+/// Returns true once the user has healed a partition, has seen the result, and lets time run again.
+pub(crate) fn has_finished_tour(ui: &Ui, snapshot: &Snapshot) -> bool {
+    is_at_rest(ui, snapshot)
+        && snapshot.is_running()
+        && snapshot.tally.partition > 0
+        && snapshot.tally.writes > 0
+        && snapshot.script.next == 0
+        && snapshot.restarts.first_scenario.is_none()
+        && about_siblings(ui, snapshot).is_none()
+}
+
+/// Returns true if the replicas agree, and only the user can change that.
+fn is_at_rest(ui: &Ui, snapshot: &Snapshot) -> bool {
+    let is_guided = ui.exercise.is_active()
+        || is_within_script(snapshot)
+        || snapshot.runs_program()
+        || snapshot.comparison.is_some();
+    let has_other_clients =
+        ui.options.server.is_some() || snapshot.run.simulation().workload_running();
+    !is_guided
+        && !has_other_clients
+        && !snapshot.is_in_past()
+        && snapshot.view.partitions.is_empty()
+        && snapshot.convergence.converged()
 }
 
 fn is_applying(snapshot: &Snapshot) -> bool {
@@ -72,7 +142,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     {
         let length = pluralize(u64::from(lesson.minutes), "minute");
         let purpose = format!("begin the lesson, which takes {length}");
-        return Some(Advice::new(Action::TellOn, purpose));
+        return Some(Advice::new(Action::TellOn, purpose).remedy());
     }
     if is_before_script(snapshot) && lab_stage_titled(&snapshot.scenario.title).is_some() {
         return Some(Advice::new(Action::TellOn, "read your task"));
@@ -128,7 +198,7 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Suggests the next step of a script that has begun.
 fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    is_within_script(snapshot).then(|| Advice::new(Action::TellOn, "continue the script"))
+    is_within_script(snapshot).then(|| Advice::new(Action::TellOn, "continue the script").remedy())
 }
 
 /// Returns true if the preset has a script, and nothing has happened yet.
@@ -151,10 +221,11 @@ fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
     ui.selection.is_routed.then(|| {
-        let client = clip_name(&client.name);
+        let whose = possessive(&clip_name(&client_name(&client.name)));
+        let whose = mid_sentence(&whose);
         Advice::new(
             Action::Read,
-            format!("read at the next replica on the route of {client}"),
+            format!("read at the next replica on {whose} route"),
         )
     })
 }
@@ -168,7 +239,7 @@ fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
     let slow = snapshot.slow_round_trip(last);
     if slow.is_some_and(|slow| slow.round_trip > snapshot.view.settings.timeout) {
-        return Some(Advice::new(Action::Settings, "set a longer timeout"));
+        return Some(Advice::new(Action::Settings, "set a longer timeout").remedy());
     }
     let simulation = snapshot.run.simulation();
     let mut replicas = present_replicas(snapshot).into_iter();
@@ -191,7 +262,7 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             name(snapshot, observer),
             name(snapshot, suspect)
         );
-        Some(Advice::new(Action::Inspect, purpose).at(observer))
+        Some(Advice::new(Action::Inspect, purpose).at(observer).remedy())
     })
 }
 
@@ -229,8 +300,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     if matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing)) {
-        let purpose = "write again; no other action tried makes them agree";
-        return Some(Advice::new(Action::Write, purpose));
+        return None;
     }
     Some(run_until_converged())
 }
@@ -243,14 +313,44 @@ fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
         || dropped.any(|message| message.to == node && message.carries.is_some())
 }
 
+/// Says how the selected client can merge the siblings that its replica holds.
+fn about_siblings(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let node = ui.selection.replica;
+    let simulation = snapshot.run.simulation();
+    let siblings = simulation.held(node, snapshot.focus).versions();
+    let last = snapshot.operations.operations.last()?;
+    if siblings.len() < 2 || !snapshot.is_up(node) || !last.answer.as_ref()?.is_ok() {
+        return None;
+    }
+    let has_read = last.act.is_read()
+        && last.client == ui.selection.client
+        && last.contacts.last() == Some(&node)
+        && last.versions() == siblings;
+    let advice = if has_read {
+        Advice::new(
+            Action::Write,
+            "write one value that replaces these siblings",
+        )
+    } else {
+        Advice::new(
+            Action::Read,
+            "read the siblings, so that the next write can merge them",
+        )
+    };
+    Some(advice.remedy())
+}
+
 /// Returns the advice for a cluster in which all replicas agree and there is no partition.
 fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if !snapshot.convergence.converged() || has_finished_tour(ui, snapshot) {
+        return None;
+    }
     let selected = name(snapshot, ui.selection.replica);
     let tally = &snapshot.tally;
     let is_alone = snapshot.view.replicas.len() == 1;
     let is_worth_reading = tally.reads == 0 || tally.writes > 0;
-    Some(if !snapshot.run.branches().is_empty() {
-        Advice::new(Action::Branches, "return to the branch that you left")
+    Some(if let Some(advice) = about_siblings(ui, snapshot) {
+        advice
     } else if let Some(loss) = snapshot.losses.last() {
         let value = lost_value(snapshot, loss);
         Advice::new(
@@ -267,7 +367,7 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             Action::Write,
             "write again; a single replica never disagrees",
         )
-    } else if tally.partition == 0 && has_own_plan(snapshot) {
+    } else if tally.partition == 0 && has_left_tour(snapshot) {
         return None;
     } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
         let purpose = format!("cut {selected} off, then write and watch its lag");
@@ -276,22 +376,27 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         let purpose = format!("cut {selected} off, then write on both sides");
         Advice::new(Action::Isolate, purpose)
     } else if snapshot.is_running() {
-        Advice::new(
-            Action::Crash,
-            format!("crash {selected}, then write elsewhere"),
-        )
+        return None;
     } else {
         Advice::new(Action::PauseOrRun, "let time run")
     })
 }
 
-/// Returns true once the user has changed a setting or compares two runs, and so needs no idea for
-/// the next experiment.
-fn has_own_plan(snapshot: &Snapshot) -> bool {
-    let mut faults = snapshot.operations.faults.iter();
-    snapshot.comparison.is_some()
+/// Returns true once the user has done something that the tour does not ask for, and so needs no idea
+/// for the next experiment.
+fn has_left_tour(snapshot: &Snapshot) -> bool {
+    let log = snapshot.run.log();
+    if snapshot.comparison.is_some()
         || snapshot.restarts.first_scenario.is_some()
-        || faults.any(|fault| matches!(fault.kind, FaultKind::Turned(_)))
+        || log.len() > MAX_TOUR_COMMANDS
+        || !snapshot.run.branches().is_empty()
+    {
+        return true;
+    }
+    let keys = TOUR_ACTIONS.map(key_source);
+    log.iter().any(|logged| {
+        matches!(logged.cause, CommandSource::Key(_)) && !keys.contains(&logged.cause)
+    })
 }
 
 /// Returns words such as `write green` or `add 1`.
@@ -326,7 +431,7 @@ mod tests {
     #[test]
     fn the_advice_from_a_stale_read_to_a_branch() {
         let mut stage = Stage::after(3, "");
-        let steps = ["w2r", "eg||pw", "1", "w |||Pg||||||||||,", "wg|g||||||||||"];
+        let steps = ["w2r", "eg||pw", "1", "w |||Pg||||||||||,"];
         let lines = steps.map(|keys| {
             stage.keys(keys);
             text(&stage)
@@ -336,7 +441,6 @@ mod tests {
         Press 1, then w to write on that side too.
         Press w to write on this side too, at ams.
         Press w to write in the past, which starts a branch.
-        Type :branches to return to the branch that you left.
         ");
     }
 
@@ -345,14 +449,12 @@ mod tests {
         let lines = [
             text(&Stage::built_in("lesson-copies")),
             text(&Stage::after(1, "w|")),
-            text(&Stage::after(3, "pw|||P||||||||||||||||")),
             text(&Stage::after(3, "pw|||P|||||||||||||||| ")),
             text(&Stage::played(monitored(), "2")),
         ];
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press n to begin the lesson, which takes 5 minutes.
         Press w to write again; a single replica never disagrees.
-        Press c to crash ams, then write elsewhere.
         Press Space to let time run.
         Press 1, then w to write at the primary; a replica refuses.
         ");
@@ -376,12 +478,11 @@ mod tests {
         let mut stage = Stage::after(3, "wr");
         let mut snapshot = Snapshot::clone(&stage.snapshot());
         snapshot.convergence_plan = Some(RepairPlan::Nothing);
-        let without_plan = advice(&stage.ui, &snapshot).unwrap_or_default();
+        assert_eq!(advice(&stage.ui, &snapshot), None);
         stage.ui.selection.is_routed = true;
-        let lines = [without_plan, text(&stage)];
-        insta::assert_snapshot!(lines.join("\n"), @r"
-        Press w to write again; no other action tried makes them agree.
-        Press r to read at the next replica on the route of you.
-        ");
+        assert_eq!(
+            text(&stage),
+            "Press r to read at the next replica on your route."
+        );
     }
 }

@@ -353,6 +353,9 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add_all(&[Action::StepBack, Action::Undo, Action::Quit], snapshot);
         }
         SidePanel::Closed => {
+            if snapshot.chosen_drawing.is_some() {
+                hints.add(Action::Close, "close the picture");
+            }
             add_script_keys(hints, ui, snapshot);
             add_tab_keys(hints, ui, snapshot);
         }
@@ -496,6 +499,10 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
     let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
     if !is_guided && !is_busy {
+        if coach::has_finished_tour(ui, snapshot) {
+            hints.add_usual(Action::Settings, snapshot);
+            hints.add(Action::OpenPreset, "presets and course");
+        }
         // During a partition the advice alternates between keys that have their places below.
         let has_place = |action: &Action| {
             !snapshot.view.partitions.is_empty()

@@ -50,7 +50,7 @@ impl fmt::Display for KeyChord {
         match self {
             Self::Key(KeyCode::Char(' ')) => out.write_str("Space"),
             Self::Key(KeyCode::Char(character)) => write!(out, "{character}"),
-            Self::Key(KeyCode::BackTab) => out.write_str("S-Tab"),
+            Self::Key(KeyCode::BackTab) => out.write_str("Shift-Tab"),
             Self::Key(KeyCode::Delete) => out.write_str("Del"),
             Self::Key(KeyCode::F(number)) => write!(out, "F{number}"),
             Self::Key(code) => write!(out, "{code:?}"),

@@ -5,7 +5,8 @@
 use std::sync::LazyLock;
 
 use laggard_term::platform::events::KeyCode::{
-    Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+    BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab,
+    Up,
 };
 
 use super::{
@@ -153,7 +154,7 @@ actions! {
         ". Press it twice in a row to give the replica a side of its own"
         ". A replica that is alone rejoins the largest side"
         ". With the mouse, click between two cards"
-        ", or drag a card to another side.",
+        ", or drag a card to another side or to an empty place.",
     Heal "heal" Faults Shown "heal", Main: key('P') =>
         "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
@@ -323,7 +324,7 @@ actions! {
         "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
         "Show the next view.",
-    PreviousView "previous-view" Views Hidden "previous view" =>
+    PreviousView "previous-view" Views Hidden "previous view", Main: Key(BackTab) =>
         "Show the previous view.",
     JoinPage "join" Views Hidden "join" =>
         "Show how to join by phone, and who has joined.",

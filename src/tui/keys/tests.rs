@@ -136,7 +136,10 @@ fn plus_and_equals_both_raise_the_latency() {
 
 #[test]
 fn shift_tab_is_not_tab() {
-    assert_eq!(main(KeyCode::Tab, KeyModifiers::SHIFT), None);
+    assert_eq!(
+        main(KeyCode::Tab, KeyModifiers::SHIFT),
+        Some(Action::PreviousView)
+    );
     assert_eq!(
         main(KeyCode::Tab, KeyModifiers::NONE),
         Some(Action::NextView)
@@ -145,12 +148,12 @@ fn shift_tab_is_not_tab() {
 
 /// Each alias of a key counts separately, and a range counts as one key.
 #[test]
-fn at_most_45_keys_are_bound_on_the_main_screen() {
+fn at_most_46_keys_are_bound_on_the_main_screen() {
     let chords = TABLE
         .iter()
         .flat_map(|entry| entry.keys_in(KeymapLayer::Main));
     let keys: Vec<String> = chords.map(KeyChord::to_string).collect();
-    assert!(keys.len() <= 45, "{} keys: {keys:?}", keys.len());
+    assert!(keys.len() <= 46, "{} keys: {keys:?}", keys.len());
 }
 
 #[test]
@@ -232,7 +235,7 @@ fn keys_are_shown_as_people_write_them() {
     assert_eq!(shown(Action::Help), "?");
     assert_eq!(shown(Action::Pick(3)), "1-9");
     assert_eq!(shown(Action::PauseOrRun), "Space");
-    assert_eq!(shown(Action::PreviousView), ":previous-view");
+    assert_eq!(shown(Action::NextTheme), ":next-theme");
     assert_eq!(shown(Action::Up), "Up");
     assert_eq!(shown(Action::Close), "Esc");
     assert_eq!(shown(Action::PageDown), "PageDown");

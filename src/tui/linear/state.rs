@@ -237,6 +237,7 @@ fn describe_replica(node: NodeId, snapshot: &Snapshot) -> String {
     };
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
     match snapshot.freshness(node) {
+        _ if snapshot.hides_uncommitted(node) => line += ", NOT COMMITTED",
         ReplicaFreshness::Stale(stale) => {
             let versions = pluralize(stale.versions, "version");
             let age = snapshot.view.position.time.since(stale.since);

@@ -234,6 +234,9 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
 fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
     let name = "state";
     match snapshot.freshness(node) {
+        _ if snapshot.hides_uncommitted(node) => {
+            Field::trouble(name, "NOT COMMITTED: readers here do not see this value")
+        }
         ReplicaFreshness::Fresh if !snapshot.replica(node).owns[snapshot.focus.index()] => {
             Field::plain(name, "not judged, because it does not own this key")
         }
@@ -496,7 +499,11 @@ fn add_region(fields: &mut Fields, view: &RegionView, role: MemberRole, snapshot
             )
         }
     };
-    fields.add("region", &format!("{}: {takes}", view.name));
+    if regions.names.len() == 1 {
+        fields.add("cluster", &takes);
+    } else {
+        fields.add("region", &format!("{}: {takes}", view.name));
+    }
     if role == MemberRole::Primary {
         for upstream in &view.upstreams {
             fields.add("", &describe_upstream(upstream));
@@ -587,7 +594,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
         "client",
         &format!(
             "{}: guaranteed {promised}, by {}",
-            client.name,
+            laggard_sim::client_name(&client.name),
             policy.mechanism.name()
         ),
     );

@@ -1,5 +1,6 @@
 //! The entries of the simple lists: presets, branches, help and the palette.
 
+use super::pictures::picture_entries;
 use laggard_live::Snapshot;
 use laggard_preset::terms::TERMS;
 use laggard_run::Branch;
@@ -131,6 +132,7 @@ pub(crate) fn palette_entries(options: &UiOptions, snapshot: &Snapshot) -> Vec<L
     let mut entries = palette_actions();
     hide_actions_not_for_program(&mut entries, snapshot);
     entries.extend(with_heading("Cluster settings", topic_entries(snapshot)));
+    entries.extend(with_heading("Pictures", picture_entries(snapshot)));
     entries.extend(with_heading("Screen settings", palette_options(options)));
     entries
 }

@@ -3,6 +3,7 @@
 use laggard_live::{CompareWith, sentences::Refusal};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
+use laggard_sim::scenario::Drawing;
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
     action::{AdminOrder, ClientChange, Command, Condition, PromotionMethod},
@@ -68,6 +69,7 @@ pub(crate) enum ListChoice {
     Promotion(PromotionMethod),
     Admin(AdminOrder),
     View(View),
+    Picture(Drawing),
     Theme(ThemeKind),
     Motion(Motion),
     Remote(Toggle),

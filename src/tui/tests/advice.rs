@@ -1,9 +1,12 @@
 //! The advice in the caption: during the first minute, and in other situations.
 
+use crate::tui::keys::Action;
 use laggard_sim::{
     SimDuration,
     scenario::{ScriptStep, StepAction, StepTiming},
 };
+use laggard_testkit::{for_draws, runs};
+use proptest::{collection::vec, sample::select};
 use unicode_width::UnicodeWidthStr;
 
 use super::stage::{Stage, favourite_colour};
@@ -60,12 +63,63 @@ fn the_advice_leads_through_the_first_minute() {
                 "Press , to step back and see how red was lost",
             ),
             (",", "Press w to"),
-            ("w", "Press g to"),
         ],
     );
+    stage.keys("w");
     assert_eq!(stage.snapshot().run.branches().len(), 1);
-    // The first run ends at once, because red is lost on this branch too.
-    walk(&mut stage, &[("g|g||||||||||", "Type :branches")]);
+    assert_eq!(advice(&stage), "");
+}
+
+#[test]
+fn the_tour_ends_by_naming_the_settings_the_presets_and_the_course() {
+    let mut stage = Stage::launched("favorite-color");
+    stage.keys("w2rpw3w|||Pg");
+    stage.wait_secs(10).assert_shows(&["LOST", "its timestamp"]);
+    stage.keys(" ");
+    stage.wait_secs(10).assert_shows(&[
+        "Next: K changes the settings, and Ctrl-O opens the presets and the course.",
+        "K settings",
+    ]);
+    stage.keys("pw");
+    assert_eq!(advice(&stage), "");
+}
+
+#[test]
+fn after_a_step_off_the_tour_no_experiment_is_suggested() {
+    let detours = select(&["K►⎋", ":primary⏎⎋", "+", "cC", "l2+⎋", "Wteal⏎"]);
+    let steps = vec(
+        select(&["w", "r", "p", "P", "1", "2", "3", "||", " ", ","]),
+        0..20,
+    );
+    for_draws(runs(10, 200), &(detours, steps), |(detour, steps)| {
+        let mut stage = Stage::after(3, detour);
+
+        for keys in steps {
+            stage.keys(keys);
+            if let Some(Action::Write | Action::Read | Action::Isolate | Action::StepBack) =
+                coach::advised_action(&stage.ui, &stage.snapshot())
+            {
+                assert_eq!(advice(&stage), "");
+            }
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn whoever_follows_the_advice_about_siblings_merges_them() {
+    for selected in ["1", "2", "3"] {
+        let mut stage = Stage::launched("favorite-color");
+        stage.keys(":siblings⏎⎋2pw3w|||Pg");
+        stage.wait_secs(20).keys(selected);
+        stage.assert_shows(&["2 siblings", "Press r to read the siblings"]);
+        stage.keys("r|");
+        stage.assert_shows(&["Press w to write one value"]);
+        stage.keys("wg");
+        let snapshot = stage.wait_secs(20).snapshot();
+        assert!(snapshot.convergence.converged());
+        assert_eq!(snapshot.convergence.groups[0].0.versions().len(), 1);
+    }
 }
 
 #[test]
@@ -145,9 +199,7 @@ fn with_one_replica_the_advice_never_asks_for_a_second() {
 fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
     let mut stage = Stage::new(favourite_colour(3));
     let snapshot = stage.snapshot();
-    let effects = stage
-        .ui
-        .on_action(crate::tui::keys::Action::Isolate, &snapshot);
+    let effects = stage.ui.on_action(Action::Isolate, &snapshot);
     assert_eq!(stage.status(), "", "nothing is said yet");
     stage.obey(effects);
     assert!(stage.status().contains("isolated"), "{}", stage.status());
@@ -225,7 +277,7 @@ fn the_inspector_tells_a_session_and_its_token() {
     let mut stage = Stage::new(super::pictures::crowded());
     stage.keys("w:session⏎⏎⎋⏎");
     let text = stage.text(120, 36);
-    assert!(text.contains("alice: guaranteed read your"), "{text}");
+    assert!(text.contains("Alice: guaranteed read your"), "{text}");
     assert!(text.contains("token     v2"), "{text}");
 }
 

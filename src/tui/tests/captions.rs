@@ -851,7 +851,7 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
     stage.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
     stage.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
     stage.keys("||||·");
-    stage.assert_shows(&["TIMEOUT", "tokyo got it indirectly"]);
+    stage.assert_shows(&["TIMED OUT", "tokyo got it indirectly"]);
 }
 
 #[test]

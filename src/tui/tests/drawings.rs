@@ -1,11 +1,13 @@
 //! The drawings that a script asks for with `show`, and the lessons that rest on them.
 
 use laggard_live::drawings::{Exchange, Merge, clocked_events};
-use laggard_sim::data::CausalOrder;
+use laggard_sim::{data::CausalOrder, scenario::Drawing};
 use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
-use laggard_testkit::scenario;
+use laggard_testkit::{for_draws, runs, scenario};
+use proptest::{collection::vec, sample::select};
 
-use super::{course::go_on, stage::Stage};
+use super::{contrast::check_contrast, course::go_on, stage::Stage};
+use crate::presets::builtin_presets;
 
 /// Plays a lesson up to the sentence or question that has `words`. Returns the rows above it, in
 /// one line.
@@ -32,6 +34,102 @@ fn assert_drawn(lesson: &str, sentences: &[(&str, &[&str])]) {
             assert!(picture.contains(text), "{text}\n{}", stage.text(80, 24));
         }
     }
+}
+
+#[test]
+fn the_pictures_of_the_lessons_can_be_chosen_for_a_run_without_a_script() {
+    let yaml = "title: Own\ncluster: {replicas: 3, replication: {leaderless: {replicate: gossip, anti_entropy: {every: 1s}}}}\nnetwork: {latency: 10ms}\ndata: {x: 0}";
+    let mut stage = Stage::played(scenario(yaml), "w||||");
+    for (name, drawn) in [
+        ("Lamport clocks", "(1) write"),
+        ("vector clocks", "[1 0 0]"),
+        ("version vectors", "writes at"),
+        ("latest merge", "merged at"),
+        ("gossip rounds", "rounds on average"),
+        ("next exchange", "keys, in"),
+    ] {
+        stage.keys(&format!(":{name}⏎"));
+        stage.assert_shows(&[drawn]);
+        stage.keys("⎋");
+        assert!(!stage.text(80, 24).contains(drawn), "{name}");
+    }
+}
+
+#[test]
+fn a_chosen_picture_can_be_drawn_after_any_keys_at_any_size() {
+    let pictures = select(&[
+        Drawing::LamportClocks,
+        Drawing::VectorClocks,
+        Drawing::VersionVectors,
+        Drawing::Merge,
+        Drawing::Rounds,
+        Drawing::Exchange,
+    ]);
+    let keys = vec(
+        select(&[
+            "w",
+            "2w",
+            "r",
+            "p",
+            "P",
+            "c",
+            "C",
+            "||",
+            ",",
+            "n|",
+            "a",
+            "W1 key=k⏎",
+            ":add-replica⏎",
+        ]),
+        0..12,
+    );
+    let presets = select(builtin_presets().map(|(name, _)| name).collect::<Vec<_>>());
+    for_draws(
+        runs(10, 400),
+        &(presets, pictures, keys, 40..130_u16, 18..40_u16),
+        |(preset, picture, keys, width, height)| {
+            let mut stage = Stage::built_in(preset);
+            for keys in keys {
+                stage.keys(keys);
+                stage.ui.show_picture(picture);
+                check_contrast(&stage.buffer(width, height), stage.ui.theme)
+                    .unwrap_or_else(|why| panic!("{why}"));
+            }
+            Ok(())
+        },
+    );
+}
+
+#[test]
+fn a_run_without_a_story_has_the_ring_whenever_some_replica_keeps_no_copy() {
+    for replicas in 3..=8 {
+        for copies in 1..=replicas.min(6) {
+            let yaml = format!(
+                "title: Own\ncluster: {{replicas: {replicas}, replication: {{leaderless: {{n: {copies}}}}}}}\ndata: {{key: 0}}"
+            );
+            let text = Stage::new(scenario(&yaml)).text(80, 24);
+            let row = text
+                .lines()
+                .find(|row| row.starts_with(" key") && row.contains('▲'));
+            assert_eq!(
+                row.map(|row| row.matches('●').count()),
+                (copies < replicas).then_some(copies),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_uncommitted_entry_is_named_as_such_and_is_no_conflict() {
+    let mut stage = Stage::built_in("lesson-consensus");
+    picture_at(&mut stage, "elect a leader for term 2");
+    stage.keys("1⏎");
+    stage.assert_shows(&["NOT COMMITTED"]);
+    stage.keys("2");
+    stage.assert_shows(&["fresh"]);
+    stage.keys("⇥");
+    stage.assert_shows(&["not committed"]);
 }
 
 #[test]

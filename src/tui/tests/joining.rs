@@ -23,7 +23,7 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     let join = Command::Join(ClientSpec::new("ann", NodeId(1)));
     stage.execute(join);
     stage.act(KeymapLayer::Main, Action::Client);
-    assert_eq!(stage.status(), "you act as ann");
+    assert_eq!(stage.status(), "Ann will make the next read or write");
     stage.keys("w|");
     assert!(shows_ann(&mut stage));
     stage.ui.view = View::Timeline;

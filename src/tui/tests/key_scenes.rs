@@ -170,7 +170,7 @@ const SPECIAL_KEYS: [(&str, char); 18] = [
     ("Enter", '⏎'),
     ("Esc", '⎋'),
     ("Tab", '⇥'),
-    ("S-Tab", '⇤'),
+    ("Shift-Tab", '⇤'),
     ("Space", ' '),
     ("Backspace", '⌫'),
     ("Delete", '⌦'),

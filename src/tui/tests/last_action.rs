@@ -91,16 +91,16 @@ fn the_captions_of_settings_and_faults() {
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
     The clock of oslo is now 10 s ahead.
-    The write with the later timestamp wins. Press w to write green at oslo.
+    The write with the later timestamp wins.
 
     The latency is now 1.5 times its initial value.
-    This applies to messages sent from now on. Press w to write green at oslo.
+    This applies to messages sent from now on.
 
     The write level is now QUORUM.
     W2 + R1 <= N3: a read may miss the latest write.
 
     All three replicas hold blue.
-    Undone: write by ann.
+    Undone: write by Ann.
 
     The link between oslo and lima now takes 4 s.
     A partition separates the two.

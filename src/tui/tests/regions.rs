@@ -126,7 +126,7 @@ fn behind_a_partition_only_the_write_region_can_write_and_only_up_to_the_bound()
         name: None,
         shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
     };
-    let source = CommandSource::Key("G".into());
+    let source = CommandSource::Key("p".into());
     stage.request(LaboratoryRequest::Execute(vec![partition], source));
     advises(
         &mut stage,

@@ -164,9 +164,9 @@ fn the_picture_tells_who_asked_and_what_came_back() {
     stage.keys("⎋n|");
     stage.assert_shows(&["Carol", "●○"]);
     stage.keys("|||");
-    stage.assert_shows(&["Carol", "TIMEOUT"]);
+    stage.assert_shows(&["Carol", "TIMED OUT"]);
     play_until(&mut stage, "The store is unavailable");
-    stage.assert_shows(&["Alice", "REFUSED"]);
+    stage.assert_shows(&["Alice", "got NO QUORUM"]);
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn a_read_that_another_replica_has_just_answered_keeps_its_verdict() {
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     let mut stage = Stage::built_in("split-brain");
     play_until(&mut stage, "times out");
-    stage.assert_shows(&["bob  TIMEOUT", "alice  OK"]);
+    stage.assert_shows(&["bob  TIMED OUT", "alice  OK"]);
     stage.keys("⏎");
     stage.assert_shows(&["Details of nyc", "unacknowledged"]);
     stage.keys("1");

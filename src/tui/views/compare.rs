@@ -73,7 +73,7 @@ impl Ui {
     pub(crate) fn end_comparison(&mut self) -> Vec<Effect> {
         self.view = View::Replicas;
         self.views.compare = None;
-        self.status.show("one run again");
+        self.status.show("the comparison has ended");
         vec![Effect::Request(LaboratoryRequest::Comparison(None))]
     }
 

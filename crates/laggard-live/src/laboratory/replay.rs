@@ -5,10 +5,12 @@
 
 use std::sync::Arc;
 
+use laggard_explain::sentences::mid_sentence;
 use laggard_run::{
     CannotTravel, Player, Progress, RewriteKind, TimelineRewrite,
     script::{RunTarget, ScriptRunner, StepResult},
 };
+use laggard_sim::client_name;
 use laggard_sim::{RunPosition, Seed, action::Command, scenario::Scenario};
 
 use super::state::{
@@ -294,7 +296,11 @@ impl Laboratory {
             _ => None,
         };
         match client.and_then(|client| clients.get(client.index())) {
-            Some(client) if clients.len() > 1 => format!("{} by {}", command.name(), client.name),
+            Some(client) if clients.len() > 1 => format!(
+                "{} by {}",
+                command.name(),
+                mid_sentence(&client_name(&client.name))
+            ),
             _ => command.name().to_owned(),
         }
     }

@@ -127,6 +127,7 @@ impl StatusMessage {
             self,
             Self::NewBranch
                 | Self::ScriptRestarted
+                | Self::ScriptOver
                 | Self::ClaimChanged { .. }
                 | Self::SavedSession
                 | Self::Resumed(_)

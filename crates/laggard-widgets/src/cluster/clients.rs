@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::failure::Failure;
 use laggard_explain::sentences::{is_second_person, short_duration, times_label};
 use laggard_live::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::run_history::{Point, RunOperation};
@@ -202,7 +203,7 @@ pub(super) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
 /// one more.
 ///
 /// A client appears only with its last read and its last write, because an older operation would
-/// look like the present answer. It appears only on its present side of a partition. An
+/// look like the present answer. Only its write stays behind a partition. An
 /// older operation that still waits shares the longest form of its replica's line.
 pub(super) fn client_lines(
     views: &[KeyView],
@@ -325,8 +326,8 @@ fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
         && last_change.is_some_and(|change| operation.returned < Some(change.position))
 }
 
-/// Returns true if a partition separates a client from the replica of its finished operation. An
-/// operation whose write is lost does not count, because the loss must stay visible.
+/// Returns true if a partition separates a client from the replica of its finished operation. A
+/// write that the replica has accepted does not count, because it explains the value on the card.
 fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
         return false;
@@ -336,7 +337,7 @@ fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
         .zip(snapshot.replica_of_client(operation.client));
     places.is_some_and(|(then, now)| snapshot.has_wall(then, now))
         && operation.answer.is_some()
-        && !is_lost(snapshot, operation)
+        && operation.accepted.is_none()
 }
 
 pub(super) fn operation_line(
@@ -471,20 +472,27 @@ impl<'a> OperationWords<'a> {
         let role = |role| if is_faded { ColourRole::Dim } else { role };
         let name = self.view.snapshot.client_name(self.operation.client);
         let mut parts = Vec::new();
-        if detail != Detail::Least {
-            let name = clip(&name, MAX_NAME_WIDTH, "…");
-            parts.push(self.styles.span(name, role(ColourRole::Title)));
-        }
         let mut outcome = self.outcome(detail);
         if detail >= Detail::Verdict && self.is_plain_write() {
             outcome.clear();
         }
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
-        parts.push(
-            self.styles
-                .span(self.verb_for(&name), role(ColourRole::Text)),
-        );
+        // A failure, or a verdict in the place of a written value, is said of the operation.
+        let is_judged_write = self.has_succeeded()
+            && !self.operation.act.is_read()
+            && outcome.iter().any(|word| word.role == ColourRole::Trouble);
+        let is_subject = self.failure().is_some() || (is_terse && is_judged_write);
+        let action = if !is_subject {
+            self.verb_for(&name).to_owned()
+        } else if is_terse {
+            format!("{}:", self.noun())
+        } else if chips.is_empty() || detail == Detail::Bare {
+            self.noun().to_owned()
+        } else {
+            format!("{} of", self.noun())
+        };
+        parts.push(self.styles.span(action, role(ColourRole::Text)));
         if !is_terse {
             parts.extend(chips);
         }
@@ -496,6 +504,17 @@ impl<'a> OperationWords<'a> {
         }
 
         let mut line = Line::default();
+        if detail != Detail::Least {
+            // The name is a span of its own, which the mark of the acting client replaces.
+            line.push_span(
+                self.styles
+                    .span(clip(&name, MAX_NAME_WIDTH, "…"), role(ColourRole::Title)),
+            );
+            if is_subject {
+                let ending = if is_second_person(&name) { "r" } else { "'s" };
+                line.push_span(self.styles.span(ending, role(ColourRole::Title)));
+            }
+        }
         for part in parts {
             if !line.spans.is_empty() {
                 line.push_span(" ");
@@ -532,6 +551,26 @@ impl<'a> OperationWords<'a> {
             && !is_lost(&self.view.snapshot, operation)
     }
 
+    /// Returns the failure of the operation, or of an attempt that its client will repeat.
+    fn failure(&self) -> Option<Failure> {
+        let outcome = match &self.operation.answer {
+            Some(answer) => answer,
+            None => self.operation.attempts.as_ref()?.paused_after.as_ref()?,
+        };
+        Failure::from_outcome(outcome, &self.view.snapshot)
+    }
+
+    fn noun(&self) -> &'static str {
+        match &*self.operation.act {
+            KeyOperation::Read => "read",
+            KeyOperation::Write { value, .. } if value.is_tombstone() => "delete",
+            KeyOperation::Write { .. } => "write",
+            KeyOperation::Update(CrdtUpdate::Add(_)) => "add",
+            KeyOperation::Update(CrdtUpdate::Remove(_)) => "removal",
+            KeyOperation::Update(_) => "count",
+        }
+    }
+
     fn has_succeeded(&self) -> bool {
         self.operation
             .answer
@@ -542,17 +581,13 @@ impl<'a> OperationWords<'a> {
     /// Returns the verb for a client of this name. In a preset without clients, the client is
     /// called "You", which needs the second person.
     fn verb_for(&self, name: &str) -> &'static str {
-        if is_old_failure(&self.view.snapshot, self.operation) {
-            return "had tried";
+        if self.failure().is_some() {
+            return "tried";
         }
-        let read = if self.operation.answer.is_none() {
-            "are reading"
-        } else {
-            "read"
-        };
+
         let (third_person, second_person, past) = match &*self.operation.act {
-            KeyOperation::Read if self.is_faded => ("reads", read, "had read"),
-            KeyOperation::Read => ("reads", read, "read"),
+            KeyOperation::Read if self.is_faded => ("reads", "are reading", "had read"),
+            KeyOperation::Read => ("reads", "are reading", "read"),
             KeyOperation::Write { value, .. } if value.is_tombstone() => {
                 let past = if self.view.is_one_of_several {
                     "deleted"
@@ -654,7 +689,10 @@ impl<'a> OperationWords<'a> {
                 OutcomeWord::new("OK", ColourRole::Text),
                 OutcomeWord::new(format!("{replicas} of {wanted}"), ColourRole::Dim),
             ],
-            Some(failure) => vec![trouble(failure_word(failure))],
+            Some(_) if detail >= Detail::Verdict => {
+                Vec::from_iter(self.failure().map(Failure::word).map(trouble))
+            }
+            Some(_) => Vec::from_iter(self.failure().map(Failure::predicate).map(trouble)),
         };
         if let Some(message) = self.lost {
             let loss = trouble(&self.loss_text(message, detail));
@@ -803,15 +841,6 @@ impl<'a> OperationWords<'a> {
         }
         let write = snapshot.token_version(self.operation.client, self.view.key())?;
         Some(format!("· token {}", short_version(snapshot, write)))
-    }
-}
-
-/// Returns the word for an outcome that is not a success.
-pub(super) fn failure_word(outcome: &OperationOutcome) -> &'static str {
-    match outcome {
-        OperationOutcome::TimedOut { .. } => "TIMEOUT",
-        _ if outcome.last_answer().is_refusal() => "REFUSED",
-        _ => "NO ANSWER",
     }
 }
 

@@ -10,7 +10,10 @@
 //! A key falls on the ring at `▲`. From there its line leads to its owners `●`, and to a replica
 //! that is about to own it, `○`.
 
-use laggard_sim::{KeyId, NodeId, RingView, TransferKind, scenario::MoveKind};
+use laggard_sim::{
+    KeyId, NodeId, RingView, TransferKind,
+    scenario::{MoveKind, ScriptStep, StepAction},
+};
 use laggard_support::text::{clip, join};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line};
@@ -268,7 +271,12 @@ fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
     if rules.any(|rule| rule.kind == MoveKind::AddEmpty) {
         return view.rings.first();
     }
-    if view.keys.len() < 2 {
+    // A story about a single key is not about its place on the ring, and needs the rows.
+    let is_told =
+        |step: &ScriptStep| matches!(step.action, StepAction::Say(_) | StepAction::Predict { .. });
+    let has_story =
+        snapshot.scenario.level.is_some() || snapshot.scenario.script.iter().any(is_told);
+    if view.keys.len() < 2 && has_story {
         return None;
     }
 

@@ -408,12 +408,15 @@ impl<'a> Scene<'a> {
         }
     }
 
+    /// Returns true if the names have the digit that selects them. Either all have one, or none.
+    pub(super) fn shows_digits(&self) -> bool {
+        self.selected.is_some() && self.snapshot.view.replicas.len() <= 9
+    }
+
     fn name(&self, node: NodeId, width: u16) -> Line<'static> {
-        // The digit keys select the first nine replicas. Without a selection no digits are shown.
-        let has_key = self.selected.is_some() && node.index() < 9;
         let name = CardName {
             name: self.snapshot.replica_name(node),
-            digit: has_key.then(|| node.index() + 1),
+            digit: self.shows_digits().then(|| node.index() + 1),
             is_selected: self.selected == Some(node),
         };
         name.line(width, self.styles)
@@ -463,6 +466,13 @@ impl<'a> Scene<'a> {
     /// Returns the word for a running replica that takes the writes, or ends a chain.
     fn leading_role(&self, node: NodeId) -> Option<String> {
         let role = self.snapshot.replica(node).role?;
+        let settings = &self.snapshot.view.settings;
+        // If every replica is a region that takes writes, none leads another.
+        if settings.regions().is_some_and(|regions| {
+            regions.one_log.is_none() && regions.names.len() == self.replicas.len()
+        }) {
+            return None;
+        }
         let is_tail = role.kind == RoleKind::InChain(ChainPosition::Tail);
         (role.is_leader() || is_tail).then(|| RoleLabel::of(role).name.into_owned())
     }

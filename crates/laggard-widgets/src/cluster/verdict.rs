@@ -2,16 +2,15 @@
 
 use std::cmp::Reverse;
 
+use crate::failure::Failure;
 use laggard_explain::sentences::{guarantee_text, possessive, times_label};
 use laggard_live::{CureKind, Incident, IncidentKind, Snapshot};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, action::quorum,
-};
+use laggard_sim::{ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort};
 
 use super::{
     banner::{Banner, Tone},
-    clients::{failure_word, is_outdated, own_operation, recent_operations},
+    clients::{is_outdated, own_operation, recent_operations},
     key_view::KeyView,
 };
 
@@ -284,15 +283,10 @@ fn outcome_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'stati
     let attempts = operation.attempts.as_ref();
     let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
     let outcome = operation.answer.as_ref().or(failure)?;
-    let majority = quorum(snapshot.view.settings.copies);
-    match outcome {
-        OperationOutcome::Unavailable { required, .. } if *required == majority && majority > 1 => {
-            Some("NO QUORUM")
-        }
-        _ if !outcome.is_ok() => Some(failure_word(outcome)),
-        _ if snapshot.has_question() => None,
-
-        _ => snapshot
+    match Failure::from_outcome(outcome, snapshot) {
+        Some(failure) => Some(failure.word()),
+        None if snapshot.has_question() => None,
+        None => snapshot
             .run
             .ledger()
             .times_counted(operation.op)

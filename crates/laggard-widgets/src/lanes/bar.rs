@@ -103,8 +103,8 @@ impl<'a> Bar<'a> {
             if has_level {
                 details = format!("{details} at {}", operation.level);
             }
-            let is_acknowledged = !operation.act.is_read() && failure(operation).is_none();
-            if has_level && is_acknowledged && shown.iter().any(|other| failure(other).is_some()) {
+            let is_acknowledged = !operation.act.is_read() && has_succeeded(operation);
+            if has_level && is_acknowledged && shown.iter().any(|other| !has_succeeded(other)) {
                 details += " OK";
             }
             let remark = (form == Form::Detailed).then(|| {
@@ -116,10 +116,10 @@ impl<'a> Bar<'a> {
                 verb,
                 details,
                 remark,
-                failure: failure(operation),
+                failure: failure(operation, snapshot),
             });
         }
-        let failure = operation.answer.as_ref().and_then(failure_word);
+        let failure = failure_word(operation, snapshot);
         Self {
             operation,
             start: operation.start_among(shown),
@@ -313,14 +313,14 @@ pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String 
         "{}: {verb} {}, {value}. Requested at {began}, {}{end}.",
         snapshot.client_name(operation.client),
         snapshot.key_name(operation.key),
-        failure(operation).unwrap_or("answered"),
+        failure(operation, snapshot).unwrap_or("answered"),
     )
 }
 
 /// Returns what a client asked for, and the value that it sent or received.
 fn verb_and_value(operation: &RunOperation) -> (&'static str, String) {
     match &*operation.act {
-        KeyOperation::Read if failure(operation).is_some() => ("read", "?".to_owned()),
+        KeyOperation::Read if !has_succeeded(operation) => ("read", "?".to_owned()),
         KeyOperation::Read => {
             let values = operation.versions().iter().map(|version| &version.value);
             let found: Vec<_> = values.filter(|value| !value.is_tombstone()).collect();
@@ -338,11 +338,18 @@ fn verb_and_value(operation: &RunOperation) -> (&'static str, String) {
     }
 }
 
+fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+}
+
 /// Returns the words for an operation that has not succeeded.
-fn failure(operation: &RunOperation) -> Option<&'static str> {
+fn failure(operation: &RunOperation, snapshot: &Snapshot) -> Option<&'static str> {
     match &operation.answer {
         None => Some("still open"),
-        Some(outcome) => failure_word(outcome),
+        Some(_) => failure_word(operation, snapshot),
     }
 }
 
@@ -358,6 +365,6 @@ fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation], form: Fo
     match form {
         Form::Detailed | Form::Inline => differs,
         Form::Full => differs && has_failure,
-        Form::Brief | Form::Flat => differs && has_failure && failure(operation).is_some(),
+        Form::Brief | Form::Flat => differs && has_failure && !has_succeeded(operation),
     }
 }

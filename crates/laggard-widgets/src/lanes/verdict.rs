@@ -1,8 +1,9 @@
 //! The large word on a bar: a failure, an anomaly or a cure.
 
+use crate::failure::Failure;
 use laggard_live::{CureKind, IncidentKind, Snapshot};
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::OperationOutcome;
+
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Span;
 
@@ -23,7 +24,7 @@ pub(crate) enum Tone {
 impl Verdict {
     /// Returns the verdict on an operation. During a question, only a failure has one.
     pub(crate) fn of(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
-        if let Some(word) = operation.answer.as_ref().and_then(failure_word) {
+        if let Some(word) = failure_word(operation, snapshot) {
             return Some(Self::alarm(word));
         }
         if snapshot.has_question() {
@@ -73,11 +74,6 @@ impl Verdict {
 }
 
 /// Returns the word for an answer that is not a success.
-pub(super) fn failure_word(outcome: &OperationOutcome) -> Option<&'static str> {
-    match outcome {
-        _ if outcome.is_ok() => None,
-        OperationOutcome::TimedOut { .. } => Some("TIMEOUT"),
-        _ if outcome.last_answer().is_refusal() => Some("REFUSED"),
-        _ => Some("NO ANSWER"),
-    }
+pub(super) fn failure_word(operation: &RunOperation, snapshot: &Snapshot) -> Option<&'static str> {
+    Failure::from_outcome(operation.answer.as_ref()?, snapshot).map(Failure::word)
 }

@@ -84,6 +84,29 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     {
         let free = area_of(&(columns.end..layout.axis.width()));
         draw_label_behind(scene, last, free, buffer);
+        if let [node] = lane.nodes[..]
+            && !lane.is_cache()
+            && !scene.snapshot.is_in_past()
+            && scene.snapshot.hides_uncommitted(node)
+        {
+            mark_uncommitted(area_of(&last.columns), buffer);
+        }
+    }
+}
+
+/// Writes "not committed" at the end of a stretch, if its label leaves room there.
+fn mark_uncommitted(area: Rect, buffer: &mut Buffer) {
+    let label = Line::from(" not committed ");
+    let [_, end] = Layout::horizontal([
+        Constraint::Fill(1),
+        Constraint::Length(cells(label.width())),
+    ])
+    .areas(label_row(area));
+    if end
+        .positions()
+        .all(|at| matches!(buffer[at].symbol(), " " | "░"))
+    {
+        draw_label([label], end, buffer);
     }
 }
 

@@ -62,7 +62,7 @@ impl LabelRow {
 }
 
 impl<'a> ClockLabels<'a> {
-    /// Returns `None` unless the script shows clocks, and the events are few enough to be labelled.
+    /// Returns `None` unless clocks are asked for, and the events are few enough to be labelled.
     pub(super) fn of(scene: Scene<'a>) -> Option<Self> {
         let drawing = scene.snapshot.drawing();
         let mut events = drawing
@@ -94,7 +94,9 @@ impl<'a> ClockLabels<'a> {
     pub(super) fn draw(&self, grid: &mut Grid<'_>) {
         let scene = self.scene;
         let has_ended = |wire: &Wire| wire.end.is_some_and(|end| scene.has_happened(end.position));
-        draw_wires(scene, grid, has_ended);
+        // A dropped message changes no clock, so its wire would only hide those that do.
+        let is_dropped = |wire: &Wire| wire.end.is_some_and(|end| end.dropped.is_some());
+        draw_wires(scene, grid, |wire| has_ended(wire) && !is_dropped(wire));
         for event in self.events.iter().rev() {
             self.place(event, grid);
         }

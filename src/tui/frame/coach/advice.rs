@@ -23,15 +23,34 @@ pub(super) struct Advice {
     pub(super) action: Action,
     /// The words that follow "Press w to".
     purpose: String,
+    pub(super) kind: AdviceKind,
+}
+
+/// Why a piece of advice is given, which decides who gets it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum AdviceKind {
+    /// An idea for the next experiment. It is only for a user who follows the tour.
+    Tour,
+    /// Help with a fault, or with a state that does not end by itself.
+    Remedy,
 }
 
 impl Advice {
-    /// Returns advice that applies to the selected replica.
+    /// Returns a step of the tour that applies to the selected replica.
     pub(super) fn new(action: Action, purpose: impl Into<String>) -> Self {
         Self {
             select: None,
             action,
             purpose: purpose.into(),
+            kind: AdviceKind::Tour,
+        }
+    }
+
+    /// Gives this advice also to a user who has left the tour.
+    pub(super) fn remedy(self) -> Self {
+        Self {
+            kind: AdviceKind::Remedy,
+            ..self
         }
     }
 
@@ -80,7 +99,7 @@ pub(super) fn heal(snapshot: &Snapshot) -> Advice {
     if snapshot.walls().next().is_some() {
         Advice::new(Action::Heal, "heal the partition")
     } else {
-        Advice::new(Action::Heal, "restore every cut link")
+        Advice::new(Action::Heal, "restore every cut link").remedy()
     }
 }
 
@@ -89,7 +108,9 @@ pub(super) fn run_until_converged() -> Advice {
 }
 
 pub(super) fn promote(node: NodeId) -> Advice {
-    Advice::new(Action::Promote, "fail over, because no primary is up").at(node)
+    Advice::new(Action::Promote, "fail over, because no primary is up")
+        .at(node)
+        .remedy()
 }
 
 /// Suggests promoting `node` while `primary` is cut off.
@@ -120,7 +141,7 @@ pub(super) fn write_at_isolated(primary: NodeId, snapshot: &Snapshot) -> Advice 
 
 /// Suggests `command`, which is the first of a plan that makes all replicas agree.
 pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
-    match *command {
+    let advice = match *command {
         Command::Fault(fault, node) => recover(fault, node, snapshot),
         Command::Repair(Some(node)) | Command::Admin(node, _) => {
             let replica = name(snapshot, node);
@@ -139,7 +160,8 @@ pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
             Advice::new(Action::LinkFaults, "stop the links from losing messages")
         }
         _ => heal(snapshot),
-    }
+    };
+    advice.remedy()
 }
 
 /// Suggests bringing a replica up again, and says what it will hold then.

@@ -61,7 +61,7 @@ fn about_missing_primary(
     let failover = match (&policy.failover, first_up) {
         (FailoverMode::Manual, Some(up)) => return promote(*up),
         (FailoverMode::Manual, None) => {
-            return Advice::new(Action::Restart, "restart a replica; all are down");
+            return Advice::new(Action::Restart, "restart a replica; all are down").remedy();
         }
         (FailoverMode::Monitors(_), _) => "the monitors may promote",
         (FailoverMode::Members { .. }, _) => "the members may elect",

@@ -28,7 +28,7 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if is_down && policy.patroni.is_none() && !waits_for_copy(snapshot, selected.node) {
         let server = name(snapshot, selected.node);
         let purpose = format!("administer the database on {server}, which is down");
-        return Some(Advice::new(Action::RepairNow, purpose));
+        return Some(Advice::new(Action::RepairNow, purpose).remedy());
     }
     let primaries =
         SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
@@ -40,7 +40,11 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let primary_name = name(snapshot, primary.node);
     if primary.view.waiting_commits > 0 && policy.dialect.traits().can_interrupt_commits {
         let purpose = format!("cancel the commit waiting at {primary_name}");
-        return Some(Advice::new(Action::RepairNow, purpose).at(primary.node));
+        return Some(
+            Advice::new(Action::RepairNow, purpose)
+                .remedy()
+                .at(primary.node),
+        );
     }
     if let Some(advice) = about_partition(policy, primary, snapshot) {
         return Some(advice);
@@ -129,7 +133,11 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
         Some(ReplicationFault::GaveUp) | None => format!("tell {own} to follow {primary}"),
         Some(_) => format!("give {own} the data of {primary}; it is stuck"),
     };
-    Some(Advice::new(Action::RepairNow, purpose).at(server.node))
+    Some(
+        Advice::new(Action::RepairNow, purpose)
+            .remedy()
+            .at(server.node),
+    )
 }
 
 /// Returns true if `server` runs, and does not or cannot follow `primary`.

@@ -190,10 +190,23 @@ impl Rules {
     ) {
         let settings = &snapshot.view.settings;
         let extra = extra_acknowledgements(snapshot, write.level, zone);
-        let copies = match (settings.per_zone.len(), settings.copies) {
-            (2..=4, _) => format!("{} copies", join(&settings.per_zone, " + ")),
-            (_, 1) => "1 copy".to_owned(),
-            (_, copies) => format!("{copies} copies"),
+        let zones = snapshot.run.simulation().topology().zones();
+        let holders: Vec<_> = zones
+            .iter()
+            .zip(&settings.per_zone)
+            .filter(|(_, copies)| **copies > 0)
+            .collect();
+        let total = match settings.copies {
+            1 => "1 copy".to_owned(),
+            copies => format!("{copies} copies"),
+        };
+        let copies = match holders[..] {
+            [(zone, _)] if zones.len() > 1 => format!("{total} in {zone}"),
+            [_, _, ..] if holders.len() <= 4 => format!(
+                "{} copies",
+                join(holders.iter().map(|(_, copies)| copies), " + ")
+            ),
+            _ => total,
         };
         self.add(copies, format!("N {}", settings.copies));
 

@@ -63,7 +63,7 @@ pub(super) const SCENES: &[Scene] = &[
         rows: &[
             PAUSE,
             lead(":theme light", &["► theme"]),
-            shows(Choice, "accept", "Enter", &["Theme: light"]),
+            shows(Choice, "accept", "Enter", &["theme is now light"]),
             lead(":view metrics", &["► view"]),
             shows(Choice, "accept", "Enter", &["replica lag"]),
             lead(":isolate", &["► isolate"]),

@@ -42,7 +42,7 @@ pub(super) const SCENES: &[Scene] = &[
                 ":read-level",
                 &["read level is now QUORUM"],
             ),
-            shows(Main, "client", "i", &["You act as ben"]),
+            shows(Main, "client", "i", &["Ben will make the next"]),
             shows(Main, "session", ":session", &["Session of Ben"]),
             close("⎋", &["Session of Ben"]),
             shows(Main, "add-client", ":add-client", &["w Cleo writes"]),

@@ -141,8 +141,7 @@ impl Cells<'_> {
     fn name(&self, node: NodeId) -> String {
         let name = self.scene.snapshot.replica_name(node);
         let number = (node.index() + 1).to_string();
-        let has_key = self.scene.selected.is_some() && node.index() < 9;
-        if has_key && !name.ends_with(&number) {
+        if self.scene.shows_digits() && !name.ends_with(&number) {
             format!("{number} {name}")
         } else {
             name.to_owned()
