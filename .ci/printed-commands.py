@@ -57,7 +57,7 @@ def outputs_of(shell, lines, folder):
 def fix_commands(presets, answers):
     """Returns a command line for each fix in the answers of `laggard why`."""
     return [
-        f"laggard run {preset} --json {options}"
+        f"laggard run {preset} --format json {options}"
         for preset, answer in zip(presets, answers)
         for options in re.findall(r"^ +(--set .*)$", answer.replace("\\\n", ""), re.MULTILINE)
     ]

@@ -74,7 +74,7 @@ def with_numpy(name, trials):
 
 
 def with_laggard(program, name, trials):
-    words = [program, "staleness", "--fit", name, "--trials", str(trials), "--threads", str(CORES), "--json"]
+    words = [program, "staleness", "--fit", name, "--trials", str(trials), "--threads", str(CORES), "--format", "json"]
     row = json.loads(subprocess.run(words, check=True, capture_output=True).stdout)["quorums"][0]
     return tuple(row[key]["value"] for key in ("read_ms", "write_ms", "fresh_after_ms"))
 

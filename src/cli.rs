@@ -7,6 +7,7 @@
 
 mod admin_code;
 mod args;
+mod command_tree;
 mod commands;
 mod config;
 mod error;
@@ -35,12 +36,13 @@ mod native;
 #[cfg(not(feature = "native"))]
 mod web;
 
+pub use command_tree::all_commands;
 pub use edition::run;
 pub use headless::{RunText, run_text};
 #[cfg(feature = "native")]
 use native as edition;
 #[cfg(feature = "native")]
-pub use native::why_with_seeds_text;
+pub use native::{parser, why_with_seeds_text};
 pub use settings::settings_table;
 pub use story::Verbosity;
 #[cfg(not(feature = "native"))]

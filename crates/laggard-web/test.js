@@ -121,7 +121,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
   };
   const presets = native("list").toString().match(/(?<=^ {2})\S+/gm);
   assert.ok(presets.length > 40);
-  const commands = presets.flatMap((preset) => [["run", preset, "--json"], ["run", preset]]);
+  const commands = presets.flatMap((preset) => [["run", preset, "--format", "json"], ["run", preset]]);
   commands.push(["why", "quorum", "last-read"], ["export", "split-brain", "--format", "svg"], ["check", "lesson-histories"], ["play", "--solve"]);
   for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
 });
@@ -244,7 +244,7 @@ test("the page in one file asks the network for nothing, and saves files as down
 test("a link carries a preset of one's own, and says if it is from another version or damaged", async (t) => {
   const file = join(scratch, "own.yaml");
   writeFileSync(file, "title: Grüße aus Köln\ndata: {city: Köln}\n");
-  const link = native("link", file, "--page", site).toString().trim();
+  const link = native("export", file, "--format", "link", "--page", site).toString().trim();
   assert.doesNotMatch(await (await open(t, link)).shows("Grüße aus Köln"), /from version/);
   await (await open(t, link.replace(/v=[^&]*/, "v=0.0.1"))).shows(/from version 0\.0\.1/);
   await (await open(t, `${link}&moment=AAAA`)).shows(/damaged/);
@@ -280,7 +280,7 @@ test("--linear is a log and a field that screen readers know", async (t) => {
 });
 
 test("what needs the native program says so", async (t) => {
-  for (const words of ["serve quorum", "notes", "--serve=lan quorum", "play --class"]) await (await open(t, `${site}#${words}`)).shows(/Install laggard/);
+  for (const words of ["serve quorum", "notes", "--serve=lan quorum", "play --serve=lan"]) await (await open(t, `${site}#${words}`)).shows(/Install laggard/);
   const { shows, command } = await open(t, site);
   await shows(FIRST_FRAME);
   await command("join");

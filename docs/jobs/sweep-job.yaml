@@ -1,4 +1,4 @@
-# `kubectl apply -f sweep-job.yaml` plays 100 shards, at most 20 at once. `laggard merge` on the volume joins them.
+# `kubectl apply -f sweep-job.yaml` plays 100 shards, at most 20 at once. `laggard sweep merge` on the volume joins them.
 # If shards are missing, delete the Job and apply it again: laggard skips complete shards.
 apiVersion: batch/v1
 kind: Job
@@ -33,7 +33,7 @@ spec:
             - --seeds=1..100000
             - --shard=$(JOB_COMPLETION_INDEX)/100 # Kubernetes fills in the index; the image needs no shell.
             - --threads=1 # Keep this equal to the cpu request.
-            - --out=/results
+            - --checkpoint=/results
           resources:
             requests: {cpu: "1", memory: 256Mi}
           volumeMounts:

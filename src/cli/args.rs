@@ -1,6 +1,7 @@
 //! The arguments that both the installed program and the web page accept.
 
 mod appearance;
+mod output;
 mod play;
 
 use std::{net::SocketAddr, path::PathBuf};
@@ -8,8 +9,11 @@ use std::{net::SocketAddr, path::PathBuf};
 use clap::{ValueEnum, builder::PossibleValue};
 use strum::VariantArray;
 
+#[cfg(feature = "native")]
+pub(super) use self::output::OutputFileArg;
 pub(super) use self::{
     appearance::{AppearanceArgs, ColorArg, ThemeArg},
+    output::{OutputArgs, ReportFormat},
     play::PlayArgs,
 };
 use super::edition;
@@ -28,13 +32,11 @@ pub(super) struct ScreenArgs {
     /// A built-in name, a YAML file, a link, or - for standard input.
     pub(super) preset: Option<String>,
 
-    /// Run with this seed instead of the preset's
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
 
-    /// Override a setting of the preset, as for `run`; may be repeated
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    #[command(flatten)]
+    pub(super) set: SetArg,
 
     #[command(flatten)]
     pub(super) code: ProgramArgs,
@@ -42,8 +44,7 @@ pub(super) struct ScreenArgs {
     #[command(flatten)]
     pub(super) presentation: PresentationArgs,
 
-    /// Read commands and print plain lines instead of drawing a screen, for screen readers and
-    /// pipes
+    /// Use plain lines instead of a screen, for screen readers and pipes
     #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
     pub(super) linear: bool,
 }
@@ -58,28 +59,16 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 
-    /// Use a presenter's remote: `PageDown` goes forward, `PageUp` goes back, and . or b pauses
+    /// Step with the page keys of a presenter's remote
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) remote: Option<Toggle>,
 
-    /// Whenever the preset or the program is saved, replay the run up to the same moment and show
-    /// any errors in the file
+    /// Replay the run whenever its file is saved
     #[arg(long)]
     pub(super) watch: bool,
 
-    /// Serve HTTP requests; with `lan`, phones and other machines can join with a code [default:
-    /// this machine, any free port]
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = edition::parse_address)]
-    pub(super) serve: Option<SocketAddr>,
-
-    /// The access code that a class uses to join, with --serve=lan [default: a new one each time]
-    #[arg(long, requires = "serve", value_name = "WORD", value_parser = edition::parse_join_code)]
-    pub(super) code: Option<String>,
-
-    /// A host name that clients use to reach the server, for example in a container; may be
-    /// repeated
-    #[arg(long, requires = "serve", value_name = "NAME", value_parser = edition::parse_host_name)]
-    pub(super) host: Vec<String>,
+    #[command(flatten)]
+    pub(super) server: ServerArgs,
 
     #[command(flatten)]
     pub(super) page: PageArgs,
@@ -90,10 +79,40 @@ pub(super) struct PresentationArgs {
     pub(super) link_version: Option<String>,
 }
 
+/// The options that let phones and programs take part in what a screen shows.
+#[derive(Debug, clap::Args)]
+pub(super) struct ServerArgs {
+    /// Also serve HTTP; with --serve=lan, phones can join
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = edition::parse_address)]
+    pub(super) serve: Option<SocketAddr>,
+
+    /// The access code with which a class joins [default: a new one each time]
+    #[arg(long, requires = "serve", value_name = "WORD", value_parser = edition::parse_join_code)]
+    pub(super) code: Option<String>,
+
+    /// A host name by which clients reach the server; may be repeated
+    #[arg(long, requires = "serve", value_name = "NAME", value_parser = edition::parse_host_name)]
+    pub(super) host: Vec<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct SeedArg {
+    /// The seed of all random choices [default: the preset's, or else 0]
+    #[arg(id = "seed", long, value_name = "N")]
+    pub(super) value: Option<u64>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct SetArg {
+    /// Change a setting, as in levels=quorum, network.latency=200ms or network.loss=5%; may be repeated
+    #[arg(id = "set", long, value_name = "PATH=VALUE")]
+    pub(super) values: Vec<String>,
+}
+
 /// The option that makes the user's own code the protocol.
 #[derive(Debug, clap::Args)]
 pub(super) struct ProgramArgs {
-    /// Use this .py file or executable as the code of every replica; it runs without a sandbox
+    /// Run this .py file or executable as every replica, without a sandbox
     #[arg(long, value_name = "FILE")]
     pub(super) program: Option<PathBuf>,
 }
@@ -101,8 +120,7 @@ pub(super) struct ProgramArgs {
 /// The option that sets which web page links open.
 #[derive(Debug, clap::Args)]
 pub(super) struct PageArgs {
-    /// The address of the web page that links open [default: `LAGGARD_PAGE`]. If no address is
-    /// known, handouts have no link, and other links open the file laggard.html
+    /// The web page that links open [default: `LAGGARD_PAGE`, or else laggard.html]
     #[arg(long, value_name = "URL")]
     pub(super) page: Option<String>,
 }
@@ -116,10 +134,9 @@ pub(super) struct LessonArgs {
     /// Do the homework of these lessons, and write the file to hand in. Give your name (in quotes if it contains a space), e-mail address or ID number as it appears on the class list
     #[arg(long, value_name = "NAME", requires_all = ["lessons", "seed"], conflicts_with_all = ["watch", "serve"])]
     pub(super) student: Option<laggard_practice::StudentName>,
-    /// The seed of the practice problems, or the teacher's seed for homework
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
-    /// Read commands and print plain lines instead of drawing a screen, for screen readers
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
+    /// Use plain lines instead of a screen, for screen readers and pipes
     #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
     pub(super) linear: bool,
     #[command(flatten)]
@@ -133,9 +150,8 @@ pub(super) struct CheckArgs {
     pub(super) presets: Vec<String>,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
-    /// Run with this seed instead of each preset's own
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
 }
 
 #[derive(Debug, clap::Args)]
@@ -145,21 +161,17 @@ pub(super) struct RunArgs {
     #[command(flatten)]
     pub(super) code: ProgramArgs,
     /// Also print each message, and each operation of a workload
-    #[arg(short, long, conflicts_with_all = ["quiet", "json"])]
+    #[arg(short, long, conflicts_with = "quiet")]
     verbose: bool,
     /// Print only the summary
-    #[arg(short, long, conflicts_with = "json")]
+    #[arg(short, long)]
     quiet: bool,
-    /// Print JSON lines: the header, every event and the verdicts
-    #[arg(long)]
-    pub(super) json: bool,
-    /// Run with this seed instead of the preset's
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
-    /// Override a setting of the preset, such as cluster.clocks=hlc, levels=quorum or clocks=right;
-    /// may be repeated
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    #[command(flatten)]
+    pub(super) output: OutputArgs,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
+    #[command(flatten)]
+    pub(super) set: SetArg,
 }
 
 impl RunArgs {
@@ -181,21 +193,18 @@ pub(super) struct WhyArgs {
     /// A replica (tokyo, tokyo:cart), a version (v2, cart:v2) or last-read [default: the worst
     /// problem]
     pub(super) what: Option<String>,
-    /// The moment to explain, such as 2.5s [default: the end of the run]
+    /// The moment of the run, such as 2.5s [default: its end]
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
-    /// Override a setting of the preset, as for `run`; may be repeated
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
-    /// Run with this seed instead of the preset's
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) set: SetArg,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
     /// Try every change that the system supports, and list each with its result
     #[arg(long)]
     pub(super) all: bool,
-    /// Print the answer as one JSON object
-    #[arg(long, conflicts_with = "all")]
-    pub(super) json: bool,
+    #[command(flatten)]
+    pub(super) output: OutputArgs,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
 }
@@ -208,17 +217,11 @@ pub(super) struct ExportArgs {
     #[command(flatten)]
     pub(super) code: ProgramArgs,
 
-    /// The output format
-    #[arg(long, value_enum)]
-    pub(super) format: ExportFormatArg,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
 
-    /// Run with this seed instead of the preset's
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
-
-    /// Override a setting of the preset, as for `run`; may be repeated
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    #[command(flatten)]
+    pub(super) set: SetArg,
 
     /// Export only the operations on this key, or show this key in an svg (not for shiviz)
     #[arg(long)]
@@ -231,9 +234,11 @@ pub(super) struct ExportArgs {
     #[command(flatten)]
     pub(super) picture: PictureArgs,
 
-    /// Write to this file instead of standard output
-    #[arg(short, long, value_name = "FILE")]
-    pub(super) output: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) page: PageArgs,
+
+    #[command(flatten)]
+    pub(super) output: OutputArgs<ExportFormatArg>,
 }
 
 /// What a picture or a recording shows.
@@ -243,7 +248,7 @@ pub(super) struct PictureArgs {
     #[arg(long, value_name = "TIME")]
     pub(super) from: Option<String>,
 
-    /// The moment that an svg shows, or at which an animation or cast ends, such as 2.5s [default: the end of the run]
+    /// The moment of the run, such as 2.5s [default: its end]
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
 
@@ -255,25 +260,27 @@ pub(super) struct PictureArgs {
     #[arg(long, value_enum)]
     pub(super) view: Option<View>,
 
-    /// svg, cast: the colours [default: dark]
+    /// Colours of the screen [default: auto]
     #[arg(long, value_enum)]
     pub(super) theme: Option<ThemeArg>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum ExportFormatArg {
-    /// Events with vector clocks
-    Shiviz,
-    /// Jepsen, Knossos
-    Edn,
-    /// Everything
+    /// Each operation and fault, in the schema `laggard-history/2`
     Json,
-    /// Operations as a table
+    /// A line for each operation
     Csv,
-    /// The screen at one instant
+    /// Events for Jepsen, Knossos and `laggard judge`
+    Edn,
+    /// Every event with its vector clock, for ShiViz
+    Shiviz,
+    /// A picture of the screen at one moment, or an animation
     Svg,
-    /// The screen over the whole run, as asciicast version 2
+    /// A recording of at most 10 minutes for terminal players (asciicast 2)
     Cast,
+    /// A link that opens the preset in the web page
+    Link,
 }
 
 impl ValueEnum for View {

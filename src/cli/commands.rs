@@ -3,10 +3,12 @@
 use laggard_sim::Seed;
 
 use super::{
-    args::{LessonArgs, RunArgs, ScreenArgs},
-    error::CliResult,
+    args::{LessonArgs, ReportFormat, RunArgs, ScreenArgs},
+    error::{CliResult, OnlyForText},
     given::load,
-    headless, homework, json, linear, screen, why,
+    headless, homework, json, linear, screen,
+    story::Verbosity,
+    why,
 };
 
 /// `laggard [PRESET]`.
@@ -21,7 +23,7 @@ pub(super) fn open(args: &ScreenArgs) -> CliResult {
 /// `laggard lesson`.
 pub(super) fn lesson(args: &LessonArgs) -> CliResult {
     let lessons = &args.lessons;
-    let seed = args.seed.unwrap_or(0);
+    let seed = args.seed.value.unwrap_or(0);
     match &args.student {
         Some(student) if args.linear => {
             linear::run_homework(homework::open(lessons, student, Seed(seed))?)
@@ -34,9 +36,16 @@ pub(super) fn lesson(args: &LessonArgs) -> CliResult {
 
 /// `laggard run`.
 pub(super) fn run(args: &RunArgs) -> CliResult {
-    let scenario = args.code.apply(&load(&args.preset)?, &args.set)?;
-    let seed = args.seed.map_or(scenario.seed, Seed);
-    if args.json {
+    args.output.write(|format| print_run(args, format))
+}
+
+fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
+    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let seed = args.seed.value.map_or(scenario.seed, Seed);
+    if format == ReportFormat::Json {
+        if args.verbosity() != Verbosity::Story {
+            return Err(OnlyForText("--quiet or --verbose").into());
+        }
         return Ok(json::run(&scenario, seed));
     }
     Ok(headless::run(

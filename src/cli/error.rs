@@ -28,6 +28,11 @@ pub(super) fn exit_code(outcome: Outcome) -> u8 {
 /// The result of a command, which is its exit status unless `T` says otherwise.
 pub(super) type CliResult<T = u8> = Result<T, CliError>;
 
+/// An option that applies only to text is given together with another format.
+#[derive(Debug, thiserror::Error)]
+#[error("JSON cannot be combined with {0}\nhelp: leave that option out, or use --format text")]
+pub(super) struct OnlyForText(pub(super) &'static str);
+
 /// The reason why a command did not run.
 ///
 /// It does not implement [`Error`], because that would conflict with its `From` implementation.
@@ -64,7 +69,7 @@ impl CliError {
     }
 
     /// Like [`Self::document`], with a report that the caller has rendered.
-    pub(super) fn document_with_report(errors: &DocumentErrors, report: String) -> Self {
+    fn document_with_report(errors: &DocumentErrors, report: String) -> Self {
         let headline = errors.list()[0].message.clone();
         Self::Document { report, headline }
     }

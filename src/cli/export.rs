@@ -1,5 +1,6 @@
 //! `laggard export`: writes a run for other programs, to standard output or a file.
 
+mod link;
 mod pictures;
 
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use super::{
     error::{CliError, CliResult},
     given::load,
     long_run::with_progress_message,
-    output::{print_error, write_output},
+    output::{print_error, print_result},
 };
 
 /// The reason why a run is not exported.
@@ -25,8 +26,10 @@ enum ExportRefusal {
          --format svg or cast, or leave these options out"
     )]
     PictureOptions,
-    #[error("a ShiViz log contains every event, so --key does not apply\nhelp: leave --key out")]
+    #[error("this format contains the whole run, so --key does not apply\nhelp: leave --key out")]
     KeyOption,
+    #[error("--page applies only to links\nhelp: use --format link, or leave --page out")]
+    PageOption,
     #[error("this run has no key {}\nhelp: {}", quoted(.key), key_help(.key, .known))]
     NoSuchKey { key: String, known: Vec<String> },
     #[error("this run cannot be written as EDN: {0}\nhelp: {help}", help = edn_help(.0))]
@@ -72,20 +75,23 @@ fn export_error(error: ExportError, key: &str) -> CliError {
 }
 
 pub(super) fn export(args: &ExportArgs) -> CliResult {
-    match args.format {
+    args.output.write(|format| match format {
+        ExportFormatArg::Link if args.key.is_some() => Err(ExportRefusal::KeyOption.into()),
+        ExportFormatArg::Link => refuse_picture_options(args).and_then(|()| link::print_link(args)),
+        _ if args.page.page.is_some() => Err(ExportRefusal::PageOption.into()),
         ExportFormatArg::Shiviz => export_history(args, ExportFormat::Shiviz),
         ExportFormatArg::Edn => export_history(args, ExportFormat::Edn),
         ExportFormatArg::Json => export_history(args, ExportFormat::Json),
         ExportFormatArg::Csv => export_history(args, ExportFormat::Csv),
         ExportFormatArg::Svg => pictures::export_svg(args),
         ExportFormatArg::Cast => pictures::export_cast(args),
-    }
+    })
 }
 
 /// Returns the preset with the changes of `--set`, and the seed of its run.
 fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
-    let scenario = args.code.apply(&load(&args.preset)?, &args.set)?;
-    let seed = args.seed.map_or(scenario.seed, Seed);
+    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let seed = args.seed.value.map_or(scenario.seed, Seed);
     Ok((scenario, seed))
 }
 
@@ -129,5 +135,5 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
     let text = run
         .text(format, key)
         .map_err(|error| export_error(error, key.unwrap_or_default()))?;
-    write_output(&text, args.output.as_deref())
+    print_result(&text)
 }

@@ -1,7 +1,6 @@
 //! Reads the presets, changes and times that a command line names.
 
 use std::{
-    fs,
     io::{self, BufReader, ErrorKind},
     path::{Path, is_separator},
     sync::Arc,
@@ -12,15 +11,21 @@ use laggard_live::{JOURNAL_ENDING, JournalReadError, SavedRun};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     problem::{nearest, quoted},
+    similar_path,
 };
 use laggard_sim::{
     Seed, SimTime,
     scenario::Scenario,
     units::{self, UnitError},
 };
-use laggard_support::files::{has_extension, read_text};
+use laggard_support::{
+    files::{has_extension, open_input, read_text},
+    text::join,
+};
+use laggard_term::shell::shell_quote;
 
 use super::{
+    command_tree::command_for,
     edition,
     error::{CliError, CliResult},
     output::print_error,
@@ -106,7 +111,7 @@ pub(super) fn is_journal(argument: &str) -> bool {
 
 /// Loads the run of a journal as a saved session.
 fn load_journal(path: &str) -> Result<Scenario, JournalReadError> {
-    let run = SavedRun::read(BufReader::new(fs::File::open(path)?))?;
+    let run = SavedRun::read(BufReader::new(open_input(path.as_ref())?))?;
     if let Some(warning) = run.damage_warning() {
         print_error(&format!("warning: {warning}"));
     }
@@ -136,7 +141,9 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
     // A link comes from someone else, so no file that its overrides name is opened.
     let scenario = scenario
         .with_overrides(&link.overrides, &link.overrides)
-        .map_err(|error| change_error("--set", error))?;
+        .map_err(|error| {
+            change_error("--set", &error, &scenario, &link.overrides, &link.overrides)
+        })?;
     Ok(Scenario {
         seed: seed.map_or(scenario.seed, Seed),
         ..scenario
@@ -253,16 +260,61 @@ pub(super) fn apply_option(
     apply_with(Scenario::with_expanded_changes, option, scenario, changes)
 }
 
-fn change_error(option: &'static str, error: ChangeError) -> CliError {
-    match error {
-        ChangeError::InvalidPreset(errors) => {
-            CliError::document_with_report(&errors, errors.to_string())
-        }
-        ChangeError::Inapplicable { .. } | ChangeError::Conversion { .. } => {
-            let problem = error.to_string();
-            ArgumentError::InvalidChange { option, problem }.into()
-        }
+/// Blames one of the changes for `error`. The user has never seen the text of the changed preset,
+/// so the message has no excerpt of it.
+fn change_error(
+    option: &'static str,
+    error: &ChangeError,
+    preset: &Scenario,
+    expanded: &[String],
+    written: &[String],
+) -> CliError {
+    let ChangeError::InvalidPreset(errors) = error else {
+        let problem = error.to_string();
+        return ArgumentError::InvalidChange { option, problem }.into();
+    };
+    let mistake = &errors.list()[0];
+    let has_mistake = |last: usize| match preset.with_changes(&expanded[..=last]) {
+        Err(ChangeError::InvalidPreset(errors)) => errors
+            .list()
+            .iter()
+            .any(|other| other.message == mistake.message),
+        _ => false,
+    };
+    let last = written.len() - 1;
+    let culprit = (0..last).find(|index| has_mistake(*index)).unwrap_or(last);
+    let change = &written[culprit];
+
+    let mut lines = vec![format!("{}: {}", quoted(change), mistake.message)];
+    let is_elsewhere = mistake
+        .path
+        .keys()
+        .last()
+        .is_some_and(|key| !change.contains(key));
+    if is_elsewhere {
+        lines.push(format!(
+            "note: this concerns `{}` in the preset",
+            mistake.path
+        ));
     }
+    let before = preset.with_changes(&expanded[..culprit]);
+    match similar_path(before.as_ref().unwrap_or(preset), &expanded[culprit]) {
+        Some(path) => lines.push(format!("help: did you mean `{path}`?")),
+        None if is_elsewhere
+            && change
+                .strip_prefix("cluster.replicas=")
+                .is_some_and(|count| count.parse::<u16>().is_ok()) =>
+        {
+            let names = join(preset.replicas.iter().map(|replica| &replica.name), ", ");
+            let example = shell_quote(&format!("cluster.replicas=[{names}, extra]"));
+            lines.push(format!(
+                "help: the preset relies on its replicas, so list them with any new ones: {example}"
+            ));
+        }
+        None => lines.extend(mistake.help.iter().map(|help| format!("help: {help}"))),
+    }
+    let problem = lines.join("\n");
+    ArgumentError::InvalidChange { option, problem }.into()
 }
 
 fn apply_with(
@@ -275,8 +327,8 @@ fn apply_with(
         return Ok(scenario);
     }
     let expanded = edition::expand_changes(option, changes)?;
-    let mut result =
-        change(&scenario, &expanded, changes).map_err(|error| change_error(option, error))?;
+    let mut result = change(&scenario, &expanded, changes)
+        .map_err(|error| change_error(option, &error, &scenario, &expanded, changes))?;
 
     // A journal's commands are not part of the preset's text, so the changed preset has lost them.
     // Copy them back.
@@ -325,10 +377,8 @@ pub(super) fn unknown_name_error(
 /// Returns advice for a word that names neither a preset nor a command.
 pub(super) fn hint(word: &str) -> String {
     let advice = "`laggard list` shows every preset, `laggard --help` every command";
-    let parser = edition::Args::command();
-    let commands = parser.get_subcommands().map(clap::Command::get_name);
-    match nearest(word, commands) {
-        Some(command) => format!("did you mean `laggard {command}`? {advice}"),
+    match command_for(&edition::Args::command(), word) {
+        Some(command) => format!("did you mean `{command}`?\n{advice}"),
         None => advice.to_owned(),
     }
 }

@@ -330,7 +330,7 @@ pub(super) fn check(args: &CheckArgs) -> CliResult {
     let mut is_any_refused = false;
     let mut course = Vec::new();
     for preset in &presets {
-        let loaded = load_for_check(preset, args.seed, program.as_ref());
+        let loaded = load_for_check(preset, args.seed.value, program.as_ref());
         let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
             is_any_refused = true;
             continue;

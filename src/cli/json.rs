@@ -1,4 +1,4 @@
-//! `laggard run --json`: prints a run as JSON lines while it plays.
+//! `laggard run --format json`: prints a run as JSON lines while it plays.
 
 use std::sync::Arc;
 

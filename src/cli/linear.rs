@@ -29,8 +29,10 @@ enum InputError {
 }
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
-    let scenario = args.code.apply(&load_preset(args.preset())?, &args.set)?;
-    let seed = args.seed.map_or(scenario.seed, Seed);
+    let scenario = args
+        .code
+        .apply(&load_preset(args.preset())?, &args.set.values)?;
+    let seed = args.seed.value.map_or(scenario.seed, Seed);
     let mut linear = Repl::new(scenario, seed);
     if let Some(file) = args.code.path() {
         linear = linear.with_program(args.preset(), file);

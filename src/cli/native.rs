@@ -8,7 +8,6 @@ mod grade;
 mod handout;
 mod help;
 mod judge;
-mod link;
 mod list;
 mod manual;
 mod measured;
@@ -22,23 +21,20 @@ mod staleness;
 mod sweep;
 mod systems;
 mod threads;
+mod usage;
 mod varied_delays;
 mod watch;
 mod why_seeds;
 
 use std::{env, ffi::OsString, path::Path, sync::Arc};
 
-use clap::{
-    CommandFactory as _, FromArgMatches as _,
-    error::{ContextKind, ErrorKind},
-};
+use clap::{CommandFactory as _, FromArgMatches as _};
 pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
 use laggard_preset::schema::schema;
 use laggard_program::ChildProgram;
 use laggard_sim::protocol::program::{NotForPrograms, Program};
-use laggard_support::{log_file, text::quoted};
+use laggard_support::log_file;
 
-pub use self::why_seeds::why_with_seeds_text;
 pub(super) use self::{
     args::Args,
     measured::{expand_changes, find_preset},
@@ -46,32 +42,19 @@ pub(super) use self::{
     serve::Server,
     watch::watcher,
 };
-use self::{args::CliCommand, watch::WatchError};
+use self::{
+    args::{CliCommand, UtilCommand},
+    watch::WatchError,
+};
+pub use self::{help::parser, why_seeds::why_with_seeds_text};
 use super::{
     commands,
-    error::{CliError, CliResult, EXIT_REFUSED},
-    export,
-    given::{hint, is_name},
-    headless,
+    error::{CliResult, EXIT_REFUSED},
+    export, headless,
     link::expand_first_argument,
-    output::{OutputGuard, print, write_output},
+    output::{OutputGuard, print_result, redirect},
     play,
 };
-
-/// The errors for a command line that names no subcommand but has more arguments than a single
-/// preset.
-#[derive(Debug, thiserror::Error)]
-enum UsageError {
-    #[error(
-        "options before a command apply only to the screen, which takes a preset and no command\n\
-         put a command's options after it: `laggard lesson quorum --remote`, `laggard run quorum --seed 7`"
-    )]
-    OptionBeforeCommand,
-    #[error("no command is called {}\n{}", quoted(.0), hint(.0))]
-    UnknownCommand(String),
-    #[error("the screen shows one preset at a time\n`laggard check PRESET...` checks several")]
-    SeveralPresets,
-}
 
 #[derive(Debug, thiserror::Error)]
 #[error("a link may only open a preset, a lesson or the game")]
@@ -92,12 +75,12 @@ fn run_command_line() -> CliResult {
     let mut words: Vec<OsString> = env::args_os().collect();
     let link = expand_first_argument(&mut words)?;
 
-    let parsed = help::parser()
+    let parsed = parser()
         .try_get_matches_from(&words)
         .and_then(|matches| Args::from_arg_matches(&matches));
     let mut args = match parsed {
         Ok(args) => args,
-        Err(error) => return report_usage(&error, words.get(1)),
+        Err(error) => return usage::report(error, &words[1..]),
     };
     if let Some(link) = link {
         check_link(&mut args)?;
@@ -106,36 +89,11 @@ fn run_command_line() -> CliResult {
         }
     }
 
+    // The shell may have connected a file to standard input.
+    #[cfg(unix)]
+    laggard_support::files::protect_input(Path::new("/dev/stdin"));
     log_file::start()?;
     dispatch(&args)
-}
-
-/// Prints clap's message, unless we have a better one. Clap reports `--help` and `--version` as
-/// errors too, and those end with status 0.
-fn report_usage(error: &clap::Error, first: Option<&OsString>) -> CliResult {
-    if error.kind() == ErrorKind::ArgumentConflict
-        && error.get(ContextKind::InvalidSubcommand).is_some()
-        && let Some(first) = first
-    {
-        return Err(misplaced_argument_error(&first.to_string_lossy()));
-    }
-
-    drop(error.print());
-    match error.kind() {
-        ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => Ok(0),
-        _ => Ok(EXIT_REFUSED),
-    }
-}
-
-/// Guesses the mistake from the first argument.
-fn misplaced_argument_error(first: &str) -> CliError {
-    if first.starts_with('-') {
-        UsageError::OptionBeforeCommand.into()
-    } else if is_name(first) {
-        UsageError::UnknownCommand(first.to_owned()).into()
-    } else {
-        UsageError::SeveralPresets.into()
-    }
 }
 
 fn dispatch(args: &Args) -> CliResult {
@@ -148,32 +106,39 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Run(args)) => commands::run(args),
         Some(CliCommand::Why(args)) => why_seeds::why(args),
         Some(CliCommand::Sweep(args)) => sweep::sweep(args),
-        Some(CliCommand::Merge(args)) => sweep::merge(args),
         Some(CliCommand::Check(args)) => headless::check(args),
         Some(CliCommand::Find(args)) => find::find(args),
         Some(CliCommand::Serve(args)) => serve::serve(args),
         Some(CliCommand::Export(args)) => export::export(args),
-        Some(CliCommand::Handout(args)) => handout::handout(args),
-        Some(CliCommand::Grade(args)) => grade::grade(args),
-        Some(CliCommand::Link {
-            preset,
-            seed,
-            set,
-            page,
-        }) => link::print_link(preset, *seed, set, page),
-        Some(CliCommand::Judge(args)) => judge::judge(args),
-        Some(CliCommand::Staleness(args)) => staleness::staleness(args),
-        Some(CliCommand::List { words }) => list::list(words),
-        Some(CliCommand::Systems { name, json }) => systems::systems(name.as_deref(), *json),
-        Some(CliCommand::Schema) => write_output(&format!("{:#}\n", schema()), None),
-        Some(CliCommand::Completions { shell }) => {
-            let mut text = Vec::new();
-            clap_complete::generate(*shell, &mut Args::command(), "laggard", &mut text);
-            print(&String::from_utf8_lossy(&text));
-            Ok(0)
+        Some(CliCommand::Handout(args)) => {
+            args.output.write(|format| handout::handout(args, format))
         }
-        Some(CliCommand::Man) => write_output(&manual::page(), None),
+        Some(CliCommand::Grade(args)) => grade::grade(args),
+        Some(CliCommand::Judge(args)) => args.output.write(|format| judge::judge(args, format)),
+        Some(CliCommand::Staleness(args)) => args
+            .output
+            .write(|format| staleness::staleness(args, format)),
+        Some(CliCommand::List { words, output }) => {
+            output.write(|format| list::list(words, format))
+        }
+        Some(CliCommand::Systems { name, output }) => {
+            output.write(|format| systems::systems(name.as_deref(), format))
+        }
+        Some(CliCommand::Util(command)) => util(command),
     }
+}
+
+fn util(command: &UtilCommand) -> CliResult {
+    let (text, file) = match command {
+        UtilCommand::Completions { shell, file } => {
+            let mut script = Vec::new();
+            clap_complete::generate(*shell, &mut Args::command(), "laggard", &mut script);
+            (String::from_utf8_lossy(&script).into_owned(), file)
+        }
+        UtilCommand::Man(file) => (manual::page(), file),
+        UtilCommand::Schema(file) => (format!("{:#}\n", schema()), file),
+    };
+    redirect(file.path(), || print_result(&text))
 }
 
 /// Checks the arguments that came from a link. Links come from other people, so they must not run
@@ -182,10 +147,11 @@ fn check_link(args: &mut Args) -> CliResult<()> {
     if args.screen.code.program.is_some() {
         return Err(NotForPrograms::Records.into());
     }
-    let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
+    let is_game =
+        matches!(&args.command, Some(CliCommand::Play(play)) if play.server.serve.is_none());
     match args.presentation() {
         Some(presentation) if presentation.watch => Err(WatchError::Link.into()),
-        Some(presentation) if presentation.serve.is_none() => Ok(()),
+        Some(presentation) if presentation.server.serve.is_none() => Ok(()),
         None if is_game => Ok(()),
         _ => Err(ForbiddenLink.into()),
     }

@@ -5,14 +5,14 @@ use std::{
     io::{self, BufWriter, Stdout, Write},
     path::{Path, PathBuf},
     sync::{
-        LazyLock, Mutex, PoisonError,
+        LazyLock, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicU8, Ordering},
     },
 };
 
 use laggard_preset::problem::quoted;
 use laggard_support::{
-    files::{WriteMode, write_whole_file},
+    files::{WriteMode, check_output, write_whole_file},
     io::describe_io_error,
 };
 
@@ -32,8 +32,13 @@ pub(super) enum FileError {
 #[error("standard output could not be written: {0}")]
 struct StdoutError(io::Error);
 
+/// The limit of [`REDIRECTED`].
+const MAX_REDIRECTED_BYTES: usize = 1 << 30;
+
 static STDOUT: LazyLock<Mutex<BufWriter<Stdout>>> =
     LazyLock::new(|| Mutex::new(BufWriter::with_capacity(1 << 16, io::stdout())));
+/// The text that has been printed for the file of `-o`, while [`redirect`] runs a command.
+static REDIRECTED: Mutex<Option<String>> = Mutex::new(None);
 static FAILED_WRITE_STATUS: AtomicU8 = AtomicU8::new(EXIT_REFUSED);
 
 /// Flushes standard output when it is dropped, even after a panic.
@@ -55,7 +60,16 @@ pub(super) fn set_failed_write_status(status: u8) {
 /// Prints to standard output. The text is buffered until [`flush`], an error message or the end of
 /// the program.
 pub(super) fn print(text: &str) {
-    write_or_exit(|out| out.write_all(text.as_bytes()));
+    write_or_exit(|out| match &mut *redirected() {
+        None => out.write_all(text.as_bytes()),
+        Some(result) if result.len() + text.len() > MAX_REDIRECTED_BYTES => Err(io::Error::other(
+            "-o takes at most 1 GiB; use --format and `> FILE` instead",
+        )),
+        Some(result) => {
+            result.push_str(text);
+            Ok(())
+        }
+    });
 }
 
 pub(super) fn flush() {
@@ -76,20 +90,53 @@ fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
     }
 }
 
-/// Writes the result of a command to the file, or to standard output without one.
-pub(super) fn write_output(text: &str, file: Option<&Path>) -> CliResult {
-    match file {
-        Some(path) => {
-            write_whole_file(path, text, WriteMode::Replace).map_err(|source| {
-                FileError::Write {
-                    path: path.to_owned(),
-                    source,
-                }
-            })?;
-        }
-        None => print(text),
-    }
+/// Prints the whole result of a command that has succeeded.
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "it is the last expression of a command"
+)]
+pub(super) fn print_result(text: &str) -> CliResult {
+    print(text);
     Ok(0)
+}
+
+/// Runs `command`, and writes what it prints to `file`, if there is one. The file stays as it is if
+/// the command is refused, is interrupted or prints nothing.
+pub(super) fn redirect(file: Option<&Path>, command: impl FnOnce() -> CliResult) -> CliResult {
+    let Some(path) = file else { return command() };
+    check_file(path)?;
+    *redirected() = Some(String::new());
+    let status = command();
+    let text = redirected().take().unwrap_or_default();
+    if status.is_ok() && !text.is_empty() {
+        write_file(path, &text, WriteMode::Replace)?;
+    }
+    status
+}
+
+fn redirected() -> MutexGuard<'static, Option<String>> {
+    REDIRECTED.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Returns true if [`print()`] writes to a terminal.
+#[cfg(feature = "native")]
+pub(super) fn prints_to_terminal() -> bool {
+    redirected().is_none() && io::IsTerminal::is_terminal(&io::stdout())
+}
+
+/// Fails if it is already certain that no output can be written to `path`.
+pub(super) fn check_file(path: &Path) -> Result<(), FileError> {
+    check_output(path).map_err(|source| FileError::Write {
+        path: path.to_owned(),
+        source,
+    })
+}
+
+pub(super) fn write_file(path: &Path, text: &str, mode: WriteMode) -> Result<(), FileError> {
+    write_whole_file(path, text, mode).map_err(|source| FileError::Write {
+        path: path.to_owned(),
+        source,
+    })
 }
 
 /// Prints to standard error, after everything that was printed before.

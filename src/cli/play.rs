@@ -11,13 +11,13 @@ use laggard_sim::{Seed, scenario::Scenario};
 use laggard_term::guard::{EnterError, TerminalGuard};
 
 use super::{
-    args::PlayArgs,
+    args::{PlayArgs, ServerArgs},
     edition,
     edition::Server,
     error::{CliError, CliResult},
     given::{is_name, load, unknown_name_error},
     linear::answer_lines,
-    output::{flush, print, write_output},
+    output::{flush, print, print_result},
     screen::{resolve_appearance, run_screen},
 };
 use crate::{
@@ -59,7 +59,7 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
             .iter()
             .filter_map(|level| solution_text(&level.scenario))
             .collect();
-        return write_output(&texts.join("\n"), None);
+        return print_result(&texts.join("\n"));
     }
 
     let (file, progress) = ProgressFile::of_user();
@@ -121,8 +121,9 @@ fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult 
 fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> CliResult {
     let appearance = resolve_appearance(&args.appearance)?;
     let class = args
-        .class
-        .map(|address| open_class(address, args.code.as_deref()))
+        .server
+        .serve
+        .map(|address| open_class(address, &args.server))
         .transpose()?;
     flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
@@ -140,8 +141,8 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 
 /// Starts the server through which phones vote. A server needs a cluster, so it gets an empty
 /// cluster that is unrelated to the game.
-fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
-    let server = Server::open(address, code, &[])?;
+fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
+    let server = Server::open(address, args.code.as_deref(), &args.host)?;
     let info = server.info();
     let room = Arc::<Classroom>::default();
 

@@ -55,8 +55,8 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let options = LaunchOptions {
         preset,
         program: args.code.path(),
-        set: &args.set,
-        seed: args.seed.map(Seed),
+        set: &args.set.values,
+        seed: args.seed.value.map(Seed),
         course,
         practice_seed: 0,
         opening: None,
@@ -217,8 +217,9 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let seed = seed.unwrap_or(scenario.seed);
 
     let server = args
+        .server
         .serve
-        .map(|address| Server::open(address, args.code.as_deref(), &args.host))
+        .map(|address| Server::open(address, args.server.code.as_deref(), &args.server.host))
         .transpose()?;
     let server_info = server.as_ref().map(Server::info);
     if let Some(info) = &server_info

@@ -28,7 +28,7 @@ use super::{
     given::is_name,
     headless,
     link::expand_first_argument,
-    output::{OutputGuard, print_error, write_output},
+    output::{OutputGuard, print_error, print_result},
     play, screen, why,
 };
 pub(super) use crate::presets::find_preset;
@@ -96,7 +96,7 @@ fn run_address() -> CliResult {
     let mut args = match Args::try_parse_from(words) {
         Ok(args) => args,
         // clap reports `--help` and `--version` as errors too.
-        Err(error) if !error.use_stderr() => return write_output(&error.to_string(), None),
+        Err(error) if !error.use_stderr() => return print_result(&error.to_string()),
         Err(error) if is_plain_screen_address() => return Err(error.into()),
         Err(error) => {
             print_error(&error.to_string());

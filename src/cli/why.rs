@@ -30,12 +30,12 @@ use laggard_term::{
 use thiserror::Error;
 
 use super::{
-    args::{RunArgs, WhyArgs},
-    error::CliResult,
+    args::{ReportFormat, RunArgs, WhyArgs},
+    error::{CliResult, OnlyForText},
     fix_list::{change_list, fix_list},
     given::{load, parse_time},
     long_run::with_progress_message,
-    output::{print_error, write_output},
+    output::{print_error, print_result},
 };
 use json::WhyJson;
 
@@ -111,10 +111,10 @@ pub(super) fn command(args: &RunArgs) -> String {
         "-" => "-".to_owned(),
         preset => shell_quote(preset),
     });
-    if !args.set.is_empty() {
-        words.push(set_options(&args.set));
+    if !args.set.values.is_empty() {
+        words.push(set_options(&args.set.values));
     }
-    words.extend(args.seed.map(|seed| format!("--seed {seed}")));
+    words.extend(args.seed.value.map(|seed| format!("--seed {seed}")));
     with_program_option(&words.join(" "), args.code.path())
 }
 
@@ -135,8 +135,8 @@ impl WhyArgs {
 
     /// Plays the preset, and returns its run at the moment of the question.
     pub(super) fn play(&self) -> CliResult<Timeline> {
-        let scenario = self.code.apply(&load(&self.preset)?, &self.set)?;
-        let seed = self.seed.map_or(scenario.seed, Seed);
+        let scenario = self.code.apply(&load(&self.preset)?, &self.set.values)?;
+        let seed = self.seed.value.map_or(scenario.seed, Seed);
         let at = self
             .at
             .as_deref()
@@ -164,6 +164,13 @@ impl WhyArgs {
 }
 
 pub(super) fn why(args: &WhyArgs) -> CliResult {
+    args.output.write(|format| print_answer(args, format))
+}
+
+fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
+    if args.all && format == ReportFormat::Json {
+        return Err(OnlyForText("--all").into());
+    }
     let mut timeline = args.play()?;
     let what = args.what();
     let scope = if args.all {
@@ -172,18 +179,18 @@ pub(super) fn why(args: &WhyArgs) -> CliResult {
         FixScope::Named
     };
     let answer = WhyAnswer::of(&mut timeline, what, scope)?;
-    if args.json {
+    if format == ReportFormat::Json {
         let cause = answer.explanation.cause;
         let sentences = [answer.sentences, answer.explanation.lines].concat();
         let json =
             WhyJson::new(what, &timeline, &answer.findings, &sentences).with_cause(cause.as_ref());
-        return write_output(&json_line(&json), None);
+        return print_result(&json_line(&json));
     }
     let mut text = answer.text(&timeline, &[]);
     if answer.finds_nothing() && timeline.simulation().program_failure().is_none() {
         text += "To search other runs for a race, add --seeds 1..1000.\n";
     }
-    write_output(&text, None)
+    print_result(&text)
 }
 
 /// Returns what `laggard why PRESET WHAT` prints at the playhead of `timeline`. For a read or a lost write, it

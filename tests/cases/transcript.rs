@@ -79,7 +79,7 @@ pub(crate) fn of(case: &Case, run: RunText) -> String {
         timeline.seek(position);
         let answer = text_or_error(why_text(&mut timeline, &what));
         sections.push(section(
-            &format!("why {what}, at {}", position.time),
+            &format!("why {what}, at {:#}", position.time),
             &answer,
         ));
     }
@@ -150,7 +150,7 @@ fn captions(timeline: &mut Timeline) -> String {
     for AnomalyCount { count, first } in anomaly_counts(timeline) {
         timeline.seek(first.position);
         lines.push(format!(
-            "{} at {}, 1 of {count}:",
+            "{} at {:#}, 1 of {count}:",
             first.name(),
             first.position.time
         ));

@@ -139,7 +139,7 @@ fn a_handout_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked()
         .wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
     browser.run("location.hash = '#t=1s'");
     browser.wait(&format!("{SEEN}.includes('behind')"));
-    browser.wait("document.getElementById('clock').textContent === '1.00s'");
+    browser.wait("document.getElementById('clock').textContent === '1 s'");
 
     let drag = "const slider = document.getElementById('time');
       slider.value = slider.max;

@@ -2,6 +2,8 @@
 //! bad input.
 
 mod authors;
+mod conventions;
+mod outputs;
 mod telling;
 #[cfg(unix)]
 mod unix;
@@ -74,8 +76,8 @@ fn a_preset_prints_the_same_bytes_twice_and_its_json_never_goes_back_in_time() {
         );
         assert_eq!(printed, succeeds(&["run", name]));
 
-        let json = succeeds(&["run", name, "--json"]);
-        assert_eq!(json, succeeds(&["run", name, "--json"]));
+        let json = succeeds(&["run", name, "--format", "json"]);
+        assert_eq!(json, succeeds(&["run", name, "--format", "json"]));
         let lines = json_lines(&json);
         assert_eq!(lines[0]["title"], title);
         let facts: Vec<&Value> = lines
@@ -108,7 +110,7 @@ fn a_preset_prints_the_same_bytes_twice_and_its_json_never_goes_back_in_time() {
 #[test]
 fn another_seed_changes_the_facts_and_the_same_seed_does_not() {
     let facts = |seed: &str| {
-        let text = succeeds(&["run", "lossy-network", "--json", "--seed", seed]);
+        let text = succeeds(&["run", "lossy-network", "--format", "json", "--seed", seed]);
         let (header, facts) = text.split_once('\n').expect("a header");
         assert_eq!(json_lines(header)[0]["seed"].to_string(), seed);
         facts.to_owned()
@@ -142,7 +144,7 @@ fn a_preset_is_read_from_standard_input() {
 #[test]
 fn a_reader_that_goes_away_ends_the_program_quietly() {
     let mut child = raw_command()
-        .args(["run", "sixty-four", "--json"])
+        .args(["run", "sixty-four", "--format", "json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -590,7 +592,7 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
     for line in [
         "check -",
         "run -",
-        "run - --json",
+        "run - --format json",
         "why - a",
         "export - --format csv",
         "export - --format svg",
@@ -623,7 +625,9 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
 
 #[test]
 fn only_a_file_can_be_watched() {
-    let link = laggard(["link", "quorum"]).finish().stdout;
+    let link = laggard(["export", "--format", "link", "quorum"])
+        .finish()
+        .stdout;
     let link = String::from_utf8_lossy(&link);
     let link = link.trim();
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/presets/quorum.yaml");

@@ -374,7 +374,7 @@ fn grading_again_replaces_the_results_unless_every_file_is_refused() {
     assert!(read(&sheet).contains("could not be marked"));
     let marks = read("marks.csv");
     assert!(marks.contains("4712,Submitted,10.00,"), "{marks}");
-    assert!(marks.contains("4713,Submitted,,"), "{marks}");
+    assert!(marks.contains("4713,Submitted,10.00,"), "{marks}");
 
     let report = grade("retries");
     assert!(
@@ -386,6 +386,50 @@ fn grading_again_replaces_the_results_unless_every_file_is_refused() {
         "{report}"
     );
     assert_eq!(read("marks.csv"), marks);
+}
+
+#[test]
+fn late_submissions_erase_no_earlier_mark() {
+    const EARLIER: &str = "Name,laggard lag,laggard conflicts\nAnn,1,2\nBo,,3\n";
+    let folder = tempfile::tempdir().expect("a folder");
+    let write =
+        |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
+    write("ann.yaml", &answers("Ann", 0));
+    write("class.csv", "Name\nAnn\nBo\n");
+    write("other.csv", "Name\nAnn\nCy\n");
+    let updated = EARLIER.replace('2', "4");
+    for (options, marks, message) in [
+        (" --class-list marks.csv", &*updated, "changes from 2 to 4"),
+        (
+            " --class-list class.csv",
+            &updated,
+            "keeps the earlier mark of 3",
+        ),
+        (" --class-list other.csv", EARLIER, "could erase"),
+        ("", EARLIER, "could erase"),
+    ] {
+        write("marks.csv", EARLIER);
+        let output = run_grade(
+            &format!("conflicts ann.yaml -o marks.csv{options}"),
+            folder.path(),
+        );
+        let report = String::from_utf8_lossy(&output.stderr);
+        assert!(report.contains(message), "{options}: {report}");
+        assert_eq!(
+            fs::read_to_string(folder.path().join("marks.csv")).unwrap(),
+            marks
+        );
+    }
+}
+
+#[test]
+fn sheets_among_the_submissions_are_not_graded() {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join("ann.yaml"), answers("Ann", 0)).expect("written");
+    for _ in 0..2 {
+        let output = run_grade("conflicts . --sheets sheets", folder.path());
+        assert!(output.status.success(), "{output:?}");
+    }
 }
 
 #[test]

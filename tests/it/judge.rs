@@ -287,10 +287,18 @@ fn one_violated_key_ends_the_race_and_json_says_which() {
     let easy = "{:process 1, :type :invoke, :f :read, :key \"k\", :value nil}\n\
                 {:process 1, :type :ok, :f :read, :key \"k\", :value 7}\n";
     let text = hard(1) + &hard(2) + easy + &hard(3);
-    let first = ends(1, &["-", "--model", "cas-register", "--json"], &text);
+    let first = ends(
+        1,
+        &["-", "--model", "cas-register", "--format", "json"],
+        &text,
+    );
     assert_eq!(
         first,
-        ends(1, &["-", "--model", "cas-register", "--json"], &text)
+        ends(
+            1,
+            &["-", "--model", "cas-register", "--format", "json"],
+            &text
+        )
     );
     let printed: Value = serde_json::from_str(&first).expect("JSON");
     assert_eq!(
@@ -357,7 +365,7 @@ fn malformed_files_are_refused_with_their_place() {
     );
     assert!(
         refused(
-            &["-", "--model", "register", "--format", "json"],
+            &["-", "--model", "register", "--input-format", "json"],
             b"[0 :invoke :read nil]"
         )
         .contains("not an event")

@@ -58,7 +58,7 @@ fn each_line_is_answered_before_the_next_is_read() {
     assert!(lines.any(|line| line.starts_with("Type help for the commands")));
     for (line, answer) in [
         ("3", "is selected"),
-        ("wait 250ms", "It is 0.25s."),
+        ("wait 250ms", "It is 250 ms."),
         ("nonsense", "nothing is called"),
     ] {
         writeln!(input, "{line}").expect("it reads");

@@ -76,6 +76,8 @@ fn a_printed_link_runs_as_its_preset_does() {
         ("assets/first-lesson.yaml", "3"),
     ] {
         let link = laggard([
+            "export",
+            "--format",
             "link",
             preset,
             "--seed",
@@ -107,7 +109,7 @@ fn a_printed_link_runs_as_its_preset_does() {
 fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
     for link in [
         "#new",
-        "#schema",
+        "#util schema",
         "#serve%20quorum",
         "#--serve%20quorum",
         "#lesson --serve",

@@ -49,7 +49,7 @@ fn objects(lines: &str) -> Vec<Value> {
 
 #[test]
 fn every_format_has_the_same_bytes_on_any_number_of_threads() {
-    for format in sample(["table", "csv", "jsonl", "svg"], 2) {
+    for format in sample(["text", "csv", "json", "svg"], 2) {
         let on = |threads| {
             printed(&[
                 &SWEEP,
@@ -74,7 +74,7 @@ fn every_format_has_the_same_bytes_on_any_number_of_threads() {
 fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
     let rows = objects(&printed(&[
         &SWEEP,
-        &["--seeds", "7..9", "--format", "jsonl"],
+        &["--seeds", "7..9", "--format", "json"],
     ]));
     assert_eq!(
         rows.iter()
@@ -88,7 +88,8 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
         let single = output(&[&[
             "run",
             "quorum",
-            "--json",
+            "--format",
+            "json",
             "--seed",
             &row["seed"].to_string(),
             "--set",
@@ -121,7 +122,7 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
 #[test]
 fn only_successful_operations_are_timed() {
     let row = objects(&printed(&[&[
-        "sweep", "quorum", "--seeds", "3..3", "--format", "jsonl",
+        "sweep", "quorum", "--seeds", "3..3", "--format", "json",
     ]]))
     .remove(0);
     // QUORUM takes a round trip and ONE takes no time. The read that times out after 3 s is not
@@ -138,7 +139,7 @@ fn only_successful_operations_are_timed() {
 
 #[test]
 fn csv_has_the_values_of_json_lines() {
-    let [csv, lines] = ["csv", "jsonl"]
+    let [csv, lines] = ["csv", "json"]
         .map(|format| printed(&[&SWEEP[..4], &["--seeds", "1..3", "--format", format]]));
     let names: Vec<&str> = csv.lines().next().expect("a header").split(',').collect();
     assert_eq!(csv.lines().count(), 7);
@@ -164,7 +165,7 @@ fn a_sweep_of_one_setting_counts_the_runs_that_go_wrong_and_names_the_first() {
         "--seeds",
         "1..200",
     ];
-    let rows = objects(&printed(&[&arguments, &["--format", "jsonl"]]));
+    let rows = objects(&printed(&[&arguments, &["--format", "json"]]));
     let failed: Vec<&Value> = rows
         .iter()
         .filter(|row| row["failed_expectations"] != 0)
@@ -199,7 +200,7 @@ fn systems_with_different_protocols_can_be_compared() {
     ];
     let rows = objects(&printed(&[
         &arguments,
-        &["--seeds", "1..1", "--format", "jsonl"],
+        &["--seeds", "1..1", "--format", "json"],
     ]));
     // Only MongoDB has no stale read, because only it waits for a majority and reads from its
     // primary.
@@ -238,7 +239,7 @@ fn a_sweep_over_systems_names_missing_settings_and_routes_redis_writes() {
         matches!(caveats[..], [only] if only.contains("redis")),
         "{table}"
     );
-    for row in objects(&printed(&[&arguments, &workload, &["--format", "jsonl"]])) {
+    for row in objects(&printed(&[&arguments, &workload, &["--format", "json"]])) {
         assert!(
             row["refused"] == 0 && (row["system"] == "redis" || row["stale_reads"] != 0),
             "{row}"
@@ -254,7 +255,7 @@ fn threads_with_presets_of_their_own_play_the_same_runs() {
         "--over",
         "network.loss=30%",
         "--format",
-        "jsonl",
+        "json",
         "--seeds",
     ];
     assert!(printed(&[&arguments, &["1..5000"]]).starts_with(&printed(&[&arguments, &["1..300"]])));
@@ -269,7 +270,7 @@ fn a_tilde_stands_for_the_default_and_quotes_keep_a_comma() {
         "title=\"a, b\"",
     ];
     let mut rows = objects(&printed(&[
-        &["sweep", "quorum", "--seeds", "1..1", "--format", "jsonl"],
+        &["sweep", "quorum", "--seeds", "1..1", "--format", "json"],
         &axes,
     ]));
     rows[1]["network.latency"] = "~".into();
@@ -289,7 +290,7 @@ fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
             .join(",")
     );
     for (arguments, named) in [
-        (&["--seeds", "1000"][..], "FIRST..LAST"),
+        (&["--seeds", "0"][..], "FIRST..LAST"),
         (&["--seeds", "9..1"], "1..9"),
         (&["--seeds", "0..18446744073709551615"], "15 digits"),
         (&["--shard", "1/0"], "1 to"),
@@ -303,7 +304,14 @@ fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
         (&["--over", &many], "1,000"),
         (&["--threads", "0"], "--threads"),
         (
-            &["--shard", "1/2", "--out", "never-made", "--format", "csv"],
+            &[
+                "--shard",
+                "1/2",
+                "--checkpoint",
+                "never-made",
+                "--format",
+                "csv",
+            ],
             "merge",
         ),
     ] {

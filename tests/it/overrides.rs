@@ -54,16 +54,16 @@ fn an_expectation_that_the_original_run_does_not_meet_can_still_fail() {
 #[test]
 fn a_link_carries_its_overrides() {
     let change = "levels={write: all, read: one}";
-    let link = laggard(["link", "lesson-lag", "--set", change]).printed();
+    let link = laggard(["export", "--format", "link", "lesson-lag", "--set", change]).printed();
     assert_eq!(
-        laggard(["run", "--json", link.trim()]).printed(),
-        laggard(["run", "--json", "lesson-lag", "--set", change]).printed()
+        laggard(["run", "--format", "json", link.trim()]).printed(),
+        laggard(["run", "--format", "json", "lesson-lag", "--set", change]).printed()
     );
     assert_eq!(
         laggard(["#--linear quorum --set title=Mine"]).printed(),
         laggard(["--linear", "quorum", "--set", "title=Mine"]).printed()
     );
-    laggard(["link", "quorum", "--set", "levels"]).refusal();
+    laggard(["export", "--format", "link", "quorum", "--set", "levels"]).refusal();
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn run_on_samples(words: &str, more: &[&str]) -> Output {
 
 #[track_caller]
 fn report(words: &str, more: &[&str]) -> Value {
-    let output = run_on_samples(&format!("staleness --json {words}"), more);
+    let output = run_on_samples(&format!("staleness --format json {words}"), more);
     assert!(output.status.success(), "{output:?}");
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
@@ -492,7 +492,7 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
         |preset: &str| number(&report("--runs 0 --trials 1000", &[preset])["fresh_after_ms"]);
     assert_near(visible_after(&path), 20.0, 0.0);
     assert_near(
-        visible_after(text(&run_on_samples("link", &[&path]).stdout).trim()),
+        visible_after(text(&run_on_samples("export --format link", &[&path]).stdout).trim()),
         20.0,
         0.0,
     );

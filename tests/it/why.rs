@@ -39,7 +39,7 @@ fn ask(preset: &str, arguments: &[&str]) -> Output {
 
 /// Returns the explanation of `what`, and the changes that prevent it.
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
-    let output = ask(preset, &[what, "--json"]);
+    let output = ask(preset, &[what, "--format", "json"]);
     assert!(output.status.success(), "{output:?}");
     let printed: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let list = |name: &str| printed[name].as_array().expect("a list").clone();
@@ -57,7 +57,7 @@ fn why(preset: &str, what: &str) -> (String, Vec<String>) {
 
 /// How many acknowledged writes are lost with this change.
 fn lost(preset: &str, set: &str) -> u64 {
-    let output = run(preset, &["--json", "--set", set]);
+    let output = run(preset, &["--format", "json", "--set", set]);
     let last = output
         .stdout
         .trim_ascii_end()

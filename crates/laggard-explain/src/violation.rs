@@ -1,4 +1,4 @@
-//! The guarantees that a run has broken, according to the verdicts that `laggard run --json` prints.
+//! The guarantees that a run has broken, according to the verdicts that `laggard run --format json` prints.
 
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{

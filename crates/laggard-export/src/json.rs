@@ -1,7 +1,7 @@
 //! The JSON export: one object with every known detail of a run's operations and faults.
 //!
 //! Times are whole nanoseconds. Messages between replicas are left out, because
-//! `laggard run --json` has them. `docs/export.md` describes the format for users.
+//! `laggard run --format json` has them. `docs/export.md` describes the format for users.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The output of `laggard run --json`, with one JSON object a line: the header, every fact in
+//! The output of `laggard run --format json`, with one JSON object a line: the header, every fact in
 //! order, the results of the expectations, the verdicts and the totals.
 //!
 //! Times are whole nanoseconds, so the same run gives the same bytes on every machine.

@@ -15,7 +15,9 @@ use std::{
 use clap::Parser as _;
 use laggard_support::{
     encoding::normalize,
-    files::{WriteMode, write_whole_file},
+    files::{
+        WriteMode, YAML_EXTENSIONS, check_output, has_extension, protect_input, write_whole_file,
+    },
     io::{describe_io_error, read_input},
     log_file::{self, LogError},
     text::quoted,
@@ -26,7 +28,7 @@ use signal_hook::{
     iterator::Signals,
 };
 
-use self::args::{AnswerArg, Args, PortArg};
+use self::args::{AnswerArg, Args, FormatArg, PortArg};
 use crate::{
     error::StartError,
     options::{Answer, ClusterOptions, Port, ProxyOptions},
@@ -57,6 +59,8 @@ enum CliError {
     },
     #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
     Write { path: PathBuf, source: io::Error },
+    #[error("the extension of {} implies no format\nhelp: use .json, .xml or .yaml, or add --format", quoted(&.0.to_string_lossy()))]
+    UnknownFormat(PathBuf),
     #[error(transparent)]
     Log(#[from] LogError),
     #[error(transparent)]
@@ -82,6 +86,7 @@ fn detect_races(args: &Args) -> Result<u8, CliError> {
         Some(path) => read_accept_list(path)?,
         None => AcceptList::default(),
     };
+    check_outputs(args)?;
     let FinishedRun {
         command_status,
         report,
@@ -279,32 +284,65 @@ fn exit_code(status: ExitStatus) -> u8 {
         .unwrap_or(u8::MAX)
 }
 
-fn write_files(report: &Report, args: &Args) -> Result<(), CliError> {
-    if let Some(path) = &args.json {
-        write_file(path, &report.to_json())?;
+/// Refuses a wrong `-o` before the command runs, which may take long.
+fn check_outputs(args: &Args) -> Result<(), CliError> {
+    for word in &args.command {
+        protect_input(word.as_ref());
     }
-    if let Some(path) = &args.junit {
-        write_file(path, &report.to_junit())?;
-    }
-    if let Some(path) = &args.preset {
-        let file = path.display().to_string();
-        let Some(race) = report.failures().next() else {
-            print_error(&format!("\nThere is no race to write to {file}."));
-            return Ok(());
-        };
-        write_file(path, &race.to_preset(args.lag))?;
-        // Without a folder, such a name would be taken for an option.
-        let folder = if file.starts_with('-') { "./" } else { "" };
-        print_error(&format!(
-            "\nTo see what each fix of the first race costs, run: laggard why {}",
-            shell_join(&[format!("{folder}{file}")])
-        ));
+    for path in &args.output {
+        format_of(path, args)?;
+        check_output(path).map_err(|source| CliError::Write {
+            path: path.clone(),
+            source,
+        })?;
     }
     Ok(())
 }
 
+fn format_of(path: &Path, args: &Args) -> Result<FormatArg, CliError> {
+    match args.format {
+        Some(format) => Ok(format),
+        None if has_extension(path, &["json"]) => Ok(FormatArg::Json),
+        None if has_extension(path, &["xml"]) => Ok(FormatArg::Junit),
+        None if has_extension(path, YAML_EXTENSIONS) => Ok(FormatArg::Preset),
+        None => Err(CliError::UnknownFormat(path.to_owned())),
+    }
+}
+
+fn write_files(report: &Report, args: &Args) -> Result<(), CliError> {
+    for path in &args.output {
+        match format_of(path, args)? {
+            FormatArg::Json => write_file(path, &report.to_json())?,
+            FormatArg::Junit => write_file(path, &report.to_junit())?,
+            FormatArg::Preset => write_preset(path, report, args)?,
+        }
+    }
+    Ok(())
+}
+
+fn write_preset(path: &Path, report: &Report, args: &Args) -> Result<(), CliError> {
+    let file = path.display().to_string();
+    let Some(race) = report.failures().next() else {
+        print_error(&format!("\nThere is no race to write to {file}."));
+        return Ok(());
+    };
+    write_file(path, &race.to_preset(args.lag))?;
+    // Without a folder, such a name would be taken for an option.
+    let folder = if file.starts_with('-') { "./" } else { "" };
+    print_error(&format!(
+        "\nTo see what each fix of the first race costs, run: laggard why {}",
+        shell_join(&[format!("{folder}{file}")])
+    ));
+    Ok(())
+}
+
 fn write_file(path: &Path, text: &str) -> Result<(), CliError> {
-    write_whole_file(path, text, WriteMode::Replace).map_err(|source| CliError::Write {
+    let written = if path == Path::new("-") {
+        io::stdout().write_all(text.as_bytes())
+    } else {
+        write_whole_file(path, text, WriteMode::Replace)
+    };
+    written.map_err(|source| CliError::Write {
         path: path.to_owned(),
         source,
     })

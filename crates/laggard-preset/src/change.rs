@@ -7,6 +7,7 @@ mod insertion;
 mod levels;
 mod mysql_names;
 mod operations;
+pub(crate) mod similar_path;
 
 use std::sync::Arc;
 

@@ -4,6 +4,6 @@
 //! each to a copy of the file, and keeps those that cause no new error.
 
 pub(crate) mod correction_trial;
-mod misplaced_settings;
+pub(crate) mod misplaced_settings;
 pub(crate) mod proposals;
 pub(crate) mod unmodelled_settings;

@@ -12,7 +12,7 @@ use std::{
 
 use laggard_support::{
     encoding::{EncodingError, decode},
-    files::{has_extension, is_pattern},
+    files::{has_extension, is_pattern, protect_input},
 };
 use thiserror::Error;
 
@@ -130,6 +130,7 @@ impl Launcher {
         if !fs::metadata(path).map_err(unreadable)?.is_file() {
             return Err(LoadError::NotAFile(path.into()));
         }
+        protect_input(path);
         // A bare name would be searched in `PATH`.
         let absolute = path::absolute(path).map_err(unreadable)?;
         if !is_python_file(path) {

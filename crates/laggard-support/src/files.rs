@@ -1,6 +1,7 @@
 //! The program's folders, the user's files and folders, files that only their owner may read, and
 //! atomic writes.
 
+mod inputs;
 mod whole_file;
 
 use std::{
@@ -12,7 +13,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
-pub use whole_file::{WriteMode, write_whole_file};
+pub use inputs::{check_output, is_same_file, open_input, protect_input};
+pub use whole_file::{WriteMode, begin_new_file, write_whole_file};
 
 use crate::encoding::decode;
 
@@ -64,6 +66,7 @@ pub fn list_folder(folder: &Path) -> io::Result<Vec<DirEntry>> {
 ///
 /// Fails if the file cannot be read, or with [`io::ErrorKind::InvalidData`] if it is not UTF-8.
 pub fn read_text(path: &Path) -> io::Result<String> {
+    protect_input(path);
     decode(&fs::read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 

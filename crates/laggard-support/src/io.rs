@@ -1,12 +1,11 @@
 //! Reads input of limited size, and describes I/O errors to the user.
 
 use std::{
-    fs::File,
     io::{self, ErrorKind, Read},
     path::Path,
 };
 
-use crate::files::is_pattern;
+use crate::files::{is_pattern, open_input};
 
 /// The advice for a wildcard in an argument that names a single file.
 pub const ONE_FILE_HELP: &str = "name one file, without a wildcard";
@@ -27,7 +26,7 @@ pub fn read_input(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
         let message = "it is a directory; name one of its files";
         Err(io::Error::new(ErrorKind::IsADirectory, message))
     } else {
-        read_limited(File::open(path)?, limit)
+        read_limited(open_input(path)?, limit)
     }
 }
 

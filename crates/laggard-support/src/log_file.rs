@@ -14,7 +14,7 @@ use std::{
 
 use tracing::{Level, subscriber::SetGlobalDefaultError};
 
-use crate::text::quoted;
+use crate::{files::protect_input, io::read_limited, text::quoted};
 
 const VARIABLE: &str = "LAGGARD_LOG";
 /// The size in bytes at which the log is rotated. That is enough for tens of thousands of requests.
@@ -30,6 +30,11 @@ pub enum LogError {
         quoted(&.path.to_string_lossy())
     )]
     Open { path: PathBuf, source: io::Error },
+    #[error(
+        "{} exists and is not a log\nhelp: set {VARIABLE} to another file, or unset it",
+        quoted(&.0.to_string_lossy())
+    )]
+    NotALog(PathBuf),
     #[error("the log cannot be started: {0}")]
     AlreadyStarted(#[from] SetGlobalDefaultError),
 }
@@ -44,7 +49,12 @@ pub fn start() -> Result<(), LogError> {
     if path.as_os_str().is_empty() {
         return Ok(());
     }
-    let file = LogFile::open(&path, MAX_BYTES).map_err(|source| LogError::Open { path, source })?;
+    if has_other_contents(&path) {
+        return Err(LogError::NotALog(path));
+    }
+    let opened = LogFile::open(&path, MAX_BYTES);
+    protect_input(&path);
+    let file = opened.map_err(|source| LogError::Open { path, source })?;
     let subscriber = tracing_subscriber::fmt()
         .with_writer(Mutex::new(file))
         .with_max_level(Level::DEBUG)
@@ -58,6 +68,22 @@ pub fn start() -> Result<(), LogError> {
         "program started"
     );
     Ok(())
+}
+
+/// Returns true if `path` is a file that does not begin with a time and a level. The log starts
+/// before any input is read, so only the contents can show that the file is an input.
+fn has_other_contents(path: &Path) -> bool {
+    const LEVELS: [&str; 4] = ["DEBUG", "INFO", "WARN", "ERROR"];
+
+    if !path.is_file() {
+        return false;
+    }
+    let start = File::open(path)
+        .and_then(|file| read_limited(file, 64))
+        .unwrap_or_default();
+    let start = String::from_utf8_lossy(&start);
+    let level = start.split_whitespace().nth(1).unwrap_or_default();
+    !start.is_empty() && !LEVELS.contains(&level)
 }
 
 /// A file that is appended to, and whose contents move to `FILE.old` when it is full.

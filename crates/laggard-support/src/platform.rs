@@ -2,7 +2,7 @@
 
 use std::{fs::File, io, process};
 
-const IS_WEB_PAGE: bool = cfg!(target_family = "wasm");
+pub(crate) const IS_WEB_PAGE: bool = cfg!(target_family = "wasm");
 
 /// Returns the id of this process. It is 1 in the web page, where [`process::id`] would panic.
 pub fn process_id() -> u32 {

@@ -255,7 +255,7 @@ fn write_shared_files(program: &Path, share: &Path, zsh_folder: &str) -> Result<
         &host_target()?,
     )?;
 
-    let manual = output(tool(program).arg("man"))?;
+    let manual = output(tool(program).args(["util", "man"]))?;
     write(&share.join("man/man1/laggard.1"), manual)?;
 
     let zsh_file = format!("{zsh_folder}/_laggard");
@@ -264,7 +264,7 @@ fn write_shared_files(program: &Path, share: &Path, zsh_folder: &str) -> Result<
         ("fish", "fish/vendor_completions.d/laggard.fish"),
         ("zsh", &zsh_file),
     ] {
-        let script = output(tool(program).args(["completions", shell]))?;
+        let script = output(tool(program).args(["util", "completions", shell]))?;
         write(&share.join(file), script)?;
     }
     Ok(())

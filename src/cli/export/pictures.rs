@@ -20,7 +20,7 @@ use crate::{
         error::CliResult,
         given::parse_time,
         long_run::with_progress_message,
-        output::write_output,
+        output::print_result,
     },
     print::picture::{Animation, RenderOptions, render_frame},
     tui::state::View,
@@ -131,12 +131,12 @@ impl PictureExport {
 pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     let export = PictureExport::of(args)?;
     if !args.animate {
-        return write_output(&still_svg(&export), args.output.as_deref());
+        return print_result(&still_svg(&export));
     }
     for millis in FRAME_INTERVALS {
         let text = animated_svg(&export, SimDuration::millis(millis));
         if text.len() <= MAX_BYTES {
-            return write_output(&text, args.output.as_deref());
+            return print_result(&text);
         }
     }
     Err(PictureError::TooLarge.into())
@@ -232,5 +232,5 @@ pub(super) fn export_cast(args: &ExportArgs) -> CliResult {
         }
     });
     text += &cast.end(length, size);
-    write_output(&text, args.output.as_deref())
+    print_result(&text)
 }

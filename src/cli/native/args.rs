@@ -17,7 +17,7 @@ pub(super) use self::{
     grade::{GradeArgs, GradeFormat},
     judge::JudgeArgs,
     staleness::StalenessArgs,
-    sweep::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs, WhySeedsArgs},
+    sweep::{SweepArgs, SweepCommand, SweepFormatArg, WhySeedsArgs},
 };
 use self::{
     judge::JUDGE_HELP,
@@ -25,8 +25,8 @@ use self::{
 };
 use super::command_group::CommandGroup;
 use crate::cli::args::{
-    AppearanceArgs, CheckArgs, ExportArgs, LessonArgs, PageArgs, PlayArgs, PresentationArgs,
-    RunArgs, ScreenArgs,
+    AppearanceArgs, CheckArgs, ExportArgs, LessonArgs, OutputArgs, OutputFileArg, PageArgs,
+    PlayArgs, PresentationArgs, RunArgs, ScreenArgs, SeedArg, SetArg,
 };
 
 const SETTINGS_HELP: &str = "\
@@ -42,24 +42,24 @@ Exit status: 0 all expectations hold, 1 some do not, 2 the input is invalid,
 3 the answer is unknown.";
 
 const EXPORT_HELP: &str = "\
-The same preset and seed always give identical output. The whole run is held in memory.
+The same preset and seed always give identical output. The whole run is held in
+memory. An animation or a recording ends at --at, and the theme `auto` is dark.
 
-shiviz  every event with a vector clock: open the file in ShiViz, or paste its contents
-edn     events for Jepsen, Knossos and `laggard judge`. A key with plain values becomes a register.
-        Values are pairs [key value], unless --key selects one key. Counters, and reads that
-        returned siblings, are rejected, because no model can express them
-json    all details of each operation and fault, in the schema `laggard-history/2`
-csv     a line for each operation (RFC 4180)
-svg     a picture of the screen at one instant: --at, --size, --view, --theme; or an animation of the run,
-        for a page or a slide: --animate, --from, --at
-cast    a recording of the run for terminal players (asciicast 2), ten frames a second of
-        virtual time, with a marker at each caption; limited to 10 minutes
+In EDN, a key with plain values becomes a register. Values are pairs
+[key value], unless --key selects one key. Counters, and reads that returned
+siblings, are rejected, because no model can express them.
 
-Exit status: 0 success, 2 invalid input. Use `laggard check` to test the preset's expectations.";
+Exit status: 0 success, 2 invalid input. Use `laggard check` to test the
+preset's expectations.";
 
 /// A laboratory for eventual consistency: watch replicas disagree and converge.
 #[derive(Debug, Parser)]
-#[command(name = "laggard", version, args_conflicts_with_subcommands = true)]
+#[command(
+    name = "laggard",
+    version,
+    max_term_width = 80,
+    args_conflicts_with_subcommands = true
+)]
 #[command(after_long_help = format!("{SETTINGS_HELP}\n\n{STATUS_HELP}"))]
 pub(in crate::cli) struct Args {
     #[command(flatten)]
@@ -89,6 +89,8 @@ pub(super) enum CliCommand {
     List {
         /// Words that must all appear in a preset's name, title, settings or script
         words: Vec<String>,
+        #[command(flatten)]
+        output: OutputArgs,
     },
 
     /// Run a preset without a screen and check its expectations
@@ -118,9 +120,8 @@ pub(super) enum CliCommand {
     Systems {
         /// The name of a system, as in the `system` setting of a preset
         name: Option<String>,
-        /// Print JSON, including the sources
-        #[arg(long)]
-        json: bool,
+        #[command(flatten)]
+        output: OutputArgs,
     },
 
     /// Take the course, from one write to real systems
@@ -175,12 +176,6 @@ pub(super) enum CliCommand {
     #[command(display_order = CommandGroup::Analyse.order(), after_help = SWEEP_HELP)]
     Sweep(SweepArgs),
 
-    /// Join the shards of a sweep into one table or file
-    ///
-    /// If any shards are missing, the command lists them and exits with status 1.
-    #[command(display_order = CommandGroup::Analyse.order())]
-    Merge(MergeArgs),
-
     /// Estimate the chance of a fresh read some time after a write
     ///
     /// The latencies come from a preset, a file of measurements, or a published fit.
@@ -193,41 +188,31 @@ pub(super) enum CliCommand {
     #[command(display_order = CommandGroup::Analyse.order(), after_help = JUDGE_HELP)]
     Judge(JudgeArgs),
 
-    /// Write a run as a history, a picture or a recording
+    /// Write a run as a history, a picture, a recording or a link
     #[command(display_order = CommandGroup::Files.order(), after_help = EXPORT_HELP)]
     Export(ExportArgs),
 
-    /// Print a link that opens a preset in the web page
-    ///
-    /// The link contains the preset itself.
-    #[command(display_order = CommandGroup::Files.order())]
-    Link {
-        /// A built-in name, a YAML file, or - for standard input
-        preset: String,
-        /// Run with this seed instead of the preset's
-        #[arg(long, value_name = "N")]
-        seed: Option<u64>,
-        /// Override a setting of the preset, as for `run`; may be repeated
-        #[arg(long, value_name = "PATH=VALUE")]
-        set: Vec<String>,
-        #[command(flatten)]
-        page: PageArgs,
-    },
+    /// Print shell completions, the manual page or the schema of presets
+    #[command(subcommand, display_order = CommandGroup::Files.order())]
+    Util(UtilCommand),
+}
 
-    /// Print the JSON Schema of presets, for editors
-    #[command(display_order = CommandGroup::Files.order())]
-    Schema,
-
+#[derive(Debug, Subcommand)]
+pub(super) enum UtilCommand {
     /// Print a completion script for a shell
-    #[command(display_order = CommandGroup::Files.order())]
-    Completions { shell: Shell },
-
+    Completions {
+        shell: Shell,
+        #[command(flatten)]
+        file: OutputFileArg,
+    },
     /// Print the manual page
-    #[command(display_order = CommandGroup::Files.order())]
-    Man,
+    Man(OutputFileArg),
+    /// Print the JSON Schema of presets, for editors
+    Schema(OutputFileArg),
 }
 
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("set", |set| set.requires("preset")))]
 pub(super) struct ServeArgs {
     /// A built-in name, a YAML file, or - for standard input
     #[arg(required_unless_present = "resume")]
@@ -236,11 +221,10 @@ pub(super) struct ServeArgs {
     /// access code
     #[arg(value_name = "ADDR", value_parser = parse_address)]
     pub(super) address: Option<SocketAddr>,
-    /// The access code that a class uses to join over the network [default: a new one each time]
+    /// The access code with which a class joins [default: a new one each time]
     #[arg(long, value_name = "WORD", value_parser = parse_join_code)]
     pub(super) code: Option<String>,
-    /// A host name that clients use to reach the server, for example in a container; may be
-    /// repeated
+    /// A host name by which clients reach the server; may be repeated
     #[arg(long, value_name = "NAME", value_parser = parse_host_name)]
     pub(super) host: Vec<String>,
     /// Advance time only while a request is waiting, so that the same requests always get the same
@@ -251,9 +235,10 @@ pub(super) struct ServeArgs {
     /// codes
     #[arg(long)]
     pub(super) resume: bool,
-    /// Run with this seed instead of the preset's
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
+    #[command(flatten)]
+    pub(super) set: SetArg,
 }
 
 #[derive(Debug, clap::Args)]
@@ -264,10 +249,6 @@ pub(super) struct HandoutArgs {
     /// Write the answers and their explanations instead of the questions
     #[arg(long)]
     pub(super) answers: bool,
-
-    /// The format to write [default: html for a .html file, moodle for a .xml file, otherwise markdown]
-    #[arg(long, value_enum)]
-    pub(super) format: Option<HandoutFormatArg>,
 
     /// The number of cases of each problem in a Moodle quiz [default: 20]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_000))]
@@ -280,13 +261,11 @@ pub(super) struct HandoutArgs {
     #[command(flatten)]
     pub(super) page: PageArgs,
 
-    /// Use this seed instead of the preset's own; in a quiz, the seed selects the cases
-    #[arg(long, value_name = "N")]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) seed: SeedArg,
 
-    /// Write to this file instead of standard output
-    #[arg(short, long, value_name = "FILE")]
-    pub(super) output: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) output: OutputArgs<HandoutFormatArg>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]

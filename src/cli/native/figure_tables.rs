@@ -1,9 +1,6 @@
 //! Prints tables of figures with the names of their rows, and plain tables.
 
-use std::{
-    fmt::Write as _,
-    io::{self, IsTerminal as _},
-};
+use std::fmt::Write as _;
 
 use laggard_explain::statistics::{FigureEstimates, FigureTable};
 use laggard_search::sweep::SeedRange;
@@ -14,6 +11,8 @@ use laggard_term::{
     platform::terminal_size,
 };
 use unicode_width::UnicodeWidthStr as _;
+
+use crate::cli::output::prints_to_terminal;
 
 /// The column of names shrinks to this width, by wrapping the names, before the figures are shown
 /// with less detail.
@@ -29,7 +28,7 @@ pub(super) struct NamedRow<'a> {
 }
 
 fn terminal_width() -> Option<usize> {
-    if !io::stdout().is_terminal() {
+    if !prints_to_terminal() {
         return None;
     }
     let (columns, _) = terminal_size().ok()?;
@@ -115,6 +114,7 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
 
     let mut notes = table.notes.clone();
     notes.extend(table.legend());
+    notes.extend(table.dash_note(&figures).map(str::to_owned));
     if table.has_intervals() {
         notes.push("± is the 95 % interval.".into());
     }

@@ -62,7 +62,7 @@ fn exists_error(path: &Path) -> CliError {
 pub(super) fn find(args: &FindArgs) -> CliResult {
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.is_piped();
-    if let Some(path) = &args.output
+    if let Some(path) = &args.file.output
         && !is_piped
         && path.exists()
     {
@@ -70,13 +70,13 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
     }
 
     let preset = without_script(&*load(&args.preset)?)?;
-    let changed = apply_changes(Arc::new(preset.clone()), &args.set)?;
+    let changed = apply_changes(Arc::new(preset.clone()), &args.set.values)?;
     let preset = args.code.install(&preset, changed)?;
-    let runs = args.runs.unwrap_or(args.default_runs());
-    let threads = thread_count(args.threads);
+    let runs = args.runs.map_or(args.default_runs(), u64::from);
+    let threads = thread_count(args.threads.value);
     let options = SearchOptions {
         runs,
-        seed: args.seed.map_or(preset.seed, Seed),
+        seed: args.seed.value.map_or(preset.seed, Seed),
         faults,
         threads,
     };
@@ -109,7 +109,7 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
 impl FindArgs {
     /// Returns true if the found preset goes to standard output.
     fn is_piped(&self) -> bool {
-        self.output.as_deref() == Some(Path::new("-"))
+        self.file.output.as_deref() == Some(Path::new("-"))
     }
 
     fn default_runs(&self) -> u64 {
@@ -204,16 +204,19 @@ fn command_line(args: &FindArgs) -> String {
     };
     let preset = with_program_option(&preset, args.code.path());
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
-    if !args.set.is_empty() {
-        words.push(set_options(&args.set));
+    if !args.set.values.is_empty() {
+        words.push(set_options(&args.set.values));
     }
     if !args.faults.is_empty() {
         words.push(format!("--faults {}", args.faults.join(",")));
     }
-    if let Some(runs) = args.runs.filter(|runs| *runs != args.default_runs()) {
+    if let Some(runs) = args
+        .runs
+        .filter(|runs| u64::from(*runs) != args.default_runs())
+    {
         words.push(format!("--runs {runs}"));
     }
-    if let Some(seed) = args.seed {
+    if let Some(seed) = args.seed.value {
         words.push(format!("--seed {seed}"));
     }
     words
@@ -239,6 +242,7 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
             format!("-{number}")
         };
         let path = args
+            .file
             .output
             .clone()
             .unwrap_or_else(|| format!("{}{suffix}.yaml", parts.join("-")).into());
@@ -251,7 +255,7 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
                 }
                 .into());
             }
-            Err(_) if args.output.is_some() => return Err(exists_error(&path)),
+            Err(_) if args.file.output.is_some() => return Err(exists_error(&path)),
             Err(_) => number += 1,
         }
     }

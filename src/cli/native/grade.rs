@@ -21,11 +21,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_support::text::join;
+use laggard_support::{
+    files::{WriteMode, is_same_file},
+    text::join,
+};
 use strum::{Display, VariantArray};
 
 use self::{
-    class_list::{ClassList, Mark},
+    class_list::{ClassList, MARK_PREFIX, Mark},
     files::{SubmissionFiles, SubmissionKind},
     table::{format_rows, printable, table_with_details},
 };
@@ -36,7 +39,7 @@ use super::{
 use crate::{
     cli::{
         error::CliResult,
-        output::{print, print_error, write_output},
+        output::{check_file, print, print_error, write_file},
     },
     course::lessons::lesson_name,
 };
@@ -55,6 +58,14 @@ enum GradeError {
         "--sheets works only for homework\nhelp: for the lab, send each student the command in their row of the report"
     )]
     SheetsForLab,
+    #[error(
+        "with --class-list, the result is that list as CSV\nhelp: use the format csv, or leave out --class-list to get the report"
+    )]
+    FormatOfClassList,
+    #[error(
+        "`{0}` exists, and replacing it could erase earlier marks\nhelp: give -o another name, or use `--class-list {0}` if it is your class list"
+    )]
+    EarlierMarks(String),
 }
 
 /// The verdict on a submission.
@@ -82,32 +93,80 @@ struct Report {
 }
 
 pub(super) fn grade(args: &GradeArgs) -> CliResult {
-    let class = args.class_list.as_deref().map(ClassList::read);
-    let class = class.transpose()?;
-    let report = match lab::stages(&args.homework)? {
-        Some(_) if args.sheets.is_some() => return Err(GradeError::SheetsForLab.into()),
-        Some(stages) => lab::grade(&stages, class.as_ref(), args)?,
-        None => homework::grade(class.as_ref(), args)?,
-    };
+    if let Some(list) = &args.class_list {
+        return fill_class_list(list, args);
+    }
+    if let Some(output) = existing_output(args) {
+        return Err(earlier_marks_error(output).into());
+    }
+    args.output.write(|format| {
+        let report = grade_files(None, args)?;
+        report.print(format, print);
+        Ok(report.exit_code())
+    })
+}
 
-    let mut has_failed = report.count(GradeResult::Pass) < report.marks.len();
-    let Some(mut class) = class else {
-        report.print(args.format, print);
-        return Ok(if has_failed { EXIT_FAILED } else { 0 });
-    };
-    report.print(args.format, print_error);
-    if let Some(output) = &args.output
+fn grade_files(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Report> {
+    match lab::stages(&args.homework)? {
+        Some(_) if args.sheets.is_some() => Err(GradeError::SheetsForLab.into()),
+        Some(stages) => lab::grade(&stages, class, args),
+        None => homework::grade(class, args),
+    }
+}
+
+/// Adds the marks to the class list, together with any that the output file already has.
+fn fill_class_list(list: &Path, args: &GradeArgs) -> CliResult {
+    if args
+        .output
+        .chosen_format()?
+        .is_some_and(|format| format != GradeFormat::Csv)
+    {
+        return Err(GradeError::FormatOfClassList.into());
+    }
+    let mut class = ClassList::read(list)?;
+    let mut mode = WriteMode::Replace;
+    if let Some(output) = existing_output(args) {
+        if !is_same_file(list, output) {
+            class = ClassList::read(output)
+                .ok()
+                .and_then(|earlier| class.with_marks_of(&earlier))
+                .ok_or_else(|| earlier_marks_error(output))?;
+        }
+        mode = WriteMode::Update;
+    } else if let Some(output) = args.output.file.path() {
+        check_file(output)?;
+    }
+
+    let report = grade_files(Some(&class), args)?;
+    report.print(GradeFormat::Text, print_error);
+    if let Some(output) = args.output.file.path()
         && report.count(GradeResult::Refused) == report.marks.len()
     {
         print_error(&format!("\n{}", nothing_written(output)));
         return Ok(EXIT_FAILED);
     }
-    let heading = format!("laggard {}", lesson_name(&args.homework));
+    let heading = format!("{MARK_PREFIX}{}", lesson_name(&args.homework));
     let notes = class.enter(&heading, &report.marks, report.maximum);
     print_error(&format!("\n{}", join(notes, "\n")));
-    write_output(&class.to_csv(), args.output.as_deref())?;
-    has_failed |= report.marks.iter().any(|mark| mark.rows.len() != 1);
-    Ok(if has_failed { EXIT_FAILED } else { 0 })
+    match args.output.file.path() {
+        Some(output) => write_file(output, &class.to_csv(), mode)?,
+        None => print(&class.to_csv()),
+    }
+    if report.marks.iter().any(|mark| mark.rows.len() != 1) {
+        return Ok(EXIT_FAILED);
+    }
+    Ok(report.exit_code())
+}
+
+/// Returns the file of `-o` if it has contents that could be lost.
+fn existing_output(args: &GradeArgs) -> Option<&Path> {
+    let path = args.output.file.path()?;
+    let metadata = path.metadata().ok()?;
+    (metadata.is_file() && metadata.len() > 0).then_some(path)
+}
+
+fn earlier_marks_error(output: &Path) -> GradeError {
+    GradeError::EarlierMarks(printable(&output.to_string_lossy()))
 }
 
 /// Returns the warning that `path` is left as it was. If every submission is refused, the mistake is
@@ -130,8 +189,16 @@ fn list_files(args: &GradeArgs, kind: SubmissionKind) -> CliResult<SubmissionFil
     }
 
     files.remove(Path::new(&args.homework));
-    for own in args.class_list.iter().chain(&args.output) {
+    for own in args
+        .class_list
+        .as_deref()
+        .into_iter()
+        .chain(existing_output(args))
+    {
         files.remove(own);
+    }
+    if let Some(folder) = &args.sheets {
+        files.remove_sheets(folder);
     }
     if files.paths.is_empty() && files.others.is_empty() {
         return Err(GradeError::NoSubmission(kind).into());
@@ -140,15 +207,23 @@ fn list_files(args: &GradeArgs, kind: SubmissionKind) -> CliResult<SubmissionFil
 }
 
 impl Report {
+    fn exit_code(&self) -> u8 {
+        if self.count(GradeResult::Pass) < self.marks.len() {
+            EXIT_FAILED
+        } else {
+            0
+        }
+    }
+
     fn count(&self, result: GradeResult) -> usize {
         let marks = self.marks.iter();
         marks.filter(|mark| mark.result == result).count()
     }
 
-    /// Passes the report to `out`. With CSV, the notes go to standard error instead.
+    /// Passes the report to `out`. With CSV or JSON, the notes go to standard error instead.
     fn print(&self, format: GradeFormat, out: fn(&str)) {
         match format {
-            GradeFormat::Table => {
+            GradeFormat::Text => {
                 out(&table_with_details(&self.rows, self.table_columns));
                 let counts = GradeResult::VARIANTS
                     .iter()
@@ -158,7 +233,7 @@ impl Report {
                     out(&format!("\n{}\n", note.trim_end()));
                 }
             }
-            GradeFormat::Csv => {
+            GradeFormat::Csv | GradeFormat::Json => {
                 out(&format_rows(&self.rows, format));
                 for note in &self.notes {
                     print_error(note);

@@ -3,12 +3,13 @@
 mod quiz;
 
 use std::{
-    fs, io,
+    io,
     path::{Path, PathBuf},
     slice,
 };
 
 use laggard_preset::problem::quoted;
+use laggard_support::files::open_input;
 
 use self::quiz::quiz;
 use super::args::{HandoutArgs, HandoutFormatArg};
@@ -17,7 +18,7 @@ use crate::{
         error::CliResult,
         given::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
         long_run::with_progress_message,
-        output::write_output,
+        output::print_result,
     },
     course::{lessons::lesson_name, parts::Part},
     link::RunLink,
@@ -54,10 +55,9 @@ enum QuizOptionError {
     CasesWithoutQuiz,
 }
 
-pub(super) fn handout(args: &HandoutArgs) -> CliResult {
+pub(super) fn handout(args: &HandoutArgs, format: HandoutFormatArg) -> CliResult {
     let names = expand_lesson_lists(slice::from_ref(&args.lesson))?;
     let first = names.first().ok_or(EmptyLessonList)?;
-    let format = choose_format(args.format, args.output.as_deref());
     if args.cases.is_some() && format != HandoutFormatArg::Moodle {
         return Err(QuizOptionError::CasesWithoutQuiz.into());
     }
@@ -71,7 +71,7 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
         }
         (None, HandoutFormatArg::Moodle) => quiz(args, &names)?,
     };
-    write_output(&text, args.output.as_deref())
+    print_result(&text)
 }
 
 /// Returns the handout for the lessons in `names`, of which there is at least one.
@@ -101,24 +101,16 @@ fn list_title(argument: &str) -> Option<String> {
     }
 }
 
-/// Returns the format that `--format` names, or else the one that the name of the file implies.
-fn choose_format(format: Option<HandoutFormatArg>, output: Option<&Path>) -> HandoutFormatArg {
-    let ending = output.and_then(Path::extension).unwrap_or_default();
-    format.unwrap_or(match ending.to_ascii_lowercase().to_str() {
-        Some("html" | "htm") => HandoutFormatArg::Html,
-        Some("xml") => HandoutFormatArg::Moodle,
-        _ => HandoutFormatArg::Markdown,
-    })
-}
-
 /// Returns a copy of the web page that opens `link` by default. A link in the page's URL takes
 /// precedence.
 fn playable(page: &Path, link: &RunLink) -> Result<String, PageError> {
     const MARK: &str = "<meta name=\"laggard-run\" content=\"";
-    let text = fs::read_to_string(page).map_err(|source| PageError::Unreadable {
-        path: page.to_owned(),
-        source,
-    })?;
+    let text = open_input(page)
+        .and_then(io::read_to_string)
+        .map_err(|source| PageError::Unreadable {
+            path: page.to_owned(),
+            source,
+        })?;
     if text.contains("id=\"program\"")
         && let Some((before, rest)) = text.split_once(MARK)
         && let Some((_, after)) = rest.split_once('"')
@@ -132,7 +124,7 @@ fn playable(page: &Path, link: &RunLink) -> Result<String, PageError> {
 /// Plays a lesson and collects the content of its handout.
 fn load_content(lesson: &str, args: &HandoutArgs) -> CliResult<HandoutContent> {
     let preset = find_lesson(lesson)?;
-    let (scenario, seed) = load_with_seed(&preset, args.seed)?;
+    let (scenario, seed) = load_with_seed(&preset, args.seed.value)?;
     let reference = PresetReference {
         preset: Some(preset.clone()).filter(|preset| preset != "-"),
         lesson: lesson_names()
@@ -148,24 +140,27 @@ fn load_content(lesson: &str, args: &HandoutArgs) -> CliResult<HandoutContent> {
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser as _;
+
     use super::*;
+    use crate::cli::native::args::{Args, CliCommand};
 
     #[test]
     fn the_format_follows_the_name_of_the_file_unless_it_is_given() {
         use HandoutFormatArg::{Html, Markdown, Moodle};
-        for (given, file, format) in [
-            (None, "p.html", Html),
-            (None, "P.HTM", Html),
-            (None, "html.md", Markdown),
-            (None, "quiz.xml", Moodle),
-            (Some(Markdown), "p.html", Markdown),
-            (Some(Html), "p.md", Html),
+        for (options, format) in [
+            ("-o p.html", Html),
+            ("-o P.HTM", Html),
+            ("-o html.md", Markdown),
+            ("-o quiz.xml", Moodle),
+            ("--format markdown -o p.html", Markdown),
+            ("--format html -o p.md", Html),
         ] {
-            assert_eq!(
-                choose_format(given, Some(Path::new(file))),
-                format,
-                "{file}"
-            );
+            let line = format!("laggard handout lag {options}");
+            let Some(CliCommand::Handout(args)) = Args::parse_from(line.split(' ')).command else {
+                panic!("{line}")
+            };
+            assert_eq!(args.output.chosen_format().unwrap(), Some(format), "{line}");
         }
     }
 }

@@ -1,53 +1,106 @@
 //! The layout of `laggard -h` and `laggard --help`.
 //!
-//! Without scrolling on a screen of 80×24, `-h` should show what the program is, the names of all
-//! commands grouped by purpose, and where to begin. `--help` has the same groups with a line for
-//! each command, and then examples.
+//! Both begin with the visualizer. Without scrolling on a screen of 80×24, `-h` shows the names of
+//! its options, the names of all commands grouped by purpose, and where to begin. `--help`
+//! describes each option and each command, and then gives examples.
 //!
 //! This module lists no commands. Each variant of [`CliCommand`](super::args::CliCommand) names its
 //! [`CommandGroup`], and its doc comment is its description.
 
 mod examples;
 
-use clap::{Command, CommandFactory as _};
+use clap::{Arg, Args as _, Command, CommandFactory as _};
+use laggard_support::text::join;
 
 use super::{
     args::{Args, STATUS_HELP},
     command_group::CommandGroup,
 };
-use crate::course::{lessons::lesson_name, parts::Part};
+use crate::{
+    cli::args::ScreenArgs,
+    course::{lessons::lesson_name, parts::Part},
+};
 
 /// The template of the help. Most of it is inserted as `{after-help}`, because clap keeps both a
 /// short and a long text for that placeholder.
 const TEMPLATE: &str = "{about}\n\n{usage-heading} {usage}{after-help}";
 
-const PRESET: &str = "PRESET is a built-in name, a YAML file, a link, or - for standard input.";
+const VISUALIZER: &str = "\
+Without a command, laggard opens PRESET in the visualizer, where ? shows help.
+PRESET is a built-in name, a YAML file, a link, or - for standard input.";
 
-const FURTHER_HELP: &str = "\
-`laggard help COMMAND` describes a command, with its options and examples.
-The screen takes --set as `run` does, and the options in `laggard help lesson`.";
+const SHARED_OPTIONS: &str = "\
+An option means the same in every command that has it. Besides --seed, --set
+and --program, these are shared:
+  --format FORMAT  The format of the result, such as json, csv or svg
+  -o FILE          Write the result to a file, in the format of its extension
+  --seeds SEEDS    Use many seeds: a count (100) or a range (101..200)";
+
+const FURTHER_HELP: &str =
+    "`laggard help COMMAND` describes a command, with its options and examples.";
+
+/// The width at which the help is wrapped.
+const WIDTH: usize = 80;
 
 const FIRST_STEPS: &str = "\
 New here? Run `laggard` to watch a first example, or `laggard lesson` to learn.
-`laggard --help` lists all commands, and `laggard help COMMAND` describes one.";
+`laggard --help` has examples, and `laggard help COMMAND` describes a command.";
 
 /// Returns the parser of the command line, with its subcommands grouped in the help.
-pub(super) fn parser() -> Command {
+pub fn parser() -> Command {
     let program = Args::command();
     let names = groups_with_names(&program);
     let descriptions = groups_with_descriptions(&program);
     let examples = examples::of_program();
+    let short = [
+        VISUALIZER,
+        &option_names(&program),
+        "",
+        &names,
+        "",
+        FIRST_STEPS,
+    ]
+    .join("\n");
+    let long = [
+        VISUALIZER,
+        &option_descriptions(),
+        &descriptions,
+        SHARED_OPTIONS,
+        &examples,
+        FURTHER_HELP,
+        STATUS_HELP,
+    ]
+    .join("\n\n");
     program
         .help_template(TEMPLATE)
-        .after_help(format!("{PRESET}\n\n{names}\n\n{FIRST_STEPS}"))
-        .after_long_help([PRESET, &descriptions, &examples, FURTHER_HELP, STATUS_HELP].join("\n\n"))
+        .after_help(short)
+        .after_long_help(long)
         .mut_subcommand("lesson", |lesson| lesson.after_help(lessons_by_part()))
-        .mut_subcommands(with_examples)
+        .mut_subcommands(|command| with_examples(command, ""))
 }
 
-/// Puts the examples of a subcommand before the text that ends its help.
-fn with_examples(command: Command) -> Command {
-    let Some(examples) = examples::of_subcommand(command.get_name()) else {
+fn option_names(program: &Command) -> String {
+    let names = program.get_arguments().filter_map(Arg::get_long);
+    let text = format!("Options: --{}", join(names, ", --"));
+    textwrap::fill(&text, textwrap::Options::new(WIDTH).subsequent_indent("  "))
+}
+
+/// Returns the options of the visualizer in clap's compact layout.
+fn option_descriptions() -> String {
+    let options = ScreenArgs::augment_args(Command::new("laggard"))
+        .disable_help_flag(true)
+        .max_term_width(WIDTH)
+        .help_template("Options of the visualizer:\n{options}")
+        .render_help();
+    options.to_string().trim_end().to_owned()
+}
+
+/// Puts the examples of a subcommand before the text that ends its help. `parents` has the names of
+/// the subcommands above it, each followed by a space.
+fn with_examples(command: Command, parents: &str) -> Command {
+    let words = format!("{parents}{} ", command.get_name());
+    let command = command.mut_subcommands(|below| with_examples(below, &words));
+    let Some(examples) = examples::of_subcommand(&words) else {
         return command;
     };
     let text = match command.get_after_help() {
@@ -81,6 +134,11 @@ fn lessons_by_part() -> String {
 pub(super) fn manual() -> Command {
     Args::command().mut_subcommands(|command| match command.get_long_about().cloned() {
         Some(description) => command.about(description.to_string().replace("\n\n", ". ")),
+        None if command.has_subcommands() => {
+            let names = join(command.get_subcommands().map(Command::get_name), ", ");
+            let about = command.get_about().cloned().unwrap_or_default();
+            command.about(format!("{about}. Its commands are {names}."))
+        }
         None => command,
     })
 }
@@ -145,16 +203,16 @@ mod tests {
     }
 
     #[test]
-    fn the_long_help_is_short_and_leads_to_every_option_of_the_screen() {
+    fn the_long_help_is_short_and_begins_with_every_option_of_the_screen() {
         let help = parser().render_long_help().to_string();
-        assert!(help.lines().count() <= 55, "{help}");
-        let both = help + &lesson_help();
+        assert!(help.lines().count() <= 100, "{help}");
+        let (start, _) = help.split_once(CommandGroup::Explore.heading()).unwrap();
         for option in Args::command()
             .get_arguments()
             .filter(|argument| !argument.is_hide_set())
         {
             if let Some(name) = option.get_long() {
-                assert!(both.contains(&format!("--{name}")), "{name}");
+                assert!(start.contains(&format!("--{name}")), "{name}");
             }
         }
     }

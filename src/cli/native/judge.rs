@@ -15,6 +15,7 @@ use report::JudgeReport;
 
 use super::{args::JudgeArgs, threads::thread_count};
 use crate::cli::{
+    args::ReportFormat,
     error::{CliError, CliResult},
     output::print,
 };
@@ -37,7 +38,7 @@ enum JudgeError {
     InitialCounter(String),
 }
 
-pub(super) fn judge(args: &JudgeArgs) -> CliResult {
+pub(super) fn judge(args: &JudgeArgs, output: ReportFormat) -> CliResult {
     let name = if args.history == "-" {
         "standard input"
     } else {
@@ -60,7 +61,7 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
             error,
         })
     };
-    let recording = laggard_history::formats::read(&bytes, args.format).map_err(malformed)?;
+    let recording = laggard_history::formats::read(&bytes, args.input_format).map_err(malformed)?;
     drop(bytes);
     let format = recording.format;
     let skipped = recording.skipped;
@@ -88,7 +89,7 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         verdict: &judged,
         budget,
     };
-    if args.json {
+    if output == ReportFormat::Json {
         print(&report.json());
     } else {
         print(&report.text());

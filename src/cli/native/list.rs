@@ -1,10 +1,12 @@
 //! `laggard list [WORDS]`: lists the built-in presets that match all of the words. Without words,
 //! it lists all presets in groups.
 
+use laggard_export::json_document;
 use laggard_preset::problem::{nearest, quoted};
+use serde_json::json;
 
 use crate::{
-    cli::{error::CliResult, output::print},
+    cli::{args::ReportFormat, error::CliResult, output::print},
     course::parts::Part,
     tui::word_search::{PRESETS, SearchablePreset, ranked_matches},
 };
@@ -38,8 +40,15 @@ enum NoMatch {
     NeverTogether(Vec<String>),
 }
 
-pub(super) fn list(words: &[String]) -> CliResult {
+pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
     let found = search(&words.join(" "))?;
+    if format == ReportFormat::Json {
+        let presets = found
+            .iter()
+            .map(|preset| json!({"name": preset.name, "title": preset.title}));
+        print(&json_document(&presets.collect::<Vec<_>>()));
+        return Ok(0);
+    }
     let widths = found.iter().map(|preset| preset.name.len());
     let width = widths.max().unwrap_or_default();
     let indent = if words.is_empty() { "  " } else { "" };

@@ -1,4 +1,4 @@
-//! `laggard man`: the manual page, in roff.
+//! `laggard util man`: the manual page, in roff.
 
 use std::fmt::Write as _;
 

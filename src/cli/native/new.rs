@@ -9,7 +9,7 @@ use laggard_term::shell::{shell_quote, with_program_option};
 use crate::{
     cli::{
         error::CliResult,
-        output::{FileError, print, write_output},
+        output::{FileError, print, print_result},
     },
     presets::LAB_STAGES,
 };
@@ -36,10 +36,9 @@ fn new_program(name: &str) -> CliResult {
         "{name} is a replica that answers clients but sends nothing to its peers.\nWatch it fail \
          the first stage of the lab, then edit it:\n"
     ));
-    write_output(
-        &format!("  laggard {first_stage} --watch\n  laggard grade lab {typed}\n"),
-        None,
-    )
+    print_result(&format!(
+        "  laggard {first_stage} --watch\n  laggard grade lab {typed}\n"
+    ))
 }
 
 fn new_lesson(name: &str) -> CliResult {
@@ -55,10 +54,7 @@ fn new_lesson(name: &str) -> CliResult {
     print(&format!(
         "{name} is a complete lesson. Watch it, then edit it:\n"
     ));
-    write_output(
-        &format!("  laggard {typed}\n  laggard check {typed}\n"),
-        None,
-    )
+    print_result(&format!("  laggard {typed}\n  laggard check {typed}\n"))
 }
 
 fn create(name: &str, text: &str) -> Result<(), FileError> {

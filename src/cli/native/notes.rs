@@ -9,7 +9,7 @@ use crate::{
     cli::{
         args::AppearanceArgs,
         error::{CliError, CliResult},
-        output::write_output,
+        output::print_result,
         screen::{resolve_appearance, run_screen},
     },
     tui::notes::{self, NotesPage},
@@ -22,7 +22,7 @@ struct NoLesson;
 pub(super) fn notes(args: &AppearanceArgs) -> CliResult {
     if !io::stdout().is_terminal() {
         let page = NotesPage::current().ok_or(NoLesson)?;
-        return write_output(&page.text(), None);
+        return print_result(&page.text());
     }
     let appearance = resolve_appearance(args)?;
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;

@@ -21,7 +21,7 @@ use super::args::ServeArgs;
 use crate::cli::{
     admin_code::startup_text,
     error::CliResult,
-    given::load,
+    given::{apply_overrides, load},
     output::{failure, flush, print, print_error},
 };
 
@@ -66,7 +66,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     let server = open_server(args, earlier)?;
 
     let start = LaboratoryOptions {
-        seed: args.seed.map_or(scenario.seed, Seed),
+        seed: args.seed.value.map_or(scenario.seed, Seed),
         first_stale_read: StaleReadAction::Ignore,
         clock: match server.info.clock {
             ClockMode::OnRequest => ClockState::Stopped,
@@ -134,6 +134,9 @@ fn find_run(
     folder: Option<&JournalFolder>,
 ) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
     let named = args.preset.as_deref().map(load).transpose()?;
+    let named = named
+        .map(|preset| apply_overrides(preset, &args.set.values))
+        .transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
     if args.resume
         && let Some(session) = folder.and_then(|folder| last_session(folder, text))

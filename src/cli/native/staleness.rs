@@ -27,9 +27,10 @@ use self::{
 };
 use super::{args::StalenessArgs, threads::thread_count};
 use crate::cli::{
+    args::ReportFormat,
     error::{CliError, CliResult},
     given::{apply_changes, load},
-    output::write_output,
+    output::print_result,
 };
 
 const DEFAULT_TRIALS: u32 = 10_000_000;
@@ -60,21 +61,21 @@ enum StalenessError {
     UnsuitablePreset(#[from] ForecastError),
 }
 
-pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
+pub(super) fn staleness(args: &StalenessArgs, format: ReportFormat) -> CliResult {
     if args.after.len() > MAX_WAITS {
         return Err(StalenessError::TooManyWaits.into());
     }
     let report = match (&args.preset, &args.file) {
-        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set)?, args)?,
+        (Some(preset), _) => from_preset(&apply_changes(load(preset)?, &args.set.values)?, args)?,
         (None, Some(file)) => from_file(file, args)?,
         (None, None) => from_fit(args)?,
     };
-    let text = if args.json {
+    let text = if format == ReportFormat::Json {
         report.to_json()
     } else {
         report.to_text()
     };
-    write_output(&text, None)
+    print_result(&text)
 }
 
 /// Runs the paper's model with the latencies that `--fit` names.
@@ -101,12 +102,12 @@ fn listed_quorums(replicas: usize) -> Vec<QuorumSizes> {
 
 /// Runs the paper's model. The first of the `models` gives the figures, and all of them give the ranges.
 fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<StalenessReport> {
-    let seed = Seed(args.seed.unwrap_or(0));
+    let seed = Seed(args.seed.value.unwrap_or(0));
     let count = args.trials.unwrap_or(DEFAULT_TRIALS);
     let plan = TrialPlan {
         seed,
         count,
-        threads: thread_count(args.threads),
+        threads: thread_count(args.threads.value),
     }
     .in_whole_batches();
     let replicas = usize::from(args.replicas);
@@ -341,7 +342,7 @@ fn from_preset(
     scenario: &Arc<Scenario>,
     args: &StalenessArgs,
 ) -> Result<StalenessReport, StalenessError> {
-    let seed = args.seed.map_or(scenario.seed, Seed);
+    let seed = args.seed.value.map_or(scenario.seed, Seed);
     let key = scenario.focus;
     let simulation = Simulation::new(Arc::clone(scenario), seed);
     let model = CoordinatorModel::of(&simulation, key)?;
@@ -350,7 +351,7 @@ fn from_preset(
         count: args
             .trials
             .unwrap_or_else(|| per_replica(PRESET_TRIAL_BUDGET, model.copies())),
-        threads: thread_count(args.threads),
+        threads: thread_count(args.threads.value),
     };
     let rows = listed_quorums(model.copies())
         .into_iter()

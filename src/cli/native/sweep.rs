@@ -1,14 +1,14 @@
-//! `laggard sweep` and `laggard merge`.
+//! `laggard sweep` and `laggard sweep merge`.
 
 use std::{
     collections::BTreeSet,
     convert::Infallible,
-    io::{self, IsTerminal as _},
-    path::Path,
+    io,
+    path::{Path, PathBuf},
     sync::Arc,
 };
 
-use laggard_explain::statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount};
+use laggard_explain::statistics::{BarPlot, Figure, FigureEstimates, PooledFigures, RunCount};
 use laggard_search::sweep::{
     MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
     SweepPlan, SweepRow, SweepVariant, VariantSettings, save_notes,
@@ -19,7 +19,7 @@ use laggard_term::platform::exit_on_termination;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
-    args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
+    args::{SweepArgs, SweepCommand, SweepFormatArg},
     figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
     paths::expand_patterns,
     progress::progress_line,
@@ -28,7 +28,10 @@ use super::{
 use crate::cli::{
     error::{CliError, CliResult},
     given::{apply_changes, apply_option, load},
-    output::{FileError, flush, print, print_error, set_failed_write_status},
+    output::{
+        FileError, check_file, flush, print, print_error, prints_to_terminal, redirect,
+        set_failed_write_status,
+    },
     program::with_program_after_changes,
 };
 
@@ -39,9 +42,11 @@ const EXIT_INCOMPLETE: u8 = 1;
 #[derive(Debug, thiserror::Error)]
 enum SweepError {
     #[error(
-        "a shard prints its runs, or nothing with --out\nhelp: give --format and --plot to `laggard merge`"
+        "a shard prints its runs, or nothing with --checkpoint\nhelp: give --format, -o and --plot to `laggard sweep merge`"
     )]
     FormatOfShard,
+    #[error("-o names a file\nhelp: use --checkpoint FOLDER to save the runs in a folder")]
+    FolderAsOutput,
     #[error("--over {path} is given twice\nhelp: list all its values in one --over")]
     RepeatedAxis { path: String },
     #[error(
@@ -53,10 +58,17 @@ enum SweepError {
     ShardNotWritten(FileError),
 }
 
+/// The format and the plot that the user has asked for.
+#[derive(Debug, Clone, Copy)]
+struct SweepLayout {
+    format: Option<SweepFormatArg>,
+    plot: Option<Figure>,
+}
+
 /// Prints rows as they come, or adds them up for a table or a plot.
 #[derive(Debug)]
 struct SweepPrinter {
-    args: SweepOutputArgs,
+    layout: SweepLayout,
     /// The format of each row, or `None` if the rows are added up instead of printed.
     row_format: Option<RowFormat>,
     variants: Vec<PooledVariant>,
@@ -72,23 +84,23 @@ struct PooledVariant {
 }
 
 impl SweepPrinter {
-    fn new(args: SweepOutputArgs, variants: impl Iterator<Item = VariantSettings>) -> Self {
+    fn new(layout: SweepLayout, variants: impl Iterator<Item = VariantSettings>) -> Self {
         let variants: Vec<_> = variants
             .map(|settings| PooledVariant {
                 settings,
                 pooled: PooledFigures::default(),
             })
             .collect();
-        let row_format = match args.format {
+        let row_format = match layout.format {
             Some(SweepFormatArg::Csv) => Some(RowFormat::Csv),
-            Some(SweepFormatArg::Jsonl) => Some(RowFormat::JsonLines),
-            Some(SweepFormatArg::Table | SweepFormatArg::Svg) | None => None,
+            Some(SweepFormatArg::Json) => Some(RowFormat::JsonLines),
+            Some(SweepFormatArg::Text | SweepFormatArg::Svg) | None => None,
         };
         if let Some(format) = row_format {
             print(&format.header(&variants[0].settings));
         }
         Self {
-            args,
+            layout,
             row_format,
             variants,
             line: String::new(),
@@ -119,9 +131,9 @@ impl SweepPrinter {
             .map(|variant| (variant_name(&variant.settings), variant.pooled.estimates()))
             .collect();
 
-        let plot = BarPlot::new(&rows, self.args.plot);
+        let plot = BarPlot::new(&rows, self.layout.plot);
         let runs = runs_text(runs, rows.len(), seeds);
-        if self.args.format == Some(SweepFormatArg::Svg) {
+        if self.layout.format == Some(SweepFormatArg::Svg) {
             let subject = if paths.is_empty() {
                 runs
             } else {
@@ -138,7 +150,7 @@ impl SweepPrinter {
             "{runs}\n\n{}",
             table_text(&paths.join(", "), &named.collect::<Vec<_>>())
         ));
-        if rows.len() > 1 || self.args.plot.is_some() {
+        if rows.len() > 1 || self.layout.plot.is_some() {
             print(&format!("\n{}", plot.text(output_width())));
         }
         if paths.is_empty() {
@@ -173,7 +185,7 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl
 /// Plays all runs of a plan, and prints their rows as they come. If standard output is a terminal,
 /// the rows show the progress, so there is no progress line.
 fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(&SweepRow)) {
-    let progress = (!io::stdout().is_terminal()).then(|| progress_line(0, plan.runs()));
+    let progress = (!prints_to_terminal()).then(|| progress_line(0, plan.runs()));
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
         rows.iter().for_each(&mut print_row);
         flush();
@@ -186,20 +198,44 @@ fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(
 
 /// `laggard sweep`.
 pub(super) fn sweep(args: &SweepArgs) -> CliResult {
+    let result = match &args.command {
+        Some(SweepCommand::Merge(shards)) => &shards.result,
+        None => &args.result,
+    };
+    let file = result.output.file.path();
+    if args.command.is_none()
+        && file.is_some_and(|path| {
+            path.is_dir() || path.to_string_lossy().ends_with(std::path::is_separator)
+        })
+    {
+        return Err(SweepError::FolderAsOutput.into());
+    }
+    let layout = SweepLayout {
+        format: result.output.chosen_format()?,
+        plot: result.plot,
+    };
+    redirect(file, || match &args.command {
+        Some(SweepCommand::Merge(shards)) => merge(&shards.paths, layout),
+        None => play_sweep(args, layout),
+    })
+}
+
+fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     exit_on_termination();
-    let mut output = args.output;
+    let output_file = args.result.output.file.path();
     let is_summary = matches!(
         output.format,
-        Some(SweepFormatArg::Table | SweepFormatArg::Svg)
+        Some(SweepFormatArg::Text | SweepFormatArg::Svg)
     ) || output.plot.is_some();
-    let has_unused_format = args.out.is_some() && output.format.is_some();
+    let has_unused_format =
+        args.checkpoint.is_some() && (output.format.is_some() || output_file.is_some());
     if args.shard.is_some() && (is_summary || has_unused_format) {
         return Err(SweepError::FormatOfShard.into());
     }
 
     set_failed_write_status(EXIT_INCOMPLETE);
-    let preset = load(&args.runs.preset)?;
-    let scenario = apply_changes(Arc::clone(&preset), &args.runs.set)?;
+    let preset = load(args.preset.as_deref().expect("clap requires a preset"))?;
+    let scenario = apply_changes(Arc::clone(&preset), &args.set.values)?;
     let mut variants = variants(&scenario, &args.over)?;
     if let Some(program) = args.code.load()? {
         for SweepVariant { scenario, .. } in &mut variants {
@@ -208,7 +244,9 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         }
     }
 
-    let seeds = args.runs.seeds;
+    output_file.map(check_file).transpose()?;
+
+    let seeds = args.seeds.value.expect("the option has a default");
     let shard = args.shard.unwrap_or(ShardIndex::WHOLE);
     let plan = SweepPlan {
         variants,
@@ -217,17 +255,17 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     };
 
     let caveats = dropped_settings(&scenario, &plan.variants);
-    // A whole sweep with `--out` ends with a merge, which prints the caveats.
+    // A whole sweep with `--checkpoint` ends with a merge, which prints the caveats.
     if args.shard.is_some() {
-        print_caveats(&caveats, Some(SweepFormatArg::Jsonl));
-    } else if args.out.is_none() {
+        print_caveats(&caveats, Some(SweepFormatArg::Json));
+    } else if args.checkpoint.is_none() {
         print_caveats(&caveats, output.format);
     }
 
-    if let Some(folder) = &args.out {
+    if let Some(folder) = &args.checkpoint {
         let file = folder.join(ShardName::of(&plan).to_string());
-        let written =
-            save_notes(&file, &caveats).and_then(|()| write_shard(&plan, &file, args.runs.threads));
+        let written = save_notes(&file, &caveats)
+            .and_then(|()| write_shard(&plan, &file, args.threads.value));
         if let Err(source) = written {
             let error = FileError::Write { path: file, source };
             CliError::from(SweepError::ShardNotWritten(error)).print();
@@ -236,22 +274,19 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         return if args.shard.is_some() {
             Ok(0)
         } else {
-            merge(&MergeArgs {
-                paths: vec![file],
-                output,
-            })
+            merge(&[file], output)
         };
     }
 
     if args.shard.is_some() && output.format.is_none() {
-        output.format = Some(SweepFormatArg::Jsonl);
+        output.format = Some(SweepFormatArg::Json);
     }
     let settings = plan.variants.iter().map(|variant| variant.settings.clone());
     let mut printer = SweepPrinter::new(output, settings);
     if printer.row_format.is_some() {
-        print_rows(&plan, args.runs.threads, |row| printer.add(row));
+        print_rows(&plan, args.threads.value, |row| printer.add(row));
     } else {
-        play_all(&plan, args.runs.threads, |row| printer.add(row));
+        play_all(&plan, args.threads.value, |row| printer.add(row));
     }
     printer.finish(seeds, args.code.path());
     Ok(0)
@@ -261,7 +296,7 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
 fn print_caveats(caveats: &[String], format: Option<SweepFormatArg>) {
     let text: String = caveats.iter().map(|caveat| paragraph(caveat)).collect();
     // The caveats of a table go to standard output, so that they are saved with it.
-    if matches!(format, None | Some(SweepFormatArg::Table)) {
+    if matches!(format, None | Some(SweepFormatArg::Text)) {
         print(&text);
     } else if !text.is_empty() {
         print_error(&text);
@@ -365,12 +400,12 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
     Ok(())
 }
 
-/// `laggard merge`.
-pub(super) fn merge(args: &MergeArgs) -> CliResult {
+/// `laggard sweep merge`.
+fn merge(paths: &[PathBuf], layout: SweepLayout) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
-    let merged = ShardSet::find(&expand_patterns(&args.paths)?).and_then(|shards| {
-        print_caveats(&shards.notes, args.output.format);
-        let mut printer = SweepPrinter::new(args.output, shards.variants.iter().cloned());
+    let merged = ShardSet::find(&expand_patterns(paths)?).and_then(|shards| {
+        print_caveats(&shards.notes, layout.format);
+        let mut printer = SweepPrinter::new(layout, shards.variants.iter().cloned());
         let seeds = shards.seeds;
         shards.read(|row| printer.add(row))?;
         printer.finish(seeds, None);

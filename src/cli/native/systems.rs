@@ -3,7 +3,7 @@
 //! It shows them side by side if the terminal is wide enough, and otherwise one system after
 //! another.
 
-use std::{io::IsTerminal as _, iter};
+use std::iter;
 
 use laggard_export::json_document;
 use laggard_preset::{
@@ -14,19 +14,23 @@ use laggard_term::paint::{cells, wrap};
 use serde::Serialize;
 
 use super::figure_tables::align_left;
-use crate::cli::{error::CliResult, output::write_output};
+use crate::cli::{
+    args::ReportFormat,
+    error::CliResult,
+    output::{print_result, prints_to_terminal},
+};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";
 /// Marks a default that no document of the system states.
 const UNDOCUMENTED: &str = "*";
 
-pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
+pub(super) fn systems(name: Option<&str>, format: ReportFormat) -> CliResult {
     let wanted: Vec<&SystemProfile> = match name {
         None => PROFILES.iter().collect(),
         Some(name) => vec![find_profile(name).ok_or_else(|| UnknownSystem(name.to_owned()))?],
     };
-    let text = if as_json {
+    let text = if format == ReportFormat::Json {
         let systems: Vec<SystemJson> = wanted.into_iter().map(SystemJson::new).collect();
         json_document(&systems)
     } else if name.is_some() {
@@ -44,7 +48,7 @@ pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
             one_by_one(&wanted)
         }
     };
-    write_output(&text, None)
+    print_result(&text)
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -72,7 +76,7 @@ fn terminal_width() -> usize {
     };
     match columns {
         Some(columns) => columns,
-        None if std::io::stdout().is_terminal() => terminal().unwrap_or(80),
+        None if prints_to_terminal() => terminal().unwrap_or(80),
         None => 80,
     }
 }
@@ -163,7 +167,7 @@ fn indented(text: &str) -> String {
         .fold(String::new(), |text, line| text + "  " + line + "\n")
 }
 
-/// One system, as `--json` prints it.
+/// One system, as `--format json` prints it.
 #[derive(Serialize)]
 struct SystemJson<'a> {
     /// The name by which a preset chooses the system.

@@ -2,11 +2,13 @@
 
 use std::{num::NonZeroUsize, thread};
 
-const MAX_THREADS: u16 = 1_024;
+const MAX_THREADS: i64 = 1_024;
 
-/// Parses `--threads`.
-pub(super) fn threads_parser() -> clap::builder::RangedI64ValueParser<u16> {
-    clap::value_parser!(u16).range(1..=i64::from(MAX_THREADS))
+#[derive(Debug, clap::Args)]
+pub(crate) struct ThreadsArg {
+    /// The number of threads, which does not change the result [default: one for each core]
+    #[arg(id = "threads", long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=MAX_THREADS))]
+    pub(crate) value: Option<u16>,
 }
 
 /// Returns the `wanted` number of threads, or else one for each core that the process may use.

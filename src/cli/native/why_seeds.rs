@@ -24,9 +24,10 @@ use super::{
     varied_delays::varied_delays,
 };
 use crate::cli::{
-    error::CliResult,
+    args::ReportFormat,
+    error::{CliResult, OnlyForText},
     fix_list::{WIDTH, wrapped},
-    output::write_output,
+    output::print_result,
     why::{self, FixScope, WhyAnswer, WhyError},
 };
 
@@ -44,9 +45,17 @@ struct NoOperations {
 
 pub(super) fn why(args: &WhySeedsArgs) -> CliResult {
     let question = &args.question;
-    let Some(seeds) = args.seeds else {
+    let Some(seeds) = args.seeds.value else {
         return why::why(question);
     };
+    question.output.write(|format| match format {
+        ReportFormat::Text => print_answer(args, seeds),
+        ReportFormat::Json => Err(OnlyForText("--seeds").into()),
+    })
+}
+
+fn print_answer(args: &WhySeedsArgs, seeds: SeedRange) -> CliResult {
+    let question = &args.question;
     let mut timeline = question.play()?;
     let scenario = timeline.simulation().scenario();
     if scenario.script.is_empty() && scenario.workload.is_none() {
@@ -55,14 +64,14 @@ pub(super) fn why(args: &WhySeedsArgs) -> CliResult {
     }
     let runs = ManyRuns {
         seeds,
-        threads: args.threads,
+        threads: args.threads.value,
         scope: if question.all {
             FixScope::All
         } else {
             FixScope::Named
         },
     };
-    write_output(&runs.text(&mut timeline, question.what())?, None)
+    print_result(&runs.text(&mut timeline, question.what())?)
 }
 
 /// Returns what `laggard why --seeds` prints for the finished `run`. It uses one thread.
@@ -224,6 +233,9 @@ impl ManyRuns {
         let mut text = "\n".to_owned();
         for (name, cells) in names.iter().zip(table.heading.iter().chain(&table.rows)) {
             let _ = writeln!(text, "{}", format!("{name:width$}{cells}").trim_end());
+        }
+        if let Some(note) = table.dash_note(&rows) {
+            text += &wrapped("", note, "");
         }
         text
     }

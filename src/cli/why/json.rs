@@ -1,4 +1,4 @@
-//! The object that `laggard why --json` prints.
+//! The object that `laggard why --format json` prints.
 
 use laggard_explain::{
     cause::{Cause, CauseLine, LineBasis},
@@ -26,7 +26,7 @@ pub(super) struct WhyJson<'a> {
     about: &'a str,
     /// The virtual time at which the question is asked.
     at_ns: u64,
-    /// The explanation, as it is printed without `--json`.
+    /// The explanation, as it is printed without `--format json`.
     sentences: &'a [String],
     /// The cause, unless nothing is wrong.
     cause: Option<CauseJson<'a>>,

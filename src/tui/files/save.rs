@@ -12,7 +12,7 @@ use laggard_live::{
 };
 use laggard_practice::SheetError;
 use laggard_support::{
-    files::{WriteMode, write_whole_file},
+    files::{WriteMode, begin_new_file, write_whole_file},
     io::describe_io_error,
 };
 use laggard_term::{
@@ -64,8 +64,8 @@ pub(crate) fn screenshot(
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size);
     let picture = svg::svg(&buffer, ui.theme.kind, &title);
-    let stem = format!("laggard-{}-{at}", file_stem(&snapshot.scenario.title));
-    let (name, _) = write_new(&stem, "svg", picture.as_bytes())?;
+    let stem = format!("laggard-{}-{at:#}", file_stem(&snapshot.scenario.title));
+    let (name, _) = write_new(&stem, "svg", &picture)?;
     Ok(format!("saved {name}"))
 }
 
@@ -88,7 +88,7 @@ pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String
         ),
     };
     let stem = format!("laggard-{}", file_stem(&scenario.title));
-    let (name, _) = write_new(&stem, ending, text.as_bytes())?;
+    let (name, _) = write_new(&stem, ending, &text)?;
     let arguments = with_program_option(&shell_quote(&name), options.program_of(scenario));
     Ok(format!(
         "saved {name}; `laggard {arguments}` replays the session"
@@ -100,7 +100,7 @@ pub(crate) fn votes(log: &VoteLog) -> Result<String, SaveError> {
     if log.is_empty() {
         return Err(SaveError::NoVotes);
     }
-    let (name, _) = write_new("laggard-votes", "csv", log.to_csv().as_bytes())?;
+    let (name, _) = write_new("laggard-votes", "csv", &log.to_csv())?;
     Ok(format!("saved {name}"))
 }
 
@@ -112,13 +112,8 @@ pub(crate) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
     }
     let path = working_file(assignment);
     let text = assignment.homework.to_yaml();
-    let written = if cfg!(feature = "native") {
-        write_whole_file(&path, &text, WriteMode::Replace)
-    } else {
-        // The web page takes a file under the name that it has when it is closed.
-        fs::write(path, text)
-    };
-    written.map_err(|source| SaveError::NotWritten { name, source })?;
+    write_whole_file(&path, &text, WriteMode::Update)
+        .map_err(|source| SaveError::NotWritten { name, source })?;
     assignment.saved = Some(assignment.homework.answers.clone());
     Ok(())
 }
@@ -128,7 +123,11 @@ pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError>
     answers(assignment)?;
     let name = assignment.file.clone();
     if working_file(assignment) != Path::new(&name)
-        && let Err(source) = fs::write(&name, assignment.homework.to_yaml())
+        && let Err(source) = write_whole_file(
+            name.as_ref(),
+            &assignment.homework.to_yaml(),
+            WriteMode::Update,
+        )
     {
         return Err(SaveError::NotWritten { name, source });
     }
@@ -155,7 +154,7 @@ impl ScreenRecording {
         let title = &snapshot.scenario.title;
         let header = AsciicastWriter::header(size, title);
         let stem = format!("laggard-{}", file_stem(title));
-        let (name, file) = write_new(&stem, "cast", header.as_bytes())?;
+        let (name, file) = write_new(&stem, "cast", &header)?;
         let header_length = header.len() as u64;
         Ok(Self {
             name,
@@ -237,14 +236,14 @@ fn file_stem(title: &str) -> String {
 
 /// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken.
 /// Returns the name and the open file.
-fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), SaveError> {
+fn write_new(stem: &str, ending: &str, text: &str) -> Result<(String, File), SaveError> {
     for number in 1..1_000_u32 {
         let name = if number == 1 {
             format!("{stem}.{ending}")
         } else {
             format!("{stem}-{number}.{ending}")
         };
-        match create_with(&name, bytes) {
+        match begin_new_file(name.as_ref(), text) {
             Ok(file) => return Ok((name, file)),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(source) => return Err(SaveError::NotWritten { name, source }),
@@ -253,17 +252,6 @@ fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), S
     Err(SaveError::NoFreeName {
         stem: stem.to_owned(),
     })
-}
-
-/// Creates a file that holds `bytes`. If writing fails, the file is removed again.
-fn create_with(name: &str, bytes: &[u8]) -> io::Result<File> {
-    let mut file = File::create_new(name)?;
-    if let Err(error) = file.write_all(bytes) {
-        drop(file);
-        let _ = fs::remove_file(name);
-        return Err(error);
-    }
-    Ok(file)
 }
 
 #[cfg(test)]

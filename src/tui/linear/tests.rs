@@ -222,7 +222,7 @@ fn a_wait_passes_over_quiet_time() {
     let text = "title: Idle\nsystem: redis";
     let scenario = scenario(text);
     let text = transcript(scenario, "wait 100h");
-    assert!(text.contains("It is 100:00:00.00"), "{text}");
+    assert!(text.contains("It is 100 h"), "{text}");
 }
 
 #[test]

@@ -97,7 +97,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
             stage.snapshot().view.position.time.to_string(),
             stage.ui.selection.replica.index()
         ),
-        ("1.00s".into(), 1)
+        ("1 s".into(), 1)
     );
     stage.keys("e");
     assert_eq!(

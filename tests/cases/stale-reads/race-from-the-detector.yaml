@@ -25,7 +25,7 @@ script:
   - read: {by: app, key: row}
   - until: converged
 
-# The lines above come from `laggard-postgres --preset`, whose test compares its output with them.
+# The lines above come from `laggard-postgres -o race.yaml`, whose test compares its output with them.
 # says: 1 read (1 stale)
 expect:
   - stale_reads: 1

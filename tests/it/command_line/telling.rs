@@ -1,4 +1,4 @@
-//! The subcommands that print information: `list`, `systems`, `schema`, `completions` and `man`.
+//! The subcommands that print information: `list`, `systems` and `util`.
 
 use std::{fs, path::Path};
 
@@ -24,7 +24,7 @@ fn list_names_every_preset_with_its_title() {
 
 #[test]
 fn schema_is_json_and_the_one_that_is_shipped() {
-    let printed = succeeds(&["schema"]);
+    let printed = succeeds(&["util", "schema"]);
     let schema: Value = serde_json::from_str(&printed).expect("JSON");
     assert!(schema["properties"]["cluster"].is_object(), "{printed}");
     let shipped =
@@ -34,7 +34,7 @@ fn schema_is_json_and_the_one_that_is_shipped() {
             serde_json::from_slice(&fs::read(shipped).expect("a file")).expect("JSON");
         assert_eq!(
             schema, shipped,
-            "laggard schema > crates/laggard-preset/preset.schema.json"
+            "laggard util schema > crates/laggard-preset/preset.schema.json"
         );
     }
 }
@@ -42,7 +42,7 @@ fn schema_is_json_and_the_one_that_is_shipped() {
 #[test]
 fn completions_list_the_subcommands_in_every_shell() {
     for shell in ["bash", "zsh", "fish"] {
-        let script = succeeds(&["completions", shell]);
+        let script = succeeds(&["util", "completions", shell]);
         for word in [
             "run",
             "check",
@@ -56,12 +56,12 @@ fn completions_list_the_subcommands_in_every_shell() {
             assert!(script.contains(word), "{shell}: no {word}");
         }
     }
-    assert!(refused(["completions", "tcsh"]).contains("[possible values: "));
+    assert!(refused(["util", "completions", "tcsh"]).contains("[possible values: "));
 }
 
 #[test]
 fn the_manual_and_the_help_name_the_subcommands_and_exit_statuses() {
-    let manual = succeeds(&["man"]);
+    let manual = succeeds(&["util", "man"]);
     let help = succeeds(&["--help"]);
     assert!(
         manual.starts_with(".ie") && manual.contains(".SH KEYS"),
@@ -115,9 +115,10 @@ fn systems_are_printed_side_by_side_or_one_under_the_other() {
 
 #[test]
 fn systems_as_json_have_a_source_for_every_default() {
-    let all: Value = serde_json::from_str(&succeeds(&["systems", "--json"])).expect("JSON");
-    let one: Value =
-        serde_json::from_str(&succeeds(&["systems", "cassandra", "--json"])).expect("JSON");
+    let all: Value =
+        serde_json::from_str(&succeeds(&["systems", "--format", "json"])).expect("JSON");
+    let one: Value = serde_json::from_str(&succeeds(&["systems", "cassandra", "--format", "json"]))
+        .expect("JSON");
     let all = all.as_array().expect("a list");
     assert!(all.contains(&one[0]), "{one}");
     for system in all {

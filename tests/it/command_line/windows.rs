@@ -63,9 +63,9 @@ fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
     let journal = encode_journal(&scenario, Seed(1), &[], RunPosition::default());
     let history = include_str!("../../../assets/histories/set.edn");
     for (arguments, name, text) in [
-        ("run A.YAML --json", "A.YAML", story),
+        ("run A.YAML --format json", "A.YAML", story),
         ("run -", "input", story),
-        ("link a.yaml", "a.yaml", story),
+        ("export a.yaml --format link", "a.yaml", story),
         ("run A.JOURNAL", "A.JOURNAL", &journal),
         ("lesson LIST.TXT --linear", "LIST.TXT", "quorum\ncap\n"),
         ("handout list.txt", "list.txt", "lag\n"),
@@ -145,10 +145,10 @@ fn shards_may_be_named_by_a_pattern_and_have_a_byte_order_mark_and_crlf() {
     let root = tempfile::tempdir().expect("a folder");
     let run = |arguments: &str| run_in(root.path(), arguments, Stdio::null());
     assert_eq!(
-        run("sweep favorite-color --seeds 1..2 --out results").0,
+        run("sweep favorite-color --seeds 1..2 --checkpoint results").0,
         Some(0)
     );
-    let plain = run("merge results");
+    let plain = run("sweep merge results");
     assert_eq!(plain.0, Some(0), "{}", plain.1);
 
     let results = root.path().join("results");
@@ -158,7 +158,7 @@ fn shards_may_be_named_by_a_pattern_and_have_a_byte_order_mark_and_crlf() {
         fs::write(path, format!("\u{feff}{}", text.replace('\n', "\r\n"))).expect("a file");
     }
     file(&results, "desktop.ini", "");
-    assert_eq!(run("merge results/*"), plain);
+    assert_eq!(run("sweep merge results/*"), plain);
 }
 
 #[test]

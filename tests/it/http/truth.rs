@@ -66,7 +66,7 @@ fn operate(server: &Server, rng: &mut TestRng, levels: &[&str], value: usize) ->
 
 /// Returns the verdict of `laggard judge` on whether `history` is linearizable.
 fn judged(history: &str) -> String {
-    let output = laggard(["judge", "--model", "register", "--json", "-"])
+    let output = laggard(["judge", "--model", "register", "--format", "json", "-"])
         .write_stdin(history)
         .finish();
     let said: Value = serde_json::from_slice(&output.stdout).expect("JSON");

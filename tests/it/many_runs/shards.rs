@@ -62,12 +62,12 @@ fn wait_for_part(child: &mut Child, folder: &str, bytes: usize) {
 fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() {
     let folder = empty_folder("killed");
     let seeds = ["--seeds", "3..2000"];
-    let whole = printed(&[&SWEEP, &seeds, &["--format", "jsonl"]]);
+    let whole = printed(&[&SWEEP, &seeds, &["--format", "json"]]);
     let mut rng = laggard_testkit::rng();
     // Shards are numbered from 1, as in GNU parallel. Each shard is killed ten times during the
     // first four fifths of its work.
     for index in 1..=7 {
-        let shard = ["--shard", &format!("{index}/7"), "--out", &folder];
+        let shard = ["--shard", &format!("{index}/7"), "--checkpoint", &folder];
         let mut moments: Vec<usize> = (0..10)
             .map(|_| rng.random_range(0..whole.len() / 9))
             .collect();
@@ -86,10 +86,10 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
         .map(|left| shards.swap_remove(rng.random_range(0..left)))
         .collect();
     let shuffled: Vec<&str> = shuffled.iter().filter_map(|path| path.to_str()).collect();
-    assert!(printed(&[&["merge", "--format", "jsonl"], &shuffled]) == whole);
-    for format in ["table", "csv"] {
+    assert!(printed(&[&["sweep", "merge", "--format", "json"], &shuffled]) == whole);
+    for format in ["text", "csv"] {
         assert!(
-            printed(&[&["merge", &folder, "--format", format]])
+            printed(&[&["sweep", "merge", &folder, "--format", format]])
                 == printed(&[&SWEEP, &seeds, &["--format", format]])
         );
     }
@@ -100,7 +100,14 @@ fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
     let folder = empty_folder("parts");
     let arguments: [&[&str]; 2] = [
         &SWEEP,
-        &["--seeds", "1..5", "--format", "jsonl", "--out", &folder],
+        &[
+            "--seeds",
+            "1..5",
+            "--format",
+            "json",
+            "--checkpoint",
+            &folder,
+        ],
     ];
     let whole = printed(&arguments);
     let complete = files(&folder, "jsonl").remove(0);
@@ -128,7 +135,7 @@ fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
     let folder = empty_folder("rivals");
     let shard = ["--seeds", "1..200", "--shard", "1/2"];
     let rivals: Vec<Child> = (0..4)
-        .map(|_| start(&[&SWEEP, &shard, &["--out", &folder]]))
+        .map(|_| start(&[&SWEEP, &shard, &["--checkpoint", &folder]]))
         .collect();
     for mut rival in rivals {
         assert!(rival.wait().expect("an end").success());
@@ -154,11 +161,11 @@ fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_swee
             set,
             "--shard",
             &format!("{index}/8"),
-            "--out",
+            "--checkpoint",
             &folder,
         ]])
     };
-    let merge = || failure(&[&["merge", &folder]]);
+    let merge = || failure(&[&["sweep", "merge", &folder]]);
     assert_eq!(merge().0, Some(1));
     for index in [0, 2, 6] {
         play(index, "levels=one");
@@ -171,7 +178,7 @@ fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_swee
     for index in [1, 3, 4, 5, 7] {
         play(index, "levels=one");
     }
-    printed(&[&["merge", &folder]]);
+    printed(&[&["sweep", "merge", &folder]]);
     let third = files(&folder, "jsonl").remove(3);
     let text = fs::read_to_string(&third).expect("a shard");
     for damaged in [
@@ -201,7 +208,10 @@ fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_swee
 fn a_signal_never_ends_a_shard_with_0() {
     for (signal, code) in [(Signal::TERM, 143), (Signal::INT, 130)] {
         let folder = empty_folder(&format!("signal-{code}"));
-        let mut child = start(&[&SWEEP, &["--seeds", "1..999999999", "--out", &folder]]);
+        let mut child = start(&[
+            &SWEEP,
+            &["--seeds", "1..999999999", "--checkpoint", &folder],
+        ]);
         wait_for_part(&mut child, &folder, 1);
         for signal in [Signal::CONT, signal] {
             kill_process(Pid::from_child(&child), signal).expect("a process");
@@ -240,7 +250,7 @@ fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_
         assert_eq!(status.expect("a program").code(), Some(1));
     }
     assert_eq!(
-        output(&[&SWEEP, &["--out", "Cargo.toml/results"]])
+        output(&[&SWEEP, &["--checkpoint", "Cargo.toml/results"]])
             .status
             .code(),
         Some(1)
@@ -268,22 +278,22 @@ script: [{write: {key: x, value: 1}}]
     assert!(whole.starts_with("Not like for like"), "{whole}");
 
     let folder = empty_folder("warning-whole");
-    assert_eq!(printed(&[&sweep, &["--out", &folder]]), whole);
+    assert_eq!(printed(&[&sweep, &["--checkpoint", &folder]]), whole);
 
     let folder = empty_folder("warning-shards");
     for shard in ["0/2", "1/2"] {
         assert_eq!(
-            printed(&[&sweep, &["--shard", shard, "--out", &folder]]),
+            printed(&[&sweep, &["--shard", shard, "--checkpoint", &folder]]),
             ""
         );
     }
-    assert_eq!(printed(&[&["merge", &folder]]), whole);
+    assert_eq!(printed(&[&["sweep", "merge", &folder]]), whole);
     let all = [files(&folder, "jsonl"), files(&folder, "notes")].concat();
     let all: Vec<&str> = all.iter().filter_map(|path| path.to_str()).collect();
-    assert_eq!(printed(&[&["merge"], &all]), whole);
+    assert_eq!(printed(&[&["sweep", "merge"], &all]), whole);
     let csv = ["--format", "csv"];
     assert_eq!(
-        printed(&[&["merge", &folder], &csv]),
+        printed(&[&["sweep", "merge", &folder], &csv]),
         printed(&[&sweep, &csv])
     );
 }

@@ -106,7 +106,7 @@ fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
     let replacing = replacing
         .iter()
         .map(String::as_str)
-        .chain(["handout quorum -o"]);
+        .chain(["handout quorum --format markdown -o"]);
     for command in sample(replacing.chain(["new"]), 4) {
         let home = Home::new();
         let arguments = format!("{command} out.yaml");

@@ -60,7 +60,7 @@ fn a_damaged_file_of_progress_is_reported_and_left_alone() {
 #[test]
 fn enter_takes_the_move_that_most_phones_vote_for() {
     let home = Home::new();
-    let mut pty = home.start(&["play", "1", "--motion", "off", "--class=127.0.0.1:0"]);
+    let mut pty = home.start(&["play", "1", "--motion", "off", "--serve=127.0.0.1:0"]);
     pty.wait_text("Joined: 0");
     let address = address(&pty);
     let cookies = ["ada", "ben", "cyn"].map(|name| join(&address, name));

@@ -91,7 +91,8 @@ fn a_pasted_fix_removes_the_anomaly_and_fails_only_by_a_printed_cost() {
             continue;
         };
         let answer: Value =
-            serde_json::from_str(&laggard(["why", name, "--json"]).printed()).expect("JSON");
+            serde_json::from_str(&laggard(["why", name, "--format", "json"]).printed())
+                .expect("JSON");
         for (index, set) in printed_changes(&laggard(["why", name]).printed())
             .iter()
             .enumerate()

@@ -20,8 +20,8 @@ use crate::sentences::{
 const VALUE_WIDTH: usize = 16;
 /// The maximum width of the name of a replica or a client, in columns.
 const NAME_WIDTH: usize = 12;
-/// The maximum width of a key, in columns. Keys often have several parts, as in `user123.profile`.
-const KEY_WIDTH: usize = 16;
+/// The maximum width of a key, in columns. A question with a longer key would not fit on one line.
+const KEY_WIDTH: usize = 32;
 /// The maximum width of a key that shares the width of a value with that value, in columns.
 const KEY_PREFIX_WIDTH: usize = 8;
 /// A question names at most this many siblings.
@@ -316,7 +316,9 @@ impl<'a> RunWords<'a> {
                 self.keyed_value(key, &update.to_string()),
             ),
             (_, Value::Update(_)) => (WriteKind::Update, self.keyed_value(key, &value)),
-            _ if version.value.is_tombstone() => (WriteKind::Deletion, self.key_name(key)),
+            _ if version.value.is_tombstone() => {
+                (WriteKind::Deletion, short_value(&self.key_name(key)))
+            }
             _ => (WriteKind::Value, self.keyed_value(key, &value)),
         };
         let literal = match operation.map(|operation| &*operation.act) {

@@ -364,7 +364,7 @@ fn sql_error_text(
     }
 }
 
-/// Returns the name of an outcome in exports and in `--json`.
+/// Returns the name of an outcome in exports and in `--format json`.
 pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
     match outcome {
         Written(_) => "written",

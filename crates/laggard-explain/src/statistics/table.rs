@@ -108,6 +108,17 @@ impl FigureTable {
         self.has_intervals
     }
 
+    /// Returns the sentence that explains a `-`, if one of the table's `rows` shows any.
+    pub fn dash_note(&self, rows: &[&FigureEstimates]) -> Option<&'static str> {
+        self.columns
+            .iter()
+            .flat_map(|figure| cells(*figure, rows, Abridgement::Nothing))
+            .any(|cell| cell.content == CellContent::Missing)
+            .then_some(
+                "A dash means that there was nothing to measure, such as no successful read.",
+            )
+    }
+
     /// Returns sentences that say what the percentages count, for the columns whose headings do not
     /// say it.
     pub fn legend(&self) -> impl Iterator<Item = String> {

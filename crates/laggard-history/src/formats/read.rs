@@ -33,9 +33,8 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
             "this file contains no client operation when it is read as {}",
             format.name()
         );
-        return Err(
-            LineColumn { line: 1, column: 1 }.error(message, "`--format` says how to read it")
-        );
+        return Err(LineColumn { line: 1, column: 1 }
+            .error(message, "`--input-format` says how to read it"));
     }
     Ok(recording)
 }

@@ -39,7 +39,7 @@ pub enum HistoryFormat {
 }
 
 impl HistoryFormat {
-    /// Returns the name that `--format` takes.
+    /// Returns the name that `--input-format` takes.
     pub fn name(self) -> &'static str {
         self.into()
     }

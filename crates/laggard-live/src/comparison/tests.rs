@@ -293,7 +293,7 @@ fn commands_that_the_other_run_refuses_are_reported() {
         panic!("a setting")
     };
     assert!(
-        refused.len() == 1 && refused[0].starts_with("message fault at 0.30s: "),
+        refused.len() == 1 && refused[0].starts_with("message fault at 300 ms: "),
         "{refused:?}"
     );
 }

@@ -18,7 +18,7 @@ Exit status: that of the command if it fails. Otherwise 0 no races, 1 races,
 
 /// Find a command's stale reads, using a real replica that lags.
 #[derive(Debug, Parser)]
-#[command(version, after_help = HELP, arg_required_else_help = true)]
+#[command(version, max_term_width = 80, after_help = HELP, arg_required_else_help = true)]
 pub(super) struct Args {
     /// The program to run, and its arguments
     #[arg(required = true, trailing_var_arg = true)]
@@ -72,17 +72,23 @@ pub(super) struct Args {
     #[arg(long)]
     pub(super) values: bool,
 
-    /// Also write the report as JSON
-    #[arg(long, value_name = "FILE")]
-    pub(super) json: Option<PathBuf>,
+    /// Also write the result to this file; may be repeated
+    #[arg(short, long, value_name = "FILE")]
+    pub(super) output: Vec<PathBuf>,
 
-    /// Also write the report as XML for a CI service
-    #[arg(long, value_name = "FILE")]
-    pub(super) junit: Option<PathBuf>,
+    /// The format of the result [default: what the extension of -o implies]
+    #[arg(long, value_enum, requires = "output")]
+    pub(super) format: Option<FormatArg>,
+}
 
-    /// Write the first race as a preset for `laggard why`
-    #[arg(long, value_name = "FILE")]
-    pub(super) preset: Option<PathBuf>,
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub(super) enum FormatArg {
+    /// The complete report (.json)
+    Json,
+    /// A report for a CI service (.xml)
+    Junit,
+    /// The first race, as a preset for `laggard why` (.yaml)
+    Preset,
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]

@@ -186,7 +186,10 @@ impl Report {
                 }
             }
             if self.test_code().count() > MAX_LISTED_TEST_LINES {
-                writeln!(f, "          and at other lines, which --json lists")?;
+                writeln!(
+                    f,
+                    "          and at other lines, which -o report.json lists"
+                )?;
             }
             writeln!(f, "  note    this does not fail the run")?;
         }

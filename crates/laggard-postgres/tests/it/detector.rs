@@ -44,7 +44,7 @@ fn each_kind_of_stale_read_is_found_while_the_application_gets_fresh_answers() {
     assert_eq!(outcome.status, Some(1));
     for line in [
         "3 statements read old data (4 reads at the replica, 4 while it was behind).",
-        "--json report.json --answer stale -- sh -c 'echo",
+        "-o report.json --answer stale -- sh -c 'echo",
         "  missed  insert into item values (?)",
         "  missed  delete from item where id = ?",
         "  missed  select rename()",
@@ -181,7 +181,7 @@ fn one_race(folder: &Folder, options: &[&str]) -> Option<Outcome> {
 #[ignore = "needs PostgreSQL"]
 fn a_race_can_be_exported_and_then_accepted() {
     let folder = Folder::new();
-    let options = ["--values", "--junit", "races.xml", "--preset", "race.yaml"];
+    let options = ["--values", "-o", "races.xml", "-o", "race.yaml"];
     let Some(found) = one_race(&folder, &options) else {
         return;
     };

@@ -37,7 +37,7 @@ fn the_tutorial_finds_and_fixes_the_race_of_the_example_with_pytest_and_psycopg(
     let pytest = |options: &[&str]| {
         let output = folder
             .detector(options)
-            .args(["--init", "schema.sql", "--json", "report.json"])
+            .args(["--init", "schema.sql", "-o", "report.json"])
             .args(["--", "python3", "-B", "-m", "pytest"])
             .env("PYTHONPATH", &packages)
             .output()
@@ -99,7 +99,7 @@ fn prepared_statements_and_cursors_of_node_postgres_are_followed() {
     };
     let folder = Folder::new();
     let output = folder
-        .detector(&["--values", "--json", "report.json"])
+        .detector(&["--values", "-o", "report.json"])
         .args(["--", "node", "--eval", NODE_SCRIPT])
         .env("NODE_PATH", packages)
         .output()

@@ -76,7 +76,7 @@ impl Folder {
     fn suite(&self, inputs: &str, options: &[&str], line: &str) -> Option<Command> {
         let mut command = self.detector(options);
         command
-            .arg("--json")
+            .arg("-o")
             .arg(self.0.join("report.json"))
             .arg("--")
             .args(shlex::split(line).expect("balanced quotes"))
@@ -243,15 +243,7 @@ impl Run {
         );
         let mut child = folder
             .detector(options)
-            .args([
-                "--init",
-                "init.sql",
-                "--json",
-                "report.json",
-                "--",
-                "sh",
-                "-c",
-            ])
+            .args(["--init", "init.sql", "-o", "report.json", "--", "sh", "-c"])
             .arg("echo $DATABASE_URL $DATABASE_REPLICA_URL $LAGGARD_URL; cat")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

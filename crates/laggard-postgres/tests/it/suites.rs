@@ -92,7 +92,7 @@ fn the_report_leads_to_the_lines_of_sqlalchemy() {
 fn each_form_of_the_report_leads_to_the_lines_of_node_postgres() {
     let folder = Folder::new();
     let junit = folder.0.join("races.xml").display().to_string();
-    let Some(mut suite) = folder.suite("", &["--junit", &junit], "node orders.cjs") else {
+    let Some(mut suite) = folder.suite("", &["-o", &junit], "node orders.cjs") else {
         return;
     };
     let root = std::fs::canonicalize(env!("CARGO_MANIFEST_DIR")).expect("this package");

@@ -11,6 +11,25 @@ use super::{
 };
 use crate::protocol::PROTOCOLS;
 
+/// The first words of the short forms, apart from `every_client` and the names of protocols.
+pub(super) const SHORT_FORMS: [&str; 15] = [
+    "levels",
+    "clocks",
+    "stamps",
+    "reads",
+    "reads_at",
+    "writes_at",
+    "retries",
+    "bootstrap",
+    "if_version",
+    "promote_by",
+    "promote_instead_of",
+    "replace_instead_of_restart",
+    "before",
+    "after",
+    "set",
+];
+
 /// One `PATH=VALUE`, which is a path in the preset or a short form.
 #[derive(Debug, Clone)]
 pub(super) enum Assignment {

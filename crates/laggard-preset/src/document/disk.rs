@@ -1,9 +1,9 @@
 //! Reads the bytes of a document from a file, and explains why a file cannot be read.
 
-use std::{fs::File, io::ErrorKind, path::Path};
+use std::{io::ErrorKind, path::Path};
 
 use laggard_support::{
-    files::{is_hidden, is_pattern},
+    files::{is_hidden, is_pattern, open_input},
     io::{ONE_FILE_HELP, read_limited},
 };
 
@@ -24,7 +24,7 @@ fn read_file(path: &Path) -> std::io::Result<Vec<u8>> {
     if std::fs::metadata(path)?.is_dir() {
         return Err(ErrorKind::IsADirectory.into());
     }
-    read_limited(File::open(path)?, MAX_BYTES)
+    read_limited(open_input(path)?, MAX_BYTES)
 }
 
 /// Explains why the file at `path`, which is called `name`, could not be read.

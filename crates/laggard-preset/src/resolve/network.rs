@@ -270,7 +270,7 @@ impl PresetResolver<'_> {
         } else {
             if distribution.measured.is_some() {
                 let help = "name the preset's file on the command line, or --set the whole latency; \
-                            `laggard link FILE` puts the figures into a link";
+                            `laggard export FILE --format link` puts the figures into a link";
                 self.add_error(
                     &at.key("measured"),
                     "a latency file cannot be opened here",

@@ -2,14 +2,14 @@
 
 use std::{
     collections::BTreeMap,
-    fs::{self, File},
+    fs,
     io::{self, Read as _, Seek as _, SeekFrom},
     path::{Path, PathBuf},
 };
 
 use laggard_support::{
     encoding::normalize,
-    files::{has_extension, list_folder},
+    files::{has_extension, list_folder, open_input},
 };
 use thiserror::Error;
 
@@ -32,12 +32,12 @@ pub enum MergeError {
     #[error("{} cannot be read: {}", .0.display(), .1)]
     Unreadable(PathBuf, io::Error),
     /// The name of this file is not a valid shard name.
-    #[error("{} is not a shard of a sweep\nhelp: specify the folder that `laggard sweep --out` \
+    #[error("{} is not a shard of a sweep\nhelp: specify the folder that `laggard sweep --checkpoint` \
          wrote, or files from it under their original names", .0.display())]
     NoShard(PathBuf),
     /// No complete shard was found.
     #[error(
-        "no complete shard was found\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` \
+        "no complete shard was found\nhelp: `laggard sweep PRESET --shard 0/2 --checkpoint FOLDER` \
          writes one"
     )]
     Empty,
@@ -240,7 +240,7 @@ impl ShardReader {
     /// Reads more of the file into the buffer, and returns the number of new bytes.
     fn fill(&mut self) -> io::Result<usize> {
         self.buffer.drain(..std::mem::take(&mut self.consumed));
-        let mut file = File::open(&self.path)?;
+        let mut file = open_input(&self.path)?;
         file.seek(SeekFrom::Start(self.offset))?;
         let added = file.take(self.chunk).read_to_end(&mut self.buffer)?;
         self.offset += added as u64;

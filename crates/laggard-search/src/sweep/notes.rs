@@ -2,13 +2,13 @@
 //! shards, because every line of a shard must be a row.
 
 use std::{
-    fs::{self, File},
+    fs,
     hash::{BuildHasher as _, RandomState},
     io::{self, ErrorKind, Read as _},
     path::{Path, PathBuf},
 };
 
-use laggard_support::{encoding::decode, text::is_unsafe_to_show};
+use laggard_support::{encoding::decode, files::open_input, text::is_unsafe_to_show};
 
 use super::shard_file::{MAX_LINE, ShardName};
 
@@ -43,7 +43,7 @@ pub fn save_notes(shard: &Path, notes: &[String]) -> io::Result<()> {
 /// Reads the notes beside the file `shard`. Most sweeps have none.
 pub(super) fn read_notes(shard: &Path) -> io::Result<Vec<String>> {
     let path = notes_path(shard).ok_or(ErrorKind::InvalidInput)?;
-    let file = match File::open(path) {
+    let file = match open_input(&path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         other => other?,
     };

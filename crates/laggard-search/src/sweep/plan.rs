@@ -78,8 +78,8 @@ pub struct SweepPlan {
 /// Why a range of seeds, a shard or an axis cannot be parsed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SweepArgumentError {
-    /// The text is not two numbers joined by `..`.
-    #[error("seeds are FIRST..LAST, such as 1..1000")]
+    /// The text is neither a positive count nor two numbers joined by `..`.
+    #[error("seeds are a count such as 100, or FIRST..LAST such as 101..200")]
     MalformedSeeds,
     /// The first seed is greater than the last. Holds the range that was probably meant.
     #[error("the lower seed must come first: {0}")]
@@ -112,9 +112,12 @@ impl FromStr for SeedRange {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let number = |digits: &str| digits.replace('_', "").parse::<u64>().ok();
-        let ends = text
-            .split_once("..")
-            .and_then(|(a, b)| number(a).zip(number(b.trim_start_matches('='))));
+        let ends = match text.split_once("..") {
+            Some((first, last)) => number(first).zip(number(last.trim_start_matches('='))),
+            None => number(text)
+                .filter(|count| *count > 0)
+                .map(|count| (1, count)),
+        };
         match ends {
             None => Err(SweepArgumentError::MalformedSeeds),
             Some((first, last)) if first > last => Err(SweepArgumentError::ReversedSeeds(Self {

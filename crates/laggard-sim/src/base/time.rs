@@ -198,28 +198,57 @@ impl ops::Div<u64> for SimDuration {
 }
 
 impl fmt::Display for SimTime {
-    /// Writes seconds with two decimals (`12.40s`), and from one hour on also hours and minutes
-    /// (`4:00:13.04`). The alternate form, `{:#}`, shows milliseconds.
+    /// Writes `50 ms`, `1.5 s` or `27 min 6.2 s`. The alternate form, `{:#}`, is one word, as for the
+    /// name of a file: `12.40s`, and from one hour on `4:00:13.04`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const HOUR: u64 = 3_600;
+        if !f.alternate() {
+            return f.write_str(&with_units(*self));
+        }
         let seconds = self.as_nanos() / 1_000_000_000;
-        let nanos = self.as_nanos() % 1_000_000_000;
-        let (rest, digits) = if f.alternate() {
-            (nanos / 1_000_000, 3)
-        } else {
-            (nanos / 10_000_000, 2)
-        };
+        let rest = self.as_nanos() / 10_000_000 % 100;
         if seconds < HOUR {
-            return write!(f, "{seconds}.{rest:0digits$}s");
+            return write!(f, "{seconds}.{rest:02}s");
         }
         write!(
             f,
-            "{}:{:02}:{:02}.{rest:0digits$}",
+            "{}:{:02}:{:02}.{rest:02}",
             seconds / HOUR,
             seconds / 60 % 60,
             seconds % 60
         )
     }
+}
+
+fn with_units(at: SimTime) -> String {
+    const MINUTE: u64 = 60_000;
+    const HOUR: u64 = 60 * MINUTE;
+    let micros = at.as_nanos() / 1_000;
+    let millis = micros / 1_000;
+    match millis {
+        0 if micros > 0 => return format!("{} ms", thousandths(micros)),
+        1..1_000 => return format!("{millis} ms"),
+        _ if millis < 2 * MINUTE => return format!("{} s", thousandths(millis)),
+        _ => {}
+    }
+
+    let mut parts = Vec::new();
+    if millis >= HOUR {
+        parts.push(format!("{} h", millis / HOUR));
+    }
+    if !millis.is_multiple_of(HOUR) {
+        parts.push(format!("{} min", millis % HOUR / MINUTE));
+    }
+    if !millis.is_multiple_of(MINUTE) {
+        parts.push(format!("{} s", thousandths(millis % MINUTE)));
+    }
+    parts.join(" ")
+}
+
+/// Returns `1.5` for 1,500.
+fn thousandths(count: u64) -> String {
+    let text = format!("{}.{:03}", count / 1_000, count % 1_000);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
 impl fmt::Display for SimDuration {
@@ -273,9 +302,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_instant_prints_as_seconds_and_from_an_hour_on_as_a_clock() {
+    fn the_alternate_form_prints_as_seconds_and_from_an_hour_on_as_a_clock() {
         let check = |hundredths: u64, text: &str| {
-            assert_eq!(SimTime(hundredths * 10_000_000).to_string(), text);
+            assert_eq!(format!("{:#}", SimTime(hundredths * 10_000_000)), text);
         };
         check(0, "0.00s");
         check(1_240, "12.40s");

@@ -1,4 +1,5 @@
-//! Writes a file completely or not at all.
+//! Writes a file completely or not at all, and never over an input. Every output file goes
+//! through this module.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -6,16 +7,19 @@ use std::{
     path::Path,
 };
 
-use super::create_private;
-use crate::platform::{process_id, survive_file_size_limit, sync_file};
+use super::{check_output, create_private};
+use crate::platform::{IS_WEB_PAGE, process_id, survive_file_size_limit, sync_file};
 
 /// What [`write_whole_file`] does if the file already exists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WriteMode {
     /// Fails with [`ErrorKind::AlreadyExists`] if there is such a file.
     New,
-    /// An existing file keeps its permissions, and a link to it stays a link.
+    /// Fails if this process has read the file. Otherwise the file keeps its permissions, and a link
+    /// to it stays a link.
     Replace,
+    /// Like [`Self::Replace`], for a file that the caller has read and writes back with additions.
+    Update,
     /// Replaces any existing file by one that only its owner may read. Creates the folder, and does
     /// not wait for the disk.
     Private,
@@ -30,8 +34,11 @@ pub enum WriteMode {
 pub fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<()> {
     survive_file_size_limit();
     match mode {
-        WriteMode::New => write_new(path, text),
-        WriteMode::Replace => replace(path, text),
+        WriteMode::New => begin_new_file(path, text).map(drop),
+        // The web page takes a file under the name that it has when it is closed.
+        WriteMode::Replace | WriteMode::Update if IS_WEB_PAGE => fs::write(path, text),
+        WriteMode::Replace => check_output(path).and_then(|()| replace(path, text)),
+        WriteMode::Update => replace(path, text),
         WriteMode::Private => {
             if let Some(folder) = path.parent() {
                 fs::create_dir_all(folder)?;
@@ -43,11 +50,16 @@ pub fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<
     }
 }
 
-fn write_new(path: &Path, text: &str) -> io::Result<()> {
+/// Writes a file as [`WriteMode::New`] does, and keeps it open, so that a recording can continue.
+///
+/// # Errors
+///
+/// Fails if the file exists or cannot be written. A partly written file is removed.
+pub fn begin_new_file(path: &Path, text: &str) -> io::Result<File> {
     // Some file systems report a full disk only when they sync.
     let fill = |mut file: File| {
         file.write_all(text.as_bytes())?;
-        sync_file(&file)
+        sync_file(&file).map(|()| file)
     };
     fill(File::create_new(path)?).inspect_err(|_| drop(fs::remove_file(path)))
 }
@@ -60,7 +72,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
         Err(_) => {
             return match fs::read_link(path) {
                 Ok(target) => replace(&path.with_file_name(target), text),
-                Err(_) => move_into_place(path, |draft| write_new(draft, text)),
+                Err(_) => move_into_place(path, |draft| begin_new_file(draft, text).map(drop)),
             };
         }
     };
@@ -77,7 +89,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
         path.to_owned()
     };
     move_into_place(&target, |draft| {
-        write_new(draft, text)?;
+        begin_new_file(draft, text)?;
         // Some file systems have no permissions.
         drop(fs::set_permissions(draft, old.permissions()));
         Ok(())

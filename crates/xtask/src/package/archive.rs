@@ -107,12 +107,12 @@ fn write_help_files(folder: &Path, is_windows: bool) -> Result<()> {
         &UNIX_COMPLETIONS
     };
     for (shell, file) in completions {
-        let script = output(tool(&program).args(["completions", shell]))?;
+        let script = output(tool(&program).args(["util", "completions", shell]))?;
         write(&folder.join("completions").join(file), script)?;
     }
 
     if !is_windows {
-        let manual = output(tool(&program).arg("man"))?;
+        let manual = output(tool(&program).args(["util", "man"]))?;
         write(&folder.join("laggard.1"), manual)?;
     }
     Ok(())

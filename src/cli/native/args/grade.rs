@@ -4,12 +4,16 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 
-use crate::cli::native::threads::threads_parser;
+use crate::cli::{
+    args::{OutputArgs, SeedArg},
+    native::threads::ThreadsArg,
+};
 
 const HELP: &str = "\
 For homework, a submission is the file that a student creates with
 `laggard lesson part1 --student NAME --seed N`. You can grade a folder of
-submissions exactly as it was downloaded from Moodle or Canvas.
+submissions exactly as it was downloaded from Moodle or Canvas. Give the same
+--seed as the students.
 
 For `lab`, a submission is a program like those that --program runs. The program
 must pass each stage with ten consecutive seeds, starting at --seed. In a
@@ -20,6 +24,7 @@ with your permissions, so grade them in a container.
 Examples:
   laggard grade part1 answers/ --seed 2027    grade every file in the folder
   laggard grade part1 answers/ --seed 2027 --class-list class.csv -o marks.csv
+  laggard grade part1 late/ --seed 2027 --class-list marks.csv -o marks.csv
   laggard grade lab replica.py                run all stages of the lab
 
 The exit status is 0 if every submission passes, 1 if a submission fails, is
@@ -33,30 +38,26 @@ pub(crate) struct GradeArgs {
     /// The submitted files, or folders that contain them at any depth
     #[arg(required = true)]
     pub(crate) submissions: Vec<PathBuf>,
-    /// The seed that you gave the students, or the first of the ten seeds of the lab
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    pub(crate) seed: u64,
+    #[command(flatten)]
+    pub(in crate::cli) seed: SeedArg,
     /// Add a column of marks to this CSV file from Moodle or Canvas, and print the result. The report then goes to standard error
     #[arg(long, value_name = "FILE")]
     pub(crate) class_list: Option<PathBuf>,
-    /// Write the class list with its marks to this file instead of standard output
-    #[arg(short, long, value_name = "FILE", requires = "class_list")]
-    pub(crate) output: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) output: OutputArgs<GradeFormat>,
     /// Write a feedback sheet for each student's homework into this folder
     #[arg(long, value_name = "FOLDER")]
     pub(crate) sheets: Option<PathBuf>,
-    /// The format of the report, which has a row for each file
-    #[arg(long, value_enum, default_value_t = GradeFormat::Table)]
-    pub(crate) format: GradeFormat,
-    /// The number of threads, which does not affect the result [default: one per core]
-    #[arg(long, value_name = "N", value_parser = threads_parser())]
-    pub(crate) threads: Option<u16>,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum GradeFormat {
     /// Aligned columns
-    Table,
+    Text,
     /// CSV for a spreadsheet (RFC 4180)
     Csv,
+    /// An array with an object for each file
+    Json,
 }

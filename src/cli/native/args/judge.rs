@@ -3,6 +3,8 @@
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use laggard_history::{ObjectModel, formats::HistoryFormat, linear::ConsistencyCheck};
 
+use crate::cli::args::OutputArgs;
+
 pub(crate) const JUDGE_HELP: &str = "\
 Linearizability is checked for each key separately. Every operation must take
 effect at one moment between its invocation and its return. An operation with an
@@ -40,9 +42,9 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_parser = one_of(&CONSISTENCIES), default_value = "linearizable")]
     pub(crate) consistency: ConsistencyCheck,
 
-    /// The format of the file
-    #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
-    pub(crate) format: FormatChoice,
+    /// The format of the history
+    #[arg(long, value_name = "FORMAT", value_parser = one_of(&FORMATS), default_value = "auto")]
+    pub(crate) input_format: FormatChoice,
 
     /// The initial value of every key, in EDN (3, "tea", #{1 2}); `any` lets each key begin with a
     /// value of its own [default: nil, "", #{} or 0, depending on the model]
@@ -57,9 +59,8 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_name = "MIB", default_value_t = 1_024)]
     pub(crate) memory: u32,
 
-    /// Print the result as one JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
+    #[command(flatten)]
+    pub(crate) output: OutputArgs,
 }
 
 const MODELS: [(ObjectModel, &str, &str); 5] = [
@@ -95,7 +96,7 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
     ),
 ];
 
-/// The value of `--format`, where `None` means that the file's content decides. It needs an alias,
+/// The value of `--input-format`, where `None` means that the file's content decides. It needs an alias,
 /// because clap treats a plain `Option` as a flag that may be left out.
 type FormatChoice = Option<HistoryFormat>;
 

@@ -10,11 +10,18 @@ use laggard_sim::{
     units::{UnitError, parse_duration, parse_share},
 };
 
-use crate::cli::native::threads::threads_parser;
+use crate::cli::{
+    args::{OutputArgs, SeedArg, SetArg},
+    native::threads::ThreadsArg,
+};
 
 const HELP: &str = "\
-The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a leaderless store sends each write
-to N replicas and waits for W of them, and a read waits for R. docs/staleness.md lists the supported file formats.
+The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a
+leaderless store sends each write to N replicas and waits for W of them, and a
+read waits for R. docs/staleness.md lists the supported file formats.
+
+A preset is also simulated 10,000 times, or fewer with more than 5 replicas.
+--runs 0 skips that. JSON has times in milliseconds, and chances from 0 to 1.
 
   laggard staleness --file ping.txt
   laggard staleness --fit lnkd-disk -r 2 --after 0s,10ms
@@ -29,10 +36,10 @@ pub(crate) struct StalenessArgs {
     pub(crate) preset: Option<String>,
     /// Take round-trip times from the output of a tool such as ping, pgbench or Prometheus; use -
     /// for standard input
-    #[arg(long, group = "latencies")]
+    #[arg(long, group = "latencies", conflicts_with = "set")]
     pub(crate) file: Option<PathBuf>,
     /// Take the latencies from a fitted distribution published by Bailis et al.
-    #[arg(long, group = "latencies", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
+    #[arg(long, group = "latencies", conflicts_with = "set", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(crate) fit: Option<String>,
 
     /// The unit of the times, if the file does not specify one: ns, us, ms or s
@@ -57,9 +64,8 @@ pub(crate) struct StalenessArgs {
     /// W: the number of replicas that a write waits for
     #[arg(short, long, value_name = "W", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
     pub(crate) write: u8,
-    /// Override a setting of the preset, such as levels=one; may be repeated
-    #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "PATH=VALUE")]
-    pub(crate) set: Vec<String>,
+    #[command(flatten)]
+    pub(in crate::cli) set: SetArg,
 
     /// How long after a write is acknowledged the reads begin, such as 0s,10ms [default: until the
     /// target probability is reached]
@@ -69,20 +75,17 @@ pub(crate) struct StalenessArgs {
     #[arg(long, value_name = "SHARE", default_value = "99.9%", value_parser = chance)]
     pub(crate) chance: Probability,
     /// The number of trials of the model [default: 10,000,000; for a preset 300,000 / N]
-    #[arg(long, value_name = "COUNT", value_parser = value_parser!(u32).range(1_000..=2_000_000_000))]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1_000..=2_000_000_000))]
     pub(crate) trials: Option<u32>,
-    /// How many runs of the preset to simulate, or 0 for none [default: 10,000; fewer for more than 5 replicas]
-    #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "COUNT")]
+    /// The largest number of runs to simulate
+    #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "N")]
     pub(crate) runs: Option<u32>,
-    /// The random seed [default: the preset's seed, or else 0]
-    #[arg(long, value_name = "N")]
-    pub(crate) seed: Option<u64>,
-    /// The number of threads, which does not change the result [default: one for each core]
-    #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
-    pub(crate) threads: Option<u16>,
-    /// Print one JSON object, with times in milliseconds and probabilities from 0 to 1
-    #[arg(long)]
-    pub(crate) json: bool,
+    #[command(flatten)]
+    pub(in crate::cli) seed: SeedArg,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
+    #[command(flatten)]
+    pub(crate) output: OutputArgs,
 }
 
 /// The reason why a percentage is refused.

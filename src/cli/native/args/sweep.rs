@@ -1,4 +1,4 @@
-//! The arguments of `laggard why --seeds`, `sweep` and `merge`.
+//! The arguments of `laggard why --seeds`, `sweep` and `sweep merge`.
 
 use std::path::PathBuf;
 
@@ -10,8 +10,8 @@ use laggard_explain::statistics::Figure;
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepAxis};
 
 use crate::cli::{
-    args::{ProgramArgs, WhyArgs},
-    native::threads::threads_parser,
+    args::{OutputArgs, ProgramArgs, SetArg, WhyArgs},
+    native::threads::ThreadsArg,
 };
 
 pub(crate) const WHY_HELP: &str = "\
@@ -21,13 +21,6 @@ answer, and docs/many-runs.md the table of --seeds.
 Exit status: 0 success, 2 invalid input.";
 
 pub(crate) const SWEEP_HELP: &str = "\
-Examples:
-  laggard sweep quorum --seeds 1..100
-  laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
-  laggard sweep my.yaml --over system=postgres,redis,cassandra
-  laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results
-  laggard merge results
-
 The output does not depend on the number of threads. docs/sweeps.md explains the
 columns, and gives job files for Slurm, Kubernetes, GNU parallel, Dask and Ray.
 
@@ -35,38 +28,43 @@ Exit status: 0 the sweep is complete, even if expectations failed; 1 it failed,
 and a second attempt may succeed; 2 the input is invalid; 130 or 143 a signal
 stopped it.";
 
-/// A preset and its seeds.
 #[derive(Debug, clap::Args)]
-pub(crate) struct SeededRunsArgs {
-    /// A built-in name, a YAML file, or - for standard input
-    pub(crate) preset: String,
-    /// Override a setting of the preset, as for `run`; may be repeated
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub(crate) set: Vec<String>,
-    /// The range of seeds to run, including both ends
-    #[arg(long, value_name = "FIRST..LAST", default_value = "1..1000")]
-    pub(crate) seeds: SeedRange,
-    /// How many runs to simulate in parallel [default: the number of cores]
-    #[arg(long, value_name = "N", value_parser = threads_parser())]
-    pub(crate) threads: Option<u16>,
+pub(crate) struct SeedsArg {
+    /// Repeat the run with many seeds: a count such as 100, or a range such as 101..200
+    #[arg(id = "seeds", long, value_name = "SEEDS")]
+    pub(crate) value: Option<SeedRange>,
 }
 
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("threads", |threads| threads.requires("seeds")))]
 pub(crate) struct WhySeedsArgs {
     #[command(flatten)]
     pub(in crate::cli) question: WhyArgs,
-    /// Also run each fix with these seeds, such as 1..1000, and add a table of the results
-    #[arg(long, value_name = "FIRST..LAST", conflicts_with = "json")]
-    pub(crate) seeds: Option<SeedRange>,
-    /// How many runs to simulate in parallel [default: the number of cores]
-    #[arg(long, value_name = "N", requires = "seeds", value_parser = threads_parser())]
-    pub(crate) threads: Option<u16>,
+    #[command(flatten)]
+    pub(crate) seeds: SeedsArg,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
 }
 
 #[derive(Debug, clap::Args)]
+#[command(
+    args_conflicts_with_subcommands = true,
+    subcommand_negates_reqs = true,
+    disable_help_subcommand = true
+)]
+#[command(mut_arg("seeds", |seeds| seeds.default_value("1000")))]
 pub(crate) struct SweepArgs {
+    #[command(subcommand)]
+    pub(crate) command: Option<SweepCommand>,
+    /// A built-in name, a YAML file, or - for standard input
+    #[arg(required = true)]
+    pub(crate) preset: Option<String>,
     #[command(flatten)]
-    pub(crate) runs: SeededRunsArgs,
+    pub(in crate::cli) set: SetArg,
+    #[command(flatten)]
+    pub(crate) seeds: SeedsArg,
+    #[command(flatten)]
+    pub(crate) threads: ThreadsArg,
     #[command(flatten)]
     pub(in crate::cli) code: ProgramArgs,
     /// A setting (as for --set) and the values to try. If the option is repeated, every combination
@@ -79,25 +77,32 @@ pub(crate) struct SweepArgs {
     /// Save the runs in this folder, so that the same command can resume after an interruption
     // A shard does not record its program, so a resumed sweep could mix the runs of two programs.
     #[arg(long, value_name = "FOLDER", conflicts_with = "program")]
-    pub(crate) out: Option<PathBuf>,
+    pub(crate) checkpoint: Option<PathBuf>,
     #[command(flatten)]
-    pub(crate) output: SweepOutputArgs,
+    pub(crate) result: SweepOutputArgs,
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub(crate) enum SweepCommand {
+    /// Join the shards of a sweep into one table or file
+    ///
+    /// If any shards are missing, the command lists them and exits with status 1.
+    Merge(MergeArgs),
 }
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct MergeArgs {
-    /// The folder that `sweep --out` wrote, or files from that folder
+    /// The folder that `sweep --checkpoint` wrote, or files from that folder
     #[arg(required = true, value_name = "FOLDER")]
     pub(crate) paths: Vec<PathBuf>,
     #[command(flatten)]
-    pub(crate) output: SweepOutputArgs,
+    pub(crate) result: SweepOutputArgs,
 }
 
-#[derive(Debug, Clone, Copy, Default, clap::Args)]
+#[derive(Debug, clap::Args)]
 pub(crate) struct SweepOutputArgs {
-    /// What to print [default: table; a shard prints jsonl]
-    #[arg(long, value_enum)]
-    pub(crate) format: Option<SweepFormatArg>,
+    #[command(flatten)]
+    pub(crate) output: OutputArgs<SweepFormatArg>,
     /// The figure to plot [default: the first one that differs between the settings]
     #[arg(long, value_name = "FIGURE", value_parser = figure_parser())]
     pub(crate) plot: Option<Figure>,
@@ -106,11 +111,11 @@ pub(crate) struct SweepOutputArgs {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum SweepFormatArg {
     /// A line for each setting, and a plot
-    Table,
+    Text,
     /// A line for each run
     Csv,
-    /// A JSON object for each run
-    Jsonl,
+    /// A line of JSON for each run, which is the default for a shard
+    Json,
     /// The plot
     Svg,
 }

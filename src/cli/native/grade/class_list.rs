@@ -17,6 +17,8 @@ use super::{
     table::printable,
 };
 
+/// The beginning of the heading of each column of marks.
+pub(super) const MARK_PREFIX: &str = "laggard ";
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// The separators that Moodle offers. Canvas uses the last two. A tie goes to the later one.
 const DELIMITERS: [u8; 4] = *b":\t;,";
@@ -184,7 +186,52 @@ impl ClassList {
         format!("{} (row {})", printable(cells.trim()), row + 1)
     }
 
+    /// Fills the empty cells and the missing columns from the result of an `earlier` grading.
+    /// Returns `None` if that table has no column of marks, or if one of its marks would be lost.
+    pub(super) fn with_marks_of(mut self, earlier: &Self) -> Option<Self> {
+        let headings = &earlier.rows[0];
+        let is_marks = |column: usize| headings[column].starts_with(MARK_PREFIX);
+        let first_marks = (0..headings.len()).find(|column| is_marks(*column))?;
+        // The first cells identify a student. Later ones, such as totals, change between exports.
+        let key_width = match self.layout {
+            Layout::Worksheet { .. } => 1,
+            Layout::Canvas { id, .. } => id + 1,
+            Layout::Plain => 3,
+        };
+        let key_width = key_width.min(first_marks).min(self.rows[0].len());
+
+        for old in &earlier.rows[1..] {
+            let shared_cells = |row: usize| {
+                let pairs = self.rows[row].iter().zip(&old[..first_marks]);
+                pairs
+                    .take_while(|(own, theirs)| {
+                        own.trim_start_matches('\'') == theirs.trim_start_matches('\'')
+                    })
+                    .count()
+            };
+            let rows = 1..self.rows.len();
+            let most = rows.clone().map(shared_cells).max()?.max(key_width);
+            let matches: Vec<usize> = rows.filter(|row| shared_cells(*row) == most).collect();
+            for (index, cell) in old.iter().enumerate().filter(|(_, cell)| !cell.is_empty()) {
+                let mut is_kept = false;
+                if let [row] = matches[..] {
+                    let column = self.column(&headings[index]);
+                    let own = &mut self.rows[row][column];
+                    if own.is_empty() {
+                        own.clone_from(cell);
+                    }
+                    is_kept = own == cell;
+                }
+                if is_marks(index) && !is_kept {
+                    return None;
+                }
+            }
+        }
+        Some(self)
+    }
+
     /// Enters each student's highest mark in the column `heading`, which is added unless it exists.
+    /// A student without a new mark keeps the earlier one.
     /// Returns the lines that tell the teacher what was entered and what was not.
     pub(super) fn enter(&mut self, heading: &str, marks: &[Mark], maximum: usize) -> Vec<String> {
         let mut notes: Vec<String> = marks
@@ -193,33 +240,47 @@ impl ClassList {
             .collect();
         notes.extend(self.defuse_formulas());
 
+        let column = self.column(heading);
         let mut entries = Vec::new();
         for row in self.rows_where(|_| true) {
             let own: Vec<&Mark> = marks.iter().filter(|mark| mark.rows == [row]).collect();
             let points: Vec<usize> = own.iter().filter_map(|mark| mark.points).collect();
             let student = self.label(row);
+            let earlier = printable(self.rows[row][column].trim());
+            let outcome = if earlier.is_empty() {
+                "has no mark".to_owned()
+            } else {
+                format!("keeps the earlier mark of {earlier}")
+            };
             match points.len() {
                 0 if own.is_empty() => notes.push(format!(
-                    "{student} has no mark, because no submission was matched to this student."
+                    "{student} {outcome}, because no submission was matched to this student."
                 )),
                 0 => notes.push(format!(
-                    "{student} has no mark, because the submission was refused."
+                    "{student} {outcome}, because the submission was refused."
                 )),
                 1 => {}
                 count => notes.push(format!(
                     "{student} has {count} submissions and gets the highest mark among them."
                 )),
             }
-            entries.extend(points.into_iter().max().map(|points| (row, points)));
+            if let Some(points) = points.into_iter().max() {
+                if !earlier.is_empty() && earlier != points.to_string() {
+                    notes.push(format!(
+                        "warning: the mark of {student} changes from {earlier} to {points}"
+                    ));
+                }
+                entries.push((row, points));
+            }
         }
 
-        let column = self.empty_column(heading);
         for &(row, points) in &entries {
             self.rows[row][column] = points.to_string();
         }
         notes.push(format!(
             "The column `{heading}` has marks out of {maximum} for {} of {}.",
-            entries.len(),
+            self.rows_where(|student| !self.rows[student.row][column].is_empty())
+                .len(),
             pluralize(self.students.len() as u64, "student")
         ));
         notes.extend(self.complete_for_import(column, &entries, maximum));
@@ -241,18 +302,16 @@ impl ClassList {
         }
     }
 
-    /// Adds an empty column with this heading, or empties the one from an earlier run. Returns its
-    /// index.
-    fn empty_column(&mut self, heading: &str) -> usize {
-        let width = self.rows[0].len();
-        let existing = self.rows[0].iter().position(|cell| cell == heading);
-        let column = existing.unwrap_or(width);
-        for row in &mut self.rows {
-            row.resize(width.max(column + 1), String::new());
-            row[column].clear();
+    /// Returns the index of the column with this heading, which is added unless it exists.
+    fn column(&mut self, heading: &str) -> usize {
+        if let Some(column) = self.rows[0].iter().position(|cell| cell == heading) {
+            return column;
         }
-        heading.clone_into(&mut self.rows[0][column]);
-        column
+        self.rows[0].push(heading.to_owned());
+        for row in &mut self.rows[1..] {
+            row.push(String::new());
+        }
+        self.rows[0].len() - 1
     }
 
     /// Fills in the other cells that the platform reads on import. `entries` has the row and the
@@ -277,14 +336,21 @@ impl ClassList {
                 let highest = self.rows[1][top].clone();
                 let separator = if highest.contains(',') { ',' } else { '.' };
                 let full = hundredths(&highest)?;
+                let mut lines = Vec::new();
                 for &(row, points) in entries {
                     let grade = (full * points + maximum / 2) / maximum;
-                    self.rows[row][top - 1] = format!("{}{separator}{:02}", grade / 100, grade % 100);
+                    let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
+                    let old = std::mem::replace(&mut self.rows[row][top - 1], new.clone());
+                    if hundredths(&old).is_some_and(|old| old != grade) {
+                        let student = self.label(row);
+                        lines.push(format!("warning: the grade of {student} changes from {old} to {new}"));
+                    }
                 }
-                Some(format!(
+                lines.push(format!(
                     "Moodle imports the column `{}`, which has the same marks out of {highest}.",
                     printable(&self.rows[0][top - 1])
-                ))
+                ));
+                Some(lines.join("\n"))
             }
         }
     }

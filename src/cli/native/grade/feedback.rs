@@ -7,12 +7,13 @@ use laggard_practice::{
     Homework, PASS_PERCENT, ProblemIndex, Question, Score, StudentName, Syllabus, letter,
 };
 use laggard_sim::{SharedSort as _, scenario::StepAction};
+use laggard_support::{files::WriteMode, io::read_limited};
 
 use super::table::{format_rows, printable};
 use crate::cli::{
     error::CliResult,
     native::args::GradeFormat,
-    output::{FileError, write_output},
+    output::{FileError, check_file, write_file},
 };
 
 const SHEET_WIDTH: usize = 80;
@@ -112,14 +113,23 @@ pub(super) fn refusal_sheet(file: &str, homework: &str, reason: &str) -> String 
     textwrap::fill(&text, SHEET_WIDTH) + "\n"
 }
 
+/// Returns true if `file` begins as a feedback sheet does.
+pub(super) fn is_sheet(file: fs::File) -> bool {
+    read_limited(file, SHEET_WIDTH)
+        .is_ok_and(|start| start.starts_with(b"Student:") || start.starts_with(b"File:"))
+}
+
 /// Writes the `sheets`, which map the names of files to their texts, into `folder`.
 pub(super) fn write_sheets(folder: &Path, sheets: &BTreeMap<String, String>) -> CliResult<()> {
     fs::create_dir_all(folder).map_err(|source| FileError::Write {
         path: folder.to_owned(),
         source,
     })?;
+    for name in sheets.keys() {
+        check_file(&folder.join(name))?;
+    }
     for (name, text) in sheets {
-        write_output(text, Some(&folder.join(name)))?;
+        write_file(&folder.join(name), text, WriteMode::Replace)?;
     }
     Ok(())
 }
@@ -161,7 +171,7 @@ pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<St
             syllabus.problem(index).title.clone(),
         ]);
     }
-    let table = format_rows(&rows, GradeFormat::Table);
+    let table = format_rows(&rows, GradeFormat::Text);
     Some(format!(
         "The problems that students missed most often:\n{table}"
     ))

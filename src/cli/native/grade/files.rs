@@ -7,7 +7,9 @@ use std::{
 
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_program::is_python_file;
-use laggard_support::files::{YAML_EXTENSIONS, has_extension, list_folder};
+use laggard_support::files::{YAML_EXTENSIONS, has_extension, is_same_file, list_folder};
+
+use super::feedback::is_sheet;
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -83,6 +85,14 @@ impl SubmissionFiles {
         for paths in [&mut self.paths, &mut self.others] {
             paths.retain(|path| !path.canonicalize().is_ok_and(|path| path == file));
         }
+    }
+
+    /// Leaves out the feedback sheets that an earlier run has written into `folder`.
+    pub(super) fn remove_sheets(&mut self, folder: &Path) {
+        self.others.retain(|path| {
+            let sheet = folder.join(path.file_name().unwrap_or_default());
+            !(is_same_file(path, &sheet) && fs::File::open(path).is_ok_and(is_sheet))
+        });
     }
 
     /// Returns all files, with those of the expected kind first.

@@ -61,8 +61,8 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
     let syllabus = ProblemSet::of(from_ref(&args.homework))?.syllabus;
     let paths = list_files(args, SubmissionKind::Homework)?.into_paths();
     let paths: Vec<&Path> = paths.iter().map(AsRef::as_ref).collect();
-    let mut files = threads::map(&paths, thread_count(args.threads), |path| {
-        GradedFile::read(path, &syllabus, Seed(args.seed))
+    let mut files = threads::map(&paths, thread_count(args.threads.value), |path| {
+        GradedFile::read(path, &syllabus, Seed(args.seed.value.unwrap_or(0)))
     });
     for file in &mut files {
         file.attribute(class);

@@ -45,13 +45,7 @@ const SEEDS_PER_STAGE: u8 = 10;
 const MAX_STAGE_SECONDS: u64 = 120;
 
 const COLUMNS: [&str; 7] = [
-    "file",
-    "student",
-    "result",
-    "passed",
-    "stages",
-    "first failure",
-    "command",
+    "file", "student", "result", "passed", "stages", "reason", "command",
 ];
 /// The first columns fit a terminal together. A failure and its command each need a line.
 const SHORT_COLUMNS: usize = 5;
@@ -222,8 +216,13 @@ fn grade_all<'a>(
     let on_stages_done = |count: usize| {
         progress.inc((count * runs_per_stage) as u64);
     };
-    let grades = threads::map(paths, thread_count(args.threads), |path| {
-        grade_program(path, stages, Seed(args.seed), &on_stages_done)
+    let grades = threads::map(paths, thread_count(args.threads.value), |path| {
+        grade_program(
+            path,
+            stages,
+            Seed(args.seed.value.unwrap_or(0)),
+            &on_stages_done,
+        )
     });
     grades.into_iter().collect()
 }

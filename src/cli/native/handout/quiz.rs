@@ -52,7 +52,7 @@ pub(super) fn quiz(args: &HandoutArgs, lessons: &[String]) -> CliResult<String> 
     };
     let title = list_title(&args.lesson).unwrap_or_else(|| first.scenario.title.clone());
     let wanted = usize::from(args.cases.unwrap_or(DEFAULT_CASES));
-    let seed = Seed(args.seed.unwrap_or_default());
+    let seed = Seed(args.seed.value.unwrap_or_default());
     let results = threads::map(&problems, thread_count(None), |item| {
         distinct_cases(&item.problem, item.scenario.lesson.as_ref(), wanted, seed)
     });

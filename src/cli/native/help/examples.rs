@@ -6,18 +6,24 @@ type Example = (&'static str, &'static str);
 
 const PROGRAM: &[Example] = &[
     ("", "watch a first example"),
-    ("lesson", "take the course"),
-    ("split-brain --seed 7", "open a preset with another seed"),
-    ("quorum --theme light", "use colours for a light terminal"),
-    ("quorum --linear", "use plain lines, as for a screen reader"),
-    (
-        "why split-brain",
-        "explain what went wrong, and list the fixes",
-    ),
-    (
-        "lab-1 --program replica.py",
-        "watch a replica that you wrote",
-    ),
+    ("quorum --set levels=one", "watch a changed preset"),
+    ("list partition", "search the presets"),
+    ("run quorum --quiet", "print only the summary"),
+    ("why split-brain --format json", "get causes and fixes"),
+    ("serve quorum 8080", "serve on this port"),
+    ("lesson part1 --student ann --seed 7", "do homework"),
+    ("grade part1 answers/ --seed 7", "grade it"),
+    ("handout part1 -o part1.html", "or .md, or .xml (quiz)"),
+    ("new replica.py", "or lesson.yaml"),
+    ("grade lab replica.py", "test your replica"),
+    ("find \"lost write\" quorum", "search for a bad run"),
+    ("sweep quorum --over levels=one,all", "compare settings"),
+    ("sweep merge results/", "join a sweep's shards"),
+    ("staleness --file ping.txt", "use your latencies"),
+    ("judge run.edn --model register", "check a history"),
+    ("export quorum --at 2s -o run.svg", "or .cast, to record"),
+    ("export quorum --format link", "or json, csv or edn"),
+    ("util completions zsh", "or: man, schema"),
     ("--version", "print the version"),
 ];
 
@@ -31,6 +37,7 @@ const SUBCOMMANDS: &[Example] = &[
         "test a replica that you wrote",
     ),
     ("play", "choose a level from the list"),
+    ("play --serve=lan", "let a class vote on each move by phone"),
     ("play github-2018", "begin at this level"),
     (
         "serve user-profile 8080",
@@ -65,38 +72,36 @@ const SUBCOMMANDS: &[Example] = &[
         "why postgres-saved-profile --seeds 1..100",
         "try each fix 100 times",
     ),
+    ("sweep quorum --seeds 100 -o runs.csv", "a row for each run"),
+    ("sweep quorum --over levels=one,all", "compare settings"),
     (
-        "merge results --format csv",
-        "join the shards in the folder results",
+        "sweep my.yaml --over system=postgres,redis",
+        "compare systems",
     ),
+    (
+        "sweep quorum --shard 3/100 --checkpoint results",
+        "run one shard",
+    ),
+    ("sweep merge results --format csv", "join the shards"),
     (
         "judge run.edn --model register",
         "check that a history is linearizable",
     ),
+    ("export quorum --at 2s -o run.svg", "draw one moment"),
+    ("export quorum -o run.csv", "list the operations"),
     (
-        "export quorum --format svg --at 2s -o run.svg",
-        "draw one moment",
-    ),
-    (
-        "export quorum --format csv -o run.csv",
-        "list the operations",
-    ),
-    (
-        "link split-brain --seed 7",
+        "export quorum --seed 7 --format link",
         "link to the run with this seed",
     ),
     (
-        "schema > preset.schema.json",
-        "save the schema for your editor",
+        "util schema -o preset.schema.json",
+        "save it for your editor",
     ),
     (
-        "completions bash > laggard.bash",
-        "save a script for bash to source",
+        "util completions bash -o laggard.bash",
+        "save a script for bash",
     ),
-    (
-        "man > laggard.1",
-        "save the page, which `man ./laggard.1` shows",
-    ),
+    ("util man -o laggard.1", "save it for `man ./laggard.1`"),
 ];
 
 /// Returns the paragraph of examples for `laggard --help`.
@@ -104,10 +109,11 @@ pub(super) fn of_program() -> String {
     paragraph(PROGRAM)
 }
 
-/// Returns the paragraph of examples for a subcommand, if this module has any.
-pub(super) fn of_subcommand(name: &str) -> Option<String> {
+/// Returns the paragraph of examples for a subcommand, if this module has any. `words` start the
+/// subcommand, and end with a space.
+pub(super) fn of_subcommand(words: &str) -> Option<String> {
     let mut examples = SUBCOMMANDS.to_vec();
-    examples.retain(|(arguments, _)| arguments.split(' ').next() == Some(name));
+    examples.retain(|(arguments, _)| format!("{arguments} ").starts_with(words));
     (!examples.is_empty()).then(|| paragraph(&examples))
 }
 
@@ -123,7 +129,7 @@ fn paragraph(examples: &[Example]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::cli::native::help::parser;
+    use crate::cli::{command_tree::all_commands, native::help::parser};
 
     /// Splits an example as a shell would, without its redirection and its description.
     fn words(example: &str) -> Vec<&str> {
@@ -146,7 +152,7 @@ mod tests {
     #[test]
     fn every_command_has_examples_and_all_of_them_parse() {
         let program = parser();
-        for command in program.get_subcommands().chain([&program]) {
+        for (_, command) in all_commands(&program) {
             let help = command.clone().render_long_help().to_string();
             let examples: Vec<&str> = help
                 .lines()

@@ -42,7 +42,7 @@ fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> 
         .map(|anomaly| {
             (
                 anomaly.kind,
-                anomaly.position.time.to_string(),
+                format!("{:#}", anomaly.position.time),
                 anomaly.write,
             )
         })

@@ -1,4 +1,4 @@
-//! The object that `laggard judge --json` prints.
+//! The object that `laggard judge --format json` prints.
 
 use laggard_history::{
     ObjectHistory,

@@ -1,4 +1,4 @@
-//! The object that `laggard staleness --json` prints.
+//! The object that `laggard staleness --format json` prints.
 
 use laggard_preset::latencies::{LatencyRange, Measurement};
 use laggard_sim::{Probability, SimDuration};

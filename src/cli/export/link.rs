@@ -1,9 +1,11 @@
-//! `laggard link`: prints a link that opens a preset in the web page.
+//! `laggard export --format link`: prints a link that opens a preset in the web page.
 
-use super::measured::expand_changes;
+use laggard_sim::protocol::program::NotForPrograms;
+
 use crate::{
     cli::{
-        args::PageArgs,
+        args::ExportArgs,
+        edition::expand_changes,
         error::CliResult,
         given::{apply_overrides, is_journal, load_with_seed},
         link::PAGE_FILE,
@@ -19,17 +21,16 @@ use crate::{
 )]
 struct JournalInLink;
 
-pub(super) fn print_link(
-    preset: &str,
-    seed: Option<u64>,
-    set: &[String],
-    page: &PageArgs,
-) -> CliResult {
+pub(super) fn print_link(args: &ExportArgs) -> CliResult {
+    let (preset, set) = (&args.preset, &args.set.values);
+    if args.code.path().is_some() {
+        return Err(NotForPrograms::Records.into());
+    }
     if is_journal(preset) {
         return Err(JournalInLink.into());
     }
-    let (scenario, seed) = load_with_seed(preset, seed)?;
-    let address = page.local_address();
+    let (scenario, seed) = load_with_seed(preset, args.seed.value)?;
+    let address = args.page.local_address();
     let link = RunLink::to_changed_preset(&scenario, seed, expand_changes("--set", set)?);
     // A mistake must show now, and not when someone opens the link.
     apply_overrides(scenario, set)?;

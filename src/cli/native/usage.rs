@@ -1,0 +1,140 @@
+//! Reports a command line that cannot be parsed, with a tip that leads to the right one.
+
+use std::ffi::OsString;
+
+use clap::{
+    Command, CommandFactory as _,
+    error::{ContextKind, ContextValue, ErrorKind},
+};
+use laggard_preset::similar_path;
+use laggard_sim::scenario::Scenario;
+use laggard_support::text::{join, quoted};
+
+use super::args::Args;
+use crate::cli::{
+    command_tree::{all_commands, command_for, option_with_value},
+    error::{CliResult, EXIT_REFUSED},
+    given::{hint, is_name},
+};
+
+/// The errors for a command line that names no subcommand but has more arguments than a single
+/// preset.
+#[derive(Debug, thiserror::Error)]
+enum UsageError {
+    #[error(
+        "options before a command apply only to the screen, which takes a preset and no command\n\
+         put a command's options after it: `laggard lesson quorum --remote`, `laggard run quorum --seed 7`"
+    )]
+    OptionBeforeCommand,
+    #[error("no command is called {}\n{}", quoted(.0), hint(.0))]
+    UnknownCommand(String),
+    #[error("the screen shows one preset at a time\n`laggard check PRESET...` checks several")]
+    SeveralPresets,
+}
+
+/// Prints clap's message about `arguments`, unless we have a better one. Clap reports `--help` and
+/// `--version` as errors too, and those end with status 0.
+pub(super) fn report(mut error: clap::Error, arguments: &[OsString]) -> CliResult {
+    if !error.use_stderr() {
+        drop(error.print());
+        return Ok(0);
+    }
+    let program = Args::command();
+    let first = arguments.first().cloned().unwrap_or_default();
+    let first = first.to_string_lossy();
+    if program.find_subcommand(&*first).is_none() && first != "help" {
+        let has_second_word = error.kind() == ErrorKind::ArgumentConflict
+            && error.get(ContextKind::InvalidSubcommand).is_some();
+        if first.starts_with('-') {
+            if has_second_word {
+                return Err(UsageError::OptionBeforeCommand.into());
+            }
+        } else if is_name(&first) {
+            return Err(UsageError::UnknownCommand(first.into_owned()).into());
+        } else if has_second_word {
+            return Err(UsageError::SeveralPresets.into());
+        }
+    }
+
+    let mut command = &program;
+    for word in arguments {
+        let Some(below) = command.find_subcommand(word) else {
+            break;
+        };
+        command = below;
+    }
+    let tips = tips(&error, &program, command);
+    if !tips.is_empty() {
+        let tips = tips.into_iter().map(Into::into).collect();
+        error.remove(ContextKind::SuggestedArg);
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
+    }
+    drop(error.print());
+    Ok(EXIT_REFUSED)
+}
+
+/// Returns where the word that `command` has refused would be right.
+fn tips(error: &clap::Error, program: &Command, command: &Command) -> Vec<String> {
+    let context = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let option = context(ContextKind::InvalidArg);
+    let other_command =
+        |word: &str| Some(format!("did you mean `{}`?", command_for(program, word)?));
+    match error.kind() {
+        ErrorKind::InvalidSubcommand => {
+            Vec::from_iter(other_command(&context(ContextKind::InvalidSubcommand)))
+        }
+        ErrorKind::InvalidValue => Vec::from_iter(value_tip(
+            program,
+            command,
+            &context(ContextKind::InvalidValue),
+        )),
+        ErrorKind::UnknownArgument if option.starts_with('-') => {
+            let name = option.trim_start_matches('-');
+            if let Some(tip) = value_tip(program, command, name) {
+                return vec![tip];
+            }
+            let mut tips = Vec::new();
+            if let Some(similar) = error.get(ContextKind::SuggestedArg) {
+                tips.push(format!("a similar option is `{similar}`"));
+            }
+            match commands_where(program, |other| has_option(other, name)) {
+                Some(commands) => tips.push(format!("`{option}` is an option of {commands}")),
+                None if program.find_subcommand(name).is_some() => tips.extend(other_command(name)),
+                None => {}
+            }
+            if has_option(command, "set")
+                && name.len() > 1
+                && let Some(path) = similar_path(&Scenario::with_replicas(3), &format!("{name}=1"))
+                && (tips.is_empty() || path.ends_with(&format!(".{name}")))
+            {
+                tips.push(format!("to change that setting, use `--set {path}=VALUE`"));
+            }
+            tips
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Names the option of `command` that takes `value`, or else the commands that have this format.
+fn value_tip(program: &Command, command: &Command, value: &str) -> Option<String> {
+    let value = value.to_lowercase();
+    if let Some(option) = option_with_value(command, &value) {
+        return Some(format!("did you mean `--{option} {value}`?"));
+    }
+    let commands = commands_where(program, |other| {
+        option_with_value(other, &value) == Some("format")
+    })?;
+    Some(format!("`--format {value}` is an option of {commands}"))
+}
+
+fn has_option(command: &Command, name: &str) -> bool {
+    command
+        .get_arguments()
+        .any(|option| option.get_long() == Some(name) || name.chars().eq(option.get_short()))
+}
+
+fn commands_where(program: &Command, is_wanted: impl Fn(&Command) -> bool) -> Option<String> {
+    let mut commands = all_commands(program);
+    commands.retain(|(_, command)| is_wanted(command));
+    (!commands.is_empty()).then(|| join(commands.iter().map(|(words, _)| quoted(words)), ", "))
+}
