@@ -31,7 +31,7 @@ use super::{
     state::{
         ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
         WatchNotice, next_removal, next_write, palette_entries, preset_entries, program_obstacle,
-        refusal, session_entries, verdict_entries,
+        refusal, verdict_entries,
     },
     views,
 };
@@ -40,6 +40,7 @@ impl Ui {
     /// Carries out `action`, and returns what the event loop must do for it.
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let mut effects = self.carry_out(action, snapshot);
+        self.follow_visit(&mut effects, snapshot);
         // Without a picked link, the keys that change one pick one instead.
         let has_picked =
             matches!(action, Action::CutLink | Action::CutOneWay) && effects.is_empty();
@@ -72,6 +73,7 @@ impl Ui {
             return result.unwrap_or_else(|why| self.refuse_action(why));
         }
         self.close_explanation_before(action);
+        self.close_settings_before(action);
         if self.question.dismiss(action, snapshot) {
             return Vec::new();
         }
@@ -113,8 +115,7 @@ impl Ui {
             }
             return None;
         }
-        if self.side_panel == SidePanel::Settings
-            && !self.views.join.is_open
+        if self.shows_settings()
             && let Some(result) = self.on_settings_action(action, snapshot)
         {
             return Some(result);
@@ -200,10 +201,7 @@ impl Ui {
             Names => self.toggle_names(),
             Help => self.open_help(snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
-            Session => self.open_list(
-                ListKind::Session,
-                session_entries(selection, self.glyphs, snapshot),
-            ),
+            Session => self.show_session(snapshot),
             Palette => self.open_list(ListKind::Palette, palette_entries(&self.options, snapshot)),
             OpenPreset => self.open_list(ListKind::Preset, preset_entries()),
             Close => self.close(),

@@ -294,18 +294,16 @@ impl App {
             Effect::Request(request) => send(&self.actor, request),
             Effect::OpenPreset(name) => {
                 let found = find_in_place_of(&name, &snapshot.scenario);
-                let scenario = Arc::new(found.map_err(|error| error.to_string())?);
-                send(
-                    &self.actor,
-                    LaboratoryRequest::Load(Arc::clone(&scenario), scenario.seed),
-                );
-                self.ui.reset();
-                self.ui.preset = Some(name);
+                let scenario = found.map_err(|error| error.to_string())?;
+                send(&self.actor, self.ui.open_preset(name, scenario, snapshot));
             }
             Effect::Resume if self.ui.options.program.is_some() => {
                 return Err(NotForPrograms::Records.to_string().into());
             }
-            Effect::Resume => self.resumer.resume(&self.actor)?,
+            Effect::Resume => {
+                self.resumer.resume(&self.actor)?;
+                self.ui.remember_run(snapshot);
+            }
             Effect::SaveSession => self.report(save::session(snapshot, &self.ui.options)),
             Effect::SaveVotes => self.report(save::votes(&self.ui.vote_log)),
             Effect::SaveHomework => {

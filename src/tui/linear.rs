@@ -108,10 +108,21 @@ impl Repl {
                 }
             }
             ReplCommand::Help => words::print_help(say),
-            ReplCommand::Settings => state::print_settings(&snapshot, say),
+            ReplCommand::Settings => {
+                self.ui.selection.on_snapshot(&snapshot);
+                state::print_settings(&snapshot, say);
+                state::print_session(&self.ui, &snapshot, say);
+            }
+            ReplCommand::Act(Action::Session, _) if !self.is_asking() => {
+                self.ui.selection.on_snapshot(&snapshot);
+                state::print_session(&self.ui, &snapshot, say);
+            }
             ReplCommand::Wait(span) => self.handle_request(LaboratoryRequest::Wait(span), say),
             ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
-            ReplCommand::Set(setting) => self.change_setting(setting, &snapshot, say),
+            ReplCommand::Set(setting) => {
+                self.ui.selection.on_snapshot(&snapshot);
+                self.change_setting(setting, &snapshot, say);
+            }
             ReplCommand::Pick(node) => {
                 self.pick(node, &snapshot);
                 say(&format!("{} is selected", snapshot.replica_name(node)));

@@ -1,20 +1,23 @@
-//! The table of settings: those that the user can change during a run, and those that only a preset
-//! sets. A row has the name of a setting, the function that reads its state, and the parser of a
-//! typed value.
+//! The settings. This table has those of the cluster that change during a run. A row has the name of
+//! a setting, the function that reads its state, and the parser of a typed value.
+//!
+//! The module `design` has the settings that begin a new run, and `client` those of one client.
 
 mod cache;
+mod client;
 mod design;
 mod dial;
 mod error;
-mod fixed;
 mod followers;
 mod links;
 mod repair;
 mod requests;
 mod restart;
+mod rules;
 mod sql;
 mod traffic;
 
+pub(super) use client::ClientSetting;
 pub(super) use design::{ConflictRule, DesignSetting, MAX_REPLICAS, Replication, Restart};
 use dial::rule_state;
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
@@ -29,7 +32,7 @@ use laggard_sim::{
 };
 pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
-
+pub(super) use rules::RuleKind;
 pub(super) use traffic::with_clients;
 
 /// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.
@@ -75,17 +78,12 @@ settings! {
     Cache "cache" |snapshot| Ok(cache::strategy(snapshot)), None;
     CacheTtl "cache TTL" cache::ttl, Some(cache::TTL);
     Copies "copies (N)" requests::copies, Some(requests::COPIES);
-    Asks "reads ask" fixed::read_targets, None;
-    Quorum "quorums" fixed::sloppy_quorum, None;
     CoordinatorRule "coordinator" rule_state::<CoordinatorRule>, None;
     Timeout "timeout" |snapshot| Ok(requests::timeout(snapshot)), Some(requests::TIMEOUT);
     MinReplicas "min replicas" repair::min_replicas, None;
     MaxLag "max lag" repair::max_lag, Some(repair::MAX_LAG);
     ReadPreference "reads from" read_preference, None;
     PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
-    Elsewhere "other writes" fixed::writes_elsewhere, None;
-    Failover "promotion" fixed::failover, None;
-    Durability "durability" fixed::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
     HintHolder "kept by" repair::hint_holder, None;
@@ -93,10 +91,6 @@ settings! {
     Style "its style" repair::style, None;
     FanOut "its fan-out" repair::fan_out, None;
     Digest "compares" repair::digest, None;
-    Retransmission "sent again" fixed::retransmission, None;
-    Tombstones "tombstones" fixed::tombstones, None;
-    Detector "detector" fixed::failure_detector, None;
-    Clocks "clocks" |snapshot| Ok(fixed::clocks(snapshot)), None;
     Latency "latency" |snapshot| Ok(links::latency(snapshot)), Some(links::LATENCY);
     Loss "loss" |snapshot| Ok(links::loss(snapshot)), Some(links::LOSS);
     Duplication "duplication" |snapshot| Ok(links::duplication(snapshot)), Some(links::DUPLICATION);

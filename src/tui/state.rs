@@ -16,9 +16,10 @@
 //! network_plan     the same for sides and single links; side_clients gives each side a client
 //! member_plan      the same for the members of the cluster
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
-//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, session_editor,
+//! list_contents    entries of the lists; also message_list, verdict_list, stop_list,
 //!                  admin_list, cache_messages
 //! settings_state   rows of the settings panel
+//! left_runs        names and marks of the runs that undo returns to
 //! view_states      state of each view and page
 //! options          options of the screen, which stay when another preset opens
 //! effect           work that an action leaves to the event loop
@@ -35,6 +36,7 @@ mod explanation_panel;
 mod filter_list;
 mod footer_height;
 mod last_frame;
+mod left_runs;
 mod list_contents;
 mod list_entry;
 mod member_plan;
@@ -48,7 +50,6 @@ mod prompt;
 mod prompt_parser;
 mod question_panel;
 mod selection;
-mod session_editor;
 mod settings_state;
 mod side_clients;
 mod status_area;
@@ -80,10 +81,14 @@ use laggard_live::{
     KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom,
     sentences::Refusal,
 };
-use laggard_sim::NodeId;
-use laggard_sim::scenario::Drawing;
+use laggard_sim::{
+    NodeId,
+    scenario::{Drawing, Scenario},
+};
 use laggard_term::theme::{Glyphs, Styles, Theme};
 pub use last_frame::LastFrame;
+pub(super) use last_frame::SettingsLayout;
+use left_runs::{LeftRun, LeftRuns};
 pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, with_heading,
 };
@@ -99,14 +104,13 @@ pub(super) use question_panel::{
     QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::{PickedLink, Selection};
-pub(super) use session_editor::{describe_tally, session_entries};
-pub(super) use settings_state::{SettingRow, SettingsState};
+pub(super) use settings_state::{RowChange, RowChoice, SettingRow, SettingsState};
 pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::ColourAssignment;
-pub(super) use verdict_list::verdict_entries;
+pub(super) use verdict_list::{describe_tally, verdict_entries};
 use view_states::ViewStates;
 pub(super) use view_states::{DraggedAxis, EventsViewState};
 pub(super) use vote_log::VoteLog;
@@ -137,6 +141,7 @@ pub struct Ui {
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationPanel,
     pub(crate) marks: Vec<TimelineMark>,
+    pub(crate) left_runs: LeftRuns,
     pub(crate) question: QuestionPanel,
     /// The votes on all presets since the program started.
     pub(crate) vote_log: VoteLog,
@@ -186,7 +191,7 @@ pub(crate) enum SidePanel {
     Explanation,
     /// Everything about the selected replica.
     Inspector,
-    /// The settings that can be changed while the run goes on.
+    /// The settings of the cluster and of the selected client.
     Settings,
 }
 
@@ -215,6 +220,42 @@ impl Ui {
         }
     }
 
+    /// Remembers what belongs to the run that is about to be left, because undo may return to it.
+    pub(crate) fn remember_run(&mut self, snapshot: &Snapshot) {
+        self.left_runs.add(LeftRun {
+            scenario: Arc::downgrade(&snapshot.scenario),
+            preset: self.preset.clone(),
+            marks: self.marks.clone(),
+        });
+    }
+
+    /// Prepares the screen for another preset. Returns the request that opens it.
+    pub(crate) fn open_preset(
+        &mut self,
+        name: String,
+        scenario: Scenario,
+        snapshot: &Snapshot,
+    ) -> LaboratoryRequest {
+        // Outside its exercise, the run of a problem would give the answer away.
+        let request = if self.exercise.is_active() {
+            LaboratoryRequest::Load
+        } else {
+            LaboratoryRequest::Open
+        };
+        self.remember_run(snapshot);
+        self.reset();
+        self.preset = Some(name);
+        let seed = scenario.seed;
+        request(Arc::new(scenario), seed)
+    }
+
+    /// Returns true if the settings are open, and no page covers them.
+    pub(crate) fn shows_settings(&self) -> bool {
+        self.side_panel == SidePanel::Settings
+            && !self.views.join.is_open
+            && self.summary_page == SummaryPage::Hidden
+    }
+
     /// Forgets what belonged to the last preset.
     pub(crate) fn reset(&mut self) {
         self.class.reset();
@@ -227,6 +268,7 @@ impl Ui {
         let old = mem::replace(self, new);
         self.status = old.status;
         self.class = old.class;
+        self.left_runs = old.left_runs;
         self.vote_log = old.vote_log;
         self.options = old.options;
         self.status.clear();
@@ -279,6 +321,7 @@ impl Ui {
     /// Returns the layer that receives keys when no overlay is open.
     pub(crate) fn base_layer(&self) -> KeymapLayer {
         match self.options.remote {
+            _ if self.shows_settings() => KeymapLayer::Events,
             Toggle::On => KeymapLayer::Remote,
             Toggle::Off if self.view == View::Events => KeymapLayer::Events,
             Toggle::Off => KeymapLayer::Main,

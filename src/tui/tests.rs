@@ -52,6 +52,8 @@ pub(crate) mod regions;
 mod retries;
 mod ribbons;
 mod script;
+mod sessions;
+mod setting_laws;
 mod settings;
 mod sizes;
 mod sql;

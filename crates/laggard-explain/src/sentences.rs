@@ -39,7 +39,7 @@ pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
 pub use conditions::{condition_text, step_text};
 pub(crate) use config::config_phrase;
-pub use config::{config_text, ratio, setting_text, timeout_handling_text};
+pub use config::{config_text, ratio, setting_text};
 pub use explanations::{
     DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text, delivery_text,
     endless_wait_text, read_text, repair_text,

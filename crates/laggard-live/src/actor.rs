@@ -471,6 +471,9 @@ impl Actor {
         }
         let must_publish = !is_frame || self.may_publish_frame();
         self.next_frame_by = None;
+        if request.may_leave_the_run() {
+            self.journal.append(&mut self.laboratory);
+        }
         drop(self.laboratory.handle(request));
         self.apply_clock_change();
         self.fast_forward();
@@ -538,6 +541,7 @@ impl Actor {
                 false
             }
             ActorMessage::Resume(run, file) => {
+                self.journal.append(&mut self.laboratory);
                 self.journal.resume(Arc::clone(&run), file);
                 self.laboratory.resume(run);
                 true

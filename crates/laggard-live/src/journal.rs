@@ -5,7 +5,8 @@
 //! a power cut can lose the last seconds.
 //!
 //! ```text
-//! $XDG_STATE_HOME/laggard/session-17.journal      one file for each run, by default in ~/.local/state
+//! $XDG_STATE_HOME/laggard/session-17.journal      the first run of a session
+//! $XDG_STATE_HOME/laggard/session-17-2.journal    a later run of the same session
 //!
 //! start · command · end · command · state · keep · command · end …      one record on each line
 //! ```

@@ -42,7 +42,7 @@ use laggard_run::{
 };
 use laggard_sim::{CommandError, Seed, SimTime, action::Command, scenario::Scenario};
 pub(crate) use state::ScriptProgress;
-use state::{Breakpoint, RunUntil, ScriptAdvance};
+use state::{Breakpoint, OldRun, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 
 use crate::{
@@ -418,29 +418,40 @@ impl Laboratory {
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             #[cfg(not(feature = "reload"))]
             Request::Reload(..) => {}
-            Request::Load(scenario, seed) => self.load_and_play(scenario, seed),
+            Request::Load(scenario, seed) => self.load_and_play(scenario, seed, OldRun::Forget),
+            Request::Open(scenario, seed) => self.load_and_play(scenario, seed, OldRun::Keep),
+            Request::ChangeSettings(commands, source) => self.change_settings(commands, &source),
+            Request::LeaveSettings { back_to } => self.leave_settings(back_to.as_ref()),
             Request::Restart(run) => self.restart(run),
         }
     }
 
-    fn load_and_play(&mut self, scenario: Arc<Scenario>, seed: Seed) {
+    fn load_and_play(&mut self, scenario: Arc<Scenario>, seed: Seed, old_run: OldRun) {
         let options = LaboratoryOptions {
             seed,
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
         let loss = self.loss_of_program(&scenario);
-        self.load(scenario, options);
+        self.load(scenario, options, old_run);
         if let Some(message) = loss {
             self.notify(message);
         }
     }
 
+    /// Returns false, and says so, if the attempt at a goal allows no further command.
+    fn has_action_left(&mut self) -> bool {
+        let attempt = self.goal_attempt.as_ref();
+        let is_allowed = attempt.is_none_or(|attempt| attempt.allows_command(&self.timeline));
+        if !is_allowed {
+            self.notify(StatusMessage::NoActionLeft);
+        }
+        is_allowed
+    }
+
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
-        if let Some(attempt) = &self.goal_attempt
-            && !attempt.allows_command(&self.timeline)
-        {
-            return self.notify(StatusMessage::NoActionLeft);
+        if !self.has_action_left() {
+            return;
         }
         if commands.iter().try_for_each(check_texts).is_err() {
             return self.notify(StatusMessage::InvalidText);
@@ -483,7 +494,9 @@ impl Laboratory {
     fn replace_with(&mut self, fresh: Self) -> Self {
         let mut old = std::mem::replace(self, fresh);
         self.notification.number += std::mem::take(&mut old.notification).number;
-        self.run_number = old.run_number + 1;
+        self.last_run_number = old.last_run_number + 1;
+        self.run_number = self.last_run_number;
+        old.visit = None;
         self.focus_changes += std::mem::take(&mut old.focus_changes) + 1;
         self.slice = old.slice;
         self.deferred_requests = std::mem::take(&mut old.deferred_requests);

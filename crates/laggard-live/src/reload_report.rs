@@ -9,6 +9,4 @@ pub struct ReloadReport {
     pub problems: Vec<ReloadProblem>,
     /// True if a user's program is the protocol, so that a bare line number would be ambiguous.
     pub runs_program: bool,
-    /// The number that identifies the old run, if the new run lacks none of its commands.
-    pub(crate) superseded_run: Option<u64>,
 }

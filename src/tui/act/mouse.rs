@@ -44,6 +44,9 @@ impl Ui {
         if self.overlay.is_open() {
             return Vec::new();
         }
+        if self.shows_settings() {
+            return self.click_settings(at, snapshot);
+        }
         if let Some(effects) = views::on_click(self, at, snapshot) {
             return effects;
         }

@@ -1,20 +1,112 @@
 //! Keys while the settings panel is open.
 
+use std::{mem, sync::Arc};
+
 use laggard_live::{LaboratoryRequest, Snapshot};
-use laggard_widgets::members::staying_replicas;
+use ratatui::layout::Position;
 
 use crate::tui::{
-    keys::Action,
-    settings::{DesignSetting, MAX_REPLICAS, Restart, SettingId, TurnDirection, with_clients},
+    keys::{self, Action, ActionGroup},
+    settings::{Restart, TurnDirection, with_clients},
     state::{
-        ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SidePanel, Ui, key_source,
-        refusal, request_from_key,
+        ActionResult, Effect, PromptKind, RowChange, RowChoice, SettingRow, SidePanel, Ui,
+        key_source, refusal, request_from_key,
     },
 };
+
+/// The number of rows by which the page keys move.
+const PAGE: isize = 7;
 
 impl Ui {
     pub(super) fn toggle_settings(&mut self) -> Vec<Effect> {
         self.toggle_side_panel(SidePanel::Settings)
+    }
+
+    /// Opens the panel at the settings of the selected client.
+    pub(super) fn show_session(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let first = SettingRow::all(snapshot)
+            .into_iter()
+            .find(|row| row.is_of_session());
+        self.show_setting(first.unwrap_or_default());
+        Vec::new()
+    }
+
+    /// Closes the panel before an action on the run, so that nothing happens behind it.
+    pub(super) fn close_settings_before(&mut self, action: Action) {
+        use ActionGroup::{Data, Faults, Network, Time};
+        let closes = match action {
+            Action::Undo | Action::Redo | Action::PauseOrRun => false,
+            Action::AddClient | Action::Quit => true,
+            _ => keys::entry(action)
+                .is_some_and(|entry| matches!(entry.group, Data | Faults | Network | Time)),
+        };
+        if closes && self.shows_settings() {
+            self.side_panel = SidePanel::Closed;
+        }
+    }
+
+    /// Makes the changes among `effects` part of the visit to the settings, or ends the visit if
+    /// the panel has closed.
+    pub(super) fn follow_visit(&mut self, effects: &mut Vec<Effect>, snapshot: &Snapshot) {
+        if self.side_panel != SidePanel::Settings {
+            if let Some(visit) = self.settings.visit.take() {
+                let back_to = visit
+                    .ends_where_it_began(snapshot)
+                    .then(|| Arc::clone(&visit.before.scenario));
+                effects.insert(
+                    0,
+                    Effect::Request(LaboratoryRequest::LeaveSettings { back_to }),
+                );
+            }
+            return;
+        }
+        for effect in effects {
+            let Effect::Request(request) = effect else {
+                continue;
+            };
+            match request {
+                LaboratoryRequest::Execute(commands, source)
+                    if *source == key_source(Action::Settings) =>
+                {
+                    *request =
+                        LaboratoryRequest::ChangeSettings(mem::take(commands), source.clone());
+                    self.settings.note_change(self.selection.client, snapshot);
+                }
+                LaboratoryRequest::Restart(_) => {
+                    self.settings.note_change(self.selection.client, snapshot);
+                }
+                LaboratoryRequest::Undo | LaboratoryRequest::Redo => self.settings.visit = None,
+                _ => {}
+            }
+        }
+    }
+
+    /// Chooses the row and the value under the pointer. A click on a card selects its replica.
+    pub(super) fn click_settings(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        self.status.clear();
+        if let Some(index) = self.frame.cards.iter().position(|card| card.contains(at)) {
+            return self.select_replica(index);
+        }
+        let layout = &self.frame.settings;
+        let Some(&(_, row)) = layout.rows.iter().find(|(area, _)| area.contains(at)) else {
+            return Vec::new();
+        };
+        self.settings.chosen = row;
+        let clicked = layout.choices.iter().find(|(area, _)| area.contains(at));
+        let mut choices = self
+            .settings
+            .choices(row, &self.selection, snapshot)
+            .into_iter();
+        let Some(change) =
+            clicked.and_then(|(_, label)| choices.find(|choice| choice.label == *label)?.change)
+        else {
+            return Vec::new();
+        };
+        let mut effects = self
+            .change_setting(change, snapshot)
+            .unwrap_or_else(|why| self.refuse_action(why));
+        self.follow_visit(&mut effects, snapshot);
+        effects
     }
 
     /// Handles the keys of the settings panel. Returns `None` for any other action.
@@ -26,6 +118,10 @@ impl Ui {
         let by = match action {
             Action::Up => -1,
             Action::Down => 1,
+            Action::PageUp => -PAGE,
+            Action::PageDown => PAGE,
+            Action::ToFirst => isize::MIN,
+            Action::ToLast => isize::MAX,
             Action::Left | Action::Right | Action::Inspect => 0,
             _ => return None,
         };
@@ -56,81 +152,64 @@ impl Ui {
     /// panel.
     fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
         let kind = match self.settings.chosen {
-            row if !row.can_be_typed() => return Ok(self.toggle_settings()),
-            SettingRow::Live(setting) => PromptKind::Setting(setting),
-            SettingRow::Design(setting) => match setting.obstacle(snapshot) {
-                Some(why) => return Err(refusal(format!("this cannot change: {why}"))),
-                None => PromptKind::Replicas,
-            },
+            row @ SettingRow::Live(setting) if row.can_be_typed() => PromptKind::Setting(setting),
+            row @ SettingRow::Design(setting) if row.can_be_typed() => {
+                match setting.obstacle(snapshot) {
+                    Some(why) => return Err(refusal(format!("this cannot change: {why}"))),
+                    None => PromptKind::Replicas,
+                }
+            }
+            _ => return Ok(self.toggle_settings()),
         };
         Ok(self.open_prompt(kind, ""))
     }
 
     fn turn_setting(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-        let setting = match self.settings.chosen {
-            SettingRow::Live(setting) => return turn_live(setting, direction, snapshot),
-            SettingRow::Design(DesignSetting::Replicas) => {
-                return self.turn_replicas(direction, snapshot);
+        let row = self.settings.chosen;
+        let next = |mut choices: Vec<RowChoice>| {
+            if direction == TurnDirection::Down {
+                choices.reverse();
             }
-            SettingRow::Design(setting) => setting,
+            let changes = choices.into_iter().map(|choice| choice.change);
+            changes.skip_while(Option::is_some).flatten().next()
         };
-        let mut choices = setting.choices(snapshot);
-        if direction == TurnDirection::Down {
-            choices.reverse();
+        let accepted = next(self.settings.choices(row, &self.selection, snapshot));
+        // Beyond the last shown value, the refusal of the run says why there is no other.
+        match accepted.or_else(|| next(row.all_choices(&self.selection, snapshot))) {
+            Some(change) => self.change_setting(change, snapshot),
+            None => Err(refusal(format!("{}: this is its limit", row.name()))),
         }
-        let current = setting.current(snapshot);
-        let next = choices.iter().skip_while(|value| **value != current).nth(1);
-        self.restart(*next.ok_or_else(|| refusal("this is its limit"))?, snapshot)
     }
 
-    /// Begins a new run with one replica more or less. If this run cannot be restarted, lets a
-    /// replica join it, or lets the newest one leave it.
-    fn turn_replicas(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-        let replicas = staying_replicas(snapshot);
-        let count = match direction {
-            TurnDirection::Down => replicas.len().saturating_sub(1),
-            TurnDirection::Up | TurnDirection::Cycle => replicas.len() + 1,
-        };
-        if !(1..=MAX_REPLICAS).contains(&count) {
-            return Err(refusal("this is its limit"));
-        }
-        let restart = Restart::Replicas(count);
-        if restart.is_offered(snapshot) {
-            return self.restart(restart, snapshot);
-        }
-        let plan = match replicas.get(count) {
-            Some(newest) => CommandPlan::remove_replica(*newest, snapshot),
-            None => CommandPlan::add_replica(Action::AddReplica, &self.selection, snapshot),
-        };
-        Ok(self.execute(Action::Settings, plan, snapshot))
+    fn change_setting(&mut self, change: RowChange, snapshot: &Snapshot) -> ActionResult {
+        Ok(match change {
+            RowChange::Command(command) => {
+                request_from_key(Action::Settings, with_clients(&command, snapshot))
+            }
+            RowChange::Members(plan) => self.execute(Action::Settings, plan, snapshot),
+            RowChange::Restart(restart) => self.restart(restart, snapshot)?,
+            RowChange::ToggleTarget => {
+                self.selection.is_routed = !self.selection.is_routed;
+                Vec::new()
+            }
+        })
     }
 
     /// Begins a new run, and shows the row of the changed setting.
     pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
         let source = key_source(Action::Settings);
         let plan = restart.plan(snapshot, source).map_err(refusal)?;
+        self.remember_run(snapshot);
+        let settings = mem::take(&mut self.settings);
+        let layout = mem::take(&mut self.frame.settings);
+        let is_routed = self.selection.is_routed;
         // This also forgets the name of the preset, which no longer opens this run.
         self.reset();
+        self.settings = settings;
+        self.frame.settings = layout;
+        self.selection.is_routed = is_routed;
         self.show_setting(SettingRow::Design(restart.setting()));
         self.status.show(plan.confirmation);
         Ok(vec![Effect::Request(LaboratoryRequest::Restart(plan.run))])
     }
-}
-
-/// Steps a setting that can change during the run.
-fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-    let name = setting.name();
-    let why = match setting.state(snapshot) {
-        Err(why) => format!("{name}: {why}"),
-        Ok(state) => match state.command_for(direction) {
-            Some(command) => {
-                return Ok(request_from_key(
-                    Action::Settings,
-                    with_clients(command, snapshot),
-                ));
-            }
-            None => format!("{name}: this is its limit"),
-        },
-    };
-    Err(refusal(why))
 }

@@ -3,13 +3,18 @@
 use laggard_live::{Endpoints, Snapshot, StepFocus};
 use laggard_sim::scenario::Drawing;
 
-use crate::tui::state::{
-    ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
-};
+use crate::tui::state::{ListKind, Overlay, SidePanel, Ui, View, message_entries, verdict_entries};
 
 impl Ui {
     /// Updates the selection, the status line, open lists and the class from a new snapshot.
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
+        if let Some(run) = self.left_runs.follow(&snapshot.scenario) {
+            self.preset = run.preset;
+            self.marks = run.marks;
+        }
+        if self.side_panel == SidePanel::Settings {
+            self.settings.on_snapshot(snapshot);
+        }
         self.follow_script(snapshot);
         self.follow_failure(snapshot);
         if self.side_panel == SidePanel::Closed {
@@ -50,7 +55,6 @@ impl Ui {
             ListKind::Messages if has_previews() => {
                 message_entries(self.selection.client, snapshot)
             }
-            ListKind::Session => session_entries(&self.selection, self.glyphs, snapshot),
             ListKind::Verdicts => verdict_entries(self.glyphs, snapshot),
             _ => return,
         };

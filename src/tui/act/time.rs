@@ -22,6 +22,7 @@ impl Ui {
             _ => false,
         };
         if changes_run {
+            self.remember_run(snapshot);
             self.forget_old_run();
         }
         let request = match action {

@@ -146,17 +146,6 @@ impl Ui {
             }
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
             ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
-            ListChoice::Session(change) => {
-                let command = Command::SetClient {
-                    client: self.selection.client,
-                    change,
-                };
-                request_from_key(Action::Session, vec![command])
-            }
-            ListChoice::ToggleRouting => {
-                self.selection.is_routed = !self.selection.is_routed;
-                Vec::new()
-            }
             ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
                 request(LaboratoryRequest::SeekAnomaly(at))

@@ -1,4 +1,4 @@
-//! Resumes the last session, and records the screen's own state in the journal: the preset, the
+//! Resumes an earlier session, and records the screen's own state in the journal: the preset, the
 //! course, the votes by show of hands, and the finished votes.
 
 use std::sync::Arc;
@@ -24,7 +24,9 @@ struct ScreenState {
 
 #[derive(Debug, Default)]
 pub(crate) struct SessionResumer {
-    last_session: Option<EndedSession>,
+    folder: Option<JournalFolder>,
+    /// The sessions that `:resume` has tried. It goes on to an older one each time.
+    tried: Vec<u64>,
     /// A warning about the newest journal, if it is not offered because it cannot be read.
     skip_warning: Option<String>,
     /// The run that the network actor is replaying.
@@ -52,13 +54,19 @@ impl SessionResumer {
         let warnings = folder.map(|folder| folder.skip_warnings(last_session.as_ref()));
         Self {
             skip_warning: warnings.unwrap_or_default().into_iter().next(),
-            last_session,
+            folder: folder.cloned(),
             ..Self::default()
         }
     }
 
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
-        let session = self.last_session.as_ref().ok_or(Refusal::NothingToResume)?;
+        let session = self
+            .folder
+            .iter()
+            .flat_map(|folder| folder.ended_sessions(None))
+            .find(|session| !self.tried.contains(&session.number))
+            .ok_or(Refusal::NothingToResume)?;
+        self.tried.push(session.number);
         let (run, file) = session
             .open()
             .map_err(|why| format!("the session cannot be resumed: {why}"))?;
@@ -76,10 +84,12 @@ impl SessionResumer {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;
         }
-        if let Some(run) = self.resuming.take()
-            && Arc::ptr_eq(&run.scenario, &snapshot.scenario)
-        {
-            self.last_session = None;
+        let is_cancelled =
+            |run: &mut Arc<SavedRun>| !Arc::ptr_eq(&run.scenario, &snapshot.scenario);
+        if self.resuming.take_if(is_cancelled).is_some() {
+            self.tried.pop();
+        }
+        if let Some(run) = self.resuming.take() {
             self.kept = None;
             restore(ui, &run);
             if let Some(warning) = self.skip_warning.take() {

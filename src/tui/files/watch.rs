@@ -41,6 +41,8 @@ pub struct PresetWatcher {
     seed: Option<Seed>,
     /// The values of `--set`, which apply to every version of the preset.
     overrides: Vec<String>,
+    /// The watched file from which the run of the last snapshot comes.
+    open: Option<String>,
     /// The saves of the open preset.
     saves: SaveDetector,
     program: Option<WatchedProgram>,
@@ -192,6 +194,7 @@ impl PresetWatcher {
             files,
             seed,
             overrides: Vec::new(),
+            open: None,
             saves: SaveDetector::default(),
             program: None,
             shown: None,
@@ -260,8 +263,17 @@ impl PresetWatcher {
         }
     }
 
+    /// Returns the watched file from which the run comes, even if the settings have changed it.
+    fn open_file(&self, ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+        let first = snapshot.restarts.first_scenario.as_ref();
+        let left = ui.left_runs.name_of(first.unwrap_or(&snapshot.scenario));
+        left.or(ui.preset.as_ref())
+            .filter(|path| self.files.contains(path))
+            .cloned()
+    }
+
     fn poll_preset(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
-        let path = ui.preset.clone().filter(|path| self.files.contains(path))?;
+        let path = self.open_file(ui, snapshot)?;
         let latest = self.program.as_ref().and_then(|file| file.latest.as_ref());
         let running = snapshot.scenario.settings.program();
         let program = latest.or(running.map(|policy| &policy.program));
@@ -288,8 +300,15 @@ impl PresetWatcher {
         ui: &mut Ui,
         snapshot: &Snapshot,
     ) -> Option<WatchEvent> {
-        if scenario.text != snapshot.scenario.text {
+        let first = snapshot.restarts.first_scenario.as_ref();
+        if scenario.text != first.unwrap_or(&snapshot.scenario).text {
             let seed = self.seed.unwrap_or(scenario.seed);
+            if first.is_some() {
+                // The file does not describe the cluster from the settings, so that run is kept.
+                let path = self.open_file(ui, snapshot)?;
+                let request = ui.open_preset(path, Scenario { seed, ..scenario }, snapshot);
+                return Some(WatchEvent::Reload(request));
+            }
             return Some(self.reload(Arc::new(scenario), seed, ui, snapshot));
         }
         if !matches!(ui.watch_notice, Some(WatchNotice::Mistake(_))) {
@@ -338,8 +357,18 @@ impl PresetWatcher {
         if before.is_some_and(|before| Arc::ptr_eq(&before, &snapshot.scenario)) {
             return;
         }
+        let open = self.open_file(ui, snapshot);
+        if let (Some(path), None) = (&self.open, &open) {
+            ui.status
+                .warn(format!("--watch is paused until you return to {path}"));
+        }
+        let is_same_file = self.open == open;
+        self.open = open;
         if self.report.is_none() {
-            self.saves = SaveDetector::default();
+            // After an undo, the last save must not replace the run again.
+            if !is_same_file || snapshot.restarts.first_scenario.is_none() {
+                self.saves = SaveDetector::default();
+            }
             return;
         }
         ui.forget_old_run();

@@ -471,7 +471,11 @@ impl Canvas<'_> {
     }
 
     fn draw_settings(&mut self, area: Rect) {
-        panels::SettingsPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+        panels::SettingsPanel::new(self.ui, self.snapshot).render(
+            area,
+            self.buffer,
+            &mut self.frame.settings,
+        );
     }
 
     fn draw_explanation(&mut self, area: Rect) {

@@ -22,7 +22,7 @@ use ratatui::{
 use super::coach;
 use crate::tui::{
     keys::{self, Action, KeymapLayer},
-    state::{Exercise, LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
+    state::{Exercise, LastFrame, PickedLink, SettingRow, SidePanel, SummaryPage, Ui, View},
 };
 
 pub(crate) const MAX_KEYS: usize = 5;
@@ -345,6 +345,8 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add_group("←→", "change");
             if ui.settings.chosen.can_be_typed() {
                 hints.add(Action::Inspect, "type");
+            } else if matches!(ui.settings.chosen, SettingRow::Client(_)) {
+                hints.add_usual(Action::Client, snapshot);
             }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);
         }

@@ -126,7 +126,7 @@ pub enum KeymapLayer {
     Help,
     /// A question to the class.
     Question,
-    /// The table of the Events tab. Its keys come before those of `Main`.
+    /// The table of the Events tab, or that of the settings. Its keys come before those of `Main`.
     Events,
     /// A presenter's remote. Its few keys come before those of `Main`.
     Remote,

@@ -191,7 +191,7 @@ actions! {
     AddClient "add-client" Move Hidden "add a client" also "new third another user" =>
         "Add a client at the selected replica, and act as that client.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
-        "Change the selected client's guarantees, and how its requests are routed.",
+        "Open the settings at the selected client's guarantees, retries and routing.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>
         "Show the next key of the data.",
     PreviousKey "previous-key" Move Hidden "previous key" =>
@@ -361,7 +361,8 @@ actions! {
         "Save the votes of all lessons so far as a CSV table in the working directory.",
     Resume "resume" Program Hidden "resume" =>
         "Resume the last session where it ended, even if the program was killed"
-        ": its run, its script, its class and their votes.",
+        ": its run, its script, its class and their votes"
+        ". Run it again for the session before that.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video" =>

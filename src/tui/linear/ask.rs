@@ -1,7 +1,7 @@
 //! Sends requests to the laboratory, which runs as fast as it can, and prints their results.
 //!
 //! Where the screen would open a list, the rest of the line chooses an entry: by its label, by its
-//! number, or by words that only this entry contains. If a list opens another one or stays open,
+//! number, or by words that only this entry contains. If a list opens another one,
 //! commas separate the choices.
 //!
 //! ```text
@@ -16,8 +16,8 @@ use laggard_run::{CommandSource, check::Verdict};
 
 use super::{
     output::LineOutput,
-    state::Repl,
-    words::{parse_restart, parse_setting_change},
+    state::{Repl, print_target},
+    words::parse_setting_change,
 };
 use crate::{
     presets::find_in_place_of,
@@ -26,8 +26,8 @@ use crate::{
         keys::Action,
         settings::Restart,
         state::{
-            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
-            SummaryPage, stop_entries, stop_request,
+            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, RowChange,
+            SidePanel, SummaryPage, stop_entries, stop_request,
         },
     },
 };
@@ -256,25 +256,29 @@ impl Repl {
 
     /// Changes a setting. `words` is the line after `set`, such as `loss 5%` or `read repair next`.
     pub(super) fn change_setting(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        match parse_restart(words, snapshot) {
-            Some(Ok(restart)) => return self.restart(restart, snapshot, say),
-            Some(Err(error)) => return say(&error.to_string()),
-            None => {}
-        }
-        match parse_setting_change(words, snapshot) {
-            Ok(command) => {
-                let request = LaboratoryRequest::Execute(vec![command], CommandSource::Program);
-                self.handle_request(request, say);
+        let commands = match parse_setting_change(words, &self.ui, snapshot) {
+            Ok(RowChange::Command(command)) => vec![command],
+            Ok(RowChange::Members(plan)) => plan.commands,
+            Ok(RowChange::Restart(restart)) => return self.restart(restart, snapshot, say),
+            Ok(RowChange::ToggleTarget) => {
+                self.ui.selection.is_routed = !self.ui.selection.is_routed;
+                return print_target(&self.ui, snapshot, say);
             }
-            Err(error) => say(&error.to_string()),
-        }
+            Err(error) => return say(&error.to_string()),
+        };
+        self.handle_request(
+            LaboratoryRequest::Execute(commands, CommandSource::Program),
+            say,
+        );
     }
 
     fn restart(&mut self, restart: Restart, snapshot: &Snapshot, say: LineOutput<'_>) {
         match restart.plan(snapshot, CommandSource::Program) {
             Ok(plan) => {
+                self.ui.remember_run(snapshot);
                 self.ui.reset();
                 self.handle_request(LaboratoryRequest::Restart(plan.run), say);
+                self.run_request(LaboratoryRequest::LeaveSettings { back_to: None }, say);
                 say(&plan.confirmation);
             }
             Err(error) => say(&error.to_string()),

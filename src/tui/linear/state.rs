@@ -6,7 +6,7 @@ use laggard_explain::sentences::{client_cut_clause, list_text};
 use laggard_live::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
-    sentences::{GOAL_MISSED, goal_reached},
+    sentences::{GOAL_MISSED, failover_setting, goal_reached, setting_meaning},
 };
 use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::Scenario};
 use laggard_support::text::{capitalize, join, pluralize};
@@ -23,8 +23,8 @@ use super::{
     output::LineOutput,
 };
 use crate::tui::{
-    settings::{DesignSetting, SettingId},
-    state::Ui,
+    settings::{ClientSetting, DesignSetting, SettingId},
+    state::{SettingRow, Ui, describe_tally},
 };
 
 /// A session in which typed lines are answered with sentences.
@@ -78,14 +78,66 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     })
 }
 
+/// Prints the settings of the selected client.
+pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
+    let client = ui.selection.client;
+    say(&format!(
+        "Client: {}. To change a setting, type for example set retries on.",
+        snapshot.client_name(client)
+    ));
+    let tallies = snapshot.run.ledger().guarantee_tallies(client);
+    for setting in ClientSetting::all() {
+        let Ok(state) = setting.state(client, snapshot) else {
+            continue;
+        };
+        let tally = tallies
+            .iter()
+            .find(|tally| ClientSetting::Guarantee(tally.guarantee) == setting);
+        let result = tally.map_or_else(String::new, |_| {
+            format!("; {}", describe_tally(tally, ui.glyphs))
+        });
+        say(&format!(
+            "{}: {}. {}{result}",
+            setting.name(),
+            state.value,
+            state.meaning
+        ));
+    }
+    print_target(ui, snapshot, say);
+}
+
+pub(super) fn print_target(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
+    let row = SettingRow::Target;
+    let choices = ui.settings.choices(row, &ui.selection, snapshot);
+    if let Some(current) = choices.iter().find(|choice| choice.change.is_none()) {
+        say(&format!("{}: {}", row.name(), current.label));
+    }
+}
+
+/// Prints the settings of the cluster, including the rules that this run cannot change.
 pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
-    for setting in DesignSetting::ALL {
-        if setting.obstacle(snapshot).is_none() {
+    let settings = &snapshot.view.settings;
+    for row in SettingRow::every() {
+        let SettingRow::Design(setting) = row else {
+            continue;
+        };
+        let is_listed = match setting {
+            DesignSetting::Rule(kind) => kind.of(settings).is_some(),
+            _ => setting.obstacle(snapshot).is_none(),
+        };
+        if is_listed {
             let value = setting.current(snapshot);
             let name = setting.name();
             let label = value.label();
             say(&format!("{name}: {label}. {}", value.meaning()));
         }
+    }
+    if let Some(failover) = failover_setting(&settings.protocol) {
+        say(&format!(
+            "promotion: {}. {}",
+            failover.value(),
+            setting_meaning(failover)
+        ));
     }
     for (setting, state) in SettingId::all_with_state(snapshot) {
         if let Ok(state) = state {

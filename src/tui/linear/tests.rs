@@ -107,7 +107,7 @@ fn a_story_is_told_and_its_question_answered() {
 fn lists_are_chosen_from_by_words_and_numbers_and_one_after_the_other() {
     let output = transcript(
         favourite_colour(3),
-        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nsession 2\nsession\n\
+        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nset monotonic reads on\nsession\n\
          open-preset quorum\nstatus\n",
     );
     insta::assert_snapshot!(output);

@@ -2,18 +2,15 @@
 
 use laggard_live::Snapshot;
 use laggard_preset::problem::{nearest, quoted};
-use laggard_sim::{NodeId, SimDuration, action::Command};
+use laggard_sim::{NodeId, SimDuration};
 use strum::VariantArray;
 use thiserror::Error;
 
 use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
     keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
-    settings::{
-        DesignSetting, MissingSetting, Restart, SettingId, TurnDirection, ValueError,
-        parse_duration,
-    },
-    state::find_replica,
+    settings::{ValueError, parse_duration},
+    state::{RowChange, SettingRow, Ui, find_replica},
 };
 
 #[derive(Debug, PartialEq, Eq)]
@@ -68,12 +65,10 @@ pub(super) enum LineError {
     #[error("{setting}: {reason}")]
     MissingSetting {
         setting: &'static str,
-        reason: MissingSetting,
+        reason: String,
     },
-    #[error("{setting}: this can only be set in a preset, before the run begins")]
-    FixedSetting { setting: &'static str },
-    #[error("{setting} cycles through its values: set {setting} next")]
-    SettingCannotBeTyped { setting: &'static str },
+    #[error("{setting} already has that value")]
+    SameValue { setting: &'static str },
 }
 
 /// The usage and the description of each command that is not an action of the key table.
@@ -197,41 +192,61 @@ pub(super) fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, L
     })
 }
 
-/// Parses the words after `set`. Returns `None` if they name no setting that needs a new run.
-pub(super) fn parse_restart(
-    words: &str,
-    snapshot: &Snapshot,
-) -> Option<Result<Restart, ValueError>> {
-    DesignSetting::ALL.into_iter().find_map(|setting| {
-        let value = words.strip_prefix(setting.name())?;
-        Some(setting.parse(value, snapshot))
-    })
-}
-
 /// Parses the words after `set`: the name of a setting, and then a value or `next`.
-pub(super) fn parse_setting_change(words: &str, snapshot: &Snapshot) -> Result<Command, LineError> {
-    let is_named = |id: &&SettingId| {
-        let rest = words.strip_prefix(id.name());
+pub(super) fn parse_setting_change(
+    words: &str,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Result<RowChange, LineError> {
+    let is_named = |row: &SettingRow| {
+        let rest = words.strip_prefix(setting_name(*row));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
     };
-    let named = SettingId::ALL.iter().filter(is_named);
-    let id = named
-        .max_by_key(|id| id.name().len())
+    let row = SettingRow::every()
+        .filter(is_named)
+        .max_by_key(|row| setting_name(*row).len())
         .ok_or(LineError::UnknownSetting)?;
-    let setting = id.name();
+    let setting = setting_name(row);
     let value = words[setting.len()..].trim();
-
-    let state = id
-        .state(snapshot)
-        .map_err(|reason| LineError::MissingSetting { setting, reason })?;
-    if value == "next" {
-        let next = state.command_for(TurnDirection::Cycle).cloned();
-        return next.ok_or(LineError::FixedSetting { setting });
+    if let Err(why) = row.current_value(snapshot) {
+        let reason = why.to_string();
+        return Err(LineError::MissingSetting { setting, reason });
     }
-    let parser = id
-        .parser()
-        .ok_or(LineError::SettingCannotBeTyped { setting })?;
-    Ok((parser.parse)(value, snapshot)?)
+
+    let choices = ui.settings.choices(row, &ui.selection, snapshot);
+    let chosen = if value == "next" {
+        let current = choices.iter().position(|choice| choice.change.is_none());
+        current
+            .and_then(|index| choices.get(index + 1))
+            .or(choices.first())
+    } else {
+        choices
+            .iter()
+            .find(|choice| choice.label.eq_ignore_ascii_case(value))
+    };
+    if let Some(choice) = chosen {
+        return choice
+            .change
+            .clone()
+            .ok_or(LineError::SameValue { setting });
+    }
+    if let SettingRow::Design(setting) = row {
+        return Ok(RowChange::Restart(setting.parse(value, snapshot)?));
+    }
+    if let SettingRow::Live(setting) = row
+        && let Some(parser) = setting.parser()
+    {
+        return Ok(RowChange::Command((parser.parse)(value, snapshot)?));
+    }
+    let known = choices.into_iter().map(|choice| choice.label).collect();
+    Err(ValueError::UnknownChoice { known }.into())
+}
+
+fn setting_name(row: SettingRow) -> &'static str {
+    match row {
+        SettingRow::Live(setting) => setting.name(),
+        _ => row.name(),
+    }
 }
 
 /// Names the replicas that need `pick`, because their names are keys or commands.

@@ -256,7 +256,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         total: known,
     } = snapshot.anomaly_counts();
     let server = clip(ui.selection.replica_name(snapshot), 20, "…");
-    let client = clip(&snapshot.client_name(ui.selection.client), 20, "…");
     let title = match kind {
         ListKind::Help => "Help: all keys and words",
         ListKind::Preset => "Presets: Enter opens",
@@ -273,7 +272,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Fixes => "Changes tried so far: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Actions and settings: type a name",
-        ListKind::Session => &format!("Session of {client}: Enter changes, Esc closes"),
     };
     title.to_owned()
 }

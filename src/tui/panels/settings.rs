@@ -8,9 +8,11 @@
 
 mod meaning;
 
+use std::ops::Range;
+
 use laggard_live::Snapshot;
-use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel};
-use laggard_support::text::capitalize;
+use laggard_sim::{SimDuration, action::ConsistencyLevel};
+use laggard_support::text::{capitalize, clip};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -22,26 +24,29 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Rect,
     },
-    text::{Line, Span},
-    widgets::{Paragraph, Widget},
+    text::Line,
+    widgets::{Paragraph, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
 use crate::tui::{
-    settings::{DesignSetting, Restart, SettingId, SettingState, TurnDirection},
-    state::{SettingRow, SettingsState, Ui},
+    settings::SettingId,
+    state::{RowChoice, SettingRow, SettingsLayout, Ui},
 };
 
 /// The number of settings that are shown at once.
 const VISIBLE_ROWS: u16 = 8;
-const NAME_WIDTH: usize = 16;
+const NAME_WIDTH: usize = 20;
+/// In a narrow table, the few longer names push their values to the right.
+const NARROW_NAME_WIDTH: usize = 16;
 /// The maximum width of the table. In a wider table, a note would be too far from its setting.
 const MAX_TABLE_WIDTH: u16 = 84;
+const MAX_CLIENT_WIDTH: usize = 10;
 /// Below this width the rows have no notes.
 const MIN_WIDTH_FOR_NOTES: u16 = 70;
 /// A row shows at most this many values at once.
-const MAX_CHOICES: usize = 6;
+const MAX_CHOICES: usize = 12;
 /// The latency's slider is logarithmic, from 1 ms to 10 s. These are the five steps of its first
 /// decade, in microseconds.
 const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
@@ -50,9 +55,7 @@ const TRACK_DECADES: u32 = 4;
 /// The panel that `K` opens.
 pub(crate) struct SettingsPanel<'a> {
     snapshot: &'a Snapshot,
-    state: SettingsState,
-    /// A local consistency level counts the replicas in the zone of this coordinator.
-    coordinator: NodeId,
+    ui: &'a Ui,
     styles: Styles<'a>,
 }
 
@@ -63,21 +66,26 @@ enum Focus {
     Other,
 }
 
-/// The values of a setting from left to right.
-struct Choices {
-    labels: Vec<String>,
-    /// The value that the run has.
-    current: String,
-    /// The value that the arrow keys are on, if the row is chosen.
-    marked: Option<String>,
+/// A row, divided into its parts.
+struct RowParts {
+    row: SettingRow,
+    focus: Focus,
+    name: String,
+    note: String,
+    /// The columns for the mark and the name.
+    indent: u16,
+    /// The columns for the values.
+    width: u16,
+    choices: Vec<RowChoice>,
+    /// The choices on each line. Only the chosen row has several lines.
+    lines: Vec<Range<usize>>,
 }
 
 impl<'a> SettingsPanel<'a> {
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
         Self {
             snapshot,
-            state: ui.settings,
-            coordinator: ui.selection.replica,
+            ui,
             styles: ui.styles(),
         }
     }
@@ -88,82 +96,106 @@ impl<'a> SettingsPanel<'a> {
         VISIBLE_ROWS + 2 + meaning_height(width)
     }
 
-    /// Draws the name of a setting, its value, and a note at the right end if there is room.
-    fn render_row(&self, row: SettingRow, focus: Focus, area: Rect, buffer: &mut Buffer) {
-        let note = match row {
-            _ if area.width < MIN_WIDTH_FOR_NOTES => String::new(),
-            SettingRow::Live(setting) => self.live_note(setting),
-            SettingRow::Design(setting) => match setting.obstacle(self.snapshot) {
-                Some(_) => "join and leave".to_owned(),
-                None => "new run".to_owned(),
-            },
+    fn parts(&self, row: SettingRow, focus: Focus, table: Rect) -> RowParts {
+        let is_narrow = table.width < MIN_WIDTH_FOR_NOTES;
+        let name = row_name(row);
+        let name_width = if is_narrow {
+            NARROW_NAME_WIDTH.max(name.width() + 1)
+        } else {
+            NAME_WIDTH
         };
-        let widths = [MARK.width(), NAME_WIDTH, note.width()].map(|width| Length(cells(width)));
-        let [mark, name, value, end] =
-            Layout::horizontal([widths[0], widths[1], Fill(1), widths[2]]).areas(area);
-        let (name_role, note_role) = match focus {
+        let note = if is_narrow {
+            String::new()
+        } else {
+            self.note(row)
+        };
+        let indent = cells(MARK.width() + name_width);
+        let note = if note.is_empty() {
+            note
+        } else {
+            format!("  {note}")
+        };
+        let width = table.width.saturating_sub(indent + cells(note.width()));
+
+        let choices = match row {
+            SettingRow::Live(SettingId::Latency) => Vec::new(),
+            _ => self
+                .ui
+                .settings
+                .choices(row, &self.ui.selection, self.snapshot),
+        };
+        let mut lines = wrap_choices(&choices, width);
+        if focus == Focus::Other || choices.len() > MAX_CHOICES || lines.len() > table.height.into()
+        {
+            lines = vec![choices_around_current(&choices, width)];
+        }
+        RowParts {
+            row,
+            focus,
+            name,
+            note,
+            indent,
+            width,
+            choices,
+            lines,
+        }
+    }
+
+    /// Draws the name of a setting, its values, and a note at the right end.
+    fn render_row(
+        &self,
+        parts: &RowParts,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut SettingsLayout,
+    ) {
+        let [start, values, end] =
+            Layout::horizontal([Length(parts.indent), Length(parts.width), Fill(1)]).areas(area);
+        let [mark, name] = Layout::horizontal([Length(cells(MARK.width())), Fill(1)]).areas(start);
+        let (name_role, note_role) = match parts.focus {
             Focus::Chosen => (ColourRole::Title, ColourRole::Text),
             Focus::Other => (ColourRole::Text, ColourRole::Dim),
         };
-        if focus == Focus::Chosen {
+        if parts.focus == Focus::Chosen {
             self.styles
                 .span(MARK, ColourRole::Accent)
                 .render(mark, buffer);
         }
         self.styles
-            .span(row_name(row), name_role)
+            .span(&parts.name, name_role)
             .render(name, buffer);
-        let line = match row {
-            SettingRow::Design(setting) => {
-                self.design_value(setting, focus, value.width.saturating_sub(2))
-            }
+        self.styles.span(&parts.note, note_role).render(end, buffer);
+        layout.rows.push((area, parts.row));
+
+        if parts.row == SettingRow::Live(SettingId::Latency) {
             // Without its note, the slider would have no figure beside it.
-            SettingRow::Live(SettingId::Latency) if note.is_empty() => self.latency(focus, 0),
-            SettingRow::Live(SettingId::Latency) => self.latency(focus, value.width),
-            SettingRow::Live(setting) => match setting.state(self.snapshot) {
-                Ok(state) => self.live_value(&state, focus, value.width),
-                Err(_) => Line::default(),
-            },
-        };
-        line.render(value, buffer);
-        self.styles.span(note, note_role).render(end, buffer);
-    }
-
-    fn design_value(&self, setting: DesignSetting, focus: Focus, width: u16) -> Line<'static> {
-        let current = SettingRow::Design(setting).current_value(self.snapshot);
-        let current = current.unwrap_or_default();
-        let values = setting.choices(self.snapshot).into_iter();
-        let choices = Choices {
-            labels: values.map(Restart::label).collect(),
-            marked: (focus == Focus::Chosen).then(|| current.clone()),
-            current,
-        };
-        self.choices(&choices, width)
-    }
-
-    fn live_value(&self, state: &SettingState, focus: Focus, width: u16) -> Line<'static> {
-        let is_chosen = focus == Focus::Chosen;
-        if state.choices.contains(&state.value) {
-            let choices = Choices {
-                labels: state.choices.clone(),
-                current: state.value.clone(),
-                marked: is_chosen.then(|| state.value.clone()),
+            let width = if parts.note.is_empty() {
+                0
+            } else {
+                values.width
             };
-            return self.choices(&choices, width);
+            return self.latency(parts.focus, width).render(values, buffer);
         }
-        let arrow = |direction, sign: &str| match state.command_for(direction) {
-            Some(_) if is_chosen => self.styles.span(sign, ColourRole::Accent),
-            _ => Span::raw(" "),
-        };
-        let role = match focus {
-            Focus::Chosen => ColourRole::Selected,
-            Focus::Other => ColourRole::Title,
-        };
-        Line::from(vec![
-            arrow(TurnDirection::Down, "◄"),
-            self.styles.span(&state.value, role),
-            arrow(TurnDirection::Up, " ►"),
-        ])
+        for (range, area) in parts.lines.iter().zip(values.rows()) {
+            self.choice_line(parts, range, area, layout)
+                .render(area, buffer);
+        }
+    }
+
+    fn note(&self, row: SettingRow) -> String {
+        match row {
+            SettingRow::Live(setting) => self.live_note(setting),
+            SettingRow::Design(setting) => match setting.obstacle(self.snapshot) {
+                Some(_) => "join and leave".to_owned(),
+                None => "new run".to_owned(),
+            },
+            SettingRow::Client(_) => clip(
+                &self.snapshot.client_name(self.ui.selection.client),
+                MAX_CLIENT_WIDTH,
+                "…",
+            ),
+            SettingRow::Target => String::new(),
+        }
     }
 
     fn live_note(&self, setting: SettingId) -> String {
@@ -183,47 +215,44 @@ impl<'a> SettingsPanel<'a> {
             return String::new();
         }
         let settings = &self.snapshot.view.settings;
-        let needed = settings.block_for(level, self.snapshot.zone_of(self.coordinator));
+        let needed = settings.block_for(level, self.snapshot.zone_of(self.ui.selection.replica));
         format!("waits for {} of {}", needed.count, settings.copies)
     }
 
-    /// Returns as many values around the marked one as fit `width`. The current one has brackets.
-    fn choices(&self, choices: &Choices, width: u16) -> Line<'static> {
-        let labels = &choices.labels;
-        let centre = choices.marked.as_ref().unwrap_or(&choices.current);
-        let centre = labels.iter().position(|label| label == centre).unwrap_or(0);
-
-        let mut first = centre;
-        let mut end = labels.len().min(centre + 1);
-        for _ in 0..MAX_CHOICES {
-            if end < labels.len() && choices_fit(labels, first, end + 1, width) {
-                end += 1;
-            }
-            if first > 0 && choices_fit(labels, first - 1, end, width) {
-                first -= 1;
-            }
-        }
-
+    /// Returns the choices of one line, and notes where they are. The current one has brackets.
+    fn choice_line(
+        &self,
+        parts: &RowParts,
+        range: &Range<usize>,
+        area: Rect,
+        layout: &mut SettingsLayout,
+    ) -> Line<'static> {
+        let is_only_line = parts.lines.len() == 1;
         let mut line = Line::default();
-        if first > 0 {
-            line.push_span(self.styles.span("… ", ColourRole::Dim));
+        if is_only_line && range.start > 0 {
+            line.push_span(self.styles.span("…", ColourRole::Dim));
         }
-        for label in &labels[first..end] {
-            let (text, role) = if *label == choices.current {
-                (format!("[{label}]"), ColourRole::Title)
-            } else {
-                (format!(" {label} "), ColourRole::Dim)
+        let choices = &parts.choices[range.clone()];
+        for (index, RowChoice { label, change }) in choices.iter().enumerate() {
+            if index > 0 {
+                line.push_span(self.styles.span(separator(choices), ColourRole::Dim));
+            }
+            let (text, role) = match (change, parts.focus) {
+                (None, Focus::Chosen) => (format!("[{label}]"), ColourRole::Selected),
+                (None, Focus::Other) => (format!("[{label}]"), ColourRole::Title),
+                (Some(_), _) => (format!(" {label} "), ColourRole::Dim),
             };
-            let is_marked = choices.marked.as_ref() == Some(label);
-            let role = if is_marked {
-                ColourRole::Selected
-            } else {
-                role
+            let place = Rect {
+                x: area.x + cells(line.width()),
+                width: cells(text.width()),
+                ..area
             };
+            layout
+                .choices
+                .push((place.intersection(area), label.clone()));
             line.push_span(self.styles.span(text, role));
-            line.push_span(" ");
         }
-        if end < labels.len() {
+        if is_only_line && range.end < parts.choices.len() {
             line.push_span(self.styles.span("…", ColourRole::Dim));
         }
         line
@@ -257,18 +286,42 @@ impl<'a> SettingsPanel<'a> {
     }
 
     /// Draws the rows around the chosen one. Returns a note on those that have no room.
-    fn render_table(&self, rows: &[SettingRow], area: Rect, buffer: &mut Buffer) -> String {
+    fn render_table(
+        &self,
+        rows: &[SettingRow],
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut SettingsLayout,
+    ) -> String {
         let [area] = Layout::horizontal([Length(MAX_TABLE_WIDTH)]).areas(area);
-        let chosen = self.state.index_in(rows);
-        let height = usize::from(area.height.max(1));
-        let first = (chosen + 1).saturating_sub(height);
-        for ((index, row), line) in rows.iter().enumerate().skip(first).zip(area.rows()) {
+        let chosen = self.ui.settings.index_in(rows);
+        let extra_lines = self.parts(rows[chosen], Focus::Chosen, area).lines.len() - 1;
+        let height = usize::from(area.height).saturating_sub(extra_lines).max(1);
+        let mut first = self.ui.frame.settings.first;
+        // After a jump, the rows that follow the chosen one come into view.
+        if chosen > first + usize::from(area.height) {
+            first = chosen;
+        }
+        first = first
+            .clamp((chosen + 1).saturating_sub(height), chosen)
+            .min(rows.len().saturating_sub(height));
+        layout.first = first;
+
+        let mut y = area.y;
+        for (index, row) in rows.iter().enumerate().skip(first).take(height) {
             let focus = if index == chosen {
                 Focus::Chosen
             } else {
                 Focus::Other
             };
-            self.render_row(*row, focus, line, buffer);
+            let parts = self.parts(*row, focus, area);
+            let place = Rect {
+                y,
+                height: cells(parts.lines.len()),
+                ..area
+            };
+            self.render_row(&parts, place.intersection(area), buffer, layout);
+            y = place.bottom();
         }
         match rows.len().saturating_sub(first + height) {
             0 if first == 0 => String::new(),
@@ -279,7 +332,7 @@ impl<'a> SettingsPanel<'a> {
 
     /// Explains a setting. The first sentence is bold, and the others are drawn if they fit.
     fn render_meaning(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
-        let sentences = meaning::sentences(row, self.coordinator, self.snapshot);
+        let sentences = meaning::sentences(row, self.ui, self.snapshot);
         let mut lines = Vec::new();
         let mut role = ColourRole::Title;
         for sentence in sentences {
@@ -293,24 +346,60 @@ impl<'a> SettingsPanel<'a> {
     }
 }
 
-/// Returns true if the labels from `first` up to `end` fit into `width` columns.
-fn choices_fit(labels: &[String], first: usize, end: usize, width: u16) -> bool {
-    let mut needed: usize = labels[first..end]
+/// Returns the sign between two choices. Spaces alone would not keep whole phrases apart.
+fn separator(choices: &[RowChoice]) -> &'static str {
+    let has_phrases = choices
         .iter()
-        .map(|label| label.width() + 3)
-        .sum();
-    // An ellipsis stands for the values that are left out on either side.
-    if first > 0 {
-        needed += 2;
-    }
-    if end < labels.len() {
-        needed += 2;
-    }
-    end - first <= MAX_CHOICES && needed <= usize::from(width) + 1
+        .any(|choice| choice.label.contains(',') || choice.label.matches(' ').count() > 1);
+    if has_phrases { "·" } else { "" }
 }
 
-impl Widget for SettingsPanel<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
+fn choices_width(choices: &[RowChoice]) -> usize {
+    let labels: usize = choices.iter().map(|choice| choice.label.width() + 2).sum();
+    labels + separator(choices).width() * choices.len().saturating_sub(1)
+}
+
+/// Divides the choices into at least one line of `width` columns.
+fn wrap_choices(choices: &[RowChoice], width: u16) -> Vec<Range<usize>> {
+    let mut lines = Vec::new();
+    let mut start = 0;
+    for index in 1..choices.len().min(MAX_CHOICES) {
+        if choices_width(&choices[start..=index]) > width.into() {
+            lines.push(start..index);
+            start = index;
+        }
+    }
+    lines.push(start..choices.len());
+    lines
+}
+
+/// Returns as many choices around the current one as fit into `width` columns.
+fn choices_around_current(choices: &[RowChoice], width: u16) -> Range<usize> {
+    let fits = |range: Range<usize>| {
+        // An ellipsis stands for the values that are left out on either side.
+        let ellipses = usize::from(range.start > 0) + 2 * usize::from(range.end < choices.len());
+        range.len() <= MAX_CHOICES && choices_width(&choices[range]) + ellipses <= width.into()
+    };
+    let mut start = choices
+        .iter()
+        .position(|choice| choice.change.is_none())
+        .unwrap_or(0);
+    let mut end = choices.len().min(start + 1);
+    for _ in 0..MAX_CHOICES {
+        if end < choices.len() && fits(start..end + 1) {
+            end += 1;
+        }
+        if start > 0 && fits(start - 1..end) {
+            start -= 1;
+        }
+    }
+    start..end
+}
+
+impl StatefulWidget for SettingsPanel<'_> {
+    type State = SettingsLayout;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, layout: &mut SettingsLayout) {
         let rows = SettingRow::all(self.snapshot);
         let [rule, table, _, meaning] = Layout::vertical([
             Length(1),
@@ -319,9 +408,9 @@ impl Widget for SettingsPanel<'_> {
             Length(meaning_height(area.width).min(area.height / 3)),
         ])
         .areas(area);
-        let more = self.render_table(&rows, table, buffer);
+        let more = self.render_table(&rows, table, buffer, layout);
         titled_rule("Settings", &more, area.width, self.styles).render(rule, buffer);
-        if let Some(row) = rows.get(self.state.index_in(&rows)) {
+        if let Some(row) = rows.get(self.ui.settings.index_in(&rows)) {
             self.render_meaning(*row, meaning, buffer);
         }
     }

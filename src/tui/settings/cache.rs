@@ -71,19 +71,23 @@ pub(super) fn strategy(snapshot: &Snapshot) -> SettingState {
     choices.extend(others.map(Choice::Strategy));
 
     let now = current(policy);
-    let (value, meaning) = match now {
+    let words = |choice| match choice {
         Choice::Off => (
             "off",
             "a cache answers repeated reads without asking the store",
         ),
         Choice::Strategy(strategy) => (strategy.name(), cache_strategy_meaning(strategy)),
-        Choice::Other => ("as in the preset", "the preset combines several strategies"),
+        Choice::Other => ("combined", "the preset combines several strategies"),
     };
     if now == Choice::Other {
         choices.insert(1, now);
     }
     let set = |choice| command_for(choice, snapshot);
-    SettingState::choices(Setting::Rule((value, meaning.into())), &choices, now, set)
+    let setting = |choice| {
+        let (value, meaning) = words(choice);
+        Setting::Rule((value, meaning.into()))
+    };
+    SettingState::choices(setting, &choices, now, set)
 }
 
 fn command_for(choice: Choice, snapshot: &Snapshot) -> Command {
@@ -105,7 +109,7 @@ pub(super) fn ttl(snapshot: &Snapshot) -> SettingResult {
     let set = |ttl| set_ttl((ttl != SimDuration::ZERO).then_some(ttl));
     let now = ttl.unwrap_or_default();
     Ok(SettingState::steps(
-        Setting::CacheTtl(ttl),
+        |ttl| Setting::CacheTtl((ttl != SimDuration::ZERO).then_some(ttl)),
         &steps,
         now,
         set,

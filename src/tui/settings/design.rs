@@ -1,17 +1,20 @@
 //! The settings that make up the design of a cluster. A running simulation cannot change them, so
 //! another value begins a new run.
 
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, sentences::setting_meaning};
 use laggard_sim::{
     action::{FailoverMode, Protocol},
     data::{ConflictResolution, ValueKind},
     protocol::program::NotForPrograms,
     scenario::Scenario,
 };
-use laggard_support::text::pluralize;
+use laggard_support::text::{capitalize, pluralize};
 use thiserror::Error;
 
-use super::ValueError;
+use super::{
+    ValueError,
+    rules::{Rule, RuleKind},
+};
 
 /// The largest number of replicas that the settings panel offers.
 pub(crate) const MAX_REPLICAS: usize = 1_000;
@@ -25,6 +28,7 @@ pub(crate) enum DesignSetting {
     Conflicts,
     Zones,
     Failover,
+    Rule(RuleKind),
 }
 
 /// A value of a [`DesignSetting`], with which a new run can begin.
@@ -36,6 +40,7 @@ pub(crate) enum Restart {
     /// A cluster whose preset names no zones has one.
     Zones(usize),
     Failover(Failover),
+    Rule(Rule),
 }
 
 /// Who replaces a primary that has failed.
@@ -89,6 +94,8 @@ pub(crate) enum RestartObstacle {
     OtherKey,
     #[error("only a primary fails over; :primary begins a run with one")]
     NoPrimary,
+    #[error("this kind of replication has no such setting")]
+    OtherReplication,
     #[error(transparent)]
     Program(NotForPrograms),
 }
@@ -128,6 +135,7 @@ impl Design {
             Restart::Conflicts(rule) => self.conflicts = rule,
             Restart::Zones(count) => self.zones = count,
             Restart::Failover(failover) => self.failover = failover,
+            Restart::Rule(_) => {}
         }
         let rules = self.replication.conflict_rules();
         if !rules.contains(&self.conflicts) {
@@ -144,14 +152,6 @@ pub(super) fn opened_preset(snapshot: &Snapshot) -> &Scenario {
 }
 
 impl DesignSetting {
-    pub(crate) const ALL: [Self; 5] = [
-        Self::Replicas,
-        Self::Replication,
-        Self::Conflicts,
-        Self::Zones,
-        Self::Failover,
-    ];
-
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Replicas => "replicas",
@@ -159,6 +159,7 @@ impl DesignSetting {
             Self::Conflicts => "conflict rule",
             Self::Zones => "zones",
             Self::Failover => "failover",
+            Self::Rule(kind) => kind.name(),
         }
     }
 
@@ -170,6 +171,7 @@ impl DesignSetting {
             Self::Conflicts => Restart::Conflicts(design.conflicts),
             Self::Zones => Restart::Zones(design.zones),
             Self::Failover => Restart::Failover(design.failover),
+            Self::Rule(kind) => Restart::Rule(kind.or_default(&snapshot.scenario.settings)),
         }
     }
 
@@ -185,7 +187,14 @@ impl DesignSetting {
                 let rules = Design::of(&snapshot.scenario).replication.conflict_rules();
                 rules.iter().copied().map(Restart::Conflicts).collect()
             }
-            Self::Zones => (1..=MAX_ZONES).map(Restart::Zones).collect(),
+            Self::Zones => {
+                let most = MAX_ZONES.min(snapshot.scenario.replicas.len());
+                (1..=most).map(Restart::Zones).collect()
+            }
+            Self::Rule(kind) => {
+                let rules = kind.choices(&opened_preset(snapshot).settings);
+                rules.into_iter().map(Restart::Rule).collect()
+            }
             Self::Failover => [Failover::ByHand, Failover::Automatic]
                 .map(Restart::Failover)
                 .into(),
@@ -209,7 +218,9 @@ impl DesignSetting {
         match self {
             Self::Replicas => None,
             Self::Replication => Some(NotForPrograms::OtherProtocol),
-            Self::Failover | Self::Conflicts | Self::Zones => Some(NotForPrograms::Setting),
+            Self::Failover | Self::Conflicts | Self::Zones | Self::Rule(_) => {
+                Some(NotForPrograms::Setting)
+            }
         }
     }
 
@@ -244,6 +255,9 @@ impl DesignSetting {
                 Some(RestartObstacle::System)
             }
             Self::Conflicts if shows_other_kind => Some(RestartObstacle::OtherKey),
+            Self::Rule(kind) if kind.of(settings).is_none() => {
+                Some(RestartObstacle::OtherReplication)
+            }
             _ => None,
         }
     }
@@ -257,6 +271,7 @@ impl Restart {
             Self::Conflicts(_) => DesignSetting::Conflicts,
             Self::Zones(_) => DesignSetting::Zones,
             Self::Failover(_) => DesignSetting::Failover,
+            Self::Rule(rule) => DesignSetting::Rule(rule.into()),
         }
     }
 
@@ -276,6 +291,7 @@ impl Restart {
             Self::Conflicts(rule) => rule.name().into(),
             Self::Failover(Failover::ByHand) => "by hand".into(),
             Self::Failover(Failover::Automatic) => "automatic".into(),
+            Self::Rule(rule) => rule.label(),
         }
     }
 
@@ -287,6 +303,7 @@ impl Restart {
             Self::Replication(Replication::Leaderless) => "no leader".into(),
             Self::Failover(Failover::ByHand) => "failover by hand".into(),
             Self::Failover(Failover::Automatic) => "automatic failover".into(),
+            Self::Rule(rule) => format!("\"{}: {}\"", self.setting().name(), rule.label()),
             Self::Replication(_) | Self::Conflicts(ConflictRule::Counter | ConflictRule::Set) => {
                 format!("a {}", self.label())
             }
@@ -295,8 +312,9 @@ impl Restart {
     }
 
     /// Returns one sentence on what the value means.
-    pub(crate) fn meaning(self) -> &'static str {
-        match self {
+    pub(crate) fn meaning(self) -> String {
+        let sentence = match self {
+            Self::Rule(rule) => return capitalize(&setting_meaning(rule.words())) + ".",
             Self::Replicas(_) => "A replica is a machine that can hold a copy of the data.",
             Self::Zones(1) => "All replicas are in one zone, which is a data centre.",
             Self::Zones(_) => "Links within a zone are fast, and links between zones are slow.",
@@ -316,7 +334,8 @@ impl Restart {
             Self::Failover(Failover::Automatic) => {
                 "If the primary falls silent, a vote replaces it. That needs a majority."
             }
-        }
+        };
+        sentence.to_owned()
     }
 }
 

@@ -31,7 +31,7 @@ pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
         leaderless(snapshot)?;
         return Err(MissingSetting::NoLeader);
     };
-    let setting = Setting::Rule((now.name(), option_meaning(now.into()).into()));
+    let setting = |value: R| Setting::Rule((value.name(), option_meaning(value.into()).into()));
     let set = |value: R| Command::Set(SettingChange::Protocol(value.into()));
     Ok(SettingState::choices(setting, R::ALL, now, set))
 }
@@ -44,8 +44,8 @@ pub(crate) struct SettingState {
     pub(crate) meaning: String,
     /// The commands that set another value: every named choice from left to right, or the next values below and above.
     pub(crate) alternatives: Vec<Command>,
-    /// The names of all values from left to right, for the settings that show them in a row.
-    pub(crate) choices: Vec<String>,
+    /// The values from left to right, each with its command. The present value has none.
+    pub(crate) choices: Vec<(String, Option<Command>)>,
     /// The command for the next lower value, or `None` at the bottom of the scale.
     down: Option<Command>,
     /// The command for the next higher value, or `None` at the top of the scale.
@@ -76,16 +76,42 @@ impl SettingState {
         }
     }
 
-    /// Adds the names of all values.
-    pub(super) fn with_choices(self, choices: impl IntoIterator<Item = String>) -> Self {
-        Self {
-            choices: choices.into_iter().collect(),
-            ..self
+    /// Lists `values`. The present value goes to the index `place` if it is not among them.
+    fn listing<T: Copy>(
+        mut self,
+        values: &[T],
+        place: usize,
+        setting: impl Fn(T) -> Setting,
+        set: impl Fn(T) -> Command,
+    ) -> Self {
+        for value in values {
+            let label = setting(*value).value();
+            let command = (label != self.value).then(|| set(*value));
+            self.choices.push((label, command));
         }
+        if self.choices.iter().all(|(_, command)| command.is_some()) {
+            self.choices.insert(place, (self.value.clone(), None));
+        }
+        self
+    }
+
+    /// Shows `mixed` in place of the present value, which only some links or servers have.
+    pub(super) fn mixed(mut self, mixed: Setting, for_all: Command) -> Self {
+        self.value = mixed.value();
+        self.meaning = setting_meaning(mixed);
+        if let Some(index) = self
+            .choices
+            .iter()
+            .position(|(_, command)| command.is_none())
+        {
+            self.choices[index].1 = Some(for_all);
+            self.choices.insert(index + 1, (self.value.clone(), None));
+        }
+        self
     }
 
     /// Returns a state with the given commands for the next lower and the next higher value.
-    pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
+    fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
         let alternatives = down.iter().chain(&up).cloned().collect();
         Self {
             value: setting.value(),
@@ -100,7 +126,7 @@ impl SettingState {
 
     /// Returns the state of a setting that has named `choices`, listed from left to right.
     pub(super) fn choices<T: PartialEq + Copy>(
-        setting: Setting,
+        setting: impl Fn(T) -> Setting,
         choices: &[T],
         now: T,
         set: impl Fn(T) -> Command,
@@ -117,13 +143,14 @@ impl SettingState {
         Self {
             alternatives: others.map(command).collect(),
             wrap: first.map(command),
-            ..Self::turning(setting, previous.map(command), next.map(command))
+            ..Self::turning(setting(now), previous.map(command), next.map(command))
         }
+        .listing(choices, 0, setting, set)
     }
 
     /// Returns the state of a setting on a scale of ascending `steps`. `now` may lie between two steps.
     pub(super) fn steps<T: PartialOrd + Copy>(
-        setting: Setting,
+        setting: impl Fn(T) -> Setting,
         steps: &[T],
         now: T,
         set: impl Fn(T) -> Command,
@@ -135,8 +162,14 @@ impl SettingState {
         let command = |step: &T| set(*step);
         Self {
             wrap: lowest.map(command),
-            ..Self::turning(setting, lower.map(command), higher.map(command))
+            ..Self::turning(setting(now), lower.map(command), higher.map(command))
         }
+        .listing(
+            steps,
+            steps.partition_point(|step| *step < now),
+            setting,
+            set,
+        )
     }
 }
 

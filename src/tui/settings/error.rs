@@ -37,6 +37,8 @@ pub(crate) enum MissingSetting {
     LocalCommits,
     #[error("there is no cache")]
     CacheOff,
+    #[error("there is no such client")]
+    NoClient,
     /// A user's program is the protocol. Lists leave such a setting out.
     #[error(transparent)]
     Program(NotForPrograms),

@@ -64,9 +64,8 @@ impl Awaited {
     }
 
     fn state(self, choices: &[Self], set: impl Fn(Self) -> SettingChange) -> SettingState {
-        let setting = Setting::Rule((self.label(), self.meaning().into()));
+        let setting = |choice: Self| Setting::Rule((choice.label(), choice.meaning().into()));
         SettingState::choices(setting, choices, self, |choice| Command::Set(set(choice)))
-            .with_choices(choices.iter().map(|choice| choice.label().to_owned()))
     }
 }
 

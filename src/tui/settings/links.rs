@@ -73,7 +73,7 @@ pub(crate) fn parse_probability(text: &str) -> Result<Probability, ValueError> {
 pub(super) fn latency(snapshot: &Snapshot) -> SettingState {
     let current = snapshot.view.latency_percent;
     SettingState::steps(
-        Setting::Latency(current, snapshot.view.links.delay),
+        |percent| Setting::Latency(percent, snapshot.view.links.delay),
         &LATENCY_STEPS,
         current,
         |percent| Command::Set(SettingChange::LatencyPercent(percent)),
@@ -82,36 +82,33 @@ pub(super) fn latency(snapshot: &Snapshot) -> SettingState {
 
 pub(super) fn loss(snapshot: &Snapshot) -> SettingState {
     let current = snapshot.view.links.loss;
-    probability_state(Setting::Loss(current), current, LinkChange::Loss)
+    probability_state(Setting::Loss, current, LinkChange::Loss)
 }
 
 pub(super) fn duplication(snapshot: &Snapshot) -> SettingState {
     let current = snapshot.view.links.duplicate;
-    probability_state(
-        Setting::Duplication(current),
-        current,
-        LinkChange::Duplicate,
-    )
+    probability_state(Setting::Duplication, current, LinkChange::Duplicate)
 }
 
 fn probability_state(
-    setting: Setting,
+    setting: fn(Option<Probability>) -> Setting,
     current: Option<Probability>,
     change: fn(Probability) -> LinkChange,
 ) -> SettingState {
     let steps = [0, 1, 2, 5, 10, 20, 30, 50, 80, 100].map(Probability::percent);
-    SettingState::steps(
-        setting,
-        &steps,
-        current.unwrap_or(Probability::NEVER),
-        |share| set_all_links(change(share)),
-    )
+    let now = current.unwrap_or(Probability::NEVER);
+    let set = |share| set_all_links(change(share));
+    let state = SettingState::steps(|share| setting(Some(share)), &steps, now, set);
+    match current {
+        Some(_) => state,
+        None => state.mixed(setting(None), set(now)),
+    }
 }
 
 pub(super) fn order(snapshot: &Snapshot) -> SettingState {
     let current = snapshot.view.links.order;
     let choices = [Some(DeliveryOrder::Fifo), Some(DeliveryOrder::Unordered)];
-    SettingState::choices(Setting::Order(current), &choices, current, |order| {
+    SettingState::choices(Setting::Order, &choices, current, |order| {
         set_all_links(LinkChange::Order(order.unwrap_or(DeliveryOrder::Unordered)))
     })
 }

@@ -87,7 +87,7 @@ pub(super) fn hints(snapshot: &Snapshot) -> SettingResult {
     let now = window.map_or(SimDuration::ZERO, |window| window.max(SimDuration(1)));
     let set = |window| set_hint_window(window, snapshot);
     Ok(SettingState::steps(
-        Setting::Hints(window),
+        |window| Setting::Hints((window != SimDuration::ZERO).then_some(window)),
         &steps,
         now,
         set,
@@ -109,10 +109,14 @@ pub(super) fn hint_holder(snapshot: &Snapshot) -> SettingResult {
     let rules = leaderless(snapshot)?
         .hints()
         .ok_or(MissingSetting::HintsOff)?;
-    let setting = Setting::HintsAt(rules.holder);
     let choices = [HintHolder::Coordinator, HintHolder::Next];
     let set = |holder| set_hints(Some(HintRules { holder, ..rules }));
-    Ok(SettingState::choices(setting, &choices, rules.holder, set))
+    Ok(SettingState::choices(
+        Setting::HintsAt,
+        &choices,
+        rules.holder,
+        set,
+    ))
 }
 
 /// Returns the state of the anti-entropy period. Its scale goes from "off" to the shortest period.
@@ -131,7 +135,9 @@ pub(super) fn anti_entropy(snapshot: &Snapshot) -> SettingResult {
 
     let rules = settings.anti_entropy;
     let now = rules.map(|rules| Reverse(rules.every));
-    let setting = Setting::AntiEntropy(rules.map(|rules| (rules.every, rules.fan_out)));
+    let fan_out = default_anti_entropy(snapshot).fan_out;
+    let setting =
+        |step: Option<_>| Setting::AntiEntropy(step.map(|Reverse(every)| (every, fan_out)));
     let set = |step: Option<Reverse<SimDuration>>| {
         set_anti_entropy(step.map(|Reverse(every)| AntiEntropy {
             every,
@@ -148,36 +154,48 @@ fn anti_entropy_rules(snapshot: &Snapshot) -> Result<AntiEntropy, MissingSetting
 
 pub(super) fn style(snapshot: &Snapshot) -> SettingResult {
     let rules = anti_entropy_rules(snapshot)?;
-    let setting = Setting::Gossip(rules.style);
     let choices = [
         AntiEntropyMode::Push,
         AntiEntropyMode::Pull,
         AntiEntropyMode::PushPull,
     ];
     let set = |style| set_anti_entropy(Some(AntiEntropy { style, ..rules }));
-    Ok(SettingState::choices(setting, &choices, rules.style, set))
+    Ok(SettingState::choices(
+        Setting::Gossip,
+        &choices,
+        rules.style,
+        set,
+    ))
 }
 
 pub(super) fn fan_out(snapshot: &Snapshot) -> SettingResult {
     let rules = anti_entropy_rules(snapshot)?;
-    let setting = Setting::FanOut(rules.fan_out);
     let others =
         u16::try_from(staying_replicas(snapshot).len().saturating_sub(1)).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=others.min(8)).collect();
     let set = |fan_out| set_anti_entropy(Some(AntiEntropy { fan_out, ..rules }));
-    Ok(SettingState::steps(setting, &steps, rules.fan_out, set))
+    Ok(SettingState::steps(
+        Setting::FanOut,
+        &steps,
+        rules.fan_out,
+        set,
+    ))
 }
 
 pub(super) fn digest(snapshot: &Snapshot) -> SettingResult {
     let rules = anti_entropy_rules(snapshot)?;
-    let setting = Setting::Digest(rules.digest);
     let choices = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
     let set = |digest| set_anti_entropy(Some(AntiEntropy { digest, ..rules }));
-    Ok(SettingState::choices(setting, &choices, rules.digest, set))
+    Ok(SettingState::choices(
+        Setting::Digest,
+        &choices,
+        rules.digest,
+        set,
+    ))
 }
 
 /// Returns the policy of the primary, if the cluster has primaries and no regions.
-pub(super) fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, MissingSetting> {
+fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, MissingSetting> {
     let settings = &snapshot.view.settings;
     match settings.primary() {
         Some(policy) if policy.regions.is_some() => Err(MissingSetting::SetByRegion),
@@ -197,19 +215,14 @@ pub(super) fn min_replicas(snapshot: &Snapshot) -> SettingResult {
 
     let now = policy.min_replicas;
     let set = |count| Command::Set(SettingChange::MinReplicas(count));
-    Ok(SettingState::steps(
-        Setting::MinReplicas(now),
-        &steps,
-        now,
-        set,
-    ))
+    Ok(SettingState::steps(Setting::MinReplicas, &steps, now, set))
 }
 
 pub(super) fn max_lag(snapshot: &Snapshot) -> SettingResult {
     let now = single_primary(snapshot)?.max_lag;
     let steps = [1, 2, 5, 10, 30, 60].map(SimDuration::secs);
     let set = |lag| Command::Set(SettingChange::MaxLag(lag));
-    Ok(SettingState::steps(Setting::MaxLag(now), &steps, now, set))
+    Ok(SettingState::steps(Setting::MaxLag, &steps, now, set))
 }
 
 /// Returns the state of a protocol option that only a cluster with a primary has.

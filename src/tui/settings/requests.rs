@@ -123,35 +123,36 @@ pub(super) fn write_level(snapshot: &Snapshot) -> SettingResult {
     let now = settings.write_level;
     let levels = available_levels(settings, OperationKind::Write);
     let set = |level| Command::Set(SettingChange::WriteLevel(level));
-    let state = SettingState::choices(level_setting(now, snapshot), &levels, now, set);
-    Ok(state.with_choices(levels.into_iter().map(level_name)))
+    Ok(SettingState::choices(
+        |level| level_setting(level, snapshot),
+        &levels,
+        now,
+        set,
+    ))
 }
 
 pub(super) fn read_level(snapshot: &Snapshot) -> SettingResult {
     let settings = &snapshot.view.settings;
     let now = settings.read_level;
-    let setting = if let Some(level) = now.freshness() {
-        Setting::Freshness(level)
-    } else {
+    if now.freshness().is_none() {
         leaderless(snapshot)?;
-        level_setting(now, snapshot)
-    };
+    }
     let levels = available_levels(settings, OperationKind::Read);
     let set = |level| Command::Set(SettingChange::ReadLevel(level));
-    let state = SettingState::choices(setting, &levels, now, set);
-    Ok(state.with_choices(levels.into_iter().map(level_name)))
-}
-
-fn level_name(level: ConsistencyLevel) -> String {
-    match level.freshness() {
-        Some(freshness) => Setting::Freshness(freshness).value(),
-        None => level.to_string(),
-    }
+    Ok(SettingState::choices(
+        |level| level_setting(level, snapshot),
+        &levels,
+        now,
+        set,
+    ))
 }
 
 /// Describes a level by whether the quorums overlap, and by the predicted share of stale reads
 /// right after a write.
 fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
+    if let Some(freshness) = level.freshness() {
+        return Setting::Freshness(freshness);
+    }
     let overlap = overlap_text(&snapshot.view.settings, snapshot.zone_of(NodeId(0)));
     let forecast = snapshot.forecast();
     let stale = (*forecast)
@@ -174,28 +175,30 @@ pub(super) fn copies(snapshot: &Snapshot) -> SettingResult {
     let count = u16::try_from(staying_replicas(snapshot).len()).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=count).collect();
     let set = |copies| set_copies(ReplicationFactor::InAll(copies));
-    let setting = Setting::Copies(settings.copies, count);
-    let state = SettingState::steps(setting, &steps, settings.copies, set);
-    Ok(state.with_choices(steps.iter().map(u16::to_string)))
+    let setting = |copies| Setting::Copies(copies, count);
+    Ok(SettingState::steps(setting, &steps, settings.copies, set))
 }
 
 /// Returns the state of N for a cluster with zones. An arrow key changes N by one in every zone.
 fn copies_of_zones(snapshot: &Snapshot) -> SettingState {
     let topology = snapshot.scenario.topology();
     let names = topology.zones().iter().map(ToString::to_string);
-    let copies = snapshot.view.settings.per_zone.iter().copied();
-    SettingState::turning(
-        Setting::CopiesByZone(names.zip(copies).collect()),
-        change_copies_of_zones(snapshot, -1),
-        change_copies_of_zones(snapshot, 1),
+    let now = &snapshot.view.settings.per_zone;
+    let [fewer, more] = [-1, 1].map(|by| change_copies_of_zones(snapshot, by));
+    let choices: Vec<_> = fewer.iter().chain([now]).chain(&more).collect();
+    SettingState::choices(
+        |copies: &Vec<u16>| Setting::CopiesByZone(names.clone().zip(copies.clone()).collect()),
+        &choices,
+        now,
+        |copies| set_copies(ReplicationFactor::PerZone(copies.clone())),
     )
 }
 
-/// Returns the command that adds `by` copies to every zone, or `None` if no zone would change.
+/// Returns N for each zone after adding `by` copies, or `None` if no zone would change.
 ///
 /// A zone without copies is left unchanged. Every other zone keeps at least one copy, and at most
 /// one copy per replica.
-fn change_copies_of_zones(snapshot: &Snapshot, by: i16) -> Option<Command> {
+fn change_copies_of_zones(snapshot: &Snapshot, by: i16) -> Option<Vec<u16>> {
     let now = &snapshot.view.settings.per_zone;
     let mut next = now.clone();
     for (zone, copies) in next.iter_mut().enumerate() {
@@ -204,10 +207,7 @@ fn change_copies_of_zones(snapshot: &Snapshot, by: i16) -> Option<Command> {
             *copies = copies.saturating_add_signed(by).clamp(1, replicas);
         }
     }
-    if next == *now {
-        return None;
-    }
-    Some(set_copies(ReplicationFactor::PerZone(next)))
+    (next != *now).then_some(next)
 }
 
 fn set_copies(factor: ReplicationFactor) -> Command {
@@ -272,7 +272,7 @@ pub(super) fn timeout(snapshot: &Snapshot) -> SettingState {
     ]
     .map(SimDuration::millis);
     let now = snapshot.view.settings.timeout;
-    SettingState::steps(Setting::Timeout(now), &steps, now, |span| {
+    SettingState::steps(Setting::Timeout, &steps, now, |span| {
         Command::Set(SettingChange::Timeout(span))
     })
 }

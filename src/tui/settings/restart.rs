@@ -11,7 +11,7 @@ use laggard_live::{NewRun, Snapshot, is_replaced_by};
 use laggard_run::CommandSource;
 use laggard_sim::{
     NodeId, SimDuration, Simulation,
-    action::{Command, ReplicationFactor, SettingChange},
+    action::{Command, ReplicationFactor, SettingChange, WritePropagation},
     data,
     scenario::Scenario,
     units::{parse_duration, write_duration},
@@ -19,18 +19,26 @@ use laggard_sim::{
 use laggard_widgets::members::staying_replicas;
 use serde_json::json;
 use serde_yaml::{Value, to_value};
+use strum::VariantArray as _;
 use thiserror::Error;
 
 use super::{
+    client,
     design::{
         ConflictRule, Design, Failover, Replication, Restart, RestartObstacle, opened_preset,
     },
+    rules::{Rule, RuleKind},
     traffic,
 };
 
 /// Up to this many replicas, the links that the preset names keep their latency. In a larger
 /// cluster they would be holes in the wave of a write.
 const MAX_REPLICAS_WITH_NAMED_LATENCY: usize = 6;
+
+const GOSSIP: Restart = Restart::Rule(Rule::Propagation(WritePropagation::Gossip));
+
+/// The search for the smallest possible cluster ends at this number of replicas.
+const MAX_TRIED_SIZE: usize = 25;
 
 /// The silence after which an automatic failover begins.
 const FAILOVER_TIMEOUT: &str = "6s";
@@ -86,7 +94,10 @@ impl Restart {
             .into_iter()
             .chain(changed_settings(snapshot, &scenario))
             .partition(|change| self.keeps(change) && trial.apply(change, &mut Vec::new()).is_ok());
-        commands.extend(traffic::carry_over(snapshot, &trial));
+        let traffic = traffic::carry_over(snapshot, &trial).into_iter();
+        commands.extend(traffic.filter(|command| trial.apply(command, &mut Vec::new()).is_ok()));
+        let (sessions, lost_sessions) = client::carry_over(snapshot, &trial);
+        commands.extend(sessions);
 
         let mut change = self.describe();
         if matches!(self, Self::Failover(_))
@@ -94,7 +105,8 @@ impl Restart {
         {
             change += " and faster links";
         }
-        let dropped = self.dropped(&rejected, &scenario, snapshot);
+        let mut dropped = self.dropped(&rejected, &scenario, snapshot);
+        dropped.extend(lost_sessions);
         let confirmation = if dropped.is_empty() {
             format!("a new run with {change}; u goes back")
         } else {
@@ -110,10 +122,61 @@ impl Restart {
         Ok(RestartPlan { run, confirmation })
     }
 
+    /// Returns the smallest number of replicas with which a new run can begin. A preset may need
+    /// several, for example because it names them.
+    pub(crate) fn fewest_replicas(snapshot: &Snapshot) -> usize {
+        let most = snapshot.scenario.replicas.len().min(MAX_TRIED_SIZE);
+        (1..most)
+            .find(|count| Self::Replicas(*count).rewrite_preset(snapshot).is_ok())
+            .unwrap_or(most)
+    }
+
+    /// Returns the rules in which the new run would differ from the opened preset.
+    fn changed_rules(self, snapshot: &Snapshot) -> Vec<Rule> {
+        let first = &opened_preset(snapshot).settings;
+        let changed = |kind: &RuleKind| {
+            let rule = match self {
+                Self::Rule(rule) if RuleKind::from(rule) == *kind => rule,
+                _ => kind.of(&snapshot.scenario.settings)?,
+            };
+            (rule != kind.or_default(first)).then_some(rule)
+        };
+        RuleKind::VARIANTS.iter().filter_map(changed).collect()
+    }
+
+    /// Writes the changed rules that the `new` replication has into `preset`.
+    fn write_rules(
+        self,
+        preset: &mut Value,
+        new: Replication,
+        snapshot: &Snapshot,
+    ) -> serde_yaml::Result<()> {
+        let first = opened_preset(snapshot);
+        let mut rules = self.changed_rules(snapshot);
+        if new != Design::of(first).replication {
+            // This rule outlives the section in which the preset has it.
+            rules.insert(0, RuleKind::Durability.or_default(&first.settings));
+        }
+        for rule in rules {
+            let protocol = match (new, rule) {
+                (Replication::Primary, Rule::Durability(_) | Rule::FollowerWrites(_)) => "primary",
+                (Replication::Primary | Replication::Chain, _) | (_, Rule::FollowerWrites(_)) => {
+                    continue;
+                }
+                (Replication::Leaderless, _) => "leaderless",
+            };
+            rule.write_to(&mut preset["cluster"], protocol, &first.settings)?;
+        }
+        Ok(())
+    }
+
     /// Returns false for the levels of a cluster that gets a leader. They would mean
-    /// something else there.
+    /// something else there. Gossip allows no other write level than ONE.
     fn keeps(self, change: &Command) -> bool {
         use SettingChange::{ReadLevel, WriteLevel};
+        if self == GOSSIP {
+            return !matches!(change, Command::Set(WriteLevel(_)));
+        }
         let is_level = matches!(change, Command::Set(ReadLevel(_) | WriteLevel(_)));
         !is_level
             || !matches!(
@@ -131,6 +194,18 @@ impl Restart {
             && Design::of(new).conflicts != rule
         {
             dropped.push(Self::Conflicts(rule).describe());
+        }
+        for rule in self.changed_rules(snapshot) {
+            if RuleKind::from(rule).of(&new.settings).is_none() {
+                dropped.push(Self::Rule(rule).describe());
+            }
+        }
+        let level = snapshot.view.settings.write_level;
+        if self == GOSSIP && level != new.settings.write_level {
+            dropped.push(setting_text(
+                &SettingChange::WriteLevel(level),
+                &snapshot.view.names,
+            ));
         }
         dropped.extend(rejected.iter().map(|command| match command {
             Command::Set(setting) => setting_text(setting, &snapshot.view.names),
@@ -178,6 +253,7 @@ impl Restart {
         if new.replication == Replication::Primary && new.failover != old.failover {
             set_failover(&mut yaml, new.failover, first);
         }
+        self.write_rules(&mut yaml, new.replication, snapshot)?;
         let text = serde_yaml::to_string(&yaml)?;
         let scenario = laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
             let first_problem = errors.list()[0].message.clone();

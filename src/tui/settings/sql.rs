@@ -61,9 +61,14 @@ pub(super) fn apply(snapshot: &Snapshot) -> SettingResult {
         .iter()
         .all(|delay| *delay == LatencyDistribution::Fixed(now));
     let steps = [0, 1, 10, 50, 100, 400, 1_000, 3_000, 10_000, 60_000].map(SimDuration::millis);
-    let setting = Setting::Apply(is_uniform.then_some(now));
+    let setting = |delay| Setting::Apply(Some(delay));
     let set = |delay| set_apply(None, delay);
-    Ok(SettingState::steps(setting, &steps, now, set))
+    let state = SettingState::steps(setting, &steps, now, set);
+    Ok(if is_uniform {
+        state
+    } else {
+        state.mixed(Setting::Apply(None), set(now))
+    })
 }
 
 /// Returns the state of an option that only one of the two databases has. Its explanation begins
@@ -106,10 +111,12 @@ pub(super) fn standby_names(snapshot: &Snapshot) -> SettingResult {
     lists.push(now.clone());
     let choices = distinct(lists.iter());
 
-    let text = (now.count > 0).then(|| now.text(|node| snapshot.replica_name(node)));
+    let text = |names: &StandbyNames| {
+        (names.count > 0).then(|| names.text(|node| snapshot.replica_name(node)))
+    };
     let set = |names: &StandbyNames| Command::Set(SettingChange::StandbyNames(names.clone()));
     Ok(SettingState::choices(
-        Setting::StandbyNames(text),
+        |names| Setting::StandbyNames(text(names)),
         &choices,
         now,
         set,

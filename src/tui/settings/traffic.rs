@@ -34,8 +34,7 @@ pub(super) fn state(snapshot: &Snapshot) -> SettingState {
         Some(level) => Command::Traffic(Traffic::from(level).into()),
         None => Command::Workload(WorkloadSwitch::Start),
     };
-    let names = levels.iter().map(|level| Setting::Traffic(*level).value());
-    SettingState::choices(Setting::Traffic(now), &levels, now, set).with_choices(names)
+    SettingState::choices(Setting::Traffic, &levels, now, set)
 }
 
 /// Returns the commands that carry out the change of a setting. Only traffic needs more than one.

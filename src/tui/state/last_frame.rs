@@ -10,7 +10,7 @@ use ratatui::layout::{Position, Rect, Size};
 
 use crate::tui::{
     keys::{Action, View},
-    state::FooterHeight,
+    state::{FooterHeight, SettingRow},
 };
 
 /// A card that is dropped further than this many columns from every other card stays on its side.
@@ -36,6 +36,17 @@ pub struct LastFrame {
     pub(crate) time_row: Option<TimeRowLayout>,
     /// The number of rows of the details panel that did not fit.
     pub(crate) hidden_detail_rows: usize,
+    pub(crate) settings: SettingsLayout,
+}
+
+/// The visible part of the settings panel.
+#[derive(Debug, Default)]
+pub(crate) struct SettingsLayout {
+    /// The index of the first visible row.
+    pub(crate) first: usize,
+    pub(crate) rows: Vec<(Rect, SettingRow)>,
+    /// The visible values, with their labels.
+    pub(crate) choices: Vec<(Rect, String)>,
 }
 
 impl LastFrame {

@@ -6,7 +6,7 @@ use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::scenario::Drawing;
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
-    action::{AdminOrder, ClientChange, Command, Condition, PromotionMethod},
+    action::{AdminOrder, Command, Condition, PromotionMethod},
     cache::CacheMessage,
 };
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
@@ -44,10 +44,6 @@ pub(crate) struct ListEntry {
 pub(crate) enum ListChoice {
     Action(Action),
     Branch(usize),
-    /// A change of the selected client's session.
-    Session(ClientChange),
-    /// Whether `w` and `r` go to the selected replica or follow the client's route.
-    ToggleRouting,
     /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
     Refused(Refusal),
     /// The name of a preset to open.
@@ -90,8 +86,8 @@ pub(crate) enum ListChoice {
 
 impl ListChoice {
     pub(crate) fn keeps_list_open(&self) -> bool {
-        use ListChoice::{Heading, Refused, Session, ToggleRouting};
-        matches!(self, Session(_) | ToggleRouting | Refused(_) | Heading)
+        use ListChoice::{Heading, Refused};
+        matches!(self, Refused(_) | Heading)
     }
 }
 

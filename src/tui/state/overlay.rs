@@ -17,8 +17,6 @@ pub(crate) enum ListKind {
     Help,
     Preset,
     Branch,
-    /// The settings of the selected client's session. The list stays open.
-    Session,
     Verdicts,
     RunUntil,
     Messages,

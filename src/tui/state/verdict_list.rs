@@ -2,7 +2,7 @@
 //! clock can stop.
 
 use laggard_live::{Snapshot, sentences::Refusal};
-use laggard_run::check::{PropertyVerdict, Verdict};
+use laggard_run::check::{GuaranteeTally, PropertyVerdict, Verdict};
 use laggard_support::text::join;
 use laggard_term::theme::Glyphs;
 
@@ -81,5 +81,21 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     ListEntry {
         preview: vec![about],
         ..ListEntry::new(choice, format!("{mark} {word}"), name)
+    }
+}
+
+/// Returns how often a guarantee held or was broken, such as `✓ held 4 times`.
+pub(crate) fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
+    let Glyphs { held, broken } = glyphs;
+    let times = |count| match count {
+        1 => "once".to_owned(),
+        _ => format!("{count} times"),
+    };
+    match tally {
+        Some(tally) if tally.violations > 0 => {
+            format!("{broken} broken {}", times(tally.violations))
+        }
+        Some(tally) if tally.checks > 0 => format!("{held} held {}", times(tally.checks)),
+        _ => "? not tested yet".into(),
     }
 }

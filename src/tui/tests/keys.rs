@@ -18,8 +18,8 @@ use super::{
 };
 use crate::tui::{
     frame::draw::present,
-    keys::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
-    state::{Effect as UiEffect, ListKind, Overlay, Toggle},
+    keys::{self, KeyChord, KeymapLayer, TABLE, lookup},
+    state::{Effect as UiEffect, Toggle},
 };
 
 /// Defines one test for each scene.
@@ -322,13 +322,14 @@ fn a_repair_by_hand_brings_what_a_replica_missed() {
 #[test]
 fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
     let mut stage = Stage::new(crowded());
-    stage.keys("i:session⏎⏎");
+    stage.keys("i:session⏎►");
     assert_eq!(
         stage.snapshot().view.clients[1].policy.guarantees,
         [SessionGuarantee::ReadYourWrites]
     );
-    stage.act(KeymapLayer::Choice, Action::ToLast);
-    stage.keys("⏎⎋w");
+    stage.keys("⎋");
+    stage.open_setting("requests go to");
+    stage.keys("►⎋w");
     assert_eq!(stage.ui.selection.replica.index(), 0);
     assert_eq!(
         value(&stage, 3),
@@ -431,40 +432,6 @@ fn a_key_that_does_nothing_here_says_why() {
     for key in ["p", "f", "x"] {
         alone.keys(key);
         assert_eq!(alone.refusal(), Some(&Refusal::SingleReplica), "{key:?}");
-    }
-}
-
-#[test]
-fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
-    let mut stage = Stage::new(crowded());
-    stage.keys("2:session⏎");
-    for row in 0..10 {
-        stage.code(KeyCode::Home);
-        for _ in 0..row {
-            stage.code(KeyCode::Down);
-        }
-        let shown = |stage: &Stage| match &stage.ui.overlay {
-            Overlay::Choice(ListKind::Session, list) => {
-                list.entries[row].text.clone() + &list.entries[row].label
-            }
-            other => panic!("the list stays up, not {other:?}"),
-        };
-        let first = shown(&stage);
-        let mut seen = vec![first.clone()];
-        for _ in 0..6 {
-            stage.keys("⏎");
-            let now = shown(&stage);
-            if now == first || stage.refusal() == Some(&Refusal::AlreadyBeside) {
-                break;
-            }
-            assert!(!seen.contains(&now), "{seen:?} then {now}");
-            seen.push(now);
-        }
-        assert!(
-            seen.len() > 1,
-            "row {row} does nothing: {seen:?} {}",
-            stage.status()
-        );
     }
 }
 

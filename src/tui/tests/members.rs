@@ -247,7 +247,7 @@ fn the_arrows_of_the_settings_let_replicas_join_and_leave_a_run_that_cannot_rest
     stage.keys("||||◄");
     assert_eq!(memberships(&stage.snapshot())[3], Leaving);
     stage.assert_shows(&["[3]"]);
-    stage.keys("uu");
+    stage.keys("u");
     assert_eq!(memberships(&stage.snapshot()), [Member; 3]);
 }
 

@@ -144,7 +144,7 @@ pub(super) fn states() -> Vec<State> {
         state("heat-map", || Stage::after(1_000, "w||5")),
         state("help", || Stage::after(3, "?partition")),
         state("prompt", || Stage::after(3, "Wgreen level=five⏎")),
-        state("session", || Stage::played(crowded(), "iw:session⏎⏎")),
+        state("session", || Stage::played(crowded(), "iw:session⏎►")),
         state("hints", || {
             Stage::played(hinting(), "3c1w|Wtea key=drink⏎|||")
         }),

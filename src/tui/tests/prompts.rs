@@ -272,18 +272,17 @@ fn escape_leads_back_to_the_cluster() {
 }
 
 #[test]
-fn the_list_of_session_rules_shows_all_of_them_on_the_projector() {
+fn the_guarantees_and_the_retries_are_in_view_together_on_the_projector() {
     let mut stage = Stage::after(3, ":session⏎");
     let text = stage.text(80, 24);
     for rule in [
-        "read your writes",
-        "writes follow reads",
-        "by ",
-        "otherwise",
-        "route",
-        "timeout",
-        "place",
-        "w and r",
+        "Read your writes",
+        "Writes follow reads",
+        "Session mechanism",
+        "redirect",
+        "Retries",
+        "with an idempotency key",
+        "Home replica",
     ] {
         assert!(text.contains(rule), "{rule}\n{text}");
     }

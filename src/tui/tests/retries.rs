@@ -56,8 +56,8 @@ fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
     let scenario = scenario(PRESET);
     let mut stage = Stage::new(scenario);
     stage.run("session");
-    stage.keys("▼▼▼▼▼▼▼⏎");
-    assert_shows(&mut stage, &["retry without a key"]);
+    stage.keys("▼▼▼▼▼▼►");
+    assert_shows(&mut stage, &["may be applied twice"]);
     stage.keys("⎋pw");
     stage.wait(500);
     stage.keys("P|");

@@ -427,7 +427,7 @@ fn a_promotion_and_a_late_copy_are_named() {
 #[test]
 fn a_redirected_read_names_the_guarantee_that_it_keeps() {
     let mut stage = Stage::built_in("favorite-color");
-    stage.keys(":session⏎⏎▼▼▼▼▼⏎⎋w2r||||⇥");
+    stage.keys(":session⏎►▼▼▼▼▼►⎋w2r||||⇥");
     stage.assert_shows(&["REDIRECTED", "Ann's read keeps \"read your writes\""]);
 }
 

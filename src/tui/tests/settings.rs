@@ -62,7 +62,7 @@ fn settings_that_do_not_apply_are_hidden() {
     for row in [
         SettingRow::Design(DesignSetting::Conflicts),
         SettingRow::Design(DesignSetting::Replication),
-        SettingRow::Live(SettingId::Failover),
+        SettingRow::Design(DesignSetting::Failover),
         SettingRow::Live(SettingId::WriteLevel),
         SettingRow::Live(SettingId::Hints),
     ] {
@@ -135,11 +135,9 @@ fn undo_returns_to_the_run_before_a_restart_and_redo_repeats_the_restart() {
     let mut stage = opened("favorite-color", "+wK►►⎋5w");
     for (key, replicas, writes) in [
         ("u", 5, 0),
-        ("u", 4, 0),
         ("u", 3, 1),
         ("u", 3, 0),
         (":redo⏎", 3, 1),
-        (":redo⏎", 4, 0),
         (":redo⏎", 5, 0),
         (":redo⏎", 5, 1),
     ] {
@@ -186,7 +184,7 @@ fn the_default_preset_runs_with_any_number_of_replicas() {
     for count in [2, 1, 12, 3] {
         stage.keys(&format!("⏎{count}⏎"));
         assert_eq!(replica_names(&stage).len(), count, "{}", stage.status());
-        stage.keys("w|||||| ");
+        stage.keys("w|||||| K");
         assert_eq!(stage.snapshot().tally.writes, 1, "{}", stage.status());
         assert!(stage.snapshot().convergence.converged());
     }

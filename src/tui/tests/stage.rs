@@ -3,8 +3,8 @@
 use std::{sync::Arc, time::Duration};
 
 use laggard_live::{
-    ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
-    sentences::Refusal, spawn,
+    ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
+    Snapshot, StaleReadAction, sentences::Refusal, spawn_with_journal,
 };
 use laggard_run::CommandSource;
 use laggard_sim::{
@@ -35,7 +35,7 @@ use crate::tui::{
 /// A screen and its actor, on a paused Tokio clock.
 pub(crate) struct Stage {
     runtime: tokio::runtime::Runtime,
-    handle: ActorHandle,
+    pub(crate) handle: ActorHandle,
     pub(crate) ui: Ui,
     pub(crate) screen: Screen,
     /// The effects that only the event loop could carry out, such as quitting or opening a preset.
@@ -68,15 +68,24 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
 
 impl Stage {
     pub(crate) fn new(scenario: Scenario) -> Self {
-        Self::with(scenario, StaleReadAction::Pause)
+        Self::with(scenario, StaleReadAction::Pause, None)
     }
 
     /// Returns a stage whose clock is held after the first write, as in the real program.
     pub(crate) fn for_newcomer(scenario: Scenario) -> Self {
-        Self::with(scenario, StaleReadAction::Invite)
+        Self::with(scenario, StaleReadAction::Invite, None)
     }
 
-    fn with(scenario: Scenario, first_stale_read: StaleReadAction) -> Self {
+    /// Returns a stage that keeps journals in `folder`. Dropping it is like killing the program.
+    pub(crate) fn with_journals(scenario: Scenario, folder: &JournalFolder) -> Self {
+        Self::with(scenario, StaleReadAction::Pause, Some(folder.clone()))
+    }
+
+    fn with(
+        scenario: Scenario,
+        first_stale_read: StaleReadAction,
+        folder: Option<JournalFolder>,
+    ) -> Self {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
@@ -87,7 +96,9 @@ impl Stage {
             first_stale_read,
             clock: ClockState::Running,
         };
-        let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
+        let journal = JournalWriter::new(folder, Arc::default());
+        let (handle, _task) =
+            runtime.block_on(async { spawn_with_journal(Arc::new(scenario), start, journal) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Size::new(80, 24));
         let mut stage = Self {

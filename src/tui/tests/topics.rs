@@ -136,7 +136,7 @@ fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
     for preset in ["favorite-color", "redis-failover", "cassandra-multi-dc"] {
         let mut stage = Stage::built_in(preset);
         for row in SettingRow::all(&stage.snapshot()) {
-            let value = |stage: &Stage| row.current_value(&stage.snapshot());
+            let value = |stage: &Stage| super::setting_laws::shown_value(stage, row);
             let before = value(&stage);
             stage.ui.settings.chosen = row;
             stage.keys("K⏎⎋⎋");

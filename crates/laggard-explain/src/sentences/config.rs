@@ -259,7 +259,7 @@ fn option_text(option: ProtocolOption) -> &'static str {
 }
 
 /// Returns what a client does after a write has timed out: `retry with an idempotency key`.
-pub fn timeout_handling_text(handling: TimeoutHandling) -> &'static str {
+fn timeout_handling_text(handling: TimeoutHandling) -> &'static str {
     match handling.retries() {
         None => "give up",
         Some(retries) if retries.has_key => "retry with an idempotency key",

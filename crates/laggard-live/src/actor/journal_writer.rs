@@ -1,7 +1,7 @@
 //! Follows a laboratory and its class, and appends every change to the journal of the run.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, VecDeque},
     io::{self, ErrorKind},
     sync::Arc,
 };
@@ -15,7 +15,7 @@ use serde_json::Value as Json;
 use crate::{
     class::participants::{ClassState, Classroom},
     journal::{
-        file::{JournalFile, JournalFolder},
+        file::{JournalFile, JournalFolder, KEPT_RUNS},
         json_patch,
         record::{JournalRecord, SavedRun, StatePart},
     },
@@ -39,8 +39,11 @@ pub struct JournalWriter {
     run: u64,
     /// `None` until the run has something worth keeping.
     journal: Option<RunJournal>,
-    /// The journal of the run before a reload. It is removed once the current run is on disk,
-    /// because otherwise an hour of editing would push all other sessions out of the folder.
+    /// The journals of earlier runs with the numbers of these runs, the oldest first. They stay
+    /// open, because undo may return to them, and their locks mark the session as running.
+    left: VecDeque<(u64, RunJournal)>,
+    /// The journal of a run that the current one has replaced, as in a reload. It is removed once
+    /// the current run is on disk, so that an hour of editing does not push out all other runs.
     superseded: Option<JournalFile>,
     /// The journal that the laboratory is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,
@@ -108,7 +111,11 @@ impl JournalWriter {
         self.follow_run(laboratory);
         let has_script = || !laboratory.script_progress().performed.is_empty();
         let has_class = || self.class.state().present().next().is_some();
-        if !laboratory.timeline().log().is_empty() || has_script() || has_class() {
+        if !laboratory.timeline().log().is_empty()
+            || has_script()
+            || has_class()
+            || laboratory.is_chosen_cluster()
+        {
             self.begin(laboratory);
         }
         self.record(laboratory);
@@ -133,9 +140,36 @@ impl JournalWriter {
 
         if let Some(journal) = &mut self.journal {
             journal.written_steps = laboratory.timeline().end().step;
-            if let Some(superseded) = self.superseded.take() {
-                superseded.remove();
-            }
+        }
+        if let Some(superseded) = self.superseded.take() {
+            superseded.remove();
+        }
+    }
+
+    /// Returns the session of the journal that was open last.
+    fn session(&self) -> Option<u64> {
+        let mut left = self
+            .left
+            .iter()
+            .rev()
+            .filter_map(|(_, journal)| journal.file.as_ref());
+        Some(self.superseded.as_ref().or(left.next())?.session)
+    }
+
+    /// Continues the journal that the current run had before it was left.
+    fn take_up_left_journal(&mut self) {
+        let index = self.left.iter().position(|(run, _)| *run == self.run);
+        self.journal = index
+            .and_then(|index| self.left.remove(index))
+            .map(|(_, journal)| journal);
+        let Some(journal) = &mut self.journal else {
+            return;
+        };
+        if let (Some(folder), Some(file)) = (&self.folder, &mut journal.file) {
+            folder.make_latest(file);
+        }
+        for (part, state) in &self.parts {
+            journal.set_state(*part, state);
         }
     }
 
@@ -146,7 +180,7 @@ impl JournalWriter {
             .is_none_or(|journal| command.step < journal.written_steps)
     }
 
-    /// Ends the journal if the laboratory has begun another run.
+    /// Changes the journal if the laboratory has gone to another run.
     fn follow_run(&mut self, laboratory: &Laboratory) {
         let resumed = if laboratory.is_replaying() {
             None
@@ -157,17 +191,18 @@ impl JournalWriter {
             return;
         }
 
-        let ended = self
-            .journal
-            .take()
-            .and_then(|journal| journal.file)
-            .or(self.superseded.take());
-        self.superseded = if laboratory.superseded_run() == Some(self.run) {
-            ended
-        } else {
-            None
-        };
+        if let Some(journal) = self.journal.take() {
+            if laboratory.superseded_run == Some(self.run) {
+                self.superseded = journal.file.or(self.superseded.take());
+            } else {
+                self.left.push_back((self.run, journal));
+            }
+        }
         self.run = laboratory.run_number;
+        self.take_up_left_journal();
+        if self.left.len() >= KEPT_RUNS {
+            self.left.pop_front();
+        }
 
         let scenario = laboratory.timeline().simulation().scenario();
         let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
@@ -255,13 +290,17 @@ impl JournalWriter {
         action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
     ) -> io::Result<()> {
         use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
+        let session = self.session();
         let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else {
             return Ok(());
         };
 
         let file = match &mut journal.file {
             Some(file) => Ok(file),
-            None => folder.create(&journal.unwritten).map(|file| {
+            None => folder.create(session, &journal.unwritten).map(|file| {
+                if self.superseded.is_none() {
+                    folder.remove_old_runs(file.session);
+                }
                 journal.unwritten.clear();
                 journal.file.insert(file)
             }),

@@ -135,7 +135,12 @@ impl Snapshot {
 
     fn latest_command(&self) -> Option<Event<'_>> {
         let applied = &self.run.log()[..self.run.applied_commands()];
-        let mut recent = applied.iter().rev().take(MAX_LOOKBACK);
+        // The settings with which a new run begins are no news. They belong to no action of this run.
+        let carried = applied
+            .iter()
+            .take(MAX_LOOKBACK)
+            .take_while(|logged| logged.continues_action);
+        let mut recent = applied[carried.count()..].iter().rev().take(MAX_LOOKBACK);
         recent
             .find(|logged| needs_own_caption(logged))
             .map(Event::Command)

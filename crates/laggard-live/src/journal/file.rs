@@ -1,9 +1,11 @@
 //! Finds, creates and appends to journal files.
 //!
 //! A process locks the journal that it writes, and the system releases the lock when the process
-//! ends. Any journal without a lock can therefore be resumed.
+//! ends. A session is running as long as one of its journals has a lock.
 
 use std::{
+    cmp::Reverse,
+    collections::BTreeMap,
     fs::{self, File, TryLockError},
     io::{self, BufReader, ErrorKind, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
@@ -16,8 +18,10 @@ use super::record::{JournalReadError, SavedRun, read_header};
 
 /// The file name extension of journals, without the dot.
 pub const JOURNAL_ENDING: &str = "journal";
-/// The number of ended journals to keep. Older ones are removed when a new journal is created.
-const KEPT_JOURNALS: usize = 20;
+/// The number of ended sessions to keep. Older ones are removed when a new session begins.
+const KEPT_SESSIONS: usize = 20;
+/// The number of runs of one session whose journals are kept.
+pub(crate) const KEPT_RUNS: usize = 20;
 /// The file grows by this many spare bytes at a time.
 const RESERVE_STEP: u64 = 16 << 10;
 
@@ -32,11 +36,14 @@ pub struct EndedSession {
     pub path: PathBuf,
     /// The title of the session's preset.
     pub title: String,
+    /// The number that all journals of the session share.
+    pub number: u64,
 }
 
 /// A journal file that this process has locked for writing.
 #[derive(Debug)]
 pub struct JournalFile {
+    pub(crate) session: u64,
     path: PathBuf,
     file: File,
     /// The length of the records in bytes. Padding may follow them (see [`Self::reserve`]).
@@ -53,19 +60,26 @@ impl JournalFolder {
     /// Returns the session that ended last. With `preset`, only sessions whose preset has exactly
     /// this text count.
     pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
-        self.journals()
+        self.ended_sessions(preset).next()
+    }
+
+    /// Returns the last readable run of each ended session, the latest session first. With
+    /// `preset`, only runs whose preset has exactly this text count.
+    pub fn ended_sessions(&self, preset: Option<&str>) -> impl Iterator<Item = EndedSession> {
+        let read = move |JournalEntry { path, session, .. }| {
+            let (header, _) = read_header(&mut BufReader::new(open_ended(&path).ok()?)).ok()?;
+            let session = EndedSession {
+                path,
+                title: header.title,
+                number: session,
+            };
+            preset
+                .is_none_or(|text| *text == *header.preset)
+                .then_some(session)
+        };
+        self.ended()
             .into_iter()
-            .find_map(|JournalEntry { path, .. }| {
-                let (header, _) =
-                    read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
-                let session = EndedSession {
-                    path,
-                    title: header.title,
-                };
-                preset
-                    .is_none_or(|text| *text == *header.preset)
-                    .then_some(session)
-            })
+            .filter_map(move |runs| runs.into_iter().find_map(read))
     }
 
     /// Returns a warning for each journal that [`Self::last_session`] has passed over because its
@@ -73,43 +87,88 @@ impl JournalFolder {
     pub fn skip_warnings(&self, found: Option<&EndedSession>) -> Vec<String> {
         let is_newer = |path: &PathBuf| found.is_none_or(|session| session.path != *path);
         let warning = |path: PathBuf| {
-            let file = open_unlocked(&path).ok()?;
+            let file = open_ended(&path).ok()?;
             let error = read_header(&mut BufReader::new(file)).err()?;
             Some(format!("{} cannot be resumed: {error}", path.display()))
         };
-        let paths = self.journals().into_iter().map(|journal| journal.path);
+        let paths = self
+            .ended()
+            .into_iter()
+            .flatten()
+            .map(|journal| journal.path);
         paths.take_while(is_newer).filter_map(warning).collect()
     }
 
-    /// Returns all journals, most recently written first.
-    fn journals(&self) -> Vec<JournalEntry> {
-        let Ok(entries) = fs::read_dir(&self.0) else {
-            return Vec::new();
-        };
-        let mut found: Vec<_> = entries
-            .filter_map(|entry| journal_entry(&entry.ok()?))
-            .collect();
-        found.sort();
-        found.reverse();
-        found
+    /// Returns the journals of each session by its number, the latest run first.
+    fn sessions(&self) -> BTreeMap<u64, Vec<JournalEntry>> {
+        let mut sessions: BTreeMap<u64, Vec<JournalEntry>> = BTreeMap::new();
+        let entries = fs::read_dir(&self.0).into_iter().flatten();
+        for journal in entries.filter_map(|entry| journal_entry(&entry.ok()?)) {
+            sessions.entry(journal.session).or_default().push(journal);
+        }
+        for runs in sessions.values_mut() {
+            runs.sort_by_key(|journal| Reverse(journal.run));
+        }
+        sessions
     }
 
-    /// Creates a journal that begins with `text`. On an error no file is left behind.
-    pub(crate) fn create(&self, text: &str) -> io::Result<JournalFile> {
-        fs::create_dir_all(&self.0)?;
-        let older = self.journals();
-        let mut number = older
+    /// Returns the journals of each ended session, the most recently written session first.
+    fn ended(&self) -> Vec<Vec<JournalEntry>> {
+        let mut sessions: Vec<_> = self.sessions().into_values().rev().collect();
+        sessions.retain(|runs| runs.iter().all(|run| open_ended(&run.path).is_ok()));
+        sessions.sort_by_key(|runs| Reverse(runs.iter().map(|run| run.modified).max()));
+        sessions
+    }
+
+    fn runs_of(&self, session: u64) -> Vec<JournalEntry> {
+        self.sessions().remove(&session).unwrap_or_default()
+    }
+
+    fn next_run(&self, session: u64) -> u64 {
+        self.runs_of(session).first().map_or(1, |last| last.run + 1)
+    }
+
+    fn path_of(&self, session: u64, run: u64) -> PathBuf {
+        self.0.join(match run {
+            1 => format!("session-{session}.{JOURNAL_ENDING}"),
+            _ => format!("session-{session}-{run}.{JOURNAL_ENDING}"),
+        })
+    }
+
+    /// Makes a journal the latest of its session, which is the one that will be resumed.
+    pub(crate) fn make_latest(&self, journal: &mut JournalFile) {
+        let path = self.path_of(journal.session, self.next_run(journal.session));
+        if fs::rename(&journal.path, &path).is_ok() {
+            journal.path = path;
+        }
+    }
+
+    /// Removes the oldest journals of a session that has too many.
+    pub(crate) fn remove_old_runs(&self, session: u64) {
+        self.runs_of(session)
             .iter()
-            .map(|journal| u64::from(journal.number))
-            .max()
-            .unwrap_or(0);
+            .skip(KEPT_RUNS)
+            .for_each(JournalEntry::remove);
+    }
+
+    /// Creates a journal that begins with `text`, in the session `own` or else in a new one. On an
+    /// error no file is left behind.
+    pub(crate) fn create(&self, own: Option<u64>, text: &str) -> io::Result<JournalFile> {
+        fs::create_dir_all(&self.0)?;
+        let (mut session, mut run) = match own {
+            Some(session) => (session, self.next_run(session)),
+            None => (self.sessions().into_keys().next_back().unwrap_or(0) + 1, 1),
+        };
         let mut journal = loop {
-            number += 1;
-            let path = self.0.join(format!("session-{number}.{JOURNAL_ENDING}"));
+            let path = self.path_of(session, run);
             match create_private(&path) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => match own {
+                    Some(_) => run += 1,
+                    None => session += 1,
+                },
                 file => {
                     break JournalFile {
+                        session,
                         path,
                         file: file?,
                         length: 0,
@@ -123,23 +182,34 @@ impl JournalFolder {
         let _ = journal.file.lock();
         journal.append(text)?;
 
-        for old in older
-            .iter()
-            .skip(KEPT_JOURNALS)
-            .filter(|old| open_unlocked(&old.path).is_ok())
-        {
-            let _ = fs::remove_file(&old.path);
+        if own.is_none() {
+            let ended = self.ended();
+            ended
+                .iter()
+                .skip(KEPT_SESSIONS)
+                .flatten()
+                .for_each(JournalEntry::remove);
         }
         Ok(journal)
     }
 }
 
-/// A journal in the folder. Entries are ordered by the time of their last change.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+/// A journal in the folder.
 struct JournalEntry {
     modified: Option<SystemTime>,
-    number: u32,
+    session: u64,
+    run: u64,
     path: PathBuf,
+}
+
+impl JournalEntry {
+    /// Removes the journal and the copy of its damaged form, unless a process has it open.
+    fn remove(&self) {
+        if open_ended(&self.path).is_ok() {
+            let _ = fs::remove_file(&self.path);
+            let _ = fs::remove_file(self.path.with_extension("damaged"));
+        }
+    }
 }
 
 /// Returns `None` if the entry of the folder is not a journal.
@@ -149,10 +219,12 @@ fn journal_entry(entry: &fs::DirEntry) -> Option<JournalEntry> {
         .strip_prefix("session-")?
         .strip_suffix(JOURNAL_ENDING)?
         .strip_suffix('.')?;
+    let (session, run) = number.split_once('-').unwrap_or((number, "1"));
     let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
     Some(JournalEntry {
         modified: metadata.modified().ok(),
-        number: number.parse().ok()?,
+        session: session.parse::<u32>().ok()?.into(),
+        run: run.parse::<u32>().ok()?.into(),
         path: entry.path(),
     })
 }
@@ -166,6 +238,13 @@ fn open_unlocked(path: &Path) -> io::Result<File> {
         }
         Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
     }
+}
+
+/// Opens a journal that no process writes, and leaves it free for others.
+fn open_ended(path: &Path) -> io::Result<File> {
+    let file = open_unlocked(path)?;
+    let _ = file.unlock();
+    Ok(file)
 }
 
 /// Copies a locked journal to `path`. It reads through `journal`, because on Windows the lock keeps
@@ -192,6 +271,7 @@ impl EndedSession {
         }
         file.set_len(run.length)?;
         let journal = JournalFile {
+            session: self.number,
             path: self.path.clone(),
             file,
             length: run.length,
@@ -242,5 +322,7 @@ impl Drop for JournalFile {
         if self.length == 0 {
             let _ = fs::remove_file(&self.path);
         }
+        // A child process that is just starting would otherwise hold on to the lock.
+        let _ = self.file.unlock();
     }
 }

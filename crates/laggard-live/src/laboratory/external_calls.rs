@@ -254,6 +254,7 @@ impl Laboratory {
             self.timeline.continue_action(command, cause.clone())?;
         }
         self.forget_undone_restarts();
+        self.visit = None;
         if was_in_past && !self.timeline.is_in_past() {
             self.forget_future();
             self.notify(StatusMessage::NewBranch);

@@ -42,6 +42,7 @@ impl Laboratory {
         }
         match request {
             Request::Execute(..)
+            | Request::ChangeSettings(..)
             | Request::Play
             | Request::Step
             | Request::Wait(_)

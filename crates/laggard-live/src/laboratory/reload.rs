@@ -293,7 +293,10 @@ impl Laboratory {
                 log: self.timeline.log().to_vec(),
             });
         }
-        self.reload_report = Some(Arc::new(old.report_reload(plan)));
+        let report = old.report_reload(plan);
+        let is_complete = !report.problems.iter().any(ReloadProblem::loses_commands);
+        self.superseded_run = is_complete.then_some(old.run_number);
+        self.reload_report = Some(Arc::new(report));
     }
 
     /// Rewinds to `position`, which comes after `steps` performed steps, and shows the last of them.
@@ -358,11 +361,9 @@ impl Laboratory {
             problems.push(ReloadProblem::BranchesGone);
         }
 
-        let is_complete = !problems.iter().any(ReloadProblem::loses_commands);
         ReloadReport {
             problems,
             runs_program: self.runs_program(),
-            superseded_run: is_complete.then_some(self.run_number),
         }
     }
 }

@@ -14,8 +14,8 @@ use laggard_sim::client_name;
 use laggard_sim::{RunPosition, Seed, action::Command, scenario::Scenario};
 
 use super::state::{
-    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, ScriptProgress,
-    StaleReadAction,
+    JournalReplay, Laboratory, LaboratoryOptions, OldRun, PendingReplay, ReplaySource,
+    ScriptProgress, StaleReadAction,
 };
 use crate::{
     goal::GoalAttempt,
@@ -73,7 +73,9 @@ impl Laboratory {
             attempt.check(&self.timeline);
         }
         match source {
-            ReplaySource::Session { player, failure } => self.session_step(player, failure),
+            ReplaySource::Session {
+                player, failure, ..
+            } => self.session_step(player, failure),
             ReplaySource::Journal(journal) => self.journal_step(journal),
             #[cfg(feature = "reload")]
             ReplaySource::Reload(plan) => self.reload_step(plan),
@@ -141,19 +143,27 @@ impl Laboratory {
     /// Replaces this laboratory with the one that has finished the replay.
     fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
         match source {
-            ReplaySource::Session { failure, .. } => {
+            ReplaySource::Session {
+                failure, old_run, ..
+            } => {
                 fresh.timeline.seek(RunPosition::default());
                 fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
                 fresh.notify(
                     failure.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed),
                 );
                 fresh.refresh_script_view();
+                self.leave_for(fresh, old_run);
             }
-            ReplaySource::Journal(_) => fresh.stops.first_stale_read = self.stops.first_stale_read,
+            ReplaySource::Journal(_) => {
+                fresh.stops.first_stale_read = self.stops.first_stale_read;
+                self.leave_for(fresh, OldRun::Keep);
+            }
             #[cfg(feature = "reload")]
-            ReplaySource::Reload(plan) => fresh.finish_reload(self, *plan),
+            ReplaySource::Reload(plan) => {
+                fresh.finish_reload(self, *plan);
+                self.continue_reloaded(fresh);
+            }
         }
-        self.replace_with(fresh);
     }
 
     /// Moves the compared run towards the playhead. Returns true if it still lags behind.
@@ -307,26 +317,27 @@ impl Laboratory {
 
     /// Opens another scenario. A saved session is replayed first and then rewound, so that the user
     /// can play it or jump to any point of it.
-    pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: LaboratoryOptions) {
+    pub(super) fn load(
+        &mut self,
+        scenario: Arc<Scenario>,
+        start: LaboratoryOptions,
+        old_run: OldRun,
+    ) {
         let fresh = Self::new(scenario, start);
         if fresh.scenario.is_saved_session() {
             let source = ReplaySource::Session {
                 player: Box::new(Player::of_script(&fresh.timeline)),
                 failure: None,
+                old_run,
             };
             self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
         } else {
-            self.replace_with(fresh);
+            self.leave_for(fresh, old_run);
         }
     }
 
     pub(crate) fn is_replaying(&self) -> bool {
         self.replay.is_some()
-    }
-
-    /// Returns the number of the run that this one has replaced in a reload without losing commands.
-    pub(crate) fn superseded_run(&self) -> Option<u64> {
-        self.reload_report.as_ref()?.superseded_run
     }
 
     /// See [`Timeline::take_first_change`](laggard_run::Timeline::take_first_change).
@@ -390,7 +401,7 @@ impl Laboratory {
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Stopped,
         };
-        self.load(Arc::clone(&self.scenario), start);
+        self.load(Arc::clone(&self.scenario), start, OldRun::Forget);
         self.stops.stale_read_awaited = StaleReadAction::Ignore;
         self.goal_attempt = Some(GoalAttempt::new(goal));
     }

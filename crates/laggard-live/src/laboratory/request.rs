@@ -95,8 +95,19 @@ pub enum LaboratoryRequest {
     Comparison(Option<CompareWith>),
     /// Does nothing but publish a snapshot, for an animation between two events.
     Frame,
-    /// Opens another scenario.
+    /// Opens another scenario, and forgets all earlier runs.
     Load(Arc<Scenario>, Seed),
+    /// Opens another scenario. [`Self::Undo`] returns to the last run in which the user has acted.
+    Open(Arc<Scenario>, Seed),
+    /// Like [`Self::Execute`], but all such requests and all restarts up to [`Self::LeaveSettings`]
+    /// are one action.
+    ChangeSettings(Vec<Command>, CommandSource),
+    /// Ends a visit to the settings.
+    LeaveSettings {
+        /// The preset of the run before the visit, if each setting has its old value again. That
+        /// run then continues.
+        back_to: Option<Arc<Scenario>>,
+    },
     /// Begins a new run from a changed preset. [`Self::Undo`] returns to the present run.
     Restart(NewRun),
     /// Replays the run with a changed preset, up to the same script step or the same time.
@@ -118,6 +129,22 @@ pub struct NewRun {
 }
 
 impl LaboratoryRequest {
+    /// Returns true if another run may take the place of the present one.
+    pub(crate) fn may_leave_the_run(&self) -> bool {
+        use LaboratoryRequest::{LeaveSettings, Load, Open, Redo, Reload, Restart, Try, Undo};
+        matches!(
+            self,
+            Load(..)
+                | Open(..)
+                | Reload(..)
+                | Restart(_)
+                | LeaveSettings { .. }
+                | Try
+                | Undo
+                | Redo
+        )
+    }
+
     /// Returns true if the request only starts the clock, stops it or changes its speed.
     pub(crate) fn only_sets_the_clock(&self) -> bool {
         matches!(

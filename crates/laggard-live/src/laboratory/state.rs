@@ -126,6 +126,7 @@ pub(super) enum ReplaySource {
         player: Box<Player>,
         /// Describes the first step that could not be repeated.
         failure: Option<String>,
+        old_run: OldRun,
     },
     Journal(JournalReplay),
     /// A replay of the current run with a changed preset.
@@ -159,8 +160,15 @@ pub(crate) struct ScriptProgress {
 pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
-    /// Increases whenever a preset is opened or an attempt at a goal begins.
+    /// Identifies the run. A run to which undo returns has its old number again.
     pub(crate) run_number: u64,
+    /// The highest number that a run has had.
+    pub(super) last_run_number: u64,
+    /// The run that this one has replaced, if nothing of it is worth keeping.
+    pub(crate) superseded_run: Option<u64>,
+    /// The preset from which the settings have derived this run.
+    pub(super) first_scenario: Option<Arc<Scenario>>,
+    pub(super) visit: Option<Visit>,
     pub(super) goal_attempt: Option<GoalAttempt>,
     pub(super) class_copy: ClassCopy,
     pub(super) restarts: Restarts,
@@ -238,7 +246,6 @@ pub(super) struct AutomaticStops {
 /// The runs before and after the present one.
 #[derive(Debug, Default)]
 pub(super) struct Restarts {
-    pub(super) first_scenario: Option<Arc<Scenario>>,
     /// The runs that undo returns to, the oldest first.
     pub(super) earlier: VecDeque<KeptRun>,
     /// The runs that redo returns to, the next one last.
@@ -249,9 +256,28 @@ pub(super) struct Restarts {
 #[derive(Debug)]
 pub(super) struct KeptRun {
     pub(super) laboratory: Laboratory,
-    pub(super) change: String,
+    /// The action that leads from one run to the other.
+    pub(super) name: String,
     /// The number of commands that the run on this side has at the restart.
     pub(super) commands: usize,
+    /// The number of commands that the kept run had, if the same action has also changed it.
+    pub(super) commands_before_visit: Option<usize>,
+}
+
+/// What the open visit to the settings has done so far.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Visit {
+    /// It has given commands to this run.
+    Changed { commands_before: usize },
+    /// It has begun this run.
+    Restarted,
+}
+
+/// Whether undo can return to the runs before a newly opened one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum OldRun {
+    Keep,
+    Forget,
 }
 
 /// The number of steps in one slice of a replay, which take a few hundredths of a second.
@@ -263,6 +289,10 @@ impl Laboratory {
         let mut laboratory = Self {
             timeline: Timeline::new(Arc::clone(&scenario), start.seed),
             run_number: 0,
+            last_run_number: 0,
+            superseded_run: None,
+            first_scenario: None,
+            visit: None,
             clock: start.clock,
             chosen_clock: start.clock,
             hold_left: None,
@@ -327,7 +357,7 @@ impl Laboratory {
             ..Self::new(Arc::clone(&scenario), start)
         };
         if scenario.is_saved_session() {
-            laboratory.load(scenario, start);
+            laboratory.load(scenario, start, OldRun::Forget);
         }
         laboratory
     }

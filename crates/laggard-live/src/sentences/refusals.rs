@@ -47,8 +47,6 @@ pub enum Refusal {
     MessageGone,
     #[error("there is only one key; W writes others: W green key=other")]
     SingleKey,
-    #[error("the client is already beside the selected replica")]
-    AlreadyBeside,
     #[error("this cluster has no zones")]
     NoZones,
     #[error("no question is open")]

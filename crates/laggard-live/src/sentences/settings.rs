@@ -104,6 +104,8 @@ pub enum Setting {
     Order(Option<DeliveryOrder>),
     /// The level of the traffic, or `None` while the preset's own workload runs.
     Traffic(Option<TrafficLevel>),
+    /// The name of a client's own replica.
+    Home(String),
 }
 
 impl Setting {
@@ -154,6 +156,7 @@ impl Setting {
             Loss(Some(share)) | Duplication(Some(share)) => share.to_string(),
             Order(Some(DeliveryOrder::Fifo)) => "fifo".into(),
             Order(Some(DeliveryOrder::Unordered)) => "any".into(),
+            Self::Home(name) => name.clone(),
             Self::Traffic(level) => level.map_or("preset", TrafficLevel::name).into(),
         }
     }
@@ -326,6 +329,7 @@ pub fn setting_meaning(setting: Setting) -> String {
             "a message may overtake an earlier one on its link".into()
         }
         Setting::Traffic(Some(level)) => traffic_meaning(level),
+        Setting::Home(name) => format!("the client is located at {name}"),
         Setting::Traffic(None) => "clients read and write at random, as the preset says".into(),
     }
 }

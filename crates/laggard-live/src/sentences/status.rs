@@ -38,6 +38,12 @@ pub enum StatusMessage {
     UndoneInThePast(String),
     #[error("redone: {0}")]
     Redone(String),
+    #[error("the settings are as before, so the old run continues")]
+    SameSettings,
+    #[error("your previous run is kept, and u leads back to it")]
+    RunKept,
+    #[error("a new run; u no longer reaches the oldest, because it keeps only {0}")]
+    OldestRunDropped(usize),
     #[error("stopped: everything is as it was before")]
     ReplayCancelled,
     #[error("{0}")]
@@ -136,6 +142,9 @@ impl StatusMessage {
                 | Self::Undone(_)
                 | Self::UndoneInThePast(_)
                 | Self::Redone(_)
+                | Self::SameSettings
+                | Self::RunKept
+                | Self::OldestRunDropped(_)
                 | Self::ReplayCancelled
                 | Self::Anomaly(_)
                 | Self::BreakpointSet(_)

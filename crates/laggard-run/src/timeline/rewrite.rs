@@ -140,12 +140,14 @@ impl Timeline {
             return Err(CannotTravel::NothingToRedo);
         };
         let present = self.position().time;
-        let to = if present > first.position.time {
+        // Time may have passed between the commands of an action.
+        let last = action.last().unwrap_or(first).position;
+        let to = if present > last.time {
             RunPosition::end_of_instant(present)
         } else {
             RunPosition {
-                step: first.position.step + action.len() as u64,
-                ..first.position
+                step: last.step + 1,
+                ..last
             }
         };
         let before = self

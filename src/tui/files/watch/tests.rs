@@ -64,6 +64,16 @@ impl WatchedScreen {
         self.follow();
     }
 
+    fn act(&mut self, action: Action) {
+        let snapshot = self.follow();
+        for effect in self.ui.on_action(action, &snapshot) {
+            if let crate::tui::state::Effect::Request(request) = effect {
+                drop(self.laboratory.handle(request));
+            }
+        }
+        self.poll(2 * PATIENT_POLLS);
+    }
+
     fn follow(&mut self) -> Snapshot {
         let snapshot = self.laboratory.snapshot();
         self.watcher.on_snapshot(&mut self.ui, &snapshot);
@@ -157,6 +167,30 @@ fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
     screen.ui.on_action(Action::Close, &snapshot);
     screen.poll(2 * PATIENT_POLLS);
     assert_eq!(screen.ui.watch_notice, None);
+}
+
+#[test]
+fn a_cluster_from_the_settings_is_still_watched_and_undo_returns_to_it() {
+    let mut screen = WatchedScreen::at(0, "settings");
+    for action in [Action::Settings, Action::Right, Action::Close] {
+        screen.act(action);
+    }
+    assert_eq!(screen.follow().view.replicas.len(), 4);
+    screen.save(&PRESET.replace("title: T", "title: New"), PATIENT_POLLS);
+    assert_eq!(screen.follow().scenario.title, "New");
+    screen.act(Action::Undo);
+    assert_eq!(
+        (screen.follow().view.replicas.len(), screen.reloads),
+        (4, 1)
+    );
+    assert!(screen.ui.status.warnings.is_empty());
+
+    let snapshot = screen.follow();
+    let other = laggard_testkit::built_in("quorum");
+    let request = screen.ui.open_preset("quorum".into(), other, &snapshot);
+    drop(screen.laboratory.handle(request));
+    screen.follow();
+    assert_eq!(screen.ui.status.warnings.len(), 1);
 }
 
 #[test]

@@ -9,14 +9,18 @@ use laggard_support::text::capitalize;
 use laggard_widgets::{latency_range::LatencyRange, scale::format_per_mille};
 
 use crate::tui::{
-    settings::{DesignSetting, SettingId},
-    state::SettingRow,
+    settings::{ClientSetting, DesignSetting, SettingId},
+    state::{SettingRow, Ui, describe_tally},
 };
 
 /// Returns the sentences about a row, the most important first.
-pub(super) fn sentences(row: SettingRow, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
+pub(super) fn sentences(row: SettingRow, ui: &Ui, snapshot: &Snapshot) -> Vec<String> {
     let setting = match row {
-        SettingRow::Live(setting) => return live_sentences(setting, coordinator, snapshot),
+        SettingRow::Live(setting) => {
+            return live_sentences(setting, ui.selection.replica, snapshot);
+        }
+        SettingRow::Client(setting) => return client_sentences(setting, ui, snapshot),
+        SettingRow::Target => return vec![target_sentence(ui).to_owned()],
         SettingRow::Design(setting) => setting,
     };
     let how = match setting {
@@ -26,10 +30,43 @@ pub(super) fn sentences(row: SettingRow, coordinator: NodeId, snapshot: &Snapsho
         DesignSetting::Replicas => {
             "← and → begin a new run with one fewer or one more. Enter types any number."
         }
-        _ => "← and → begin a new run without the script. u returns to this run.",
+        _ => "← and → begin a new run without the script. u returns to the old run.",
     };
     let meaning = setting.current(snapshot).meaning();
-    vec![meaning.to_owned(), how.to_owned()]
+    vec![meaning, how.to_owned()]
+}
+
+fn target_sentence(ui: &Ui) -> &'static str {
+    if ui.selection.is_routed {
+        "w and r follow the client's route."
+    } else {
+        "w and r go to the selected replica, whatever the client's route is."
+    }
+}
+
+fn client_sentences(setting: ClientSetting, ui: &Ui, snapshot: &Snapshot) -> Vec<String> {
+    let client = ui.selection.client;
+    let Ok(state) = setting.state(client, snapshot) else {
+        return Vec::new();
+    };
+    let name = snapshot.client_name(client);
+    let second = match setting {
+        ClientSetting::Guarantee(guarantee) => {
+            let tallies = snapshot.run.ledger().guarantee_tallies(client);
+            let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
+            if tally.is_some_and(|tally| tally.checks + tally.violations > 0) {
+                format!("{name}, so far: {}.", describe_tally(tally, ui.glyphs))
+            } else {
+                "No operation of this client has tested it yet.".to_owned()
+            }
+        }
+        ClientSetting::Mechanism | ClientSetting::Fallback => {
+            "This applies to the guarantees that are on.".to_owned()
+        }
+        ClientSetting::Routing => target_sentence(ui).to_owned(),
+        ClientSetting::Retries | ClientSetting::Home => format!("Client: {name}."),
+    };
+    vec![sentence(&state.meaning), second]
 }
 
 fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {

@@ -43,8 +43,8 @@ pub(super) const SCENES: &[Scene] = &[
                 &["read level is now QUORUM"],
             ),
             shows(Main, "client", "i", &["Ben will make the next"]),
-            shows(Main, "session", ":session", &["Session of Ben"]),
-            close("⎋", &["Session of Ben"]),
+            shows(Main, "session", ":session", &["Read your writes", "Ben"]),
+            close("⎋", &["Read your writes", "Ben"]),
             shows(Main, "add-client", ":add-client", &["w Cleo writes"]),
             shows(Main, "next-key", "a", &["key: drink"]),
             shows(

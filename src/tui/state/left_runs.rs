@@ -1,0 +1,55 @@
+//! What the screen remembers of the runs to which undo or redo can return.
+
+use std::{
+    ptr,
+    sync::{Arc, Weak},
+};
+
+use laggard_sim::scenario::Scenario;
+
+use super::TimelineMark;
+
+#[derive(Debug, Default)]
+pub(crate) struct LeftRuns {
+    runs: Vec<LeftRun>,
+    shown: Weak<Scenario>,
+}
+
+#[derive(Debug)]
+pub(crate) struct LeftRun {
+    /// Identifies the run. It expires when the laboratory forgets the run.
+    pub(crate) scenario: Weak<Scenario>,
+    pub(crate) preset: Option<String>,
+    pub(crate) marks: Vec<TimelineMark>,
+}
+
+impl LeftRuns {
+    pub(crate) fn add(&mut self, run: LeftRun) {
+        self.runs.retain(|other| {
+            other.scenario.strong_count() > 0 && !other.scenario.ptr_eq(&run.scenario)
+        });
+        self.shown = run.scenario.clone();
+        self.runs.push(run);
+    }
+
+    /// Returns the name under which the user opened a preset.
+    pub(crate) fn name_of(&self, scenario: &Arc<Scenario>) -> Option<&String> {
+        self.runs[self.index_of(scenario)?].preset.as_ref()
+    }
+
+    /// Notes which run is shown. Returns it if the screen has just come back to it.
+    pub(crate) fn follow(&mut self, scenario: &Arc<Scenario>) -> Option<LeftRun> {
+        if ptr::eq(self.shown.as_ptr(), Arc::as_ptr(scenario)) {
+            return None;
+        }
+        self.shown = Arc::downgrade(scenario);
+        let index = self.index_of(scenario)?;
+        Some(self.runs.swap_remove(index))
+    }
+
+    fn index_of(&self, scenario: &Arc<Scenario>) -> Option<usize> {
+        self.runs
+            .iter()
+            .position(|run| ptr::eq(run.scenario.as_ptr(), Arc::as_ptr(scenario)))
+    }
+}

@@ -1,0 +1,153 @@
+//! No work is lost: undo returns to the run before the settings, and earlier sessions can be resumed.
+
+use std::fs;
+
+use laggard_live::{JournalFolder, caption::CaptionKind};
+use laggard_testkit::{TestRng, built_in, rng, runs, scenario};
+use rand::{RngExt as _, seq::IndexedRandom};
+
+use super::stage::Stage;
+use crate::tui::{files::resume::SessionResumer, keys::Action, state::SettingRow};
+
+/// The numbers of ended sessions, and of runs in each, that the book promises to keep.
+const KEPT: usize = 20;
+const PRESET: &str = "{title: Small, clients: [{name: ann, at: a}], data: {x: 0}}";
+
+/// Returns what determines the shown run.
+fn run_of(stage: &Stage) -> String {
+    let snapshot = stage.snapshot();
+    let log = snapshot.run.log().iter();
+    let commands: Vec<_> = log
+        .map(|logged| (logged.position, &logged.command))
+        .collect();
+    format!("{} {commands:?}", snapshot.scenario.text)
+}
+
+fn journal_count(folder: &JournalFolder) -> usize {
+    fs::read_dir(&folder.0).expect("a folder").count()
+}
+
+fn open_preset(stage: &mut Stage, name: &str) {
+    let request = stage
+        .ui
+        .open_preset(name.into(), built_in(name), &stage.snapshot());
+    stage.request(request);
+}
+
+fn visit_settings(stage: &mut Stage, rng: &mut TestRng) {
+    stage.keys("K");
+    for _ in 0..rng.random_range(1..6) {
+        let rows = SettingRow::all(&stage.snapshot());
+        let count = if rng.random() { 2 } else { rows.len() };
+        stage.ui.settings.chosen = rows[rng.random_range(0..count)];
+        stage.keys(["►", "►►", "◄", "►|"].choose(rng).expect("keys"));
+    }
+    stage.keys("⎋");
+}
+
+/// Acts at random, and checks that each way to another run is one action.
+fn act(stage: &mut Stage, folder: &JournalFolder, rng: &mut TestRng) {
+    stage.keys(["+w", "2w|", "+p", "wr|"].choose(rng).expect("keys"));
+    let before = run_of(stage);
+    let name = stage.ui.preset.clone();
+    let journals = journal_count(folder);
+    if rng.random_ratio(1, 5) {
+        open_preset(stage, "quorum");
+    } else {
+        visit_settings(stage, rng);
+    }
+    let after = run_of(stage);
+    if after != before {
+        stage.keys("u");
+        assert_eq!((run_of(stage), &stage.ui.preset), (before, &name));
+        if rng.random() {
+            let effects = stage.ui.on_action(Action::Redo, &stage.snapshot());
+            stage.obey(effects);
+            assert_eq!(run_of(stage), after);
+            // A preset that is only opened has no journal.
+            if stage.ui.preset.is_some() {
+                stage.keys("w");
+            }
+        }
+    }
+    assert!(journal_count(folder) <= journals + 1);
+}
+
+/// Returns the runs that repeated use of `:resume` reaches.
+fn resumed_runs(folder: &JournalFolder) -> Vec<String> {
+    let mut stage = Stage::with_journals(scenario(PRESET), folder);
+    let mut resumer = SessionResumer::new(Some(folder), &mut stage.ui);
+    let mut runs = Vec::new();
+    while resumer.resume(&stage.handle).is_ok() {
+        stage.settle();
+        while stage.snapshot().replay_status.is_some() {
+            stage.wait(1);
+        }
+        runs.push(run_of(&stage));
+    }
+    runs
+}
+
+#[test]
+fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
+    let mut rng = rng();
+    for _ in 0..runs(1, 10) {
+        let home = tempfile::tempdir().expect("a folder");
+        let folder = JournalFolder(home.path().into());
+        let mut killed = Vec::new();
+        for _ in 0..runs(1, 10).min(10) {
+            // Two programs run at once.
+            let mut stages = [(); 2].map(|()| Stage::with_journals(scenario(PRESET), &folder));
+            for turn in 0..8 {
+                act(&mut stages[turn % 2], &folder, &mut rng);
+            }
+            assert_eq!(folder.ended_sessions(None).count(), killed.len());
+            killed.extend(stages.iter().map(run_of));
+        }
+        let mut resumed = resumed_runs(&folder);
+        resumed.sort();
+        killed.sort();
+        assert_eq!(resumed, killed);
+    }
+}
+
+#[test]
+fn many_new_runs_evict_no_other_session_and_use_bounded_space() {
+    let home = tempfile::tempdir().expect("a folder");
+    let folder = JournalFolder(home.path().into());
+    for _ in 0..KEPT + 2 {
+        Stage::with_journals(scenario(PRESET), &folder).keys("w");
+    }
+    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
+    stage.keys(&"K►⎋K◄⎋".repeat(KEPT / 2 + 2));
+    assert_eq!(folder.ended_sessions(None).count(), KEPT);
+    assert_eq!(journal_count(&folder), 2 * KEPT);
+}
+
+#[test]
+fn a_visit_that_ends_where_it_began_gives_the_old_run_back() {
+    let home = tempfile::tempdir().expect("a folder");
+    let folder = JournalFolder(home.path().into());
+    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
+    stage.keys("w|");
+    let before = run_of(&stage);
+    stage.keys("K▼▼►▲▲►►◄◄▼▼◄⎋");
+    assert_eq!((run_of(&stage), journal_count(&folder)), (before, 1));
+}
+
+#[test]
+fn a_new_run_keeps_the_settings_and_does_not_report_them_as_news() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("+l+⎋:session⏎►⎋:primary⏎⎋");
+    let snapshot = stage.snapshot();
+    assert_eq!(snapshot.view.clients[0].policy.guarantees.len(), 1);
+    assert_eq!(snapshot.caption().kind, CaptionKind::Start);
+}
+
+#[test]
+fn redo_restores_a_whole_visit_even_from_a_moment_within_it() {
+    let mut stage = Stage::after(3, "wK▼▼►|||▼►⎋");
+    let after = run_of(&stage);
+    stage.keys("u,:redo⏎");
+    assert_eq!(run_of(&stage), after);
+}
