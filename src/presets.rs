@@ -6,15 +6,11 @@ mod measured;
 mod problems;
 
 use std::{
-    collections::BTreeSet,
     path::{MAIN_SEPARATOR, Path as FilePath},
     sync::OnceLock,
 };
 
-use laggard_preset::{
-    document::DocumentTree,
-    problem::{DocumentError, DocumentErrors, quoted},
-};
+use laggard_preset::problem::{DocumentError, DocumentErrors, quoted};
 use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
 use laggard_support::files::{YAML_EXTENSIONS, has_extension};
 pub use levels::{builtin_level, builtin_level_names};
@@ -117,27 +113,6 @@ pub fn builtin_text(name: &str) -> Option<&'static str> {
         .map(|(_, text)| *text)
 }
 
-/// Returns the keys and the one-word values of a built-in preset, by which it can be searched.
-pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
-    let Some(locations) =
-        builtin_text(name).and_then(|text| DocumentTree::new(name, text.as_bytes()).ok())
-    else {
-        return BTreeSet::new();
-    };
-    let mut words = BTreeSet::new();
-    for path in locations.paths() {
-        if let Some(key) = path.keys().last() {
-            words.insert(key.to_owned());
-        }
-        if let Some(value) = locations.scalar_text(&path)
-            && !value.contains(char::is_whitespace)
-        {
-            words.insert(value);
-        }
-    }
-    words
-}
-
 /// Loads the scenario that an argument names: `-` for standard input, a path, or the name of a
 /// built-in preset.
 pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
@@ -171,9 +146,8 @@ fn find_with(
     ))
 }
 
-/// Returns the built-in preset `name`. Lists and searches ask for all presets, so each is parsed
-/// only once.
-fn builtin_scenario(name: &str) -> Option<&'static Scenario> {
+/// Returns the built-in preset `name`. Each is parsed only once.
+pub(crate) fn builtin_scenario(name: &str) -> Option<&'static Scenario> {
     static PARSED: [OnceLock<Scenario>; PRESETS.len()] = [const { OnceLock::new() }; PRESETS.len()];
 
     let index = PRESETS.iter().position(|(known, _)| *known == name)?;

@@ -18,6 +18,7 @@
 //! | `settings` | Lists the settings that the user can change. |
 //! | `files` | Saves, resumes and watches files. |
 //! | `lesson_menu` | Offers to resume the course, or to begin any lesson. |
+//! | `preset_index` | Has the groups, the search words and the previews of the built-in presets. |
 //! | `word_search` | Finds the entries of help and of the lists that have the typed words. |
 //!
 //! `game`, `linear` and `notes` are the other front ends. None of them imports another.
@@ -33,6 +34,7 @@ mod lesson_menu;
 pub mod linear;
 pub mod notes;
 mod panels;
+pub(crate) mod preset_index;
 mod replica_names;
 mod settings;
 pub mod state;

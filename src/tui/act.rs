@@ -3,11 +3,12 @@
 //!
 //! ```text
 //! cluster      writes, reads, faults, messages    lesson     summary page, hints, questions
-//! time         clock, script, branches, marks     look       views, theme, help
+//! time         clock, script, branches, marks     look       views, theme
 //! typing       prompts and lists                  copy       clipboard
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
 //! links        the picked link                    exercise   practice and homework
+//! search       help, palette and presets
 //! ```
 
 mod cluster;
@@ -18,6 +19,7 @@ mod lesson;
 mod links;
 mod look;
 mod mouse;
+mod search;
 mod settings;
 mod snapshot;
 mod time;
@@ -30,8 +32,7 @@ use super::{
     keys::Action,
     state::{
         ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
-        WatchNotice, next_removal, next_write, palette_entries, preset_entries, program_obstacle,
-        refusal, verdict_entries,
+        WatchNotice, next_removal, next_write, program_obstacle, refusal, verdict_entries,
     },
     views,
 };
@@ -199,11 +200,11 @@ impl Ui {
             JoinPage => self.toggle_join_page(),
             NextTheme => self.set_theme(self.theme.next()),
             Names => self.toggle_names(),
-            Help => self.open_help(snapshot),
+            Help => self.open_search(ListKind::Help, snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
             Session => self.show_session(snapshot),
-            Palette => self.open_list(ListKind::Palette, palette_entries(&self.options, snapshot)),
-            OpenPreset => self.open_list(ListKind::Preset, preset_entries()),
+            Palette => self.open_search(ListKind::Palette, snapshot),
+            OpenPreset => self.open_search(ListKind::Preset, snapshot),
             Close => self.close(),
             Accept => self.accept(snapshot)?,
             Complete | EraseWord | WordLeft | WordRight | EraseBack | EraseForward | EraseAll

@@ -17,7 +17,7 @@ impl Ui {
     /// Opens the list of all presets, with the reason why the requested one did not open.
     #[must_use]
     pub(crate) fn with_preset_list(mut self, reason: &str) -> Self {
-        self.open_list(ListKind::Preset, preset_entries());
+        self.open_list(ListKind::Preset, preset_entries(|_| true));
         self.status.refuse(reason.to_owned());
         self
     }
@@ -40,7 +40,7 @@ impl Ui {
                 title(lesson),
             ));
         }
-        self.open_list(ListKind::Preset, entries);
+        self.open_list(ListKind::Course, entries);
         self
     }
 }

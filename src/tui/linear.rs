@@ -108,6 +108,11 @@ impl Repl {
                 }
             }
             ReplCommand::Help => words::print_help(say),
+            ReplCommand::Search(text) => {
+                self.ui.selection.on_snapshot(&snapshot);
+                let index = self.ui.search_index(&snapshot).into_entries();
+                words::print_results(&index, text, say);
+            }
             ReplCommand::Settings => {
                 self.ui.selection.on_snapshot(&snapshot);
                 state::print_settings(&snapshot, say);

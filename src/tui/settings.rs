@@ -18,7 +18,7 @@ mod sql;
 mod traffic;
 
 pub(super) use client::ClientSetting;
-pub(super) use design::{ConflictRule, DesignSetting, MAX_REPLICAS, Replication, Restart};
+pub(super) use design::{DesignSetting, MAX_REPLICAS, Restart};
 use dial::rule_state;
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
 pub(super) use error::{MissingSetting, ValueError};

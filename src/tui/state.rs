@@ -18,6 +18,7 @@
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
 //! list_contents    entries of the lists; also message_list, verdict_list, stop_list,
 //!                  admin_list, cache_messages
+//! topics           the index that help, the palette and the presets search
 //! settings_state   rows of the settings panel
 //! left_runs        names and marks of the runs that undo returns to
 //! view_states      state of each view and page
@@ -90,14 +91,14 @@ pub use last_frame::LastFrame;
 pub(super) use last_frame::SettingsLayout;
 use left_runs::{LeftRun, LeftRuns};
 pub(super) use list_contents::{
-    action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, with_heading,
+    branch_entries, help_entries, option_entries, palette_entries, preset_entries, with_heading,
 };
-pub(super) use list_entry::{ListChoice, ListEntry};
+pub(super) use list_entry::{ListChoice, ListEntry, search};
 pub(super) use message_list::{message_entries, message_fault_entries};
 pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
-pub(crate) use program::{ProgramState, hide_actions_not_for_program, program_obstacle};
+pub(crate) use program::{ProgramState, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
@@ -109,6 +110,7 @@ pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
+pub(super) use topics::{ACTION_ENTRIES, SearchIndex};
 pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::{describe_tally, verdict_entries};
 use view_states::ViewStates;
@@ -149,6 +151,8 @@ pub struct Ui {
     pub(crate) class: Arc<Classroom>,
     /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
     pub(crate) preset: Option<String>,
+    /// True if there is an earlier session that `:resume` can restore.
+    pub(crate) has_last_session: bool,
     /// The focus of the last script step that the screen followed.
     pub(crate) step_focus: Option<StepFocus>,
     pub(crate) summary_page: SummaryPage,

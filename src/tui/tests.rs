@@ -52,6 +52,7 @@ pub(crate) mod regions;
 mod retries;
 mod ribbons;
 mod script;
+mod search;
 mod sessions;
 mod setting_laws;
 mod settings;

@@ -1,73 +1,327 @@
-//! Searches for words in any order. Help, the palette, the other lists and `laggard list` all use
-//! this rule.
+//! Matches typed words against the words of an entry. Every list, the linear mode and
+//! `laggard list` use this rule.
+//!
+//! It compares words, and not scattered letters as a finder of files does, because a term that
+//! laggard lacks must find nothing. Case, hyphens, common endings and British spellings make no
+//! difference. A typo is forgiven only if nothing matches without it.
 
-use std::sync::{LazyLock, OnceLock};
+use laggard_sim::SharedSort;
+use strsim::osa_distance;
 
-use laggard_sim::{
-    SharedSort,
-    action::{Command, NodeStatus},
-    net::PartitionShape,
-    scenario::StepAction,
-};
+/// Words that textbooks add to a term, as in "quorum-based protocols". A name need not have them.
+const FILLERS: &str = "a an the of and or vs versus in for with what is based style protocol \
+    algorithm theorem model guarantee property relation relationship problem anomaly scheme \
+    strategy mechanism process system semantics consistency replication distributed handling \
+    method approach technique scenario service architecture";
 
-use super::keys::{self, Action};
-use crate::presets::{builtin_keywords, builtin_presets};
+/// British spellings, and the American ones that replace them.
+const SPELLINGS: [(&str, &str); 6] = [
+    ("isa", "iza"),
+    ("ise", "ize"),
+    ("isi", "izi"),
+    ("our", "or"),
+    ("centre", "center"),
+    ("dgement", "dgment"),
+];
+
+/// Endings and their replacements. The first one that fits is applied.
+const ENDINGS: [(&str, &str); 13] = [
+    ("bility", "bl"),
+    ("encies", "ent"),
+    ("ency", "ent"),
+    ("ence", "ent"),
+    ("ance", "ant"),
+    ("ally", "al"),
+    ("ies", "y"),
+    ("ing", ""),
+    ("ed", ""),
+    ("es", ""),
+    ("ss", "ss"),
+    ("s", ""),
+    ("e", ""),
+];
+const MIN_STEM_LENGTH: usize = 3;
 
 /// How well an entry matches a search. The best rank comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MatchRank {
-    /// The search is exactly the name of an action, a setting or a term.
-    Exact,
-    /// The entry's name contains all words.
+    /// The search is a name, letter for letter.
+    Literal,
     Name,
-    /// The entry's text contains the words as a phrase.
+    Synonym,
+    /// Without its fillers, the search is a name or a synonym.
+    Essence,
+    Keyword,
+    StartOfName,
+    PartOfName,
+    /// One synonym or keyword contains all words.
+    PartOfSynonym,
+    /// The text contains the words in their order.
     Phrase,
-    /// Each word is in the entry's name or in its text.
+    Details,
+    /// Each word is somewhere in the entry.
     Words,
-    /// Each word is in the sentences of a preset, or in its entry in a list of other things.
-    Sentences,
+    MisspeltName,
+    /// The search has further words around a name or a synonym of several words.
+    Broader,
+    MisspeltWords,
 }
 
-/// Returns how well `name` and `text` match the search `wanted`, or `None` if a word is missing.
-///
-/// Parts of words match, case is ignored, and `cut-link` equals `cut link`.
-pub(crate) fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
-    rank_normalized(wanted, &normalize(name), &normalize(text))
+#[derive(Debug, Clone)]
+struct Word {
+    spelling: String,
+    stem: String,
 }
 
-/// Works like [`match_rank`] for a `name` and a `text` that [`normalize`] has already converted.
-fn rank_normalized(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
-    let words: Vec<String> = wanted
-        .split_whitespace()
-        .map(|word| normalize(word).trim_end().to_owned())
-        .collect();
-    if words.iter().all(|word| name.contains(word)) {
-        Some(MatchRank::Name)
-    } else if text.contains(&words.join(" ")) {
-        Some(MatchRank::Phrase)
-    } else if words
-        .iter()
-        .all(|word| name.contains(word) || text.contains(word))
-    {
-        Some(MatchRank::Words)
-    } else {
-        None
+impl Word {
+    fn new(text: &str) -> Self {
+        let spelling = text.to_lowercase();
+        let stem = stem(&spelling);
+        Self { spelling, stem }
+    }
+
+    /// Returns true if this typed word is a form of `other`, or its beginning. A symbol within
+    /// `other` begins a new word, as in `ams→lon`.
+    fn matches(&self, other: &Self) -> bool {
+        let begins = |text: &str| text.starts_with(&self.spelling);
+        let mut parts = other.spelling.split(|c: char| !c.is_alphanumeric());
+        self.stem == other.stem
+            || begins(&other.spelling)
+            || (!other.spelling.is_ascii() && parts.any(begins))
+    }
+
+    fn resembles(&self, other: &Self) -> bool {
+        self.matches(other)
+            || is_typo(&self.spelling, &other.spelling)
+            || is_typo(&self.stem, &other.stem)
     }
 }
 
-/// Converts `text` to lower case, and turns a `-` or `_` after a word into a space.
-/// A `-` by itself stays, because it is the name of a key.
-fn normalize(text: &str) -> String {
-    let mut normalized = text.to_lowercase();
-    for joiner in ['-', '_'] {
-        let places: Vec<usize> = normalized.match_indices(joiner).map(|(at, _)| at).collect();
-        for at in places {
-            if normalized[..at].ends_with(char::is_alphanumeric) {
-                normalized.replace_range(at..=at, " ");
+fn stem(word: &str) -> String {
+    let mut word = word.to_owned();
+    // In a short word such as "four", these letters are no British spelling.
+    if word.len() > 5 {
+        for (british, american) in SPELLINGS {
+            if word.contains(british) {
+                word = word.replace(british, american);
             }
         }
     }
-    normalized
+    let shortened = ENDINGS.iter().find_map(|(ending, replacement)| {
+        let rest = word.strip_suffix(ending)?;
+        (rest.len() >= MIN_STEM_LENGTH).then(|| [rest, replacement].concat())
+    });
+    shortened.unwrap_or(word)
+}
+
+fn is_typo(typed: &str, known: &str) -> bool {
+    let allowed = match typed.len() {
+        0..5 => return false,
+        5..9 => 1,
+        _ => 2,
+    };
+    typed.chars().next() == known.chars().next()
+        && typed.len().abs_diff(known.len()) <= allowed
+        && osa_distance(typed, known) <= allowed
+}
+
+fn words(text: &str) -> impl Iterator<Item = Word> {
+    text.split(|c: char| c.is_whitespace() || c.is_ascii_punctuation())
+        .filter(|word| !word.is_empty())
+        .map(Word::new)
+}
+
+/// Returns the stems, with a space before and after each.
+fn spaced_stems<'a>(words: impl IntoIterator<Item = &'a Word>) -> String {
+    let words = words.into_iter();
+    words.fold(" ".to_owned(), |text, word| text + &word.stem + " ")
+}
+
+#[derive(Debug, Clone, Default)]
+struct Phrase {
+    literal: String,
+    words: Vec<Word>,
+    /// The stem of the words without spaces, so that "data centre" equals "datacenter".
+    joined: String,
+}
+
+impl Phrase {
+    fn new(text: &str) -> Self {
+        Self::of_words(text, words(text).collect())
+    }
+
+    fn of_words(literal: &str, words: Vec<Word>) -> Self {
+        let joined: String = words.iter().map(|word| &*word.spelling).collect();
+        Self {
+            literal: literal.trim().to_owned(),
+            joined: stem(&joined),
+            words,
+        }
+    }
+
+    fn equals(&self, other: &Self) -> bool {
+        let stems = self.words.iter().map(|word| &word.stem);
+        !self.words.is_empty()
+            && (self.joined == other.joined || stems.eq(other.words.iter().map(|word| &word.stem)))
+    }
+
+    fn begins(&self, others: &[Word]) -> bool {
+        let mut pairs = self.words.iter().zip(others);
+        self.words.len() <= others.len() && pairs.all(|(word, other)| word.matches(other))
+    }
+
+    fn is_part_of(&self, whole: &Self) -> bool {
+        let is_there = |word: &Word| whole.words.iter().any(|other| word.matches(other));
+        self.words.iter().all(is_there)
+    }
+
+    fn resembles(&self, other: &Self) -> bool {
+        let mut pairs = self.words.iter().zip(&other.words);
+        self.words.len() == other.words.len() && pairs.all(|(word, other)| word.resembles(other))
+    }
+}
+
+/// What the user has typed.
+#[derive(Debug)]
+pub(crate) struct Query {
+    whole: Phrase,
+    /// The words other than fillers, or all words if there are no others.
+    essence: Phrase,
+}
+
+impl Query {
+    pub(crate) fn new(text: &str) -> Self {
+        // The book writes an action as `:redo`.
+        let name = text.strip_prefix(':').filter(|name| !name.is_empty());
+        let whole = Phrase::new(name.unwrap_or(text));
+        let fillers: Vec<Word> = words(FILLERS).collect();
+        let mut essence = whole.words.clone();
+        essence.retain(|word| fillers.iter().all(|filler| filler.stem != word.stem));
+        if essence.is_empty() {
+            essence.clone_from(&whole.words);
+        }
+        let essence = Phrase::of_words(text, essence);
+        Self { whole, essence }
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.whole.literal
+    }
+}
+
+/// The words by which a search finds an entry, from the strongest to the weakest.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct SearchWords {
+    names: Vec<Phrase>,
+    synonyms: Vec<Phrase>,
+    keywords: Vec<Phrase>,
+    text: Phrase,
+    /// The stems of a long text, in which only a phrase counts.
+    details: String,
+}
+
+impl SearchWords {
+    pub(crate) fn new<'a>(names: impl IntoIterator<Item = &'a str>, text: &str) -> Self {
+        Self {
+            names: names.into_iter().map(Phrase::new).collect(),
+            text: Phrase::new(text),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn with_synonyms<'a>(mut self, texts: impl IntoIterator<Item = &'a str>) -> Self {
+        self.synonyms.extend(texts.into_iter().map(Phrase::new));
+        self
+    }
+
+    pub(crate) fn with_keywords<'a>(mut self, texts: impl IntoIterator<Item = &'a str>) -> Self {
+        self.keywords.extend(texts.into_iter().map(Phrase::new));
+        self
+    }
+
+    pub(crate) fn with_details<'a>(mut self, lines: impl IntoIterator<Item = &'a str>) -> Self {
+        for line in lines {
+            self.details += &spaced_stems(&words(line).collect::<Vec<_>>());
+        }
+        self
+    }
+
+    /// Returns how well the entry matches, or `None` if it does not. An empty query matches all.
+    pub(crate) fn rank(&self, query: &Query) -> Option<MatchRank> {
+        let typed = query.text();
+        if typed.is_empty() || self.names.iter().any(|name| name.literal == typed) {
+            return Some(MatchRank::Literal);
+        }
+        if query.whole.words.is_empty() {
+            return None;
+        }
+        self.rank_by_names(query)
+            .or_else(|| self.rank_by_text(&query.whole))
+            .or_else(|| self.rank_loosely(query))
+    }
+
+    fn rank_by_names(&self, Query { whole, essence }: &Query) -> Option<MatchRank> {
+        let is_among = |typed: &Phrase, all: &[Phrase]| all.iter().any(|one| typed.equals(one));
+        let is_part = |all: &[Phrase]| all.iter().any(|one| whole.is_part_of(one));
+        Some(if is_among(whole, &self.names) {
+            MatchRank::Name
+        } else if is_among(whole, &self.synonyms) {
+            MatchRank::Synonym
+        } else if is_among(essence, &self.names) || is_among(essence, &self.synonyms) {
+            MatchRank::Essence
+        } else if is_among(whole, &self.keywords) {
+            MatchRank::Keyword
+        } else if self.names.iter().any(|name| whole.begins(&name.words)) {
+            MatchRank::StartOfName
+        } else if is_part(&self.names) {
+            MatchRank::PartOfName
+        } else if is_part(&self.synonyms)
+            || is_part(&self.keywords)
+            || is_among(essence, &self.keywords)
+        {
+            MatchRank::PartOfSynonym
+        } else {
+            return None;
+        })
+    }
+
+    fn rank_by_text(&self, typed: &Phrase) -> Option<MatchRank> {
+        let mut places = self.text.words.windows(typed.words.len());
+        if places.any(|place| typed.begins(place)) {
+            return Some(MatchRank::Phrase);
+        }
+        if self.details.contains(&spaced_stems(&typed.words)) {
+            return Some(MatchRank::Details);
+        }
+        let is_there = |word: &Word| self.all_words().any(|other| word.matches(other));
+        typed.words.iter().all(is_there).then_some(MatchRank::Words)
+    }
+
+    fn rank_loosely(&self, Query { whole, essence }: &Query) -> Option<MatchRank> {
+        let mut names = self.names.iter().chain(&self.synonyms);
+        if names
+            .clone()
+            .any(|name| whole.resembles(name) || essence.resembles(name))
+        {
+            return Some(MatchRank::MisspeltName);
+        }
+        let typed = spaced_stems(&whole.words);
+        if names.any(|name| name.words.len() > 1 && typed.contains(&spaced_stems(&name.words))) {
+            return Some(MatchRank::Broader);
+        }
+        let is_there = |word: &Word| self.all_words().any(|other| word.resembles(other));
+        let has_all = whole.words.iter().all(is_there);
+        has_all.then_some(MatchRank::MisspeltWords)
+    }
+
+    fn all_words(&self) -> impl Iterator<Item = &Word> {
+        let phrases = self
+            .names
+            .iter()
+            .chain(&self.synonyms)
+            .chain(&self.keywords);
+        phrases.chain([&self.text]).flat_map(|phrase| &phrase.words)
+    }
 }
 
 /// Returns the items that match, the best first. Items of the same rank keep their order.
@@ -78,110 +332,15 @@ pub(crate) fn ranked_matches<T>(
     let mut found: Vec<(MatchRank, T)> = items
         .filter_map(|item| Some((rank(&item)?, item)))
         .collect();
+    // Weak matches would only distract from strong ones.
+    let weakest = match found.iter().map(|(rank, _)| *rank).min() {
+        Some(best) if best <= MatchRank::Keyword => MatchRank::Details,
+        Some(best) if best <= MatchRank::Words => MatchRank::Words,
+        _ => MatchRank::MisspeltWords,
+    };
+    found.retain(|(rank, _)| *rank <= weakest);
     found.shared_sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, item)| item).collect()
-}
-
-/// A built-in preset, with the texts that a search looks at.
-#[derive(Debug)]
-pub(crate) struct SearchablePreset {
-    pub(crate) name: &'static str,
-    pub(crate) title: String,
-    /// This needs the parsed preset, so it waits for the first search that looks beyond the title.
-    contents: OnceLock<PresetContents>,
-}
-
-#[derive(Debug)]
-struct PresetContents {
-    /// The preset's settings with their values, and the commands of its script, normalized and one
-    /// on each line.
-    search_text: String,
-    /// The preset's description and the sentences of its script, normalized.
-    sentences: String,
-}
-
-impl PresetContents {
-    fn read(name: &str) -> Self {
-        let mut words = builtin_keywords(name);
-        let mut sentences = Vec::new();
-        // A test checks that every built-in preset loads, so an error cannot occur here.
-        if let Ok(scenario) = crate::presets::find(name) {
-            sentences.push(scenario.about);
-            for step in scenario.script {
-                sentences.extend(step.prompt().map(str::to_owned));
-                if let StepAction::Do(command) = &step.action
-                    && let Some(entry) = action_for(command).and_then(keys::entry)
-                {
-                    words.extend(entry.also.split(' ').map(str::to_owned));
-                    words.insert(entry.name.to_owned());
-                }
-            }
-        }
-        let search_text = normalize(&words.into_iter().collect::<Vec<_>>().join("\n"));
-        Self {
-            search_text,
-            sentences: normalize(&sentences.join("\n")),
-        }
-    }
-}
-
-impl SearchablePreset {
-    fn contents(&self) -> &PresetContents {
-        self.contents
-            .get_or_init(|| PresetContents::read(self.name))
-    }
-
-    /// Returns the preset's settings with their values, and the commands of its script, normalized.
-    #[cfg(feature = "native")]
-    pub(crate) fn keywords(&self) -> impl Iterator<Item = &str> {
-        self.contents().search_text.lines()
-    }
-
-    pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
-        let heading = normalize(&format!("{} {}", self.name, self.title));
-        rank_normalized(wanted, &heading, "")
-            .or_else(|| rank_normalized(wanted, &heading, &self.contents().search_text))
-            .or_else(|| {
-                rank_normalized(wanted, "", &self.contents().sentences)
-                    .map(|_| MatchRank::Sentences)
-            })
-    }
-}
-
-/// Every built-in preset, in the order in which to learn them.
-pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
-    builtin_presets()
-        .map(|(name, title)| SearchablePreset {
-            name,
-            title,
-            contents: OnceLock::new(),
-        })
-        .collect()
-});
-
-/// Returns the action that issues `command`, so that a search for the action's names finds the
-/// preset.
-fn action_for(command: &Command) -> Option<Action> {
-    match command {
-        Command::Partition { shape, .. } => Some(match shape {
-            PartitionShape::Groups(_)
-            | PartitionShape::GroupsWithClients { .. }
-            | PartitionShape::Isolate(_)
-            | PartitionShape::Clients(_) => Action::Isolate,
-            PartitionShape::Link(..) => Action::CutLink,
-            PartitionShape::OneWay { .. } => Action::CutOneWay,
-        }),
-        // Only faults are indexed, not recoveries, because a script that contains a recovery also
-        // contains the fault.
-        Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {
-            keys::named(fault.info().name)
-        }
-        Command::Skew { .. } => Some(Action::SkewClock),
-        Command::Promote(..) => Some(Action::Promote),
-        Command::Repair(_) => Some(Action::RepairNow),
-        Command::Message { .. } | Command::DropNext(..) => Some(Action::Messages),
-        _ => None,
-    }
 }
 
 #[cfg(test)]
@@ -190,27 +349,33 @@ mod tests {
 
     #[test]
     fn every_word_counts_in_any_order_and_names_come_first() {
-        let name = "cut-link";
-        let text = "x Cut the picked link in both directions, or restore it.";
-        for (wanted, how) in [
-            ("", Some(MatchRank::Name)),
-            ("link cu", Some(MatchRank::Name)),
-            ("CUT_link", Some(MatchRank::Name)),
-            ("cut-", Some(MatchRank::Name)),
+        let words = SearchWords::new(["cut-link", "+"], "Cut the picked link, or restore it.")
+            .with_synonyms(["data centre"])
+            .with_keywords(["synchronise"])
+            .with_details(["one far replica", "answers"]);
+        for (typed, rank) in [
+            ("", Some(MatchRank::Literal)),
+            ("+", Some(MatchRank::Literal)),
+            (":cut-link", Some(MatchRank::Literal)),
+            ("CUT_links", Some(MatchRank::Name)),
+            ("datacenters", Some(MatchRank::Synonym)),
+            ("the cut link protocol", Some(MatchRank::Essence)),
+            ("synchronizing", Some(MatchRank::Keyword)),
+            ("cut-", Some(MatchRank::StartOfName)),
+            ("link cu", Some(MatchRank::PartOfName)),
+            ("center", Some(MatchRank::PartOfSynonym)),
             ("the picked link", Some(MatchRank::Phrase)),
             ("restore cu", Some(MatchRank::Words)),
+            ("far replicas", Some(MatchRank::Details)),
+            ("data cnetre", Some(MatchRank::MisspeltName)),
+            ("remote data centres", Some(MatchRank::Broader)),
+            ("restoer", Some(MatchRank::MisspeltWords)),
+            ("replica answers", None),
             ("cut node", None),
+            ("store", None),
             ("-", None),
         ] {
-            assert_eq!(match_rank(wanted, name, text), how, "{wanted:?}");
+            assert_eq!(words.rank(&Query::new(typed)), rank, "{typed:?}");
         }
-        assert_eq!(
-            match_rank("-", "less latency", "- Less latency on every link."),
-            Some(MatchRank::Phrase)
-        );
-        assert_eq!(
-            match_rank("ctrl-p", "palette", ": Ctrl-P"),
-            Some(MatchRank::Phrase)
-        );
     }
 }

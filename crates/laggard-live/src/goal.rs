@@ -86,7 +86,7 @@ impl GoalAttempt {
 
     /// Returns false if the user has used all actions without reaching the goal. Once the goal is
     /// reached, every command is allowed.
-    pub(crate) fn allows_command(&self, timeline: &Timeline) -> bool {
+    pub fn allows_command(&self, timeline: &Timeline) -> bool {
         self.reached.is_some() || timeline.applied_commands() < self.goal.actions
     }
 

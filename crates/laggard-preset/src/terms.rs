@@ -7,6 +7,7 @@ use serde::Deserialize;
 
 /// A term and its meaning.
 #[derive(Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct GlossaryTerm {
     /// The usual spelling of the term.
     pub name: &'static str,
@@ -15,6 +16,20 @@ pub struct GlossaryTerm {
     pub aliases: Vec<&'static str>,
     /// A short definition.
     pub meaning: &'static str,
+    /// The words of textbooks that lead a search to this term. Unlike an alias, such a word in a
+    /// lesson is no use of the term.
+    #[serde(default, borrow)]
+    pub related: Vec<&'static str>,
+    /// The settings of the screen, or their values, that show the term. One that has the term's own
+    /// name need not be listed.
+    #[serde(default, borrow)]
+    pub settings: Vec<&'static str>,
+    /// The built-in preset that shows the term, for a run that has none of these settings.
+    #[serde(borrow)]
+    pub preset: Option<&'static str>,
+    /// The action of the screen that shows the term, if no preset does.
+    #[serde(borrow)]
+    pub action: Option<&'static str>,
 }
 
 /// All terms, the most common first.
@@ -41,6 +56,14 @@ impl GlossaryTerm {
     pub fn is_spelled(&self, text: &str) -> bool {
         self.spellings()
             .any(|pattern| strip_pattern(pattern, text.trim(), is_same_letter) == Some(""))
+    }
+
+    /// Returns the name, the aliases without placeholders, and the related words.
+    pub fn search_words(&self) -> impl Iterator<Item = &str> {
+        let plain = self
+            .spellings()
+            .filter(|text| !text.contains(['#', '*', '[']));
+        plain.chain(self.related.iter().copied())
     }
 
     fn spellings(&self) -> impl Iterator<Item = &str> {

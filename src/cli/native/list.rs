@@ -2,37 +2,23 @@
 //! it lists all presets in groups.
 
 use laggard_export::json_document;
-use laggard_preset::problem::{nearest, quoted};
+use laggard_preset::problem::quoted;
 use serde_json::json;
 
 use crate::{
     cli::{args::ReportFormat, error::CliResult, output::print},
-    course::parts::Part,
-    tui::word_search::{PRESETS, SearchablePreset, ranked_matches},
+    tui::{
+        preset_index::{PRESETS, SearchablePreset, heading_before},
+        word_search::{Query, ranked_matches},
+    },
 };
 
 const LIST_ALL: &str = "`laggard list` shows every preset";
 
-/// The first preset and the heading of each group, apart from the parts of the course.
-const GROUPS: [(&str, &str); 9] = [
-    ("favorite-color", "A first example"),
-    ("lab-1", "The lab: write a replica (--program)"),
-    ("cart", "Partitions, quorums and conflicts"),
-    (
-        "riak-siblings",
-        "Riak, CouchDB, Dynamo, Cassandra and DynamoDB",
-    ),
-    ("clock-skew", "Clocks, sessions and lost messages"),
-    ("postgres-saved-profile", "SQL replicas and caches"),
-    ("redis-wait", "Redis, MongoDB and chain replication"),
-    ("dynamodb-global", "Stores in several regions"),
-    ("sixty-four", "Large clusters"),
-];
-
 /// The reason why no preset matches.
 #[derive(Debug, thiserror::Error)]
 enum NoMatch {
-    #[error("no preset matches {}\n{}{LIST_ALL}", quoted(.0), suggestion(.0))]
+    #[error("no preset matches {}\n{LIST_ALL}", quoted(.0))]
     UnknownWord(String),
     /// Each word matches some preset, but no preset matches all of them. The words are already
     /// quoted.
@@ -65,20 +51,10 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
     Ok(0)
 }
 
-/// Returns the heading of the group that begins with this preset, if one does.
-fn heading_before(preset: &str) -> Option<String> {
-    if let Some((_, heading)) = GROUPS.iter().find(|(first, _)| *first == preset) {
-        return Some((*heading).to_owned());
-    }
-    let part = Part::all()
-        .into_iter()
-        .find(|part| part.lessons[0] == preset)?;
-    Some(format!("The course, part {}: {}", part.number, part.title))
-}
-
 /// Returns the presets that match `query`, the best first.
 fn search(query: &str) -> Result<Vec<&'static SearchablePreset>, NoMatch> {
-    let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(query));
+    let typed = Query::new(query);
+    let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&typed));
     if found.is_empty() {
         return Err(explain_no_match(query));
     }
@@ -87,26 +63,15 @@ fn search(query: &str) -> Result<Vec<&'static SearchablePreset>, NoMatch> {
 
 fn explain_no_match(query: &str) -> NoMatch {
     for word in query.split_whitespace() {
+        let typed = Query::new(word);
         if PRESETS
             .iter()
-            .all(|preset| preset.match_rank(word).is_none())
+            .all(|preset| preset.match_rank(&typed).is_none())
         {
             return NoMatch::UnknownWord(word.to_owned());
         }
     }
     NoMatch::NeverTogether(query.split_whitespace().map(quoted).collect())
-}
-
-/// Suggests a similar word that some preset has. Returns an empty string if there is none.
-fn suggestion(unknown: &str) -> String {
-    let known = PRESETS
-        .iter()
-        .flat_map(SearchablePreset::keywords)
-        .filter(|word| word.len() > 4);
-    match nearest(unknown, known) {
-        Some(near) => format!("did you mean {}? ", quoted(near)),
-        None => String::new(),
-    }
 }
 
 #[cfg(test)]
@@ -118,21 +83,6 @@ mod tests {
     fn names(query: &str) -> Vec<&'static str> {
         let found = search(query).expect("a match");
         found.iter().map(|preset| preset.name).collect()
-    }
-
-    #[test]
-    fn every_group_is_listed_and_those_of_the_course_have_only_lessons() {
-        let mut headings = Vec::new();
-        for name in names("") {
-            headings.extend(heading_before(name));
-            let heading = headings.last().expect("a group");
-            assert_eq!(
-                heading.starts_with("The course"),
-                name.starts_with("lesson-"),
-                "{name}"
-            );
-        }
-        assert_eq!(headings.len(), GROUPS.len() + Part::all().len());
     }
 
     #[test]
@@ -150,19 +100,13 @@ mod tests {
     #[test]
     fn presets_are_found_by_every_word_with_names_first_and_sentences_last() {
         assert_eq!(names("siblings")[0], "siblings");
-        assert_eq!(
-            names("one Far"),
-            [
-                "cosmos-levels",
-                "lesson-lag",
-                "lesson-read-replicas",
-                "sibling-explosion"
-            ]
-        );
+        assert_eq!(names("reader Far")[0], "cosmos-levels");
+        assert_eq!(names("multi-master")[0], "dynamodb-global");
         for (word, preset) in [
             ("save", "sessions"),
             ("stale", "favorite-color"),
             ("seat", "split-brain"),
+            ("partiton", "split-brain"),
         ] {
             assert!(names(word).contains(&preset), "{word}");
         }
@@ -171,10 +115,6 @@ mod tests {
     #[test]
     fn a_search_without_a_match_says_what_to_try() {
         for (query, advice) in [
-            (
-                "partiton",
-                "did you mean `partition`? `laggard list` shows every preset",
-            ),
             ("xyzzy cart", "no preset matches `xyzzy`"),
             (
                 "cassandra redis",

@@ -88,6 +88,20 @@ impl Ui {
         }
     }
 
+    /// Returns the reason why `n` would be refused in a lesson.
+    pub(super) fn check_lesson_goes_on(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
+        let goes_on = match (&self.summary_page, &snapshot.goal_attempt) {
+            (SummaryPage::Closing, _) => false,
+            (SummaryPage::Course(_), _) => self.finished_part().is_some(),
+            (_, Some(attempt)) if !matches!(attempt.progress(), GoalProgress::Reached(_)) => {
+                return attempt.goal.hints.first().map(drop).ok_or(Refusal::NoHint);
+            }
+            (SummaryPage::Shown, _) | (_, Some(_)) => self.next_lesson_label().is_some(),
+            (SummaryPage::Hidden | SummaryPage::Homework, None) => true,
+        };
+        goes_on.then_some(()).ok_or(Refusal::LastLesson)
+    }
+
     /// Restarts the lesson's run, and lets the user act as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
         self.hint = 0;

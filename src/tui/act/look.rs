@@ -1,43 +1,28 @@
-//! Actions that change what the screen shows: views, panels, theme and help.
+//! Actions that change what the screen shows: views, panels, lists and the theme.
 
 use std::mem;
 
-use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_term::theme::Theme;
 use strum::VariantArray;
 
 use crate::tui::{
-    frame::still::visible_text,
     keys::Action,
     state::{
         Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui, View,
-        action_entries, glossary_entries, hide_actions_not_for_program,
     },
 };
 
 impl Ui {
     pub(crate) fn open_list(&mut self, kind: ListKind, entries: Vec<ListEntry>) -> Vec<Effect> {
         let mut list = FilterList::new(entries);
+        list.is_folded = kind == ListKind::Preset;
         list.covers_question = match &self.overlay {
             Overlay::Question => true,
             Overlay::Choice(_, below) => below.covers_question,
             Overlay::None | Overlay::Prompt(_) => false,
         };
         self.open_overlay(Overlay::Choice(kind, list))
-    }
-
-    /// Opens help, which lists the keys and the glossary. In a lesson the glossary comes first.
-    pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let mut keys = action_entries();
-        hide_actions_not_for_program(&mut keys, snapshot);
-        let terms = glossary_entries(&visible_text(self, snapshot), snapshot);
-        let parts = if snapshot.scenario.lesson.is_some() {
-            [terms, keys]
-        } else {
-            [keys, terms]
-        };
-        self.open_list(ListKind::Help, parts.concat())
     }
 
     pub(super) fn cycle_view(&mut self, action: Action) -> Vec<Effect> {

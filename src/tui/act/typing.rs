@@ -138,7 +138,7 @@ impl Ui {
             self.overlay = Overlay::Choice(kind, list);
         }
         Ok(match choice {
-            ListChoice::Action(action) => {
+            ListChoice::Action(action) | ListChoice::Unavailable(action) => {
                 if covers_question {
                     self.back_to_question();
                 }
@@ -171,11 +171,9 @@ impl Ui {
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::Preset(name) => vec![Effect::OpenPreset(name.into())],
             ListChoice::Restart(restart) => self.restart(restart, snapshot)?,
-            ListChoice::Setting(row, command) => {
+            ListChoice::Setting(row) => {
                 self.show_setting(row);
-                command.map_or_else(Vec::new, |command| {
-                    request_from_key(Action::Settings, vec![command])
-                })
+                Vec::new()
             }
             ListChoice::ResumeLesson(lesson, key_offset) => {
                 vec![

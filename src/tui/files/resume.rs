@@ -27,6 +27,8 @@ pub(crate) struct SessionResumer {
     folder: Option<JournalFolder>,
     /// The sessions that `:resume` has tried. It goes on to an older one each time.
     tried: Vec<u64>,
+    /// The number of sessions that had ended when the program started.
+    session_count: usize,
     /// A warning about the newest journal, if it is not offered because it cannot be read.
     skip_warning: Option<String>,
     /// The run that the network actor is replaying.
@@ -55,6 +57,10 @@ impl SessionResumer {
         Self {
             skip_warning: warnings.unwrap_or_default().into_iter().next(),
             folder: folder.cloned(),
+            session_count: folder
+                .iter()
+                .flat_map(|folder| folder.ended_sessions(None))
+                .count(),
             ..Self::default()
         }
     }
@@ -97,6 +103,7 @@ impl SessionResumer {
                     .warn(format!("this is an older session, because {warning}"));
             }
         }
+        ui.has_last_session = self.tried.len() < self.session_count;
         ui.on_snapshot(snapshot);
         if let Some(failure) = &snapshot.journal_failure
             && self.warned.as_ref() != Some(failure)

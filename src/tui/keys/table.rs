@@ -79,6 +79,13 @@ impl ActionEntry {
         !needs_layer && !is_navigation
     }
 
+    /// Returns true if help lists the action. Keys that do the same in every program are left out.
+    pub(crate) fn is_listed(&self) -> bool {
+        use Action::{Close, Down, Left, Right, Up};
+        self.group != ActionGroup::Typing
+            && !matches!(self.action, Left | Right | Up | Down | Close)
+    }
+
     /// Returns what the user types to run an action that has no key on the main screen: `:redo`.
     pub fn palette_command(&self) -> Option<String> {
         if !self.is_in_palette() || self.is_bound_in(KeymapLayer::Main) {
@@ -169,7 +176,7 @@ actions! {
         ". Unlike an automatic pause, this one continues after writes and faults.",
     Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
         "Show one page of help"
-        ". From there, you can search all actions and terms.",
+        ". From there, you can search everything.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
     Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
@@ -351,7 +358,7 @@ actions! {
         ", or a command line that reopens the run.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
         "Run any action by name, even one that has no key"
-        ", or find a setting or a preset.",
+        ", or find a setting, a term or a preset.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
         "List the presets and lessons with a preview, and open one.",
     Save "save" Program Hidden "save" =>

@@ -20,6 +20,7 @@ use super::{
     words::parse_setting_change,
 };
 use crate::{
+    course::lessons::lesson_name,
     presets::find_in_place_of,
     tui::{
         files::save,
@@ -27,7 +28,7 @@ use crate::{
         settings::Restart,
         state::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, RowChange,
-            SidePanel, SummaryPage, stop_entries, stop_request,
+            SidePanel, SummaryPage, search, stop_entries, stop_request,
         },
     },
 };
@@ -334,6 +335,10 @@ fn changes_time(request: &LaboratoryRequest) -> bool {
 /// Returns the index of the only entry that `words` can mean. Otherwise prints the entries to choose from.
 fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>) -> Option<usize> {
     let wanted = words.to_lowercase();
+    let is_preset = |entry: &ListEntry| entry.preset().is_some_and(|preset| preset.name == wanted);
+    if let [index] = indices_where(list, is_preset)[..] {
+        return Some(index);
+    }
     if let [index] = indices_where(list, |entry| is_named(entry, &wanted))[..] {
         return Some(index);
     }
@@ -349,7 +354,7 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
         return Some(all[number - 1]);
     }
 
-    let matching = indices_where(list, |entry| entry.match_rank(&wanted).is_some());
+    let matching = search(&list.entries, &wanted);
     if let [index] = matching[..]
         && !wanted.is_empty()
     {
@@ -361,7 +366,7 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
         if matching.is_empty() || matching.contains(&index) {
             let entry = &list.entries[index];
             let mut text = format!("{} {}", entry.name().trim(), entry.text.trim());
-            if let Some(about) = entry.preview.first() {
+            if let Some(about) = entry.paragraphs().first() {
                 text = format!("{text}; {about}");
             }
             let text = text.trim_start();
@@ -389,5 +394,5 @@ fn indices_where(list: &FilterList, matches: impl Fn(&ListEntry) -> bool) -> Vec
 fn is_named(entry: &ListEntry, name: &str) -> bool {
     let title = entry.text.split(':').next().unwrap_or_default();
     let is_name = |text: &str| text.trim().to_lowercase() == name;
-    !name.is_empty() && (is_name(entry.name()) || is_name(title))
+    !name.is_empty() && (is_name(lesson_name(entry.name())) || is_name(title))
 }

@@ -108,7 +108,7 @@ fn lists_are_chosen_from_by_words_and_numbers_and_one_after_the_other() {
     let output = transcript(
         favourite_colour(3),
         "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nset monotonic reads on\nsession\n\
-         open-preset quorum\nstatus\n",
+         open-preset sloppy\nopen-preset quorum\nstatus\n",
     );
     insta::assert_snapshot!(output);
 }
@@ -258,4 +258,13 @@ fn a_lesson_ends_with_its_rule_and_leads_to_the_next() {
 fn a_round_of_practice_ends_with_its_score_and_does_not_tell_the_lesson() {
     let scenario = built_in("lesson-why");
     insta::assert_snapshot!(transcript(scenario, "practice\na\nn\nn\nn"));
+}
+
+#[test]
+fn help_with_words_searches_the_index_and_names_a_line_that_leads_there() {
+    let output = transcript(favourite_colour(3), "help multi-master\n");
+    assert!(
+        output.contains("Type: open-preset dynamodb-global"),
+        "{output}"
+    );
 }

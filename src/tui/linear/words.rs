@@ -10,13 +10,14 @@ use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
     keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
     settings::{ValueError, parse_duration},
-    state::{RowChange, SettingRow, Ui, find_replica},
+    state::{ListChoice, ListEntry, RowChange, SettingRow, Ui, find_replica, search},
 };
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ReplCommand<'a> {
     Status,
     Help,
+    Search(&'a str),
     Settings,
     Quit,
     Wait(SimDuration),
@@ -71,8 +72,11 @@ pub(super) enum LineError {
     SameValue { setting: &'static str },
 }
 
+/// `help WORDS` prints at most this many results.
+const MAX_RESULTS: usize = 5;
+
 /// The usage and the description of each command that is not an action of the key table.
-const COMMANDS: [(&str, &str); 8] = [
+const COMMANDS: [(&str, &str); 9] = [
     (
         "status",
         "the state of every replica, what it holds, whether it is stale",
@@ -96,6 +100,10 @@ const COMMANDS: [(&str, &str); 8] = [
     (
         "set SETTING VALUE",
         "change one: set loss 5%, set read repair next, set replication primary",
+    ),
+    (
+        "help WORDS",
+        "search the actions, settings, terms and presets",
     ),
     ("quit", "quit the program (end of input does the same)"),
 ];
@@ -122,7 +130,8 @@ impl<'a> ReplCommand<'a> {
         let rest = rest.trim();
         Ok(match (first, rest) {
             ("status", "") => Self::Status,
-            ("help" | "?", _) => Self::Help,
+            ("help" | "?", "") => Self::Help,
+            ("help" | "?", text) => Self::Search(text),
             ("settings" | "K", "") => Self::Settings,
             ("quit" | "exit" | "q", "") => Self::Quit,
             ("set", setting) => Self::Set(setting),
@@ -338,4 +347,37 @@ pub(super) fn print_help(say: LineOutput<'_>) {
             ));
         }
     }
+}
+
+/// Prints the best entries of the index for `text`, each with the line that leads there.
+pub(super) fn print_results(index: &[ListEntry], text: &str, say: LineOutput<'_>) {
+    let results = search(index, text)
+        .into_iter()
+        .filter_map(|at| describe_result(&index[at]));
+    let lines: Vec<String> = results.take(MAX_RESULTS).collect();
+    if lines.is_empty() {
+        say(&format!(
+            "nothing matches {}: help lists the commands",
+            quoted(text)
+        ));
+    }
+    for line in lines {
+        say(&line);
+    }
+}
+
+/// Returns the line for a result, or `None` if it needs the screen.
+fn describe_result(entry: &ListEntry) -> Option<String> {
+    let row = format!("{}: {}.", entry.label, entry.text.trim_end_matches('.'));
+    let command = match &entry.choice {
+        ListChoice::Action(action) if why_unavailable(*action, KeymapLayer::Main).is_none() => {
+            keys::entry(*action)?.name.to_owned()
+        }
+        ListChoice::Unavailable(_) => return Some(row),
+        ListChoice::Preset(name) => format!("open-preset {name}"),
+        ListChoice::Restart(value) => format!("set {} {}", value.setting().name(), value.label()),
+        ListChoice::Setting(_) => "settings".to_owned(),
+        _ => return None,
+    };
+    Some(format!("{row} Type: {command}"))
 }

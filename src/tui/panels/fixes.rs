@@ -133,7 +133,7 @@ impl StatefulWidget for FixesPage<'_> {
             &[styles.span(table.notes.join(" "), ColourRole::Dim)],
             area.width,
         );
-        let filter = format!("/ {}", self.list.filter);
+        let filter = format!("/ {}", self.list.filter());
         let head = vec![
             row(&filter, &table.heading[0], ColourRole::Dim),
             row("", &table.heading[1], ColourRole::Dim),
@@ -177,7 +177,7 @@ impl StatefulWidget for FixesPage<'_> {
             buffer,
             &mut state,
         );
-        if shown.is_empty() && !self.list.filter.is_empty() {
+        if shown.is_empty() && !self.list.filter().is_empty() {
             let notice = styles.span(" nothing matches; Ctrl-U erases", ColourRole::Dim);
             notice.render(list_area, buffer);
         }

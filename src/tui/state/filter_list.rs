@@ -1,9 +1,11 @@
 //! A list to choose from, filtered by typing.
 
+use std::{cell::OnceCell, ops::Range};
+
 use laggard_support::text::is_unsafe_to_show;
 
-use super::{ListChoice, ListEntry};
-use crate::tui::{keys::Action, word_search::ranked_matches};
+use super::{ListChoice, ListEntry, search};
+use crate::tui::keys::Action;
 
 /// The longest filter, in characters.
 const MAX_FILTER_LENGTH: usize = 100;
@@ -13,7 +15,13 @@ const PAGE: isize = 10;
 #[derive(Debug, Clone)]
 pub(crate) struct FilterList {
     pub(crate) entries: Vec<ListEntry>,
-    pub(crate) filter: String,
+    /// What typing searches in place of `entries`, unless it is empty.
+    pub(crate) index: Vec<ListEntry>,
+    /// The places in `index` that match the filter. They are kept, because every frame needs them.
+    found: OnceCell<Vec<usize>>,
+    /// True if only the group of the selected entry is open, and the page keys move by groups.
+    pub(crate) is_folded: bool,
+    filter: String,
     /// An index into the filtered entries.
     pub(crate) selected: usize,
     /// True once the user has typed or moved. Until then help shows its first page.
@@ -26,10 +34,13 @@ impl FilterList {
     pub(crate) fn new(entries: Vec<ListEntry>) -> Self {
         let selected = entries
             .iter()
-            .position(|entry| !entry.is_heading())
+            .position(ListEntry::can_be_chosen)
             .unwrap_or(0);
         Self {
             entries,
+            index: Vec::new(),
+            found: OnceCell::new(),
+            is_folded: false,
             filter: String::new(),
             selected,
             is_touched: false,
@@ -37,14 +48,37 @@ impl FilterList {
         }
     }
 
+    pub(crate) fn filter(&self) -> &str {
+        &self.filter
+    }
+
+    pub(crate) fn is_filtered(&self) -> bool {
+        !self.filter.trim().is_empty()
+    }
+
     /// Returns the entries that match the filter, the best first. Headings are included only while
-    /// the filter is empty, and rare entries only while it is not.
+    /// the filter is empty.
     pub(crate) fn filtered(&self) -> Vec<&ListEntry> {
-        if self.filter.trim().is_empty() {
-            return self.entries.iter().filter(|entry| !entry.is_rare).collect();
+        if !self.is_filtered() {
+            self.entries.iter().collect()
+        } else if self.index.is_empty() {
+            let found = search(&self.entries, &self.filter);
+            found.iter().map(|at| &self.entries[*at]).collect()
+        } else {
+            let found = self.found.get_or_init(|| search(&self.index, &self.filter));
+            found.iter().map(|at| &self.index[*at]).collect()
         }
-        let entries = self.entries.iter().filter(|entry| !entry.is_heading());
-        ranked_matches(entries, |entry| entry.match_rank(&self.filter))
+    }
+
+    /// Returns the indices of the entries in the open group, if the other groups are folded.
+    pub(crate) fn open_group(&self) -> Option<Range<usize>> {
+        if !self.is_folded || self.is_filtered() {
+            return None;
+        }
+        let is_heading = |at: &usize| self.entries[*at].is_heading();
+        let count = self.entries.len();
+        let heading = (0..self.selected).rfind(is_heading)?;
+        Some(heading + 1..(self.selected..count).find(is_heading).unwrap_or(count))
     }
 
     /// Returns the choice of the selected entry, or [`ListChoice::Heading`] if no entry matches.
@@ -54,14 +88,14 @@ impl FilterList {
             .map_or(ListChoice::Heading, |entry| entry.choice.clone())
     }
 
-    /// Moves the selection and passes over headings.
+    /// Moves the selection and passes over rows that cannot be chosen.
     pub(crate) fn move_selection(&mut self, by: isize) {
         let shown = self.filtered();
         let Some(last) = shown.len().checked_sub(1) else {
             return;
         };
         let wanted = self.selected.saturating_add_signed(by).min(last);
-        let is_entry = |index: &usize| !shown[*index].is_heading();
+        let is_entry = |index: &usize| shown[*index].can_be_chosen();
         let before = (0..=wanted).rfind(is_entry);
         let after = (wanted..=last).find(is_entry);
         let found = if by < 0 {
@@ -92,18 +126,36 @@ impl FilterList {
             }
             Action::ToFirst => self.move_selection(isize::MIN),
             Action::ToLast => self.move_selection(isize::MAX),
-            Action::PageUp => self.move_selection(-PAGE),
-            Action::PageDown => self.move_selection(PAGE),
+            Action::PageUp => self.turn_page(-1),
+            Action::PageDown => self.turn_page(1),
             Action::Up => self.move_selection(-1),
             Action::Down => self.move_selection(1),
             _ => {}
         }
     }
 
+    fn turn_page(&mut self, direction: isize) {
+        let Some(group) = self.open_group() else {
+            return self.move_selection(direction * PAGE);
+        };
+        self.selected = if direction < 0 {
+            group.start
+        } else {
+            group.end - 1
+        };
+        self.move_selection(direction);
+        if direction < 0
+            && let Some(group) = self.open_group()
+        {
+            self.selected = group.start;
+        }
+    }
+
     fn select_first(&mut self) {
+        self.found.take();
         self.selected = 0;
         // Only the unfiltered list has headings to pass over.
-        if self.filter.trim().is_empty() {
+        if !self.is_filtered() {
             self.move_selection(0);
         }
     }

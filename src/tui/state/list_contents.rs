@@ -1,62 +1,61 @@
-//! The entries of the simple lists: presets, branches, help and the palette.
+//! The entries of the simple lists: the branches, and what help, the palette and the presets list
+//! before the user types.
 
-use super::pictures::picture_entries;
 use laggard_live::Snapshot;
-use laggard_preset::terms::TERMS;
 use laggard_run::Branch;
-use laggard_sim::{SharedSort, scenario::Scenario};
+use laggard_sim::SharedSort;
 use laggard_support::text::pluralize;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 use strum::VariantArray;
 
-use super::{
-    ListChoice, ListEntry, Motion, UiOptions, hide_actions_not_for_program,
-    topics::{rare, term_entry, topic_entries},
-};
-use crate::{
-    course::parts::Part,
-    presets::{builtin_presets, find_preset},
-    tui::keys::{self, ActionEntry, ActionGroup, View},
+use super::{ListChoice, ListEntry, Motion, SearchIndex, UiOptions};
+use crate::tui::{
+    keys::{self, ActionEntry, ActionGroup, View},
+    preset_index::{PRESETS, SearchablePreset, heading_before},
 };
 
-/// Returns every action, under the heading of its group.
-pub(crate) fn action_entries() -> Vec<ListEntry> {
-    let mut entries = Vec::new();
+/// Returns all keys and the glossary. The terms that occur in `screen_text` come before the others,
+/// and in a lesson also before the keys.
+pub(crate) fn help_entries(
+    index: &SearchIndex,
+    screen_text: &str,
+    snapshot: &Snapshot,
+) -> Vec<ListEntry> {
+    let mut actions = Vec::new();
     for &group in ActionGroup::VARIANTS {
-        let actions = keys::group(group).map(|entry| {
-            let keys = keys::keys_of(entry.action);
-            described_action(entry, keys, "")
+        let entries = actions_of(group, index).map(|(action, entry)| ListEntry {
+            short_texts: action.short_docs().collect(),
+            ..ListEntry::new(
+                entry.choice.clone(),
+                keys::keys_of(action.action),
+                action.doc,
+            )
         });
-        entries.extend(with_heading(group.name(), actions.collect()));
+        actions.extend(with_heading(group.name(), entries.collect()));
     }
-    entries
+    let is_on_screen = |entry: &ListEntry| entry.term.is_some_and(|term| term.is_in(screen_text));
+    let (on_screen, others) = index.terms.iter().cloned().partition(is_on_screen);
+    let on_screen = with_heading("Words on the screen", on_screen);
+    let others = with_heading("Other words", others);
+    if snapshot.scenario.lesson.is_some() {
+        [on_screen, actions, others].concat()
+    } else {
+        [actions, on_screen, others].concat()
+    }
 }
 
-/// Returns the glossary. The terms that occur in `screen_text` come first. A search also finds the
-/// settings and the presets.
-pub(crate) fn glossary_entries(screen_text: &str, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut on_screen = Vec::new();
-    let mut others = Vec::new();
-    for term in TERMS.iter() {
-        let entry = term_entry(term, snapshot);
-        if term.is_in(screen_text) {
-            on_screen.push(entry);
-        } else {
-            others.push(entry);
-        }
-    }
-    let mut topics = topic_entries(snapshot);
-    // A term that starts a value stands for that value's entry.
-    topics.retain(|topic| {
-        let is_same = |term: &ListEntry| term.label == topic.label && term.choice == topic.choice;
-        !on_screen.iter().chain(&others).any(is_same)
-    });
-    [
-        with_heading("Words on the screen", on_screen),
-        with_heading("Other words", others),
-        topics.into_iter().map(rare).collect(),
-    ]
-    .concat()
+/// Returns the actions of a group, each with its entry in the index.
+fn actions_of(
+    group: ActionGroup,
+    index: &SearchIndex,
+) -> impl Iterator<Item = (&ActionEntry, &ListEntry)> {
+    keys::group(group).filter_map(|action| {
+        let entry = index
+            .actions
+            .iter()
+            .find(|entry| entry.label == action.name)?;
+        Some((action, entry))
+    })
 }
 
 /// Puts a heading before `entries`, unless there are none.
@@ -89,89 +88,44 @@ fn branch_entry(index: usize, branch: &Branch) -> ListEntry {
     ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
 }
 
-/// Returns the lessons of the course, and then all other presets, each with its title and a preview.
-pub(crate) fn preset_entries() -> Vec<ListEntry> {
-    let parts = Part::all();
-    let mut course = Vec::new();
-    let mut others = Vec::new();
-    for (name, title) in builtin_presets() {
-        let Ok(scenario) = find_preset(name) else {
-            continue;
-        };
-        let mut entry = ListEntry::new(ListChoice::Name(name.into()), "", title);
-        entry.preview = preset_preview(name, &scenario);
-        if scenario.lesson.is_none() {
-            others.push(entry);
-            continue;
+/// Returns the titles of the offered presets, in the groups of `laggard list`.
+pub(crate) fn preset_entries(is_offered: impl Fn(&SearchablePreset) -> bool) -> Vec<ListEntry> {
+    let mut entries = Vec::new();
+    let mut heading = None;
+    for preset in PRESETS.iter() {
+        heading = heading_before(preset.name).or(heading);
+        if is_offered(preset) {
+            entries.extend(heading.take().as_deref().map(ListEntry::heading));
+            entries.push(ListEntry::new(
+                ListChoice::Preset(preset.name),
+                "",
+                &preset.title,
+            ));
         }
-        if let Some(part) = parts.iter().find(|part| part.lessons[0] == name) {
-            let heading = format!("The course, part {}: {}", part.number, part.title);
-            course.push(ListEntry::heading(&heading));
-        }
-        course.push(entry);
     }
-    [course, with_heading("More to explore", others)].concat()
-}
-
-/// Returns what a preset is about, what a lesson teaches, and the name and size of the preset.
-fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
-    let mut about = scenario.about.trim().to_owned();
-    let mut facts = vec![
-        name.to_owned(),
-        pluralize(scenario.replicas.len() as u64, "replica"),
-    ];
-    if let Some(lesson) = &scenario.lesson {
-        about = format!("{about} You will learn to predict {}.", lesson.predict);
-        facts.push(format!("{} min", lesson.minutes));
-    }
-    vec![about, facts.join(" · ")]
-}
-
-/// Returns the entries of the palette: the actions, and the settings of the cluster and of the screen.
-pub(crate) fn palette_entries(options: &UiOptions, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut entries = palette_actions();
-    hide_actions_not_for_program(&mut entries, snapshot);
-    entries.extend(with_heading("Cluster settings", topic_entries(snapshot)));
-    entries.extend(with_heading("Pictures", picture_entries(snapshot)));
-    entries.extend(with_heading("Screen settings", palette_options(options)));
     entries
 }
 
-/// Returns the actions under the headings of their groups.
-fn palette_actions() -> Vec<ListEntry> {
+/// Returns the actions that apply now, and the settings of the cluster and of the screen.
+pub(crate) fn palette_entries(index: &SearchIndex) -> Vec<ListEntry> {
     let mut entries = Vec::new();
     let mut groups = ActionGroup::VARIANTS.to_vec();
     // The actions on the cluster come before those that only move the selection.
     groups.shared_sort_by_key(|group| *group == ActionGroup::Move);
     for group in groups {
-        let actions = keys::group(group).filter(|entry| entry.is_in_palette());
-        entries.extend(with_heading(
-            group.name(),
-            actions.map(action_entry).collect(),
-        ));
+        let actions = actions_of(group, index)
+            .filter(|(action, entry)| action.is_in_palette() && entry.can_be_chosen())
+            .map(|(_, entry)| entry.clone());
+        entries.extend(with_heading(group.name(), actions.collect()));
     }
+    entries.extend(with_heading("Cluster settings", index.settings.clone()));
+    entries.extend(with_heading("Pictures", index.pictures.clone()));
+    entries.extend(with_heading("Screen settings", index.options.clone()));
     entries
 }
 
-fn action_entry(entry: &ActionEntry) -> ListEntry {
-    let key = match entry.palette_command() {
-        Some(_) => String::new(),
-        None => format!("({}) ", keys::main_key(entry.action)),
-    };
-    described_action(entry, entry.name, &key)
-}
-
-/// Returns an entry whose text is the description of an action, after `prefix`.
-fn described_action(entry: &ActionEntry, label: impl Into<String>, prefix: &str) -> ListEntry {
-    let text = format!("{prefix}{}", entry.doc);
-    let short_texts = entry.short_docs().map(|doc| format!("{prefix}{doc}"));
-    ListEntry {
-        short_texts: short_texts.collect(),
-        ..ListEntry::new(ListChoice::Action(entry.action), label, text)
-    }
-}
-
-fn palette_options(options: &UiOptions) -> Vec<ListEntry> {
+/// Returns the settings of the screen.
+pub(crate) fn option_entries(options: &UiOptions) -> Vec<ListEntry> {
     let entry = |choice, label: &str, value: &str| ListEntry::new(choice, label, value);
     let mut entries = Vec::new();
     for &view in View::VARIANTS {

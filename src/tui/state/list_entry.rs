@@ -1,24 +1,24 @@
 //! A line of a list, and what choosing it means.
 
+use std::sync::Arc;
+
 use laggard_live::{CompareWith, sentences::Refusal};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
-use laggard_sim::scenario::Drawing;
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
-    action::{AdminOrder, Command, Condition, PromotionMethod},
+    action::{AdminOrder, Condition, PromotionMethod},
     cache::CacheMessage,
+    scenario::Drawing,
 };
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 
 use super::{CommandPlan, Motion, SettingRow, Toggle};
-use crate::{
-    course::lessons::lesson_name,
-    tui::{
-        keys::{self, Action, View},
-        settings::{Restart, SettingId},
-        word_search::{MatchRank, PRESETS, match_rank},
-    },
+use crate::tui::{
+    keys::{Action, View},
+    preset_index::SearchablePreset,
+    settings::{Restart, SettingId},
+    word_search::{MatchRank, Query, SearchWords, ranked_matches},
 };
 
 #[derive(Debug, Clone)]
@@ -32,10 +32,8 @@ pub(crate) struct ListEntry {
     /// The paragraphs that stand below the list while the entry is chosen. If there are none, a
     /// text that is too long for its row stands there.
     pub(crate) preview: Vec<String>,
-    /// True if the entry is listed only when a search finds it.
-    pub(crate) is_rare: bool,
-    /// Words that a search finds, and that the list does not show.
-    pub(crate) synonyms: &'static str,
+    /// The words that find the entry, if they are more than its label and its text.
+    pub(crate) words: Option<Arc<SearchWords>>,
     /// The term of the glossary that the entry defines.
     pub(crate) term: Option<&'static GlossaryTerm>,
 }
@@ -43,10 +41,13 @@ pub(crate) struct ListEntry {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum ListChoice {
     Action(Action),
+    /// An action that does not apply now. It is no result of a search. Help lists its key, and its
+    /// exact name shows the reason, so that Enter does not run something else in its place.
+    Unavailable(Action),
     Branch(usize),
     /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
     Refused(Refusal),
-    /// The name of a preset to open.
+    /// The name or the path of a lesson to open.
     Name(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
@@ -75,10 +76,10 @@ pub(crate) enum ListChoice {
     Compare(CompareWith, Option<SettingId>),
     /// A description of what is copied, and the text for the clipboard.
     Copy(&'static str, String),
-    /// A built-in preset to open. Unlike [`Self::Name`], a search looks only at its entry.
+    /// A built-in preset to open.
     Preset(&'static str),
-    /// A row of the settings panel to go to, and a command that changes its setting.
-    Setting(SettingRow, Option<Command>),
+    /// A row of the settings panel to go to.
+    Setting(SettingRow),
     Restart(Restart),
     /// A heading, which cannot be selected.
     Heading,
@@ -103,8 +104,7 @@ impl ListEntry {
             text: text.into(),
             short_texts: Vec::new(),
             preview: Vec::new(),
-            is_rare: false,
-            synonyms: "",
+            words: None,
             term: None,
         }
     }
@@ -113,11 +113,11 @@ impl ListEntry {
         Self::new(ListChoice::Heading, text, "")
     }
 
-    /// Returns the word by which a typed line names the entry: its label, or else the short name of
+    /// Returns the word by which a typed line names the entry: its label, or else the name of
     /// its preset.
     pub(crate) fn name(&self) -> &str {
         match &self.choice {
-            ListChoice::Name(preset) if self.label.is_empty() => lesson_name(preset),
+            ListChoice::Preset(preset) if self.label.is_empty() => preset,
             _ => &self.label,
         }
     }
@@ -126,48 +126,74 @@ impl ListEntry {
         self.choice == ListChoice::Heading
     }
 
-    /// Returns true if `wanted` is the name of the entry's term, setting or value. The last word is
-    /// enough for a setting, as in "loss".
-    fn is_topic_named(&self, wanted: &str) -> bool {
-        match self.choice {
-            _ if self.term.is_some() => self.label == wanted,
-            ListChoice::Setting(..) if self.label.rsplit(' ').next() == Some(wanted) => true,
-            ListChoice::Setting(..) | ListChoice::Restart(_) => self.label == wanted,
-            _ => false,
+    pub(crate) fn can_be_chosen(&self) -> bool {
+        !matches!(
+            self.choice,
+            ListChoice::Heading | ListChoice::Unavailable(_)
+        )
+    }
+
+    /// Returns the built-in preset that the entry opens.
+    pub(crate) fn preset(&self) -> Option<&'static SearchablePreset> {
+        match &self.choice {
+            ListChoice::Preset(name) => SearchablePreset::named(name),
+            ListChoice::Name(name) => SearchablePreset::named(name),
+            _ => None,
         }
     }
 
-    /// Returns how well the entry matches a filter. Actions and presets also match words that the
-    /// list does not show.
-    pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
-        let text = format!("{} {}", self.label, self.text);
-        match &self.choice {
-            _ if self.is_topic_named(wanted.trim()) => Some(MatchRank::Exact),
-            // `N3` and `ryw` are other spellings of terms.
-            _ if self.term.is_some_and(|term| term.is_spelled(wanted)) => Some(MatchRank::Name),
-            ListChoice::Action(action) if self.term.is_none() => {
-                let entry = keys::entry(*action)?;
-                if wanted.trim().trim_start_matches(':') == entry.name {
-                    return Some(MatchRank::Exact);
-                }
-                let name = format!("{} {}", entry.name, entry.label);
-                match_rank(wanted, &name, &format!("{text} {}", entry.also))
+    /// Returns the entry's own preview, or else the description of its preset.
+    pub(crate) fn paragraphs(&self) -> Vec<String> {
+        match (&self.choice, self.preset()) {
+            (ListChoice::Preset(_), Some(preset)) if self.preview.is_empty() => {
+                preset.description()
             }
-            ListChoice::Name(name) => {
-                if let Some(rank) = match_rank(wanted, name, "") {
-                    return Some(rank);
-                }
-                let preset = PRESETS.iter().find(|preset| preset.name == name);
-                match preset.and_then(|preset| preset.match_rank(wanted)) {
-                    Some(rank) => Some(rank.max(MatchRank::Phrase)),
-                    None => match_rank(wanted, name, &text),
-                }
-            }
-            // Opening a preset ends the run, so a preset never comes before a setting.
-            ListChoice::Preset(_) => match_rank(wanted, "", &text).map(|_| MatchRank::Sentences),
-            _ => match_rank(wanted, &self.label, &format!("{text} {}", self.synonyms)),
+            _ => self.preview.clone(),
         }
     }
+
+    pub(crate) fn match_rank(&self, query: &Query) -> Option<MatchRank> {
+        let by_row = || {
+            let row = format!("{} {}", self.label, self.text);
+            SearchWords::new([&*self.label], &row).rank(query)
+        };
+        let ranks = match (&self.choice, &self.words) {
+            (ListChoice::Heading, _) => return None,
+            (ListChoice::Unavailable(_), _) => {
+                let is_named = self.label.eq_ignore_ascii_case(query.text());
+                return is_named.then_some(MatchRank::Literal);
+            }
+            (_, Some(words)) => {
+                // `N3` is a spelling of the term N.
+                let is_spelled = self.term.is_some_and(|term| term.is_spelled(query.text()));
+                [words.rank(query), is_spelled.then_some(MatchRank::Synonym)]
+            }
+            (ListChoice::Preset(_), None) => return self.preset()?.match_rank(query),
+            (_, None) => [
+                by_row(),
+                self.preset().and_then(|preset| preset.match_rank(query)),
+            ],
+        };
+        ranks.into_iter().flatten().min()
+    }
+}
+
+/// Returns the indices of the entries that match `text`, the best first.
+pub(crate) fn search(entries: &[ListEntry], text: &str) -> Vec<usize> {
+    let query = Query::new(text);
+    let mut found = ranked_matches(0..entries.len(), |at| entries[*at].match_rank(&query));
+    // A term stands for the setting or the preset that has its name, if it leads there.
+    let terms: Vec<&ListEntry> = found
+        .iter()
+        .map(|at| &entries[*at])
+        .filter(|entry| entry.term.is_some())
+        .collect();
+    found.retain(|at| {
+        let entry = &entries[*at];
+        let is_same = |term: &&ListEntry| term.label == entry.label && term.choice == entry.choice;
+        entry.term.is_some() || !terms.iter().any(is_same)
+    });
+    found
 }
 
 /// A condition at which the clock stops.

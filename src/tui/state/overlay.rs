@@ -16,6 +16,8 @@ pub(crate) enum Overlay {
 pub(crate) enum ListKind {
     Help,
     Preset,
+    /// The opening menu of `laggard lesson`.
+    Course,
     Branch,
     Verdicts,
     RunUntil,
@@ -35,7 +37,7 @@ pub(crate) enum ListKind {
 impl ListKind {
     /// Returns true if the list takes the whole screen. The others are drawn below the cards.
     pub(crate) fn is_page(self) -> bool {
-        matches!(self, Self::Help | Self::Preset | Self::Fixes)
+        matches!(self, Self::Help | Self::Preset | Self::Course | Self::Fixes)
     }
 }
 

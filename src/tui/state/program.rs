@@ -3,7 +3,6 @@
 use laggard_live::Snapshot;
 use laggard_sim::protocol::program::NotForPrograms;
 
-use super::{ListChoice, ListEntry};
 use crate::tui::keys::Action;
 
 /// The state of the user's program, as the screen last saw it.
@@ -32,17 +31,4 @@ pub(crate) fn program_obstacle(action: Action, snapshot: &Snapshot) -> Option<No
         Action::Resume => NotForPrograms::Records,
         _ => return None,
     })
-}
-
-/// Hides the actions that do not apply to the run's program. A search finds them with the reason.
-pub(crate) fn hide_actions_not_for_program(entries: &mut [ListEntry], snapshot: &Snapshot) {
-    for entry in entries {
-        if let ListChoice::Action(action) = entry.choice
-            && let Some(why) = program_obstacle(action, snapshot)
-        {
-            entry.is_rare = true;
-            entry.text = why.to_string();
-            entry.short_texts.clear();
-        }
-    }
 }

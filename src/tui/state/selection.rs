@@ -17,7 +17,7 @@ use super::side_clients::{
     client_beside, has_sided_clients, is_beside, newcomer, submit_from_place,
 };
 
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Selection {
     pub(crate) replica: NodeId,
     pub(crate) client: ClientId,

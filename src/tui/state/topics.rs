@@ -1,183 +1,200 @@
-//! The entries by which help and the palette lead to a topic: the settings, the presets, and what
-//! Enter does on a term of the glossary.
+//! The index that `:`, `?` and `Ctrl-O` search: actions, terms, settings, lessons and presets.
+//! Whatever leads nowhere in the present run is left out.
+
+use std::sync::{Arc, LazyLock};
 
 use laggard_live::Snapshot;
-use laggard_preset::terms::GlossaryTerm;
+use laggard_preset::terms::{GlossaryTerm, TERMS};
 
-use super::{ListChoice, ListEntry, SettingRow, refusal};
+use super::{ListChoice, ListEntry, SettingRow, pictures::picture_entries};
 use crate::{
-    presets::builtin_presets,
+    presets::LESSON_PREFIX,
     tui::{
-        keys::Action,
-        settings::{ConflictRule, DesignSetting, Replication, Restart, SettingId, TurnDirection},
+        keys::{self, ActionEntry, TABLE},
+        preset_index::{PRESETS, SearchablePreset},
+        settings::DesignSetting,
+        word_search::SearchWords,
     },
 };
 
-/// The presets that show the terms of the glossary. A term leads to its preset unless this run has
-/// a setting for it.
-#[rustfmt::skip]
-const PRESETS_OF_TERMS: [(&str, &[&str]); 33] = [
-    ("favorite-color", &["eventual consistency", "fresh", "stale", "converged", "diverged", "in flight"]),
-    ("lesson-why", &["key", "value", "replica", "node", "client", "latency"]),
-    ("lesson-replicas", &["version", "OK", "repair"]),
-    ("lesson-lag", &["lag", "time to consistency"]),
-    ("lesson-copies", &["N", "W", "R", "level", "refused"]),
-    ("lesson-quorum", &["quorum", "overlap", "coordinator", "lost update"]),
-    ("lesson-sessions", &["session", "load balancer", "sticky", "token", "read your writes"]),
-    ("lesson-monotonic", &["monotonic reads"]),
-    ("comments", &["monotonic writes", "writes follow reads", "causal"]),
-    ("lesson-conflicts", &["conflict", "concurrent", "last write wins", "lost write"]),
-    ("clock-skew", &["timestamp"]),
-    ("siblings", &["siblings"]),
-    ("counter", &["CRDT"]),
-    ("lesson-timeouts", &["timeout", "unacknowledged"]),
-    ("lesson-cap", &["partition", "CAP", "availability", "CP", "AP", "PACELC"]),
-    ("lesson-read-replicas", &["primary", "log", "commit", "standby", "apply"]),
-    ("postgres-price", &["replay_lag"]),
-    ("mariadb-zero-lag", &["Seconds_Behind_Master"]),
-    ("mysql-replica-gives-up", &["Seconds_Behind_Source"]),
-    ("patroni-follows-nobody", &["Patroni"]),
-    ("lesson-redis", &["asynchronous", "monitor", "failover", "term"]),
-    ("lesson-consensus", &["leader", "consensus", "conditional write", "strong read"]),
-    ("cassandra-hints", &["hint"]),
-    ("lesson-cassandra", &["read repair"]),
-    ("dynamo-sloppy", &["sloppy quorum"]),
-    ("lesson-ring", &["ring"]),
-    ("cassandra-multi-dc", &["data centre"]),
-    ("lesson-gossip", &["anti-entropy", "Merkle tree", "hash"]),
-    ("lesson-retries", &["retry", "idempotency key"]),
-    ("cassandra-zombie", &["tombstone"]),
-    ("lesson-clocks", &["version vector", "Lamport clock", "vector clock"]),
-    ("lesson-caches", &["cache", "lease", "TTL"]),
-    ("lesson-histories", &["history", "model", "linearizable"]),
-];
+/// An entry for each action that a list may show.
+pub(crate) static ACTION_ENTRIES: LazyLock<Vec<ListEntry>> = LazyLock::new(|| {
+    let listed = TABLE.iter().filter(|entry| entry.is_listed());
+    listed.map(action_entry).collect()
+});
 
-/// Returns the entry of a term. Its preview says what Enter does.
-pub(super) fn term_entry(term: &'static GlossaryTerm, snapshot: &Snapshot) -> ListEntry {
-    let (choice, does) = setting_of_term(term.name, snapshot)
-        .or_else(|| preset_of_term(term.name))
-        .unwrap_or_else(|| {
-            let why = refusal("this term has no setting and no preset");
-            (ListChoice::Refused(why), String::new())
-        });
-    let synonyms = match choice {
-        ListChoice::Setting(row, _) if row.name() == term.name => row.synonyms(),
-        _ => "",
+/// The words of each term, in the order of the glossary.
+static TERM_WORDS: LazyLock<Vec<Arc<SearchWords>>> = LazyLock::new(|| {
+    let words = |term: &GlossaryTerm| {
+        SearchWords::new([term.name], term.meaning).with_synonyms(term.search_words())
     };
-    ListEntry {
-        synonyms,
-        term: Some(term),
-        preview: vec![does],
-        ..ListEntry::new(choice, term.name, term.meaning)
+    TERMS.iter().map(words).map(Arc::new).collect()
+});
+
+/// Everything that a search can find in one run.
+#[derive(Debug)]
+pub(crate) struct SearchIndex {
+    pub(super) actions: Vec<ListEntry>,
+    pub(super) terms: Vec<ListEntry>,
+    pub(super) settings: Vec<ListEntry>,
+    /// The named values with which a new run can begin, such as `chain`.
+    values: Vec<ListEntry>,
+    pub(super) pictures: Vec<ListEntry>,
+    pub(super) options: Vec<ListEntry>,
+    presets: Vec<ListEntry>,
+}
+
+impl SearchIndex {
+    /// Adds the entries that follow from the run to the `actions` and `options` of the screen.
+    pub(crate) fn new(
+        actions: Vec<ListEntry>,
+        options: Vec<ListEntry>,
+        snapshot: &Snapshot,
+    ) -> Self {
+        let settings = SettingRow::every().filter_map(|row| setting_entry(row, snapshot));
+        let presets = PRESETS
+            .iter()
+            .filter(|preset| preset.can_replace(&snapshot.scenario));
+        let mut index = Self {
+            actions,
+            terms: Vec::new(),
+            settings: settings.collect(),
+            values: value_entries(snapshot),
+            pictures: picture_entries(snapshot),
+            options,
+            presets: presets.map(preset_entry).collect(),
+        };
+        let terms = TERMS.iter().zip(&*TERM_WORDS);
+        index.terms = terms
+            .filter_map(|(term, words)| index.term_entry(term, words))
+            .collect();
+        index
+    }
+
+    /// Returns all entries. Of two that match equally well, the earlier one is listed first.
+    pub(crate) fn into_entries(self) -> Vec<ListEntry> {
+        let parts = [
+            self.actions,
+            self.terms,
+            self.settings,
+            self.values,
+            self.pictures,
+            self.options,
+            self.presets,
+        ];
+        parts.into_iter().flatten().collect()
+    }
+
+    /// Returns the entry of a term. It leads to a setting of this run if there is one, and else to
+    /// the term's preset or action.
+    fn term_entry(
+        &self,
+        term: &'static GlossaryTerm,
+        words: &Arc<SearchWords>,
+    ) -> Option<ListEntry> {
+        let mut settings = [&term.name].into_iter().chain(&term.settings);
+        let target = settings
+            .find_map(|name| labelled(&self.settings, name).or(labelled(&self.values, name)))
+            .or_else(|| labelled(&self.presets, term.preset?))
+            .or_else(|| labelled(&self.actions, term.action?))?;
+        Some(ListEntry {
+            term: Some(term),
+            words: Some(Arc::clone(words)),
+            preview: vec![announce(&target.choice)?],
+            ..ListEntry::new(target.choice.clone(), term.name, term.meaning)
+        })
     }
 }
 
-fn preset_of_term(term: &str) -> Option<(ListChoice, String)> {
-    let mut presets = PRESETS_OF_TERMS.iter();
-    let (name, _) = presets.find(|(_, terms)| terms.contains(&term))?;
-    let does = format!("Enter leaves this run, and opens the preset {name}.");
-    Some((ListChoice::Preset(name), does))
+fn labelled<'a>(entries: &'a [ListEntry], label: &str) -> Option<&'a ListEntry> {
+    entries.iter().find(|entry| entry.label == label)
 }
 
-/// Returns the choice that starts a term in this run, and the sentence that announces it.
-fn setting_of_term(term: &str, snapshot: &Snapshot) -> Option<(ListChoice, String)> {
-    let live = |setting| go_to(SettingRow::Live(setting), snapshot);
-    let start = |value| begin_with(value, snapshot);
-    match term {
-        "replica" | "node" => go_to(SettingRow::Design(DesignSetting::Replicas), snapshot),
-        "primary" | "asynchronous" => start(Restart::Replication(Replication::Primary)),
-        "last write wins" => start(Restart::Conflicts(ConflictRule::LastWriteWins)),
-        "siblings" => start(Restart::Conflicts(ConflictRule::Siblings)),
-        "CRDT" => start(Restart::Conflicts(ConflictRule::Counter)),
-        "data centre" => start(Restart::Zones(2)),
-        "cache" => switch_cache_on(snapshot).or_else(|| live(SettingId::Cache)),
-        "TTL" => live(SettingId::CacheTtl),
-        "N" => live(SettingId::Copies),
-        "W" | "level" => live(SettingId::WriteLevel).or_else(|| live(SettingId::Followers)),
-        "failover" => go_to(SettingRow::Design(DesignSetting::Failover), snapshot),
-        "R" => live(SettingId::ReadLevel),
-        "latency" => live(SettingId::Latency),
-        "timeout" => live(SettingId::Timeout),
-        "read repair" => live(SettingId::ReadRepair),
-        "anti-entropy" => live(SettingId::AntiEntropy),
-        "speed" => Some((
-            ListChoice::Action(Action::Slower),
-            "Enter makes the clock slower.".into(),
-        )),
-        _ => None,
-    }
-}
-
-fn go_to(row: SettingRow, snapshot: &Snapshot) -> Option<(ListChoice, String)> {
-    row.current_value(snapshot).ok()?;
-    let does = format!("Enter goes to the setting \"{}\".", row.name());
-    Some((ListChoice::Setting(row, None), does))
-}
-
-fn begin_with(value: Restart, snapshot: &Snapshot) -> Option<(ListChoice, String)> {
-    if !value.is_offered(snapshot) {
-        return None;
-    }
-    if value == value.setting().current(snapshot) {
-        return go_to(SettingRow::Design(value.setting()), snapshot);
-    }
-    let does = format!("Enter begins a new run with {}.", value.describe());
-    Some((ListChoice::Restart(value), does))
-}
-
-fn switch_cache_on(snapshot: &Snapshot) -> Option<(ListChoice, String)> {
-    if snapshot.view.settings.cache.is_some() {
-        return None;
-    }
-    let state = SettingId::Cache.state(snapshot).ok()?;
-    let command = state.command_for(TurnDirection::Up)?.clone();
-    let choice = ListChoice::Setting(SettingRow::Live(SettingId::Cache), Some(command));
-    Some((
-        choice,
-        "Enter puts a cache in front of the replicas.".into(),
-    ))
-}
-
-/// Returns an entry for each setting. Only a search finds the settings that this run cannot
-/// change, the named values of the design, and the presets.
-pub(super) fn topic_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut entries = Vec::new();
-    let values = [DesignSetting::Replication, DesignSetting::Conflicts]
-        .into_iter()
-        .flat_map(|setting| setting.choices(snapshot));
-    for value in values {
-        if let Some((choice, does)) = begin_with(value, snapshot) {
-            entries.push(rare(ListEntry::new(choice, value.label(), does)));
+/// Returns the sentence that says where Enter leads.
+fn announce(choice: &ListChoice) -> Option<String> {
+    Some(match choice {
+        ListChoice::Setting(row) => format!("Enter goes to the setting \"{}\".", row.name()),
+        ListChoice::Restart(value) => format!("Enter begins a new run with {}.", value.describe()),
+        ListChoice::Preset(name) => {
+            let title = &SearchablePreset::named(name)?.title;
+            format!("Enter opens the {} \"{title}\".", kind_of(name))
         }
+        ListChoice::Action(action) => format!("Enter runs :{}.", keys::entry(*action)?.name),
+        _ => return None,
+    })
+}
+
+fn action_entry(entry: &ActionEntry) -> ListEntry {
+    let keys = match entry.palette_command() {
+        Some(_) => Vec::new(),
+        None => entry.key_names(),
+    };
+    let prefix = keys
+        .first()
+        .map(|key| format!("({key}) "))
+        .unwrap_or_default();
+    let names = keys.iter().map(String::as_str).chain([entry.name]);
+    let words = SearchWords::new(names, entry.doc)
+        .with_keywords(entry.also.split_whitespace().chain([entry.label]));
+    let text = format!("{prefix}{}", entry.doc);
+    ListEntry {
+        short_texts: entry
+            .short_docs()
+            .map(|doc| format!("{prefix}{doc}"))
+            .collect(),
+        words: Some(Arc::new(words)),
+        ..ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
     }
-    entries.extend(SettingRow::every().map(|row| setting_entry(row, snapshot)));
-    for (name, title) in builtin_presets() {
-        let text = format!("preset: {title}");
-        entries.push(rare(ListEntry::new(ListChoice::Preset(name), name, text)));
+}
+
+fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> Option<ListEntry> {
+    let value = row.current_value(snapshot).ok()?;
+    let text = if row.is_of_session() {
+        "setting of the selected client".to_owned()
+    } else {
+        format!("setting, now {value}")
+    };
+    // The last word is enough, as in "loss".
+    let words = SearchWords::new([row.name()], &text)
+        .with_synonyms(row.name().rsplit(' ').next())
+        .with_keywords(row.synonyms().split_whitespace().chain([row.synonyms()]));
+    Some(ListEntry {
+        words: Some(Arc::new(words)),
+        ..ListEntry::new(ListChoice::Setting(row), row.name(), text)
+    })
+}
+
+fn value_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let mut entries = Vec::new();
+    for setting in [DesignSetting::Replication, DesignSetting::Conflicts] {
+        let values = setting.choices(snapshot).into_iter();
+        for value in values.filter(|value| value.is_offered(snapshot)) {
+            let choice = if value == setting.current(snapshot) {
+                ListChoice::Setting(SettingRow::Design(setting))
+            } else {
+                ListChoice::Restart(value)
+            };
+            entries.push(ListEntry {
+                preview: announce(&choice).into_iter().collect(),
+                ..ListEntry::new(choice, value.label(), value.meaning())
+            });
+        }
     }
     entries
 }
 
-fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> ListEntry {
-    let entry = match row.current_value(snapshot) {
-        Ok(value) => {
-            let text = format!("setting, now {value}");
-            ListEntry::new(ListChoice::Setting(row, None), row.name(), text)
-        }
-        Err(why) => {
-            let text = why.to_string();
-            rare(ListEntry::new(ListChoice::Refused(why), row.name(), text))
-        }
-    };
+fn preset_entry(preset: &SearchablePreset) -> ListEntry {
+    let text = format!("{}: {}", kind_of(preset.name), preset.title);
     ListEntry {
-        synonyms: row.synonyms(),
-        ..entry
+        short_texts: vec![preset.title.clone()],
+        ..ListEntry::new(ListChoice::Preset(preset.name), preset.name, text)
     }
 }
 
-pub(super) fn rare(entry: ListEntry) -> ListEntry {
-    ListEntry {
-        is_rare: true,
-        ..entry
+fn kind_of(preset: &str) -> &'static str {
+    if preset.starts_with(LESSON_PREFIX) {
+        "lesson"
+    } else {
+        "preset"
     }
 }

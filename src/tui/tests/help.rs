@@ -39,7 +39,7 @@ fn down_and_enter_lead_to_the_full_list_and_run_nothing() {
 
 #[test]
 fn typing_finds_words_and_actions_without_a_key() {
-    for (typed, expected) in [("eventual", "► eventual consist"), ("redo", "► :redo")] {
+    for (typed, expected) in [("eventual", "► eventual consist"), ("save", "► save")] {
         let text = Stage::after(3, &format!("?{typed}")).text(80, 24);
         assert!(text.contains(expected), "{text}");
     }

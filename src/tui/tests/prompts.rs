@@ -9,7 +9,7 @@ use super::{
 };
 use crate::tui::{
     keys::{Action, KeymapLayer},
-    state::{ListKind, Overlay, View},
+    state::{ListChoice, ListKind, Overlay, View},
 };
 
 /// Returns the text of the open prompt and the position of its cursor, as `text|position`.
@@ -66,10 +66,7 @@ fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
     for keys in ["w|d", "w|d⏎", "w|:"] {
         let text = Stage::after(3, keys).text(80, 24);
         let cards = text.find("version 2").unwrap_or(usize::MAX);
-        assert!(
-            text.find("/ type to").is_some_and(|list| cards < list),
-            "{text}"
-        );
+        assert!(text.rfind("► ").is_some_and(|list| cards < list), "{text}");
     }
 }
 
@@ -97,7 +94,7 @@ fn pasted_control_characters_and_new_lines_are_left_out() {
     let Overlay::Choice(ListKind::Help, list) = &stage.ui.overlay else {
         panic!("help is up")
     };
-    assert_eq!(list.filter, "part");
+    assert_eq!(list.filter(), "part");
 }
 
 #[test]
@@ -177,9 +174,10 @@ fn the_palette_finds_every_action_by_its_exact_name() {
             .overlay
             .list_of(ListKind::Palette)
             .expect("the palette is open");
-        assert_eq!(
-            list.selected_choice(),
-            crate::tui::state::ListChoice::Action(entry.action)
+        assert!(
+            matches!(list.selected_choice(), ListChoice::Action(action) | ListChoice::Unavailable(action) if action == entry.action),
+            "{}",
+            entry.name
         );
     }
 }
@@ -326,12 +324,11 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
 }
 
 #[test]
-fn the_palette_has_no_presets() {
+fn the_palette_lists_no_presets_before_a_search() {
     let mut stage = Stage::after(3, ":");
     let list = stage.ui.overlay.list_of(ListKind::Palette).expect("open");
-    let is_preset = |entry: &crate::tui::state::ListEntry| {
-        matches!(entry.choice, crate::tui::state::ListChoice::Name(_))
-    };
+    let is_preset =
+        |entry: &crate::tui::state::ListEntry| matches!(entry.choice, ListChoice::Preset(_));
     assert!(!list.entries.iter().any(is_preset));
 }
 
@@ -351,22 +348,20 @@ fn every_preset_is_listed_with_its_whole_title_and_description() {
         for (width, height) in [(80, 24), (40, 28)] {
             let text = stage.text(width, height);
             let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-            for part in entry.preview.iter().chain([&entry.text]) {
+            for part in entry.paragraphs().iter().chain([&entry.text]) {
                 assert!(words.contains(part.as_str()), "no {part:?} in\n{text}");
             }
-            assert!(width < 80 || !text.contains('…'), "{text}");
+            // The picture below the rule marks a waiting client with an ellipsis.
+            let mut list = text.lines().take_while(|row| !row.starts_with(" ─"));
+            assert!(width < 80 || !list.any(|row| row.contains('…')), "{text}");
         }
     }
 }
 
 #[test]
-fn the_list_of_comparisons_fits_without_scrolling_and_a_search_finds_the_rest() {
+fn the_list_of_comparisons_says_that_it_goes_on_and_can_be_searched() {
     let mut stage = Stage::after(3, "V");
-    let text = stage.text(80, 24);
-    assert!(
-        !text.contains("1 of ") && !text.contains("timeout"),
-        "{text}"
-    );
+    stage.assert_shows(&["↓ more"]);
     stage.keys("timeo");
     stage.assert_shows(&["► timeout"]);
 }

@@ -27,11 +27,13 @@ fn plain(keys: &str) -> Stage {
     stage
 }
 
-/// Searches for a term in the open help, and selects its entry. An action of that name may come first.
+/// Searches for a term in the open help, and selects its entry. An action with that name or key may come first.
 fn select_term(stage: &mut Stage, term: &GlossaryTerm) -> ListEntry {
     let list = stage.ui.overlay.list_of(ListKind::Help).expect("help");
     list.type_text(term.name);
-    if list.filtered()[0].term.is_none() && keys::named(term.name).is_some() {
+    if list.filtered()[0].term.is_none()
+        && (keys::named(term.name).is_some() || term.name.len() == 1)
+    {
         list.move_selection(1);
     }
     list.filtered()[list.selected].clone()
@@ -48,7 +50,7 @@ fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
         (&[": zones ⏎ ► ⎋", "? zone ⏎ ► ⎋"], |run| {
             run.scenario.topology().zones().len() == 2
         }),
-        (&[": cache ⏎ ► ⏎", "? cache ⏎ ⎋"], |run| {
+        (&[": cache ⏎ ► ⏎", "? cache ⏎ ► ⎋"], |run| {
             run.view.settings.cache.is_some()
         }),
         (&[": siblings ⏎ ⎋", "? siblings ⏎ ⎋"], |run| {
@@ -80,9 +82,10 @@ fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
             let Overlay::Choice(_, mut list) = std::mem::take(&mut stage.ui.overlay) else {
                 panic!("{opener} opens a list");
             };
-            for row in SettingRow::every() {
+            for row in SettingRow::all(&stage.snapshot()) {
                 for word in row.synonyms().split_whitespace().chain([row.name()]) {
-                    list.filter = word.to_owned();
+                    list.edit_by(keys::Action::EraseAll);
+                    list.type_text(word);
                     let found = list.filtered();
                     assert!(
                         found.iter().any(|entry| entry.label == row.name()),
@@ -119,7 +122,7 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
                     assert!(find(name).is_ok(), "{name}");
                 }
                 ListChoice::Restart(value) => assert_eq!(value.setting().current(&snapshot), value),
-                ListChoice::Setting(row, _) => {
+                ListChoice::Setting(row) => {
                     assert_eq!(stage.ui.settings.chosen, row);
                     assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
                 }

@@ -23,9 +23,6 @@ use crate::tui::{
     },
 };
 
-/// The list of comparisons shows this many changes. A search finds the others.
-const COMMON_CHANGES: usize = 7;
-
 impl Ui {
     /// Lists the runs to compare with. If a comparison already exists, shows it instead. If that
     /// comparison is already shown, ends it.
@@ -99,9 +96,6 @@ fn comparison_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     }
     changes.extend(setting_candidates(snapshot));
     changes.retain(|change| entries.iter().all(|known| known.text != change.text));
-    for change in changes.iter_mut().skip(COMMON_CHANGES) {
-        change.is_rare = true;
-    }
     entries.extend(with_heading("This run again, with", changes));
     let branches = branch_candidates(snapshot).map(|branch| ListEntry {
         label: String::new(),

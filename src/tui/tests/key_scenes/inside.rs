@@ -84,8 +84,8 @@ pub(super) const SCENES: &[Scene] = &[
             close("⎋", &["► next-theme"]),
             lead(":asymmetric", &["► one-way"]),
             close("⎋", &["► one-way"]),
-            lead("?link cut", &["► x ", "Cut the picked link"]),
-            close("⎋", &["► x "]),
+            lead("?link cut", &["► cut-link", "Cut the picked link"]),
+            close("⎋", &["► cut-link"]),
         ],
     },
 ];

@@ -62,7 +62,7 @@ pub(super) const SCENES: &[Scene] = &[Scene {
             ":save-votes",
             &["saved laggard-votes", ".csv"],
         ),
-        lead("\x0flesson-conflicts", &["► Two writes"]),
+        lead("\x0flesson-conflicts", &["► lesson-conflicts"]),
         shows(Choice, "accept", "Enter", &["n begin"]),
         shows(Main, "practice", ":practice", &["problem 1 of 2"]),
     ],

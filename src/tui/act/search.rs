@@ -1,0 +1,181 @@
+//! Opens the search, and finds out which actions it can offer by trying each on a copy of the
+//! screen. The simulation checks the resulting commands.
+
+use laggard_explain::{is_quiescent, why_never};
+use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_sim::action::Command;
+
+use crate::{
+    presets::problems_of,
+    tui::{
+        frame::still::visible_text,
+        keys::{self, Action, ActionGroup},
+        state::{
+            ACTION_ENTRIES, Effect, ListChoice, ListKind, SearchIndex, Ui, help_entries,
+            option_entries, palette_entries, preset_entries, program_obstacle, refusal,
+        },
+    },
+};
+
+type Check = Result<(), Refusal>;
+
+impl Ui {
+    /// Opens help, the presets or the palette. They differ only in what they list before the user
+    /// types.
+    pub(super) fn open_search(&mut self, kind: ListKind, snapshot: &Snapshot) -> Vec<Effect> {
+        let index = self.search_index(snapshot);
+        let start = match kind {
+            ListKind::Help => help_entries(&index, &visible_text(self, snapshot), snapshot),
+            ListKind::Preset => preset_entries(|preset| preset.can_replace(&snapshot.scenario)),
+            _ => palette_entries(&index),
+        };
+        let effects = self.open_list(kind, start);
+        if let Some(list) = self.overlay.list_of(kind) {
+            list.index = index.into_entries();
+        }
+        effects
+    }
+
+    pub(crate) fn search_index(&self, snapshot: &Snapshot) -> SearchIndex {
+        let mut actions = ACTION_ENTRIES.clone();
+        for entry in &mut actions {
+            if let ListChoice::Action(action) = entry.choice
+                && let Err(why) = self.check_action(action, snapshot)
+            {
+                entry.choice = ListChoice::Unavailable(action);
+                entry.preview = vec![entry.text.clone()];
+                entry.text = format!("not now: {why}");
+                entry.short_texts.clear();
+            }
+        }
+        SearchIndex::new(actions, option_entries(&self.options), snapshot)
+    }
+
+    /// Returns the reason why `action` would be refused now.
+    fn check_action(&self, action: Action, snapshot: &Snapshot) -> Check {
+        if let Some(why) = program_obstacle(action, snapshot) {
+            return Err(refusal(why));
+        }
+        let is_exercise = self.exercise.is_active();
+        match (action, keys::entry(action).map(|entry| entry.group)) {
+            (Action::Resume, _) => require(
+                self.has_last_session && !is_exercise,
+                "there is no session to resume",
+            ),
+            (Action::SaveVotes, _) => require(!self.vote_log.is_empty(), "nobody has voted yet"),
+            (Action::Practice, _) => require(
+                !is_exercise && problems_of(&snapshot.scenario).is_ok_and(|all| !all.is_empty()),
+                "there are no problems to begin here",
+            ),
+            (Action::TellOn, _) if snapshot.scenario.lesson.is_some() => {
+                self.check_lesson_goes_on(snapshot)
+            }
+            (Action::Reveal | Action::ShowVotes, _) if self.question.is_open() => Ok(()),
+            (_, Some(ActionGroup::Question)) => Err(refusal("press its key at a question")),
+            (_, Some(ActionGroup::Remote)) => Err(refusal("press its key on a remote")),
+            (Action::CopyCommand, _) if snapshot.runs_program() => {
+                self.try_action(action, snapshot)
+            }
+            // These apply to every run, and some take long to try.
+            (Action::Messages, _) | (_, Some(ActionGroup::Views | ActionGroup::Program)) => Ok(()),
+            _ => self.try_action(action, snapshot),
+        }
+    }
+
+    fn try_action(&self, action: Action, snapshot: &Snapshot) -> Check {
+        let mut copy = Self {
+            selection: self.selection.clone(),
+            preset: self.preset.clone(),
+            marks: self.marks.clone(),
+            ..Self::default()
+        };
+        for effect in copy.dispatch(action, snapshot)? {
+            if let Effect::Request(request) = effect {
+                check_request(&request, snapshot)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the reason why the laboratory would refuse `request`.
+fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
+    use LaboratoryRequest as Request;
+    let Snapshot {
+        run,
+        restarts,
+        script,
+        ..
+    } = snapshot;
+    let step = run.position().step;
+    match request {
+        Request::Execute(..)
+        | Request::Play
+        | Request::Step
+        | Request::RunThrough(_)
+        | Request::NextAnomaly
+            if snapshot.program_failure().is_some() =>
+        {
+            Err(refusal("the program has failed"))
+        }
+        Request::Execute(commands, _) => try_commands(commands, snapshot),
+        Request::Undo => require(
+            restarts.is_next_to_undo || run.applied_commands() > 0,
+            "there is nothing to undo",
+        ),
+        Request::Redo => require(
+            restarts.is_next_to_redo || run.can_redo(),
+            "there is nothing to redo",
+        ),
+        Request::Step => require(!is_quiescent(run), "nothing more will happen"),
+        Request::StepBack => require(run.position() != run.beginning(), "this is the beginning"),
+        Request::Seek(position) => run.check_reachable(*position).map_err(refusal),
+        Request::NextAnomaly => require(
+            run.known_anomalies().after(step).is_some() || !(run.is_in_past() || is_quiescent(run)),
+            "no later anomaly is known",
+        ),
+        Request::PreviousAnomaly => require(
+            run.ledger().anomalies().before(step).is_some(),
+            "nothing went wrong before this moment",
+        ),
+        Request::NextStep | Request::NextSentence => {
+            require(script.next < script.steps, "the script is over")
+        }
+        Request::RunThrough(condition) if !snapshot.runs_program() => require(
+            why_never(condition, run).is_none(),
+            "waiting will not make the replicas agree",
+        ),
+        _ => Ok(()),
+    }
+}
+
+fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
+    if let Some(attempt) = &snapshot.goal_attempt {
+        require(
+            attempt.allows_command(&snapshot.run),
+            "the goal allows no further action",
+        )?;
+    }
+    // The screen must not call a user's program, which may hang.
+    if snapshot.runs_program() {
+        return Ok(());
+    }
+    let simulation = snapshot.run.simulation();
+    if commands.len() == 1 {
+        return simulation.check_call(commands).map_err(refusal);
+    }
+    // A later command may depend on an earlier one.
+    let mut copy = simulation.clone();
+    for command in commands {
+        copy.apply(command, &mut Vec::new()).map_err(refusal)?;
+    }
+    Ok(())
+}
+
+fn require(condition: bool, otherwise: &str) -> Check {
+    if condition {
+        Ok(())
+    } else {
+        Err(refusal(otherwise))
+    }
+}

@@ -1,0 +1,304 @@
+//! `:`, `?` and `Ctrl-O` find the same things by the words of the textbooks, and every result leads
+//! somewhere.
+
+use laggard_live::sentences::Refusal;
+use laggard_preset::terms::TERMS;
+use laggard_term::platform::events::{KeyCode, MouseEventKind};
+use laggard_testkit::{programs::Template, rng, runs, sample};
+use rand::seq::IndexedRandom;
+
+use super::{programs::running, stage::Stage};
+use crate::{
+    presets::find_in_place_of,
+    tui::{
+        keys,
+        preset_index::{PRESETS, SearchablePreset},
+        settings::DesignSetting,
+        state::{Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SettingRow, search},
+    },
+};
+
+/// Terms from the chapters on replication by Kleppmann and by van Steen and Tanenbaum, each with the
+/// entry of the glossary that answers it. laggard cannot show a term that has none.
+const TEXTBOOK_TERMS: [(&str, Option<&str>); 40] = [
+    ("single-leader replication", Some("primary")),
+    ("multi-leader", Some("multi-leader")),
+    ("leaderless", Some("leaderless")),
+    ("follower", Some("standby")),
+    ("synchronous replication", Some("synchronous replication")),
+    ("asynchronous", Some("asynchronous")),
+    ("failover", Some("failover")),
+    ("split brain", Some("split brain")),
+    ("replication lag", Some("lag")),
+    ("read-after-write", Some("read your writes")),
+    ("monotonic reads", Some("monotonic reads")),
+    ("consistent prefix reads", Some("consistent prefix")),
+    ("eventual consistency", Some("eventual consistency")),
+    ("write conflicts", Some("conflict")),
+    ("last write wins", Some("last write wins")),
+    ("CRDTs", Some("CRDT")),
+    ("quorums", Some("quorum")),
+    ("sloppy quorum", Some("sloppy quorum")),
+    ("hinted handoff", Some("hint")),
+    ("read repair", Some("read repair")),
+    ("anti-entropy", Some("anti-entropy")),
+    ("version vectors", Some("version vector")),
+    ("happens-before", Some("happens-before")),
+    ("concurrent writes", Some("concurrent")),
+    ("tombstone", Some("tombstone")),
+    ("replication log", Some("log")),
+    ("linearizability", Some("linearizable")),
+    ("sequential consistency", Some("sequential consistency")),
+    ("causal consistency", Some("causal")),
+    ("client-centric consistency", Some("session")),
+    ("monotonic writes", Some("monotonic writes")),
+    ("writes follow reads", Some("writes follow reads")),
+    ("read your writes", Some("read your writes")),
+    ("primary-backup", Some("primary")),
+    ("active replication", Some("replicated state machine")),
+    ("continuous consistency", None),
+    ("epidemic protocols", Some("anti-entropy")),
+    ("push vs pull", Some("push and pull")),
+    ("ROWA", Some("ROWA")),
+    ("CAP theorem", Some("CAP")),
+];
+
+/// A preset and the keys that lead to each kind of replication.
+const REPLICATIONS: [(&str, &str); 8] = [
+    ("favorite-color", ""),
+    ("favorite-color", ":primary⏎⎋"),
+    ("favorite-color", ":chain⏎⎋"),
+    ("postgres-price", ""),
+    ("cosmos-levels", ""),
+    ("redis-failover", ""),
+    ("mongodb-arbiter", ""),
+    ("cassandra-multi-dc", ""),
+];
+
+fn after(preset: &str, keys: &str) -> Stage {
+    Stage::played(crate::presets::find(preset).expect("built in"), keys)
+}
+
+fn index(stage: &Stage) -> Vec<ListEntry> {
+    stage.ui.search_index(&stage.snapshot()).into_entries()
+}
+
+fn open_list(stage: &mut Stage) -> &mut FilterList {
+    match &mut stage.ui.overlay {
+        Overlay::Choice(_, list) => list,
+        other => panic!("no list is open: {other:?}"),
+    }
+}
+
+fn first_three<'a>(index: &'a [ListEntry], text: &str) -> Vec<&'a str> {
+    let found = search(index, text).into_iter().take(3);
+    found.map(|at| &*index[at].label).collect()
+}
+
+/// Presses Enter on the results of the index, each time on a new stage. Results that lead to the
+/// same place count as one.
+fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Stage) {
+    let mut stage = new_stage();
+    let mut tried = Vec::new();
+    let mut refused = Vec::new();
+    for entry in index(&stage).into_iter().filter(ListEntry::can_be_chosen) {
+        if tried.contains(&entry.choice) {
+            continue;
+        }
+        tried.push(entry.choice.clone());
+        stage.ui.open_list(ListKind::Palette, vec![entry.clone()]);
+        let before = stage.snapshot().view.position;
+        stage.keys("⏎");
+        let snapshot = stage.snapshot();
+        // An action that has moved the run was carried out, even if it then waited in vain.
+        if snapshot.view.position == before {
+            refused.extend(stage.refusal().map(|why| format!("{}: {why}", entry.label)));
+        }
+        match entry.choice {
+            ListChoice::Preset(preset) => {
+                assert!(matches!(stage.effects.pop(), Some(Effect::OpenPreset(_))));
+                assert!(
+                    find_in_place_of(preset, &snapshot.scenario).is_ok(),
+                    "{name}: {preset}"
+                );
+            }
+            ListChoice::Setting(row) => {
+                assert_eq!(stage.ui.settings.chosen, row, "{name}");
+                assert!(SettingRow::all(&snapshot).contains(&row), "{name}: {row:?}");
+            }
+            _ => stage = new_stage(),
+        }
+    }
+    assert!(refused.is_empty(), "{name}: {refused:#?}");
+}
+
+#[test]
+fn no_result_is_refused_with_any_kind_of_replication() {
+    for (preset, keys) in REPLICATIONS.into_iter().take(runs(5, 8) as usize) {
+        press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, keys));
+    }
+    press_enter_on_every_result("a program", || running(Template, ""));
+}
+
+#[test]
+fn no_result_is_refused_in_a_lesson_a_comparison_or_the_past() {
+    let states = [
+        ("lesson-quorum", "n|n|n|"),
+        ("favorite-color", "w|2rV⏎"),
+        ("favorite-color", "3pw|1w|,,"),
+        ("lesson-why", &"n||".repeat(14)),
+        ("counter", "cw|u"),
+        ("mongodb-arbiter", "|,.w11.|2|"),
+        ("favorite-color", ":primary⏎⎋Cw.|w3,|z,"),
+    ];
+    for (preset, keys) in states.into_iter().take(runs(3, 7) as usize) {
+        press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, keys));
+    }
+}
+
+#[test]
+fn no_result_is_refused_after_random_keys() {
+    let all: Vec<char> = "123wwrpPcCzu,.||| ".chars().collect();
+    let mut rng = rng();
+    for _ in 0..runs(1, 30) {
+        let (preset, start) = REPLICATIONS.choose(&mut rng).expect("not empty");
+        let mut keys = (*start).to_owned();
+        keys.extend((0..10).filter_map(|_| all.choose(&mut rng)));
+        press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, &keys));
+    }
+}
+
+#[test]
+fn the_terms_of_two_textbooks_are_among_the_first_three_results() {
+    for (preset, keys) in sample(REPLICATIONS, 8) {
+        let index = index(&after(preset, keys));
+        for (typed, term) in TEXTBOOK_TERMS {
+            let found = first_three(&index, typed);
+            let is_answered = term.map_or(found.is_empty(), |term| found.contains(&term));
+            assert!(is_answered, "{preset} {keys}: {typed} finds {found:?}");
+        }
+    }
+}
+
+#[test]
+fn a_term_is_found_by_each_of_its_words_in_any_case_and_with_hyphens() {
+    let index = index(&after("favorite-color", ""));
+    let mut missed = Vec::new();
+    for term in sample(TERMS.iter(), 12) {
+        for word in term.search_words() {
+            for typed in [word.to_owned(), word.to_uppercase().replace(' ', "-")] {
+                let found = first_three(&index, &typed);
+                if !found.contains(&term.name) {
+                    missed.push(format!("{typed} finds {found:?}"));
+                }
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
+
+#[test]
+fn the_glossary_names_only_presets_settings_and_actions_that_exist() {
+    let snapshot = after("favorite-color", "").snapshot();
+    let mut settings: Vec<String> = SettingRow::every().map(|row| row.name().into()).collect();
+    for setting in [DesignSetting::Replication, DesignSetting::Conflicts] {
+        settings.extend(setting.choices(&snapshot).iter().map(|value| value.label()));
+    }
+    for term in TERMS.iter() {
+        let has_preset = term.preset.and_then(SearchablePreset::named).is_some();
+        assert_ne!(
+            has_preset,
+            term.action.and_then(keys::named).is_some(),
+            "{}",
+            term.name
+        );
+        for name in &term.settings {
+            assert!(settings.iter().any(|known| known == name), "{name}");
+        }
+    }
+}
+
+#[test]
+fn the_three_lists_find_the_same_things() {
+    let mut stage = after("favorite-color", "");
+    let mut rng = rng();
+    for _ in 0..runs(2, 60) {
+        let typed = TERMS.choose(&mut rng).expect("not empty").name;
+        let [palette, help, presets] = [":", "?", ":open-preset⏎"].map(|opener| {
+            stage.keys(&format!("⎋{opener}{typed}"));
+            let found = open_list(&mut stage).filtered().into_iter();
+            found.map(|entry| entry.choice.clone()).collect::<Vec<_>>()
+        });
+        assert!(
+            !palette.is_empty() && palette == help && help == presets,
+            "{typed}"
+        );
+    }
+}
+
+#[test]
+fn the_name_of_an_action_that_does_not_apply_runs_nothing_else() {
+    let stage = after("favorite-color", ":heal⏎");
+    assert_eq!(stage.refusal(), Some(&Refusal::NoPartition));
+    assert!(stage.effects.is_empty());
+}
+
+#[test]
+fn a_value_that_this_run_lacks_opens_a_preset_that_has_it() {
+    let stage = after("favorite-color", ":primary⏎⎋:siblings⏎");
+    assert!(matches!(&stage.effects[..], [Effect::OpenPreset(name)] if name == "siblings"));
+}
+
+#[test]
+fn q_in_help_begins_a_search_whose_first_result_quits() {
+    assert!(matches!(
+        after("favorite-color", "?q⏎").effects[..],
+        [Effect::Quit]
+    ));
+}
+
+#[test]
+fn the_usual_keys_reach_both_ends_of_every_list() {
+    for opener in [":", "?▼", ":open-preset⏎", "V", "wd", ":verdicts⏎"] {
+        let mut stage = after("favorite-color", opener);
+        let list = open_list(&mut stage);
+        let first = list.selected;
+        let bottom = list
+            .entries
+            .iter()
+            .rposition(ListEntry::can_be_chosen)
+            .expect("an entry");
+        for (key, presses, end) in [
+            (KeyCode::End, 1, bottom),
+            (KeyCode::PageUp, 30, first),
+            (KeyCode::PageDown, 30, bottom),
+            (KeyCode::Home, 1, first),
+        ] {
+            (0..presses).for_each(|_| stage.code(key));
+            assert_eq!(open_list(&mut stage).selected, end, "{opener} {key:?}");
+        }
+        stage.mouse(MouseEventKind::ScrollDown, 0, 0);
+        assert!(open_list(&mut stage).selected > first, "{opener}");
+    }
+}
+
+#[test]
+fn every_preset_has_a_picture() {
+    let mut stage = after("favorite-color", ":open-preset⏎");
+    for preset in sample(PRESETS.iter(), 15) {
+        while open_list(&mut stage).selected_choice() != ListChoice::Preset(preset.name) {
+            stage.keys("▼");
+        }
+        for (width, height) in [(80, 24), (120, 36)] {
+            let buffer = stage.buffer(width, height);
+            let ground = buffer[(0, 0)].bg;
+            let rows = buffer.content.chunks(width.into());
+            // The selected entry may have a ground of its own too.
+            let painted = rows.filter(|row| {
+                row[1..4].iter().all(|cell| cell.symbol() != "►")
+                    && row.iter().any(|cell| cell.bg != ground)
+            });
+            assert!(painted.count() > 0, "{}", stage.text(width, height));
+        }
+    }
+}
