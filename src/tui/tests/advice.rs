@@ -92,7 +92,7 @@ fn after_a_step_off_the_tour_no_experiment_is_suggested() {
         0..20,
     );
     for_draws(runs(10, 200), &(detours, steps), |(detour, steps)| {
-        let mut stage = Stage::after(3, detour);
+        let mut stage = Stage::played(laggard_testkit::built_in("favorite-color"), detour);
 
         for keys in steps {
             stage.keys(keys);
