@@ -149,6 +149,8 @@ pub(super) struct CheckArgs {
     #[arg(required = true)]
     pub(super) presets: Vec<String>,
     #[command(flatten)]
+    pub(super) output: OutputArgs,
+    #[command(flatten)]
     pub(super) code: ProgramArgs,
     #[command(flatten)]
     pub(super) seed: SeedArg,

@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
+use super::args::ReportFormat;
 use laggard_explain::{
     cause::loss_summary,
     diagnosis::DiagnosisSubject,
     sentences::{moment_text, outdated_entry_text, short_duration, stranded_text},
 };
+use laggard_export::json_document;
 use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, Outcome, RunReport, Timeline,
@@ -21,6 +23,7 @@ use laggard_support::{
     files::{YAML_EXTENSIONS, has_extension},
     text::pluralize,
 };
+use serde_json::json;
 
 use super::{
     args::CheckArgs,
@@ -324,6 +327,11 @@ fn with_position(text: &str, position: RunPosition) -> String {
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
 pub(super) fn check(args: &CheckArgs) -> CliResult {
+    args.output.write(|format| check_presets(args, format))
+}
+
+fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
+    let mut results = Vec::new();
     let presets = edition::expand_presets(&args.presets, |name| builtin_text(name).is_some())?;
     let program = args.code.load()?;
     let mut worst = Outcome::Holds;
@@ -331,38 +339,25 @@ pub(super) fn check(args: &CheckArgs) -> CliResult {
     let mut course = Vec::new();
     for preset in &presets {
         let loaded = load_for_check(preset, args.seed.value, program.as_ref());
-        let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
-            is_any_refused = true;
-            continue;
+        let (scenario, seed) = match loaded.inspect_err(CliError::print) {
+            Ok(loaded) => loaded,
+            Err(error) => {
+                results.push(
+                    json!({"preset": preset, "result": "invalid", "error": error.to_string()}),
+                );
+                is_any_refused = true;
+                continue;
+            }
         };
         let mut report = with_progress_message(preset, &scenario, || {
             laggard_explain::run(&scenario, seed, |_, _| {})
         });
         report.findings.extend(check_questions(&scenario.script));
         report.findings.extend(check_tasks(&scenario, seed));
-        let held = report
-            .findings
-            .iter()
-            .filter(|finding| finding.verdict.holds())
-            .count();
-        let word = match report.outcome() {
-            Outcome::Holds => "ok",
-            Outcome::Violated => "FAILS",
-            Outcome::Unknown => "unknown",
-        };
-        print(&format!(
-            "{word:<8} {preset}: {held} of {} hold\n",
-            report.findings.len()
-        ));
-        for finding in report
-            .findings
-            .iter()
-            .filter(|finding| !finding.verdict.holds())
-        {
-            print(&format!("{}\n", expectation_text(finding)));
-        }
-        for warning in script_warnings(&scenario, &report) {
-            print(&format!("  warning  {warning}\n"));
+        let warnings = script_warnings(&scenario, &report);
+        match format {
+            ReportFormat::Text => print_check(preset, &report, &warnings),
+            ReportFormat::Json => results.push(check_json(preset, &report, &warnings)),
         }
         worst = worst.max(report.outcome());
         if scenario.lesson.is_some() {
@@ -376,14 +371,64 @@ pub(super) fn check(args: &CheckArgs) -> CliResult {
         course.shared_sort_by_key(|(order, _)| *order);
     }
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
-    for early in unintroduced_terms(&course) {
-        print(&format!("FAILS    {early}\n"));
+    let early_terms: Vec<String> = unintroduced_terms(&course)
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    if !early_terms.is_empty() {
         worst = Outcome::Violated;
+    }
+    if format == ReportFormat::Json {
+        print(&json_document(
+            &json!({"presets": results, "terms_used_too_early": early_terms}),
+        ));
+    } else {
+        for early in early_terms {
+            print(&format!("FAILS    {early}\n"));
+        }
     }
     if is_any_refused {
         return Ok(EXIT_REFUSED);
     }
     Ok(exit_code(worst))
+}
+
+fn failed_checks(report: &RunReport) -> Vec<String> {
+    let findings = report.findings.iter();
+    findings
+        .filter(|finding| !finding.verdict.holds())
+        .map(expectation_text)
+        .collect()
+}
+
+fn print_check(preset: &str, report: &RunReport, warnings: &[String]) {
+    let word = match report.outcome() {
+        Outcome::Holds => "ok",
+        Outcome::Violated => "FAILS",
+        Outcome::Unknown => "unknown",
+    };
+    let failures = failed_checks(report);
+    let count = report.findings.len();
+    print(&format!(
+        "{word:<8} {preset}: {} of {count} hold\n",
+        count - failures.len()
+    ));
+    for failure in failures {
+        print(&format!("{failure}\n"));
+    }
+    for warning in warnings {
+        print(&format!("  warning  {warning}\n"));
+    }
+}
+
+fn check_json(preset: &str, report: &RunReport, warnings: &[String]) -> serde_json::Value {
+    let result = match report.outcome() {
+        Outcome::Holds => "holds",
+        Outcome::Violated => "violated",
+        Outcome::Unknown => "unknown",
+    };
+    let failures = failed_checks(report);
+    json!({"preset": preset, "result": result, "checks": report.findings.len(), "failures": failures, "warnings": warnings})
 }
 
 fn load_for_check(

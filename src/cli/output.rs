@@ -12,7 +12,7 @@ use std::{
 
 use laggard_preset::problem::quoted;
 use laggard_support::{
-    files::{WriteMode, check_output, write_whole_file},
+    files::{WriteMode, YAML_EXTENSIONS, check_output, has_extension, write_whole_file},
     io::describe_io_error,
 };
 
@@ -23,6 +23,8 @@ use super::error::{CliError, CliResult, EXIT_REFUSED};
 pub(super) enum FileError {
     #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
     Write { path: PathBuf, source: io::Error },
+    #[error("{} may be a preset or a program, and this result is neither\nhelp: choose another name for the output", quoted(&.0.to_string_lossy()))]
+    OtherKind(PathBuf),
     #[cfg(feature = "native")]
     #[error("the file {} already exists\nhelp: {help}", quoted(&.path.to_string_lossy()))]
     Exists { path: PathBuf, help: &'static str },
@@ -105,6 +107,9 @@ pub(super) fn print_result(text: &str) -> CliResult {
 pub(super) fn redirect(file: Option<&Path>, command: impl FnOnce() -> CliResult) -> CliResult {
     let Some(path) = file else { return command() };
     check_file(path)?;
+    if path.exists() && (has_extension(path, YAML_EXTENSIONS) || has_extension(path, &["py"])) {
+        return Err(FileError::OtherKind(path.to_owned()).into());
+    }
     *redirected() = Some(String::new());
     let status = command();
     let text = redirected().take().unwrap_or_default();

@@ -91,6 +91,10 @@ fn a_wrong_guess_leads_to_the_answer() {
         ),
         ("fixes", "`laggard why`"),
         (
+            "run quorum --set levels.read=one",
+            "did you mean `leaderless.read`?",
+        ),
+        (
             "run quorum --set title=T --set level=one --set seed=1",
             "--set `level=one`: unknown setting `level`\nhelp: did you mean `levels`?",
         ),

@@ -31,8 +31,9 @@ const FILES: [(&str, &str); 9] = [
 ];
 
 /// Command lines, and the files that each of them reads. `SHARD` is a file in `results`.
-const READERS: [(&str, &str); 19] = [
+const READERS: [(&str, &str); 20] = [
     ("list", ""),
+    ("check my.yaml --format json", "my.yaml pings"),
     ("systems", ""),
     ("util completions bash", ""),
     ("util man", ""),
@@ -160,11 +161,20 @@ fn an_input_is_kept_under_each_of_its_names() {
 }
 
 #[test]
+fn a_preset_is_kept_even_if_the_command_does_not_read_it() {
+    let folder = folder_with_inputs("unread");
+    for line in ["util schema", "run quorum --format text"] {
+        assert_keeps(&folder, line, "my.yaml");
+    }
+}
+
+#[test]
 fn the_extension_implies_the_format_and_a_refused_command_keeps_the_file() {
     let folder = folder_with_inputs("formats");
     for line in [
         "run my.yaml",
         "why my.yaml",
+        "check my.yaml missing",
         "list",
         "grade lag answers",
         "export my.yaml",

@@ -12,6 +12,8 @@ use crate::{problem::nearest, schema::SCHEMA, suggest::misplaced_settings::synon
 const PROTOCOL_PREFIX: &str = "cluster.replication.";
 /// Conditions can contain each other, so the walk through the schema needs a limit.
 const MAX_DEPTH: usize = 4;
+/// The short forms that go on after a dot, as in `before.read`.
+const FORMS_WITH_NAME: [&str; 5] = ["before", "after", "set", "if_version", "promote_instead_of"];
 /// Each trial parses the whole preset.
 const MAX_TRIALS: usize = 16;
 
@@ -23,10 +25,10 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
     let written = written.strip_prefix(PROTOCOL_PREFIX).unwrap_or(written);
     let paths = all_paths();
     let is_leaf = |path: &str| !paths.iter().any(|other| is_below(other, path));
-    if paths
-        .iter()
-        .any(|path| path == written || (is_below(written, path) && is_leaf(path)))
-    {
+    let takes_name = |path: &str| !SHORT_FORMS.contains(&path) || FORMS_WITH_NAME.contains(&path);
+    if paths.iter().any(|path| {
+        path == written || (is_below(written, path) && is_leaf(path) && takes_name(path))
+    }) {
         return None;
     }
 

@@ -3,14 +3,15 @@
 //! The list is global, because an input can name further inputs that the command never sees.
 
 use std::{
-    collections::BTreeMap,
+    collections::BTreeSet,
     fs::{self, File, Metadata},
     io,
     path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
 };
 
-static INPUTS: Mutex<BTreeMap<PathBuf, FileId>> = Mutex::new(BTreeMap::new());
+/// Paths are kept rather than inodes, because a new file may get the inode of an input that was replaced.
+static INPUTS: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Opens a file for reading, and [protects](protect_input) it.
 ///
@@ -24,9 +25,9 @@ pub fn open_input(path: &Path) -> io::Result<File> {
 
 /// Makes [`check_output`] refuse the file at `path`, under any of its names.
 pub fn protect_input(path: &Path) {
-    if let Some(id) = FileId::of(path) {
+    if FileId::of(path).is_some() {
         let mut inputs = INPUTS.lock().unwrap_or_else(PoisonError::into_inner);
-        inputs.insert(path.to_owned(), id);
+        inputs.insert(path.to_owned());
     }
 }
 
@@ -48,7 +49,9 @@ pub fn check_output(path: &Path) -> io::Result<()> {
     }
     let inputs = INPUTS.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(id) = FileId::of(path)
-        && inputs.values().any(|input| *input == id)
+        && inputs
+            .iter()
+            .any(|input| FileId::of(input).as_ref() == Some(&id))
     {
         return Err(io::Error::other(
             "this command reads that file; choose another name for the output",

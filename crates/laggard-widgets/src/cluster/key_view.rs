@@ -137,7 +137,13 @@ impl KeyView {
     /// Returns the card of a replica.
     pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
         if self.snapshot.hidden_replica() == Some(node) {
-            return Card::default();
+            let note = ["hidden for the question", "hidden"]
+                .map(String::from)
+                .into();
+            return Card {
+                note,
+                ..Card::default()
+            };
         }
         let mut card = if self.is_owner(node) {
             Card {
