@@ -138,6 +138,9 @@ pub(super) fn carry_over(snapshot: &Snapshot, new: &Simulation) -> (Vec<Command>
     for (id, old) in snapshot.view.active_clients() {
         let policy = &old.policy;
         let first = snapshot.scenario.clients.get(id.index());
+        if first.is_some_and(|spec| spec.node != old.node) {
+            lost.push(format!("the new home of {}", snapshot.client_name(id)));
+        }
         if *policy == first.map(|spec| spec.policy.clone()).unwrap_or_default() {
             continue;
         }

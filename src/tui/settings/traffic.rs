@@ -5,6 +5,7 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Simulation,
     action::{ClientSpec, Command, Traffic, TrafficLevel, WorkloadSwitch},
+    protocol::RoleKind,
 };
 
 use super::dial::SettingState;
@@ -86,9 +87,15 @@ fn start(
     guests: &[&str],
     simulation: &Simulation,
 ) -> Vec<Command> {
+    let view = simulation.view();
+    let is_arbiter = |node: NodeId| {
+        view.replicas[node.index()]
+            .role
+            .is_some_and(|role| role.kind == RoleKind::Arbiter)
+    };
     let mut homes: Vec<NodeId> = simulation
         .node_ids()
-        .filter(|node| !simulation.topology().has_left(*node))
+        .filter(|node| !simulation.topology().has_left(*node) && !is_arbiter(*node))
         .collect();
     homes = homes
         .iter()
@@ -96,7 +103,7 @@ fn start(
         .step_by(homes.len().div_ceil(MAX_HOMES).max(1))
         .collect();
     let mut clients = Vec::new();
-    for (id, client) in simulation.view().active_clients() {
+    for (id, client) in view.active_clients() {
         if client.has_home && !simulation.is_keyboard(id) && !guests.contains(&&*client.name) {
             clients.push(id);
             homes.retain(|home| *home != client.node);
