@@ -6,7 +6,7 @@ use super::args::ReportFormat;
 use laggard_explain::{
     cause::loss_summary,
     diagnosis::DiagnosisSubject,
-    sentences::{moment_text, outdated_entry_text, short_duration, stranded_text},
+    sentences::{outdated_entry_text, short_duration, stranded_text},
 };
 use laggard_export::json_document;
 use laggard_practice::ProblemError;
@@ -113,7 +113,7 @@ fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String
     let tally = ledger.tally;
     let mut lines = Vec::new();
 
-    let end = moment_text(simulation.position().time);
+    let end = simulation.position().time.to_string();
     let outdated = ledger.outdated_cache_entries(simulation);
     if simulation.converged() && !outdated.is_empty() {
         lines.push(format!(
@@ -317,11 +317,7 @@ fn with_position(text: &str, position: RunPosition) -> String {
     if position == RunPosition::default() {
         text.to_owned()
     } else {
-        format!(
-            "{text} at {} (step {})",
-            moment_text(position.time),
-            position.step
-        )
+        format!("{text} at {} (step {})", position.time, position.step)
     }
 }
 

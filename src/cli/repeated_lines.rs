@@ -4,7 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::sentences::moment_text;
 use laggard_sim::{EventKind, NodeId, RunPosition, SimTime, protocol::primary::ReplicationEvent};
 
 /// The fewest repetitions that are folded into a count. Fewer repetitions are printed one by one.
@@ -82,6 +81,6 @@ pub(super) fn fold_repetitions(lines: &[RunLine]) -> Vec<String> {
 }
 
 fn summary_text(last: &str, repetitions: usize, first: SimTime) -> String {
-    let first = moment_text(first);
+    let first = first.to_string();
     format!("{last}  ({repetitions} more times after {first}; this is the last)")
 }

@@ -2,10 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::{
-    Narrator, operation_of,
-    sentences::{Detail, moment_text},
-};
+use laggard_explain::{Narrator, operation_of, sentences::Detail};
 use laggard_run::{Timeline, script::LessonPrompt};
 use laggard_sim::{
     EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, SharedSort, SimTime,
@@ -94,7 +91,7 @@ impl Story {
     /// Returns the events with their times, and the script's `prompts` between them.
     pub(super) fn finish(mut self, prompts: &[(RunPosition, LessonPrompt)]) -> Vec<String> {
         self.sum_up_workload();
-        let time = |line: &RunLine| moment_text(line.position.time);
+        let time = |line: &RunLine| line.position.time.to_string();
         let width = self
             .lines
             .iter()
@@ -206,7 +203,7 @@ impl Story {
         };
         let text = format!(
             "From {} until now, the workload completed {} and {} ({} stale) and got {}.",
-            moment_text(totals.first),
+            totals.first,
             pluralize(totals.writes, "write"),
             pluralize(totals.reads, "read"),
             totals.stale_reads,

@@ -12,7 +12,7 @@ use laggard_explain::{
     cause::{Cause, CauseLine, WriteHistory},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject},
     kept_conflict_text,
-    sentences::{list_text, moment_text, split_version_name},
+    sentences::{list_text, split_version_name},
     undecided_verdicts,
 };
 use laggard_export::{find_key, json_line};
@@ -305,7 +305,7 @@ fn write_cause(text: &mut String, cause: &Cause) {
 fn dated_rows(lines: &[CauseLine]) -> Vec<String> {
     let times: Vec<String> = lines
         .iter()
-        .map(|line| moment_text(line.position().time))
+        .map(|line| line.position().time.to_string())
         .collect();
     let width = times
         .iter()

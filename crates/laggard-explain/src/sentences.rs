@@ -45,7 +45,7 @@ pub use explanations::{
     endless_wait_text, read_text, repair_text,
 };
 pub(crate) use explanations::{OutlivedBy, outlived_text};
-pub use laggard_run::number_words::{count_word, moment_text};
+pub use laggard_run::number_words::count_word;
 pub use laggard_sim::client_name;
 pub(crate) use laggard_sim::in_prose;
 pub(crate) use members::member_news_text;

@@ -1,7 +1,5 @@
 //! Small numbers in words.
 
-use laggard_sim::SimTime;
-
 /// Returns a small number as a word.
 pub fn count_word(count: usize) -> String {
     const WORDS: [&str; 10] = [
@@ -19,10 +17,4 @@ pub fn times_text(count: usize) -> String {
         2 => "twice".to_owned(),
         _ => format!("{} times", count_word(count)),
     }
-}
-
-/// Returns a moment of a run as events, evidence and explanations give it: `50 ms`, `1.5 s` or
-/// `27 min 6.2 s`. It keeps the milliseconds however late the moment is.
-pub fn moment_text(at: SimTime) -> String {
-    at.to_string()
 }

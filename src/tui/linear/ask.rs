@@ -10,7 +10,6 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
-use laggard_explain::sentences::moment_text;
 use laggard_live::{KeyAtReplica, Laboratory, LaboratoryRequest, RequestResult, Snapshot};
 use laggard_run::{CommandSource, check::Verdict};
 
@@ -293,11 +292,7 @@ fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutpu
     let step = laboratory.timeline().position().step;
     let events = laboratory.events_after(mem::replace(reported_step, step));
     for event in events.iter().rev() {
-        say(&format!(
-            "{} {}",
-            moment_text(event.position.time),
-            event.text
-        ));
+        say(&format!("{} {}", event.position.time, event.text));
     }
     !events.is_empty()
 }

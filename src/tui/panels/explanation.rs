@@ -4,7 +4,6 @@
 use laggard_explain::{
     cause::{CauseLine, Role, short_value},
     diagnosis::DiagnosisSubject,
-    sentences::moment_text,
 };
 use laggard_live::{IncidentKind, Snapshot};
 use laggard_term::{
@@ -80,7 +79,7 @@ impl<'a> WhyPanel<'a> {
         let times: Vec<String> = self
             .steps
             .iter()
-            .map(|step| moment_text(step.position().time))
+            .map(|step| step.position().time.to_string())
             .collect();
         let time_width = times.iter().map(|time| time.width()).max().unwrap_or(0);
         let gap = if width < MIN_ROOMY_WIDTH { " " } else { "  " };

@@ -159,7 +159,7 @@ fn a_theme_that_is_chosen_by_hand_can_be_read_on_a_dark_and_on_a_light_terminal(
     let depths = [ColourDepth::True, ColourDepth::Indexed]
         .into_iter()
         .cycle();
-    for ((name, mut stage), depth) in play_sample(states(), 9).into_iter().zip(depths) {
+    for ((name, mut stage), depth) in play_sample(states(), 9).zip(depths) {
         stage.theme(ThemeKind::Dark, depth);
         stage.keys("⎋⎋");
         for _ in ThemeKind::VARIANTS {

@@ -7,13 +7,8 @@ use laggard_sim::{
 };
 
 use super::{
-    absence::Absence,
-    kind::CauseKind,
-    line::Role,
-    observation::Observation,
-    rule,
-    story::Story,
-    words::{Write, found_by},
+    absence::Absence, kind::CauseKind, line::Role, observation::Observation, rule, story::Story,
+    words::Write,
 };
 use crate::{
     lagging_replica::lagging_replica,
@@ -84,13 +79,13 @@ impl<'a> Story<'a> {
         }
         let mut observations = Vec::new();
         if let Some(hit) = read.cached {
-            self.show_old_entry(found_by(read)?, Some(&write), hit.race);
+            self.show_old_entry(read.found()?, Some(&write), hit.race);
         } else {
             let absence = Absence {
                 write: &write,
                 node: lagging_replica(run.timeline, anomaly),
                 at: anomaly.position,
-                shown: found_by(read)?,
+                shown: read.found()?,
                 read: Some(read),
             };
             self.show_absence(absence);
@@ -163,7 +158,8 @@ impl<'a> Story<'a> {
         let key = write.version.key;
         let resolution = self.run.simulation().settings().conflict_resolution(key);
         self.run.reads_before(later, key).find(|read| {
-            found_by(read).is_some_and(|found| found.reflects(write.version, resolution))
+            read.found()
+                .is_some_and(|found| found.reflects(write.version, resolution))
         })
     }
 

@@ -7,10 +7,7 @@ use laggard_run::Timeline;
 use laggard_sim::{Fact, Phrase, RunPosition, phrase};
 
 use super::{experiment::DecisiveStep, observation::Observation, past::run_at};
-use crate::{
-    narrate::Narrator,
-    sentences::{Detail, moment_text},
-};
+use crate::{narrate::Narrator, sentences::Detail};
 
 /// One dated line of a [`Cause`](super::Cause).
 #[derive(Debug, Clone, PartialEq)]
@@ -101,12 +98,7 @@ impl CauseLine {
 
 impl fmt::Display for CauseLine {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            out,
-            "At {}: {}",
-            moment_text(self.position().time),
-            self.sentence
-        )
+        write!(out, "At {}: {}", self.position().time, self.sentence)
     }
 }
 

@@ -8,7 +8,7 @@ use laggard_sim::{
 
 use super::words::{RunWords, Write};
 use crate::sentences::{
-    ConflictRule, WriteKind, in_prose, mid_sentence, moment_text, possessive, short_duration,
+    ConflictRule, WriteKind, in_prose, mid_sentence, possessive, short_duration,
 };
 
 /// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds
@@ -234,7 +234,7 @@ impl<'a> Rivals<'a> {
 pub(super) fn exact_stamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [String; 2] {
     let texts = stamps.map(|stamp| {
         let sign = if stamp.time < 0 { "-" } else { "" };
-        format!("{sign}{}", moment_text(SimTime(stamp.time.unsigned_abs())))
+        format!("{sign}{}", SimTime(stamp.time.unsigned_abs()))
     });
     if clocks == ClockKind::Lamport || (texts[0] == texts[1] && stamps[0] != stamps[1]) {
         return stamp_texts(stamps, clocks);

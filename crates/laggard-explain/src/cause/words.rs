@@ -5,7 +5,7 @@ use laggard_run::{
     check::{Ledger, WriteRecord, run_history::RunOperation},
 };
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationOutcome, RunPosition, Simulation, WriteId,
+    ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
     action::KeyOperation,
     data::{KeyState, Value, Version},
 };
@@ -266,7 +266,7 @@ impl<'a> RunWords<'a> {
 
     /// Returns the question about the answer to `read`, or `None` if it has no value.
     pub(super) fn read_question(self, read: &RunOperation) -> Option<String> {
-        let found = found_by(read)?;
+        let found = read.found()?;
         let mut value = self.quoted_values(read.key, found);
         if found.shows_nothing() && self.simulation().keys().len() > 1 {
             value = format!("{value} for {}", self.key_name(read.key));
@@ -299,7 +299,7 @@ impl<'a> RunWords<'a> {
             .rev()
             .filter(move |read| {
                 (read.client, read.key) == (later.client, key)
-                    && found_by(read).is_some()
+                    && read.found().is_some()
                     && read
                         .returned
                         .is_some_and(|returned| returned < later.invoked)
@@ -350,14 +350,6 @@ impl<'a> RunWords<'a> {
             "…",
         );
         short_value(&format!("{name}={value}"))
-    }
-}
-
-/// Returns the answer to `read`, or `None` if it failed or is still open.
-pub(super) fn found_by(read: &RunOperation) -> Option<&KeyState> {
-    match &read.answer {
-        Some(OperationOutcome::Found(found)) => Some(found),
-        _ => None,
     }
 }
 

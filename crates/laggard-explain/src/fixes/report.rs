@@ -15,11 +15,7 @@ use super::{
     Crossing, FIX_TABLE, FixFigures, Platform, Practice, UnsimulatedPractice,
     circumstances::Circumstances,
 };
-use crate::{
-    cause::CauseKind,
-    rerun::Rerun,
-    sentences::{in_prose, moment_text},
-};
+use crate::{cause::CauseKind, rerun::Rerun, sentences::in_prose};
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]
@@ -232,11 +228,7 @@ impl FixReport {
     /// Returns words such as `from 58 s to 60 s`, if the fixes were tried on a stretch.
     pub fn stretch_text(&self) -> Option<String> {
         let stretch = self.stretch.as_ref()?;
-        Some(format!(
-            "from {} to {}",
-            moment_text(*stretch.start()),
-            moment_text(*stretch.end())
-        ))
+        Some(format!("from {} to {}", stretch.start(), stretch.end()))
     }
 
     /// Returns true while the named fixes may still change.

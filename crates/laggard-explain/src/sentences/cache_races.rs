@@ -3,7 +3,7 @@
 use laggard_run::check::OutdatedCacheEntry;
 use laggard_sim::DisplayNames;
 
-use super::{moment_text, text::versions_text};
+use super::text::versions_text;
 
 /// Describes an entry that differs from the store: both values, the name of its race, and how
 /// long it stays.
@@ -15,7 +15,7 @@ pub fn outdated_entry_text(entry: &OutdatedCacheEntry, names: &DisplayNames) -> 
         .race
         .map_or_else(String::new, |race| format!(" ({})", race.name()));
     let end = match entry.expires {
-        Some(expires) => format!("It expires at {}", moment_text(expires)),
+        Some(expires) => format!("It expires at {expires}"),
         None => "It never expires".to_owned(),
     };
     format!("{key}: the cache has {cached} and the store has {stored}{race}. {end}.")

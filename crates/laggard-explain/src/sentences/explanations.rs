@@ -12,7 +12,7 @@ use laggard_support::text::{join, pluralize};
 
 use super::{
     cache_events::cache_message_text,
-    in_prose, moment_text,
+    in_prose,
     sql::order_text,
     text::{literal, prose_list, short_duration},
 };
@@ -157,7 +157,7 @@ impl ReplicaFinding<'_> {
 
 /// Returns the sentence for a read that was not an anomaly. `event` is its line in the event list.
 pub fn read_text(event: &str, at: SimTime) -> String {
-    format!("At {} {event}.", moment_text(at))
+    format!("At {at} {event}.")
 }
 
 /// The sentence that follows [`read_text`] if the read was fresh. Its replica may still be stale.
@@ -241,7 +241,7 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
 
 /// Rounds a wait up to whole milliseconds, because a shorter one would not be enough.
 fn wait_text(wait: SimDuration) -> String {
-    moment_text(SimTime(wait.as_nanos().next_multiple_of(1_000_000)))
+    SimTime(wait.as_nanos().next_multiple_of(1_000_000)).to_string()
 }
 
 /// Lists commands that repair replicas, as instructions to the user.

@@ -12,7 +12,7 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::{
-    client_name, moment_text,
+    client_name,
     outcomes::outcome_text,
     short_duration,
     text::{brief, join_or_nothing},
@@ -50,7 +50,7 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
     };
     let client = client_name(names.client(*client));
-    let at = moment_text(invoked.time());
+    let at = invoked.time().to_string();
     let verb = act.verb();
     let key = names.key(*key);
     let level = format!("level {level} ({required} must answer)");
@@ -93,7 +93,7 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let when = returned.map_or_else(String::new, |returned| {
         format!(
             " at {} (after {})",
-            moment_text(returned.time()),
+            returned.time(),
             short_duration(returned.time().since(operation.invoked.time()))
         )
     });
@@ -125,7 +125,7 @@ pub fn standing_text(
                 ),
             };
             let versions = pluralize(staleness.versions, "version");
-            let since = moment_text(staleness.since);
+            let since = staleness.since.to_string();
             format!(
                 "STALE by {versions}{missing}; the first missing write was acknowledged at {since}."
             )

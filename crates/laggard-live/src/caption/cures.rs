@@ -21,7 +21,6 @@ use super::{
 use crate::snapshot::{
     Snapshot,
     cure::{CureKind, SEARCHED_FACTS},
-    incident::found_by,
 };
 
 /// A message of anti-entropy that has changed a replica.
@@ -38,7 +37,7 @@ impl Snapshot {
     pub(super) fn cure_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let cure = self.cure_of(operation)?;
         let words = self.words();
-        let (noun, deed) = match found_by(operation) {
+        let (noun, deed) = match operation.found() {
             Some(found) => (
                 "read",
                 format!("read {}", words.held_text(operation.key, found)),

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::snapshot::{
     Snapshot,
-    incident::{Incident, IncidentKind, found_by},
+    incident::{Incident, IncidentKind},
 };
 
 impl Snapshot {
@@ -48,7 +48,7 @@ impl Snapshot {
             return None;
         }
         let first = self.operations.operation(incident.premise?)?;
-        let write = self.writing_operation(found_by(first)?.single_write()?)?;
+        let write = self.writing_operation(first.found()?.single_write()?)?;
         let rest = if is_acknowledged_write(write) && write.returned < Some(read.invoked) {
             ""
         } else {
@@ -63,8 +63,8 @@ impl Snapshot {
     fn two_reads_text(&self, incident: &Incident) -> Option<String> {
         let first = self.operations.operation(incident.premise?)?;
         let second = self.operations.operation(incident.witness)?;
-        let earlier = self.words().held_text(first.key, found_by(first)?);
-        let later = self.words().held_text(second.key, found_by(second)?);
+        let earlier = self.words().held_text(first.key, first.found()?);
+        let later = self.words().held_text(second.key, second.found()?);
         let client = self.short_client_name(first);
         if earlier == later {
             None

@@ -17,7 +17,7 @@ use laggard_run::{
     },
 };
 use laggard_sim::{
-    KeyId, NodeId, OperationId, OperationOutcome, RunPosition, WriteId,
+    KeyId, NodeId, OperationId, RunPosition, WriteId,
     action::{Command, SessionGuarantee},
     data::KeyState,
 };
@@ -330,7 +330,7 @@ fn find_effect_before_cause(
     if previous.key == read.key {
         return None;
     }
-    let effect = writer(run, found_by(previous)?.single_write()?)?;
+    let effect = writer(run, previous.found()?.single_write()?)?;
     let (link, cause) = ended_before(run, effect).find_map(|link| {
         let write = link.versions().first()?.id;
         (link.client == effect.client && missed.contains(&write)).then_some((link, write))
@@ -365,11 +365,11 @@ fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
     if read.by_workload {
         return None;
     }
-    let old = found_by(read)?.newest();
+    let old = read.found()?.newest();
     let (first, new) = ended_before(run, read)
         .take(MAX_LOOKBACK)
         .find_map(|first| {
-            let new = found_by(first)?.single_write()?;
+            let new = first.found()?.single_write()?;
             (first.key == read.key && Some(new) > old).then_some((first, new))
         })?;
     let incident = read_incident(
@@ -395,7 +395,7 @@ fn find_violation(
         .iter()
         .filter_map(|op| history.operation(*op))
     {
-        let Some(found) = found_by(read) else {
+        let Some(found) = read.found() else {
             continue;
         };
         let initial = run.ledger().initial_version(read.key);
@@ -469,15 +469,8 @@ fn own_reads_before<'a>(
     key: KeyId,
 ) -> impl Iterator<Item = &'a RunOperation> {
     ended_before(run, later).filter(move |read| {
-        (read.client, read.key) == (later.client, key) && found_by(read).is_some()
+        (read.client, read.key) == (later.client, key) && read.found().is_some()
     })
-}
-
-pub(crate) fn found_by(read: &RunOperation) -> Option<&KeyState> {
-    match &read.answer {
-        Some(OperationOutcome::Found(found)) => Some(found),
-        _ => None,
-    }
 }
 
 fn has_returned(read: &RunOperation, write: WriteId) -> bool {

@@ -3,10 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_explain::{
-    EventCategory, Narrator,
-    sentences::{moment_text, ratio},
-};
+use laggard_explain::{EventCategory, Narrator, sentences::ratio};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime,
@@ -328,7 +325,7 @@ fn late_moments_stay_apart() {
         3_600_001_000,
     ];
     assert_eq!(
-        micros.map(|at| moment_text(SimTime::ZERO + SimDuration::micros(at))),
+        micros.map(|at| (SimTime::ZERO + SimDuration::micros(at)).to_string()),
         [
             "0 s",
             "0.25 ms",

@@ -17,7 +17,6 @@ use laggard_sim::{
 };
 
 use super::{AnomalyKind, Evidence, anomaly_note::AnomalyNote};
-use crate::number_words::moment_text;
 use crate::number_words::times_text;
 
 /// One thing that went wrong in a run, with the evidence for it.
@@ -104,7 +103,7 @@ impl Anomaly {
     /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
-        let at = moment_text(self.position.time);
+        let at = self.position.time.to_string();
         format!("{} at {at}: {text}", self.name())
     }
 }

@@ -14,7 +14,7 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::{AnomalyKind, Evidence, Staleness};
-use crate::{check::sentence::sentence, number_words::moment_text};
+use crate::check::sentence::sentence;
 
 /// An anomaly whose evidence has not been formatted yet. Its fields correspond to the fields of
 /// [`Anomaly`](super::Anomaly).
@@ -295,14 +295,14 @@ impl AnomalyNote {
         };
         let node = contact.map_or_else(|| "the cache".to_owned(), |contact| names.replica(contact));
         let found = self.found_text(found, names);
-        let asked = moment_text(asked);
+        let asked = asked.to_string();
         sentence!("{client} asked {node} at {asked} and read {found}{source}")
     }
 }
 
 fn acknowledged_text(acknowledged: Option<SimTime>) -> String {
     match acknowledged {
-        Some(at) => sentence!(" and acknowledged at {}", moment_text(at)),
+        Some(at) => sentence!(" and acknowledged at {}", at.to_string()),
         None => String::new(),
     }
 }
@@ -313,7 +313,7 @@ impl LossDetail {
             Some((winner, first)) => phrase![
                 "; it was replaced by ",
                 names.write(winner),
-                format!(", first at {}", moment_text(*first))
+                format!(", first at {}", first.to_string())
             ],
             None => Phrase::default(),
         };

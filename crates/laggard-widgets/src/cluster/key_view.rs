@@ -137,11 +137,11 @@ impl KeyView {
     /// Returns the card of a replica.
     pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
         if self.snapshot.hidden_replica() == Some(node) {
-            let note = ["hidden for the question", "hidden"]
+            let forms = ["hidden for the question", "hidden"]
                 .map(String::from)
                 .into();
             return Card {
-                note,
+                note: forms,
                 ..Card::default()
             };
         }

@@ -4,8 +4,8 @@
 use laggard_explain::{
     EventCategory, EventLine,
     sentences::{
-        anomaly_text, answer_text, guarantee_text, is_second_person, moment_text, outcome_text,
-        request_text, standing_text, write_outcome_text,
+        anomaly_text, answer_text, guarantee_text, is_second_person, outcome_text, request_text,
+        standing_text, write_outcome_text,
     },
 };
 use laggard_history::HistoryOutcome;
@@ -175,7 +175,7 @@ impl<'a> RunRows<'a> {
 
     fn time_cell(&self, at: RunPosition) -> TableCell {
         let width = usize::from(self.columns[0].min_width);
-        let time = moment_text(at.time);
+        let time = at.time.to_string();
         plain(format!("{time:>width$}"), Dim)
     }
 
@@ -470,7 +470,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     let level = widest(levels).clamp(5, 12);
     let invocations = operations.iter().map(|operation| operation.invoked.time());
     let times = invocations.chain(snapshot.events.iter().map(|event| event.position.time));
-    let time = widest(times.map(|at| moment_text(at).len())).max(MIN_TIME_WIDTH);
+    let time = widest(times.map(|at| at.to_string().len())).max(MIN_TIME_WIDTH);
     let replica = widest(view.replicas.iter().map(|replica| replica.name.width())).clamp(5, 12);
     let mut anomalies = snapshot.run.ledger().anomalies().iter();
     let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
@@ -550,7 +550,7 @@ impl RunRows<'_> {
     /// Describes the row at `index` in sentences, each with its colour.
     pub fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
         if let Some(event) = index.and_then(|index| self.event(index)) {
-            let time = moment_text(event.position.time);
+            let time = event.position.time.to_string();
             let mut lines = vec![(format!("At {time}: {}", event.text), Text)];
             if let Some(cause) = &event.cause {
                 lines.push((format!("Caused by: {cause}"), Dim));

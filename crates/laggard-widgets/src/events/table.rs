@@ -9,7 +9,6 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_explain::sentences::moment_text;
 use laggard_live::{MAX_EVENTS, Snapshot};
 use laggard_sim::SimTime;
 use laggard_support::text::clip;
@@ -400,7 +399,7 @@ impl Axis {
 
     /// Draws the times at both ends.
     fn draw_header(&self, styles: Styles<'_>, buffer: &mut Buffer) {
-        let label = |at| Line::from(styles.span(moment_text(SimTime(at)), ColourRole::Dim));
+        let label = |at| Line::from(styles.span(SimTime(at).to_string(), ColourRole::Dim));
         if label(self.from) != label(self.to) {
             label(self.to).right_aligned().render(self.area, buffer);
         }

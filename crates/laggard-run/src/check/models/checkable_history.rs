@@ -23,7 +23,6 @@ use crate::check::{
     run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
     summary::skipped_text,
 };
-use crate::number_words::moment_text;
 
 /// The start of the reason for an unknown verdict if no read could be judged.
 const NOTHING_READ: &str = "nothing was read";
@@ -518,12 +517,11 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
             None => format!("wrote {key}"),
         },
     };
-    let from = moment_text(operation.invoked.time());
+    let from = operation.invoked.time().to_string();
     let (position, time) = match operation.returned {
-        Some(returned) if operation.outcome() == HistoryOutcome::Ok => (
-            returned.position,
-            format!("{from} to {}", moment_text(returned.time())),
-        ),
+        Some(returned) if operation.outcome() == HistoryOutcome::Ok => {
+            (returned.position, format!("{from} to {}", returned.time()))
+        }
         Some(returned) => (returned.position, format!("{from}, outcome unknown")),
         None => (
             operation.invoked.position,

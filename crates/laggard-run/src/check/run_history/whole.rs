@@ -10,7 +10,7 @@ use laggard_sim::{
     action::{
         Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
     },
-    data::Version,
+    data::{KeyState, Version},
     net::PartitionShape,
     protocol::MemberNews,
 };
@@ -195,6 +195,14 @@ impl RunOperation {
             Some(answer) if answer.is_ok() => HistoryOutcome::Ok,
             Some(answer) if answer.is_refusal() => HistoryOutcome::Fail,
             Some(_) | None => HistoryOutcome::Unknown,
+        }
+    }
+
+    /// Returns the state that a successful read returned.
+    pub fn found(&self) -> Option<&KeyState> {
+        match &self.answer {
+            Some(OperationOutcome::Found(found)) => Some(found),
+            _ => None,
         }
     }
 
