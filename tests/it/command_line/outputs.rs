@@ -33,7 +33,10 @@ const FILES: [(&str, &str); 9] = [
 /// Command lines, and the files that each of them reads. `SHARD` is a file in `results`.
 const READERS: [(&str, &str); 20] = [
     ("list", ""),
-    ("check my.yaml --format json", "my.yaml pings"),
+    (
+        "check my.yaml --program program --format json",
+        "my.yaml pings program",
+    ),
     ("systems", ""),
     ("util completions bash", ""),
     ("util man", ""),

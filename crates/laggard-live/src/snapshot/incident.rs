@@ -19,7 +19,6 @@ use laggard_run::{
 use laggard_sim::{
     KeyId, NodeId, OperationId, RunPosition, WriteId,
     action::{Command, SessionGuarantee},
-    data::KeyState,
 };
 
 use crate::snapshot::Snapshot;

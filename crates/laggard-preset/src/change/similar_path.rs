@@ -71,7 +71,10 @@ impl Likeness {
     fn of(written: &str, path: &str) -> Option<Self> {
         let written_name = written.rsplit('.').next()?;
         let name = path.rsplit('.').next()?;
-        if SHORT_FORMS.contains(&path) && nearest(written, [path]).is_some() {
+        if SHORT_FORMS.contains(&path)
+            && !is_below(written, path)
+            && nearest(written, [path]).is_some()
+        {
             Some(Self::MisspeltShortForm)
         } else if name == written_name {
             Some(Self::SameName)
