@@ -1,7 +1,7 @@
 //! Resumes an earlier session, and records the screen's own state in the journal: the preset, the
 //! course, the votes by show of hands, and the finished votes.
 
-use std::sync::Arc;
+use std::{collections::VecDeque, sync::Arc};
 
 use laggard_live::{
     ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::tui::{
     keys::{self, Action},
-    state::{Overlay, QuestionPanel, Ui, VoteLog},
+    state::{Overlay, QuestionPanel, StatusLine, Ui, VoteLog},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -25,8 +25,12 @@ struct ScreenState {
 #[derive(Debug, Default)]
 pub(crate) struct SessionResumer {
     folder: Option<JournalFolder>,
-    /// The sessions that `:resume` has tried. It goes on to an older one each time.
+    /// The sessions that `:resume` has reached.
     tried: Vec<u64>,
+    /// The remaining runs of the last of them, the latest first. Older sessions come after these.
+    runs: VecDeque<EndedSession>,
+    /// The journal of `resuming`, which is offered again if the user stops the replay.
+    chosen: Option<EndedSession>,
     /// The number of sessions that had ended when the program started.
     session_count: usize,
     /// A warning about the newest journal, if it is not offered because it cannot be read.
@@ -66,13 +70,20 @@ impl SessionResumer {
     }
 
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
+        // Since they were listed, newer runs of their session may have taken their room.
+        self.runs.retain(|run| run.path.exists());
+        if self.runs.is_empty()
+            && let Some(folder) = &self.folder
+            && let Some(session) = folder
+                .ended_sessions(None)
+                .find(|session| !self.tried.contains(&session.number))
+        {
+            self.tried.push(session.number);
+            self.runs.extend(folder.ended_runs(session.number));
+        }
         let session = self
-            .folder
-            .iter()
-            .flat_map(|folder| folder.ended_sessions(None))
-            .find(|session| !self.tried.contains(&session.number))
-            .ok_or(Refusal::NothingToResume)?;
-        self.tried.push(session.number);
+            .chosen
+            .insert(self.runs.pop_front().ok_or(Refusal::NothingToResume)?);
         let (run, file) = session
             .open()
             .map_err(|why| format!("the session cannot be resumed: {why}"))?;
@@ -92,9 +103,12 @@ impl SessionResumer {
         }
         let is_cancelled =
             |run: &mut Arc<SavedRun>| !Arc::ptr_eq(&run.scenario, &snapshot.scenario);
-        if self.resuming.take_if(is_cancelled).is_some() {
-            self.tried.pop();
+        if self.resuming.take_if(is_cancelled).is_some()
+            && let Some(run) = self.chosen.take()
+        {
+            self.runs.push_front(run);
         }
+        let has_resumed = self.resuming.is_some();
         if let Some(run) = self.resuming.take() {
             self.kept = None;
             restore(ui, &run);
@@ -103,8 +117,17 @@ impl SessionResumer {
                     .warn(format!("this is an older session, because {warning}"));
             }
         }
-        ui.has_last_session = self.tried.len() < self.session_count;
+        ui.has_last_session = self.tried.len() < self.session_count || !self.runs.is_empty();
         ui.on_snapshot(snapshot);
+        if has_resumed
+            && !self.runs.is_empty()
+            && !matches!(ui.status.line, Some(StatusLine::Refused(_)))
+        {
+            let key = keys::main_key(Action::Resume);
+            ui.status.show(format!(
+                "the session is restored, and {key} again goes to its previous run"
+            ));
+        }
         if let Some(failure) = &snapshot.journal_failure
             && self.warned.as_ref() != Some(failure)
         {

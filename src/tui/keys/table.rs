@@ -343,7 +343,7 @@ actions! {
         ": the same seed under another setting from the beginning"
         ", or an abandoned future"
         "; pressed again, end.",
-    NextTheme "next-theme" Views Hidden "theme" also "colours colors" =>
+    NextTheme "next-theme" Views Hidden "theme" also "colours colors projector beamer" =>
         "Change the theme"
         ": dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
@@ -369,7 +369,7 @@ actions! {
     Resume "resume" Program Hidden "resume" =>
         "Resume the last session where it ended, even if the program was killed"
         ": its run, its script, its class and their votes"
-        ". Run it again for the session before that.",
+        ". Run it again for the run before that.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video" =>

@@ -104,11 +104,42 @@ fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
             assert_eq!(folder.ended_sessions(None).count(), killed.len());
             killed.extend(stages.iter().map(run_of));
         }
+        let journals = journal_count(&folder);
         let mut resumed = resumed_runs(&folder);
-        resumed.sort();
-        killed.sort();
-        assert_eq!(resumed, killed);
+        assert_eq!(resumed.len(), journals);
+        for run in killed {
+            let index = resumed.iter().position(|other| *other == run);
+            resumed.swap_remove(index.unwrap_or_else(|| panic!("lost: {run}")));
+        }
     }
+}
+
+#[test]
+fn the_run_before_a_stray_change_can_be_resumed_after_a_kill() {
+    let home = tempfile::tempdir().expect("a folder");
+    let folder = JournalFolder(home.path().into());
+    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
+    let mut runs = ["w2r", "K►⎋"].map(|keys| {
+        stage.keys(keys);
+        run_of(&stage)
+    });
+    drop(stage);
+    // The run that was resumed last comes first the next time.
+    for _ in 0..2 {
+        runs.reverse();
+        assert_eq!(resumed_runs(&folder), runs);
+    }
+}
+
+#[test]
+fn undo_returns_from_a_preset_to_the_middle_of_a_lesson() {
+    let mut stage = Stage::built_in("lesson-ring");
+    stage.keys("n|n|||");
+    let before = stage.snapshot().script.said.clone();
+    open_preset(&mut stage, "cart");
+    stage.keys("u");
+    assert!(before.is_some());
+    assert_eq!(stage.snapshot().script.said, before);
 }
 
 #[test]

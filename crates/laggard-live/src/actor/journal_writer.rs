@@ -205,10 +205,13 @@ impl JournalWriter {
         }
 
         let scenario = laboratory.timeline().simulation().scenario();
-        let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
+        let Some((run, mut file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
         else {
             return;
         };
+        if let Some(folder) = &self.folder {
+            folder.make_latest(&mut file);
+        }
 
         self.class
             .restore(run.state(StatePart::Class).unwrap_or_default());

@@ -66,20 +66,17 @@ impl JournalFolder {
     /// Returns the last readable run of each ended session, the latest session first. With
     /// `preset`, only runs whose preset has exactly this text count.
     pub fn ended_sessions(&self, preset: Option<&str>) -> impl Iterator<Item = EndedSession> {
-        let read = move |JournalEntry { path, session, .. }| {
-            let (header, _) = read_header(&mut BufReader::new(open_ended(&path).ok()?)).ok()?;
-            let session = EndedSession {
-                path,
-                title: header.title,
-                number: session,
-            };
-            preset
-                .is_none_or(|text| *text == *header.preset)
-                .then_some(session)
-        };
+        let read = move |entry: JournalEntry| entry.into_ended(preset);
         self.ended()
             .into_iter()
             .filter_map(move |runs| runs.into_iter().find_map(read))
+    }
+
+    /// Returns the readable runs of the session with this number, the latest first.
+    pub fn ended_runs(&self, session: u64) -> impl Iterator<Item = EndedSession> {
+        self.runs_of(session)
+            .into_iter()
+            .filter_map(|entry| entry.into_ended(None))
     }
 
     /// Returns a warning for each journal that [`Self::last_session`] has passed over because its
@@ -137,6 +134,13 @@ impl JournalFolder {
 
     /// Makes a journal the latest of its session, which is the one that will be resumed.
     pub(crate) fn make_latest(&self, journal: &mut JournalFile) {
+        if self
+            .runs_of(journal.session)
+            .first()
+            .is_some_and(|latest| latest.path == journal.path)
+        {
+            return;
+        }
         let path = self.path_of(journal.session, self.next_run(journal.session));
         if fs::rename(&journal.path, &path).is_ok() {
             journal.path = path;
@@ -203,6 +207,19 @@ struct JournalEntry {
 }
 
 impl JournalEntry {
+    /// Returns `None` if the journal is in use, cannot be read, or has another preset than the given one.
+    fn into_ended(self, preset: Option<&str>) -> Option<EndedSession> {
+        let (header, _) = read_header(&mut BufReader::new(open_ended(&self.path).ok()?)).ok()?;
+        if preset.is_some_and(|text| *text != *header.preset) {
+            return None;
+        }
+        Some(EndedSession {
+            path: self.path,
+            title: header.title,
+            number: self.session,
+        })
+    }
+
     /// Removes the journal and the copy of its damaged form, unless a process has it open.
     fn remove(&self) {
         if open_ended(&self.path).is_ok() {

@@ -200,15 +200,18 @@ impl Laboratory {
         }
     }
 
-    /// Returns true if the user has acted in this run, other than to reach the goal of a lesson.
+    /// Returns true if the user is in the middle of the script, or has acted in this run other than to
+    /// reach the goal of a lesson.
     fn has_own_work(&self) -> bool {
+        let is_within_script =
+            (1..self.scenario.script.len()).contains(&self.script_progress().performed.len());
         let mut actions = self
             .timeline
             .log()
             .iter()
             .filter(|logged| !logged.continues_action);
         self.goal_attempt.is_none()
-            && (actions.any(is_by_user) || !self.timeline.branches().is_empty())
+            && (is_within_script || actions.any(is_by_user) || !self.timeline.branches().is_empty())
     }
 
     fn kept_run(&self, laboratory: Self, name: String) -> KeptRun {
