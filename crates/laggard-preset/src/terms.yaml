@@ -34,7 +34,7 @@
   preset: favorite-color
 - name: converged
   meaning: All replicas hold the same data.
-  related: [convergence, replica convergence]
+  related: [convergence, replica convergence, mutual consistency]
   preset: favorite-color
 - name: diverged
   meaning: The replicas do not all hold the same data.
@@ -105,7 +105,7 @@
 - name: quorum
   aliases: [majority, majorities]
   meaning: More than half of the replicas of a key.
-  related: [strict quorum, majority quorum, majority voting, voting, quorum consensus, quorum reads and writes, replicated-write protocol, Gifford]
+  related: [strict quorum, majority quorum, majority voting, quorum voting, voting, quorum consensus, quorum reads and writes, replicated-write protocol, Gifford]
   preset: lesson-quorum
 - name: overlap
   aliases: [write + read, write+read, W&R]
@@ -225,7 +225,7 @@
   preset: lesson-cap
 - name: primary
   meaning: The one replica that takes writes; the others follow it.
-  related: [single-leader, leader-based, leaders and followers, primary-backup, primary copy, primary-secondary, master, master-slave, single-master, passive replication, active-passive, remote-write protocol]
+  related: [single-leader, leader-based, leaders and followers, primary-backup, primary copy, primary-secondary, master, master-slave, single-master, passive replication, active-passive, remote-write protocol, centralized technique]
   preset: lesson-read-replicas
 - name: log
   meaning: The list of writes, in the order that the primary gave them.
@@ -237,7 +237,7 @@
   preset: lesson-read-replicas
 - name: asynchronous
   meaning: The primary says OK without waiting for another replica.
-  related: [asynchronous replication, asynchronous follower, async, lazy propagation, non-blocking]
+  related: [asynchronous replication, asynchronous follower, async, lazy propagation, lazy update propagation, lazy centralized, lazy primary copy, lazy master, non-blocking]
   settings: [write waits for, primary]
   preset: lesson-redis
 - name: standby
@@ -324,11 +324,11 @@
 - name: anti-entropy
   aliases: [gossip]
   meaning: Replicas compare their data at regular intervals, without a request.
-  related: [entropy, dissemination, gossip protocol, gossip dissemination, gossip architecture, epidemic protocol, background repair]
+  related: [entropy, dissemination, gossip protocol, gossip dissemination, gossip broadcast, gossip architecture, epidemic protocol, background repair]
   preset: lesson-gossip
 - name: coordinator
   meaning: The replica that receives a client's request, contacts the other replicas and replies.
-  related: [coordinator node]
+  related: [coordinator node, front end]
   preset: lesson-quorum
 - name: retry
   meaning: A client sends a write again, because it did not get an OK for it.
@@ -350,7 +350,7 @@
 - name: cache
   aliases: [caches, cached]
   meaning: A fast copy in front of the store. A read that finds its key there is a hit. After a miss, the reader loads the value and fills the cache.
-  related: [cache-aside, look-aside cache, cache hit, cache miss]
+  related: [cache-aside, look-aside cache, write-through cache, cache hit, cache miss]
   preset: lesson-caches
 - name: lease
   aliases: [leases]
@@ -401,15 +401,15 @@
   preset: lesson-histories
 - name: linearizable
   meaning: A single copy could have given all answers, with each operation taking effect between its request and its answer.
-  related: [linearizability, strong consistency, atomic consistency, atomic register, immediate consistency, external consistency, recency guarantee, single-copy, one-copy, real-time order]
+  related: [linearizability, strong consistency, atomic consistency, atomic register, immediate consistency, external consistency, recency guarantee, single-copy, real-time order]
   preset: lesson-histories
 - name: leaderless
   meaning: Any replica takes a write, and sends it to the others.
-  related: [Dynamo-style, masterless, peer-to-peer, update anywhere]
+  related: [Dynamo-style, masterless, peer-to-peer, update anywhere, update everywhere, distributed technique]
   preset: quorum
 - name: multi-leader
   meaning: Several leaders, often one in each region, take writes and exchange them later. Their writes can conflict.
-  related: [multiple leaders, multi-master, master-master, multi-primary, active-active, multi-region, bidirectional replication]
+  related: [multiple leaders, multi-master, master-master, multi-primary, active-active, multi-region, bidirectional replication, lazy distributed, lazy group]
   preset: dynamodb-global
 - name: chain replication
   meaning: A write passes through all replicas in order. The last one acknowledges it, and answers the reads.
@@ -418,7 +418,7 @@
   preset: chain
 - name: synchronous replication
   meaning: The primary says OK only after other replicas have the write.
-  related: [synchronous, synchronous vs asynchronous, synchronous follower, eager replication, blocking]
+  related: [synchronous, synchronous vs asynchronous, synchronous follower, eager replication, eager update propagation, eager centralized, eager primary copy, pessimistic replication, blocking]
   settings: [write waits for]
   preset: lesson-read-replicas
 - name: semi-synchronous
@@ -431,7 +431,7 @@
   preset: lesson-consensus
 - name: ROWA
   meaning: Read one, write all. A write needs every replica (level ALL), so a read needs only one (level ONE).
-  related: [read-one write-all, write all]
+  related: [read-one write-all, eager distributed, eager group, write all]
   preset: lesson-copies
 - name: fault tolerance
   meaning: A store keeps working although some of its machines have failed.
@@ -532,6 +532,6 @@
   preset: lesson-caches
 - name: unreliable network
   meaning: A network that may lose, delay, duplicate or reorder messages.
-  related: [omission failure, fair-loss link, lost messages]
+  related: [omission failure, fair-loss link, best-effort broadcast, lost messages]
   settings: [message loss]
   preset: lossy-network

@@ -12,6 +12,7 @@ use super::{ListChoice, ListEntry, Motion, SearchIndex, UiOptions};
 use crate::tui::{
     keys::{self, ActionEntry, ActionGroup, View},
     preset_index::{PRESETS, SearchablePreset, heading_before},
+    word_search::SearchWords,
 };
 
 /// Returns all keys and the glossary. The terms that occur in `screen_text` come before the others,
@@ -132,7 +133,11 @@ pub(crate) fn option_entries(options: &UiOptions) -> Vec<ListEntry> {
         entries.push(entry(ListChoice::View(view), "view", view.name()));
     }
     for &kind in ThemeKind::VARIANTS {
-        entries.push(entry(ListChoice::Theme(kind), "theme", kind.name()));
+        let words = SearchWords::new(["theme", kind.name()], &format!("theme {}", kind.name()));
+        entries.push(ListEntry {
+            words: Some(words.into()),
+            ..entry(ListChoice::Theme(kind), "theme", kind.name())
+        });
     }
     for &motion in Motion::VARIANTS {
         let value = format!("{}: {}", motion.name(), motion.doc());

@@ -155,7 +155,8 @@ fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> Option<ListEntry> {
         format!("setting, now {value}")
     };
     // The last word is enough, as in "loss".
-    let words = SearchWords::new([row.name()], &text)
+    let without_letter = row.name().split(" (").take(1);
+    let words = SearchWords::new(without_letter.chain([row.name()]), &text)
         .with_synonyms(row.name().rsplit(' ').next())
         .with_keywords(row.synonyms().split_whitespace().chain([row.synonyms()]));
     Some(ListEntry {
