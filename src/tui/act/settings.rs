@@ -125,6 +125,10 @@ impl Ui {
             Action::Left | Action::Right | Action::Inspect => 0,
             _ => return None,
         };
+        if matches!(action, Action::PageUp | Action::PageDown) {
+            let first = &mut self.frame.settings.first;
+            *first = first.saturating_add_signed(by);
+        }
         self.choose_setting(by, snapshot);
         Some(match action {
             Action::Left => self.turn_setting(TurnDirection::Down, snapshot),

@@ -117,3 +117,17 @@ fn nothing_happens_behind_the_open_panel() {
     stage.keys("w");
     assert!(!stage.ui.shows_settings());
 }
+
+#[test]
+fn turning_the_pages_shows_every_row() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("K");
+    let mut unseen = SettingRow::all(&stage.snapshot());
+    for _ in 0..10 {
+        stage.buffer(80, 24);
+        let shown = &stage.ui.frame.settings.rows;
+        unseen.retain(|row| shown.iter().all(|(_, other)| other != row));
+        stage.code(KeyCode::PageDown);
+    }
+    assert_eq!(unseen, []);
+}

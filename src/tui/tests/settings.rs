@@ -96,7 +96,7 @@ fn the_latency_is_typed_in_milliseconds() {
 #[test]
 fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
     let mut stage = opened("favorite-color", "wK▼▼►▲▲");
-    stage.assert_shows(&["Enter types any number"]);
+    stage.assert_shows(&["Enter asks for a number"]);
     assert_eq!(replica_names(&stage).len(), 3);
 
     stage.keys("⏎5⏎");

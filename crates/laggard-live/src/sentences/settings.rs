@@ -150,7 +150,7 @@ impl Setting {
             OtherWrites(NonPrimaryWrites::Refuse) => "refuse".into(),
             OtherWrites(NonPrimaryWrites::Redirect) => "redirect".into(),
             Disk(Durability::Journal) => "journal".into(),
-            Disk(Durability::Snapshot { every }) => format!("each {every}"),
+            Disk(Durability::Snapshot { every }) => format!("saved every {every}"),
             Latency(percent, _) => format!("×{}", ratio(*percent)),
             Loss(None) | Duplication(None) | Order(None) => "differs".into(),
             Loss(Some(share)) | Duplication(Some(share)) => share.to_string(),
@@ -202,10 +202,10 @@ pub fn setting_meaning(setting: Setting) -> String {
             "a read may be stale, and even older than an earlier read".into()
         }
         Copies(copies, of) => {
-            format!("{copies} of {of} replicas hold each key; a new one starts empty")
+            format!("{copies} of {of} replicas hold each key; a new owner starts empty")
         }
         CopiesByZone(_) => {
-            "each zone holds a key on this many replicas; a new one starts empty".into()
+            "each zone holds a key on this many replicas; a new owner starts empty".into()
         }
         Timeout(span) => {
             format!("a client waits {span} for an answer; after that a write may still happen")

@@ -1,6 +1,7 @@
 //! The sentences that say what the chosen setting means.
 
 use laggard_live::Snapshot;
+use laggard_sim::action::{GuaranteeFallback, SessionMechanism};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
@@ -28,7 +29,7 @@ pub(super) fn sentences(row: SettingRow, ui: &Ui, snapshot: &Snapshot) -> Vec<St
             "→ adds one to this run, and ← removes the newest."
         }
         DesignSetting::Replicas => {
-            "← and → begin a new run with one fewer or one more. Enter types any number."
+            "← and → begin a new run with one fewer or one more. Enter asks for a number."
         }
         _ => "← and → begin a new run without the script. u returns to the old run.",
     };
@@ -50,7 +51,13 @@ fn client_sentences(setting: ClientSetting, ui: &Ui, snapshot: &Snapshot) -> Vec
         return Vec::new();
     };
     let name = snapshot.client_name(client);
+    let policy = &snapshot.view.clients[client.index()].policy;
+    let refuses = policy.mechanism == SessionMechanism::Token
+        && policy.when_unable == GuaranteeFallback::Fail;
     let second = match setting {
+        ClientSetting::Guarantee(guarantee) if refuses && policy.promises(guarantee) => {
+            "A replica that is behind refuses, unless you change \"Session fallback\".".to_owned()
+        }
         ClientSetting::Guarantee(guarantee) => {
             let tallies = snapshot.run.ledger().guarantee_tallies(client);
             let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
