@@ -125,7 +125,7 @@ impl<'a> HandoutPage<'a> {
             ("about", self.about()),
             ("run", run),
             ("names", self.names.join(" ")),
-            ("clocks", times.join(" ")),
+            ("clocks", times.join(",")),
             ("marks", self.marks()),
             ("story", items),
             ("rule", self.rule()),
