@@ -304,6 +304,13 @@ impl Judge<'_> {
             })
         };
         match self.rest {
+            // Under traffic, the caption says only that the cache has answered the user's fresh read.
+            "" if simulation.has_had_workload() => run.history().operations.iter().any(|read| {
+                !read.by_workload
+                    && read.key == key
+                    && read.cached.is_some()
+                    && read.staleness.is_none()
+            }),
             "The cache has no entry." => simulation.cached(key).is_none(),
             rest if rest.starts_with("The cache is down") => self.snapshot.is_cache_down(),
             rest if rest.starts_with("Reads get") => serves(false),
