@@ -39,7 +39,7 @@ presets! {
         "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
         "lesson-caches" "lesson-ring"
     ]
-    "presets/lab": ["lab-1" "lab-2" "lab-3" "lab-4" "lab-5"]
+    "presets/lab": ["lab-1" "lab-2" "lab-3" "lab-4" "lab-5" "lab-6" "lab-7" "lab-8" "lab-9"]
     "presets": [
         "cart" "split-brain" "quorum"
         "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
@@ -86,7 +86,16 @@ pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
 }
 
 /// The presets of the lab, in which students write a replica.
-pub const LAB_STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
+pub const LAB_STAGES: [&str; 9] = [
+    "lab-1", "lab-2", "lab-3", "lab-4", "lab-5", "lab-6", "lab-7", "lab-8", "lab-9",
+];
+
+/// The name and the stages of each part of the lab. No program can pass both parts, because the
+/// first demands availability during a partition, and the second demands consistency.
+pub const LAB_PARTS: [(&str, &[&str]); 2] = {
+    let (first, second) = LAB_STAGES.split_at(5);
+    [("lab", first), ("lab-part2", second)]
+};
 
 /// Returns the index in [`LAB_STAGES`] of the stage that has this title.
 pub fn lab_stage_titled(wanted: &str) -> Option<usize> {

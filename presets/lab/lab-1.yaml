@@ -8,6 +8,13 @@
 title: "Lab 1: A read elsewhere"
 about: Write a replica that lets a client read what another client wrote elsewhere.
 
+stage:
+  lesson: replicas
+  next: lab-2
+  stories:
+    episodes: [new_key, new_key, new_key]
+    replicas: [2, 3, 4, 5]
+
 key: color
 cluster:
   replicas: [oslo, lima, tokyo]

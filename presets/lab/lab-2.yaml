@@ -8,6 +8,15 @@
 title: "Lab 2: Two writes at once"
 about: Write a replica that agrees with the others when two clients write at the same time.
 
+stage:
+  lesson: conflicts
+  next: lab-3
+  stories:
+    episodes: [concurrent_writes, concurrent_writes, overwrite]
+    replicas: [2, 3, 4, 5]
+    # With a fixed latency, two values without a tie-break chase each other for ever.
+    networks: [{latency: {uniform: {min: 100ms, max: 900ms}}}, {latency: 1500ms}]
+
 key: color
 cluster:
   replicas: [oslo, lima, tokyo]

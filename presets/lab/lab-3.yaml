@@ -8,6 +8,13 @@
 title: "Lab 3: A partition"
 about: Write a replica that works during a partition, and catches up afterwards.
 
+stage:
+  lesson: cap
+  next: lab-4
+  stories:
+    episodes: [partition, partition]
+    replicas: [2, 3, 4, 5]
+
 key: color
 cluster:
   replicas: [oslo, lima, tokyo]
@@ -17,7 +24,7 @@ network: {latency: {uniform: {min: 400ms, max: 900ms}}}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: accept writes during a partition, and spread them once it has healed. First, Ann writes green while the network still works."
+  - say: "Your task: answer reads and writes during a partition of any length, and spread the writes once it has healed. First, Ann writes green."
   - write: {by: ann, key: color, value: green}
   - until:
       all:

@@ -8,6 +8,13 @@
 title: "Lab 4: A write after a restart"
 about: Write a replica whose new writes win even after a crash has erased its memory.
 
+stage:
+  lesson: clocks
+  next: lab-5
+  stories:
+    episodes: [write_after_restart, write_after_restart]
+    replicas: [2, 3, 4, 5]
+
 key: color
 cluster:
   replicas: [oslo, lima, tokyo]

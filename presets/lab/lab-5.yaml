@@ -8,6 +8,13 @@
 title: "Lab 5: Everything together"
 about: Write a replica that survives lost and repeated messages, a cut link, a partition and a crash.
 
+stage:
+  lesson: gossip
+  next: lab-6
+  stories:
+    episodes: [overwrite, concurrent_writes, partition, cut_link, crashed_writer, recovery, write_after_restart]
+    replicas: [2, 3, 4, 5]
+
 key: color
 cluster:
   replicas: [oslo, lima, tokyo]
@@ -17,7 +24,7 @@ network: {latency: {uniform: {min: 200ms, max: 3s}}, loss: 20%, duplicate: 10%}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: the replicas must agree even though the network loses, duplicates and reorders messages. First, Ann sets the drink to tea at oslo."
+  - say: "Your task: agree despite lost, duplicated and reordered messages, cut links, partitions and crashes. First, Ann sets the drink to tea."
   - write: {by: ann, key: drink, value: tea}
   - until:
       all:

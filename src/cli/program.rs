@@ -73,6 +73,8 @@ struct UselessChange {
 fn changes_protocol(old: &ClusterSettings, new: &ClusterSettings) -> bool {
     old.anti_entropy != new.anti_entropy
         || old.propagation != new.propagation
+        || old.write_level != new.write_level
+        || old.read_level != new.read_level
         || old.clocks != new.clocks
         || old.truncate_at != new.truncate_at
         || old.protocol != new.protocol

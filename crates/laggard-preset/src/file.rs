@@ -21,6 +21,7 @@ mod play;
 mod precondition;
 mod retries;
 pub(crate) mod settings;
+mod stage;
 mod step;
 mod value;
 
@@ -59,6 +60,7 @@ pub use settings::{
     GossipConfig, HintsConfig, LinkEndpoints, ReplicaWaitConfig, ReplicationFactorConfig,
     SettingsStep, SnapshotInterval, VersionVectorConfig, VersionVectorKind,
 };
+pub use stage::{StageConfig, StoriesConfig};
 pub use step::{
     AdminStep, CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep,
     PartitionConfig, PartitionStep, PromoteStep, PromotionConfig, ReadStep, SetElementStep,
@@ -79,6 +81,8 @@ pub struct Preset {
     pub lesson: Option<Lesson>,
     /// The settings that make this preset a level of `laggard play`. Default: it is not a level.
     pub play: Option<PlayConfig>,
+    /// How a program is graded with this preset. Default: it gets one point if all checks hold.
+    pub stage: Option<StageConfig>,
     /// What students can change from their phones while the script is running. Default: `own_key`.
     pub phones: Option<PhoneAccess>,
     /// Whether the sentences, questions and lesson of the preset are shown. `--set` turns them off,

@@ -28,6 +28,7 @@ mod question;
 mod resolver;
 mod script;
 mod settings;
+mod stage;
 
 pub use preset::{load, load_with_latencies, parse};
 use resolver::LineMode;

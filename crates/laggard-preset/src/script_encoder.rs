@@ -263,7 +263,15 @@ impl<'a> ScriptEncoder<'a> {
         let key = self.keys.get(operation.key.index())?.to_string();
         let level = operation.level.map(level);
         match operation.action {
-            KeyOperation::Read => step.read = Some(file::ReadStep { by, at, key, level }),
+            KeyOperation::Read => {
+                step.read = Some(file::ReadStep {
+                    by,
+                    at,
+                    key,
+                    level,
+                    background: None,
+                });
+            }
             KeyOperation::Write {
                 value,
                 context,

@@ -45,6 +45,7 @@ fn meaning(condition: &Condition) -> Meaning {
         | Condition::Refused(harms)
         | Condition::TimedOut(harms)
         | Condition::CountedTwice(harms)
+        | Condition::MessageRate(harms)
         | Condition::LastRead(ReadCondition::Stale(harms)) => match harms {
             CountRange { at_least: 0, .. } => Meaning::Good,
             CountRange { .. } => Meaning::Bad,

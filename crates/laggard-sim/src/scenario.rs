@@ -9,6 +9,7 @@ mod destinations;
 mod game;
 mod lesson;
 pub mod limits;
+mod stage;
 mod system;
 mod what_if;
 
@@ -19,6 +20,7 @@ pub use destinations::{Destination, Destinations};
 pub use game::{FixConfig, GameLevel, MoveKind, MoveRule, TurnKind};
 pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
+pub use stage::{EpisodeKind, Stage, StoryRules};
 pub use system::DatabaseSystem;
 pub use what_if::{PresetChange, step_key};
 
@@ -53,6 +55,8 @@ pub struct Scenario {
     pub goal: Option<Arc<Goal>>,
     /// The rules of the game, if the scenario is a level of `laggard play`.
     pub level: Option<Arc<GameLevel>>,
+    /// How a program is graded with the scenario, if the preset says so.
+    pub stage: Option<Arc<Stage>>,
     /// What the phones of a class may do while the script runs.
     pub phones: PhoneAccess,
     /// False if the sentences and questions of the preset were left out, as they are under `--set`.
@@ -291,6 +295,20 @@ impl ScriptStep {
     /// The time limit of a `when` or `until` if the preset does not state one.
     pub const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(60);
 
+    fn is_check(&self) -> bool {
+        self.claim.is_some()
+            || matches!(self.timing, StepTiming::When(..))
+            || matches!(
+                self.action,
+                StepAction::Until(..)
+                    | StepAction::Judge { .. }
+                    | StepAction::Request {
+                        returns: Some(_),
+                        ..
+                    }
+            )
+    }
+
     /// Returns the sentence that the step says, or the question that it asks.
     pub fn prompt(&self) -> Option<&str> {
         match &self.action {
@@ -349,6 +367,7 @@ impl Scenario {
             lesson: None,
             goal: None,
             level: None,
+            stage: None,
             phones: PhoneAccess::default(),
             has_captions: true,
             seed: Seed(42),
@@ -365,6 +384,19 @@ impl Scenario {
             expect: Vec::new(),
             original: None,
         }
+    }
+
+    /// Returns true if a run can fail, because the scenario has a claim, an expected answer, a wait
+    /// for a condition or an expectation.
+    pub fn has_checks(&self) -> bool {
+        !self.expect.is_empty() || self.script.iter().any(ScriptStep::is_check)
+    }
+
+    /// Returns the points that a program gets for passing the scenario's checks.
+    pub fn weight(&self) -> u16 {
+        self.stage
+            .as_ref()
+            .map_or(Stage::DEFAULT_WEIGHT, |stage| stage.weight)
     }
 
     /// Returns true if replicas join and leave by Cassandra's rules.

@@ -92,7 +92,7 @@ fn no_text_for_people_names_a_write_by_its_id() {
         {
             assert_eq!(id.find(text).map(|line| line.as_str()), None, "{name}");
         }
-        if texts[0].contains("(v2)") {
+        if texts[0].contains("(v1)") || texts[0].contains("(v2)") {
             with_versions += 1;
         }
     }

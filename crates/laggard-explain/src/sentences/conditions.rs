@@ -125,6 +125,9 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
             format!("the history{scope} is {}", model.name())
         }
         InFlight(count) => format!("{} in flight", counted(*count, "message")),
+        Condition::MessageRate(count) => {
+            format!("{} per replica and second", counted(*count, "message"))
+        }
         StaleReads(count) => counted(*count, "stale read"),
         LostWrites(count) => counted(*count, "lost write"),
         Condition::LostUpdates(count) => counted(*count, "lost update"),

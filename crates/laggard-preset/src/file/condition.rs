@@ -90,6 +90,9 @@ pub struct ConditionFields {
 
     /// How many messages are in flight.
     pub in_flight: Option<ExactOrBounds<u64>>,
+    /// How many messages a replica has sent per second so far, averaged over all replicas and rounded
+    /// up.
+    pub message_rate: Option<ExactOrBounds<u64>>,
     /// How many reads so far missed an acknowledged write.
     pub stale_reads: Option<ExactOrBounds<u64>>,
     /// How many acknowledged writes were silently overwritten by a concurrent write.

@@ -275,6 +275,9 @@ pub struct ReadStep {
     pub key: String,
     /// How many replicas must answer. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
+    /// Whether the script goes on without waiting for the answer, as it does after a write. A step
+    /// with a `claim` or an `answer` always waits. Default: false.
+    pub background: Option<bool>,
 }
 
 /// A client deletes a key.

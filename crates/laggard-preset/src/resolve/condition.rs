@@ -214,7 +214,8 @@ impl PresetResolver<'_> {
 
     fn metric_condition(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
         type CountCondition = fn(CountRange) -> Condition;
-        let counts: [(_, _, CountCondition); 8] = [
+        let counts: [(_, _, CountCondition); 9] = [
+            ("message_rate", &test.message_rate, Condition::MessageRate),
             ("in_flight", &test.in_flight, Condition::InFlight),
             ("stale_reads", &test.stale_reads, Condition::StaleReads),
             ("lost_writes", &test.lost_writes, Condition::LostWrites),

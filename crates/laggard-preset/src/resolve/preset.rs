@@ -140,6 +140,8 @@ impl PresetResolver<'_> {
         self.founders = replicas.len();
         self.cluster(&preset.cluster, &top.key("cluster"));
         let network = self.network(&preset.network, &top.key("network"));
+        let stage = preset.stage.as_ref();
+        let stage = stage.map(|stage| self.stage(stage, &top.key("stage")));
         if let Some(cache) = &preset.cache {
             self.cache(cache, &top.key("cache"));
         }
@@ -191,6 +193,7 @@ impl PresetResolver<'_> {
             lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),
+            stage,
             phones: preset.phones.unwrap_or_default(),
             has_captions: preset.captions.unwrap_or(true),
             seed: Seed(preset.seed.unwrap_or(0)),

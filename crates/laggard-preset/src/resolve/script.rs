@@ -297,8 +297,8 @@ impl PresetResolver<'_> {
 
         // A script normally waits for the result of a read. A saved session must not, because its
         // next step has an exact position, which may come before the result.
-        let is_from_saved_session = step.step.is_some();
-        if is_from_saved_session && step.answer.is_none() && step.claim.is_none() {
+        let is_in_background = step.step.is_some() || read.background == Some(true);
+        if is_in_background && step.answer.is_none() && step.claim.is_none() {
             StepAction::Do(command)
         } else {
             StepAction::Request { command, returns }

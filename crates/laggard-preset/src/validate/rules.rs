@@ -328,6 +328,7 @@ static TESTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     ];
     let counts = [
         "in_flight",
+        "message_rate",
         "stale_reads",
         "lost_writes",
         "lost_updates",

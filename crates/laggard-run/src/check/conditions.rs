@@ -111,6 +111,7 @@ impl<'a> ConditionJudge<'a> {
                 wanted,
                 self.simulation.messages().count() as u64,
             ),
+            Condition::MessageRate(wanted) => self.judge_message_rate(*wanted),
             Condition::StaleReads(wanted) => {
                 count("stale reads", wanted, self.ledger.tally.stale_reads)
             }
@@ -244,6 +245,18 @@ impl<'a> ConditionJudge<'a> {
             )
         };
         self.verdict(is_other.then_some(&mismatch), self.simulation.position())
+    }
+
+    /// The first second counts in full, so that the first message has a finite rate.
+    fn judge_message_rate(&self, wanted: CountRange) -> Verdict {
+        let at = self.simulation.position();
+        let second = u128::from(SimDuration::secs(1).as_nanos());
+        let elapsed = u128::from(at.time.as_nanos()).max(second);
+        let replicas = self.simulation.replicas().len() as u128;
+        let rate = (u128::from(self.ledger.tally.sent) * second).div_ceil(elapsed * replicas);
+        let rate = u64::try_from(rate).unwrap_or(u64::MAX);
+        let mismatch = || format!("messages per replica and second: {rate}, expected {wanted}");
+        self.verdict((!wanted.contains(rate)).then_some(&mismatch), at)
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {

@@ -61,6 +61,8 @@ pub enum Condition {
     },
     /// The number of messages in flight.
     InFlight(CountRange),
+    /// The messages that a replica has sent per second, on average and rounded up.
+    MessageRate(CountRange),
     /// The number of reads that missed an acknowledged write.
     StaleReads(CountRange),
     /// The number of acknowledged writes that a concurrent write has replaced.

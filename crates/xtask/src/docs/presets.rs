@@ -15,6 +15,8 @@ const SECTIONS: &[(&str, &str)] = &[
     ("PlayConfig", "Play"),
     ("MoveFields", "Move"),
     ("FixConfig", "Cure"),
+    ("StageConfig", "Stage"),
+    ("StoriesConfig", "Stories"),
     ("ClusterConfig", "Cluster"),
     ("ReplicaConfig", "Replica"),
     ("ReplicationConfig", "Replication"),

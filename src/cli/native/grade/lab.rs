@@ -34,11 +34,9 @@ use crate::{
         native::{args::GradeArgs, progress::progress_line, threads::thread_count},
         output::print_error,
     },
-    presets::{LAB_STAGES, problems_of},
+    presets::{LAB_PARTS, LAB_STAGES, problems_of},
 };
 
-/// The argument that stands for all of [`LAB_STAGES`].
-const LAB: &str = "lab";
 const SEEDS_PER_STAGE: u8 = 10;
 /// How long all runs of one stage may take. Without a limit, a program whose calls each end just
 /// in time would hold up the report for hours.
@@ -91,7 +89,8 @@ struct FailedStage<'a> {
 /// Returns the stages that `argument` names, or `None` if it names homework. Only this argument
 /// decides whether code is run, so no student's file can turn homework into a lab.
 pub(super) fn stages(argument: &str) -> CliResult<Option<Vec<Stage>>> {
-    if argument != LAB && !LAB_STAGES.contains(&argument) && !is_list(argument) {
+    let part = |wanted: &str| LAB_PARTS.iter().find(|(name, _)| *name == wanted);
+    if part(argument).is_none() && !LAB_STAGES.contains(&argument) && !is_list(argument) {
         return Ok(None);
     }
     let entries = if is_list(argument) {
@@ -101,8 +100,8 @@ pub(super) fn stages(argument: &str) -> CliResult<Option<Vec<Stage>>> {
     };
     let mut names = Vec::new();
     for entry in entries {
-        if entry == LAB {
-            names.extend(LAB_STAGES.map(str::to_owned));
+        if let Some((_, stages)) = part(&entry) {
+            names.extend(stages.iter().map(ToString::to_string));
         } else {
             names.push(find_lesson(&entry)?);
         }

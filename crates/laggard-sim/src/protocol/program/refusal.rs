@@ -194,7 +194,9 @@ impl Scenario {
             NotForPrograms::OtherProtocol,
         )?;
         let levels = [settings.write_level, settings.read_level];
-        refuse_if(levels != [ConsistencyLevel::One; 2], NotForPrograms::Levels)?;
+        // A stage has levels so that it can show a successful run without a program.
+        let has_levels = levels != [ConsistencyLevel::One; 2] && self.stage.is_none();
+        refuse_if(has_levels, NotForPrograms::Levels)?;
         // A preset that says nothing has the default, however many replicas it has.
         let copies = usize::from(settings.copies);
         let is_partial = copies < self.replicas.len() && copies != ClusterSettings::DEFAULT_COPIES;

@@ -1,0 +1,76 @@
+//! Resolves the `stage` section.
+
+use std::sync::Arc;
+
+use laggard_sim::scenario::{Stage, StoryRules};
+
+use super::{LineMode, PresetResolver};
+use crate::{
+    document::PathRef,
+    file::{StageConfig, StoriesConfig},
+};
+
+const MAX_WEIGHT: u16 = 1_000;
+const DEFAULT_SIZES: [u64; 2] = [3, 5];
+
+impl PresetResolver<'_> {
+    pub(super) fn stage(&mut self, stage: &StageConfig, at: PathRef) -> Arc<Stage> {
+        let weight =
+            u16::try_from(stage.weight.unwrap_or(Stage::DEFAULT_WEIGHT.into())).unwrap_or(u16::MAX);
+        if !(1..=MAX_WEIGHT).contains(&weight) {
+            let help = format!("give the stage from 1 to {MAX_WEIGHT} points");
+            self.add_error(&at.key("weight"), "this weight is out of range", help);
+        }
+        for (key, name) in [("lesson", &stage.lesson), ("next", &stage.next)] {
+            self.check_text(
+                name.as_deref().unwrap_or_default(),
+                &at.key(key),
+                LineMode::One,
+            );
+        }
+        let stories = stage.stories.as_ref();
+        Arc::new(Stage {
+            weight,
+            lesson: stage.lesson.as_deref().map(Arc::from),
+            next: stage.next.as_deref().map(Arc::from),
+            stories: stories.map(|stories| self.story_rules(stories, &at.key("stories"))),
+        })
+    }
+
+    fn story_rules(&mut self, stories: &StoriesConfig, at: PathRef) -> StoryRules {
+        let limit = StoryRules::MAX_ENTRIES;
+        let networks_at = at.key("networks");
+        for (index, network) in self.up_to(&stories.networks, limit, "networks", &networks_at) {
+            self.network(network, &networks_at.index(index));
+        }
+
+        let sizes = stories.replicas.as_deref().unwrap_or(&DEFAULT_SIZES);
+        for (key, length) in [
+            ("episodes", stories.episodes.len()),
+            ("replicas", sizes.len()),
+        ] {
+            if !(1..=limit).contains(&length) {
+                let message = format!("this list has {length} entries");
+                self.add_error(&at.key(key), message, format!("give it from 1 to {limit}"));
+            }
+        }
+
+        let needs = stories.episodes.iter().map(|kind| kind.min_replicas());
+        let (least, most) = (needs.min().unwrap_or(2), StoryRules::MAX_REPLICAS);
+        let mut replicas = Vec::new();
+        for (index, size) in sizes.iter().enumerate().take(limit) {
+            match usize::try_from(*size) {
+                Ok(size) if (least..=most).contains(&size) => replicas.push(size),
+                _ => self.add_error(
+                    &at.key("replicas").index(index),
+                    "a story cannot have this number of replicas",
+                    format!("these episodes take from {least} to {most} replicas"),
+                ),
+            }
+        }
+        StoryRules {
+            episodes: stories.episodes.clone(),
+            replicas,
+        }
+    }
+}

@@ -1,0 +1,53 @@
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
+#
+# `laggard lab-8 --program replica.py`: no read may be stale.
+#
+# The program replaces the quorums. Each sentence must be true for any program, and each wait
+# must be long enough for one that has to elect a leader first.
+
+title: "Lab 8: Fresh reads"
+about: Write a replica whose reads never miss an acknowledged write.
+
+stage:
+  weight: 2
+  lesson: quorum
+  next: lab-9
+  stories:
+    episodes: [fresh_reads, fresh_reads]
+    replicas: [3, 4, 5]
+    expect: [{stale_reads: 0}]
+
+key: color
+cluster:
+  replicas: [oslo, lima, tokyo]
+  replication:
+    leaderless: {write: quorum, read: quorum, timeout: 50s}
+network: {latency: {uniform: {min: 100ms, max: 300ms}}}
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}, {name: dan, at: tokyo}]
+
+script:
+  - say: "Your task: no read may miss an acknowledged write. During a partition the majority must answer, but a minority may leave its clients waiting."
+  - isolate: tokyo
+  - write: {by: ann, key: color, value: green}
+  - {pause: 0s, after_answer_to: [ann], claim: {write: last, by: ann, outcome: ok}}
+  - say: "Ann has written green while tokyo is cut off. Cleo will now read at tokyo. She may get no answer, but she must not get a stale one."
+  - read: {by: cleo, key: color, background: true}
+  - pause: 3s
+    claim: {stale_reads: 0}
+  - say: "Next, tokyo comes back and oslo is cut off instead. Dan will read at tokyo at once, and must get green."
+  - heal: all
+  - isolate: oslo
+  - read: {by: dan, key: color}
+    claim: {all: [{read: last, by: dan, outcome: ok}, {stale_reads: 0}]}
+  - say: "Dan will write red at tokyo. Then Ben reads at lima and must get red. Ann reads at oslo, and must not get green."
+  - write: {by: dan, key: color, value: red}
+  - {pause: 0s, after_answer_to: [dan], claim: {write: last, by: dan, outcome: ok}}
+  - read: {by: ben, key: color}
+    claim: {all: [{read: last, by: ben, outcome: ok}, {stale_reads: 0}]}
+  - read: {by: ann, key: color, background: true}
+  - pause: 3s
+    claim: {stale_reads: 0}
+  - heal: all
+  - hint: any two majorities share a replica. Whom must a read ask, and whom must a write ask for the latest version and then wait for?
+
+expect: [{stale_reads: 0}]
