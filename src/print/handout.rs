@@ -23,7 +23,7 @@ mod sheet;
 
 pub use content::{HandoutContent, PresetReference};
 pub use markup::Markup;
-pub(crate) use moodle::moodle_xml;
+pub(crate) use moodle::{moodle_files, moodle_xml};
 pub use page::page;
 pub(crate) use quiz::{QuizCategory, distinct_cases};
 pub use sheet::{answers, handout};

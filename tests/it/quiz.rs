@@ -128,6 +128,25 @@ fn a_quiz_without_problems_or_with_the_wrong_options_is_refused() {
     }
 }
 
+#[test]
+#[ignore = "makes hundreds of questions"]
+fn a_large_quiz_is_written_as_files_that_php_accepts() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let output = laggard(["handout", "part2", "-o", "quiz.xml"])
+        .current_dir(&folder)
+        .finish();
+    let note = String::from_utf8_lossy(&output.stderr);
+    let files: Vec<_> = fs::read_dir(&folder).expect("a folder").flatten().collect();
+    assert!(files.len() > 1, "{note}");
+    for file in files {
+        assert!(
+            note.contains(&*file.file_name().to_string_lossy()),
+            "{note}"
+        );
+        assert!(file.metadata().expect("a file").len() < 2 << 20);
+    }
+}
+
 /// Returns the questions that the Python package `moodle-xml-parser` finds in `xml`.
 fn read_back(xml: &str) -> Option<Vec<Value>> {
     let drivers = env::var_os("LAGGARD_TEST_DRIVERS").unwrap_or_default();

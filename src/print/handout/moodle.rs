@@ -16,26 +16,82 @@ use super::quiz::{QuizCase, QuizCategory, QuizChoice};
 
 type Xml = Writer<Vec<u8>>;
 
+/// A case with its place in the whole quiz. Both numbers count from 1.
+#[derive(Clone, Copy)]
+struct NumberedCase<'a> {
+    category: &'a QuizCategory,
+    problem: usize,
+    number: usize,
+}
+
 /// Returns the file for Moodle's question bank. All categories are below one that is named after
 /// `title`.
 pub(crate) fn moodle_xml(title: &str, categories: &[QuizCategory]) -> String {
+    document(title, &numbered_cases(categories))
+}
+
+/// Returns the questions of [`moodle_xml`] in files of at most `max_bytes`, unless one case alone is
+/// larger. A category can continue in the next file, because Moodle adds to one that exists.
+pub(crate) fn moodle_files(
+    title: &str,
+    categories: &[QuizCategory],
+    max_bytes: usize,
+) -> Vec<String> {
+    let mut files = Vec::new();
+    let mut cases = Vec::new();
+    let mut bytes = 0;
+    for case in numbered_cases(categories) {
+        // A case never adds more to a file than the size of a file with only that case.
+        let size = document(title, &[case]).len();
+        if bytes + size > max_bytes && !cases.is_empty() {
+            files.push(document(title, &cases));
+            cases.clear();
+            bytes = 0;
+        }
+        cases.push(case);
+        bytes += size;
+    }
+    files.push(document(title, &cases));
+    files
+}
+
+fn numbered_cases(categories: &[QuizCategory]) -> Vec<NumberedCase<'_>> {
+    let mut cases = Vec::new();
+    for (problem, category) in (1..).zip(categories) {
+        for number in 1..=category.cases.len() {
+            cases.push(NumberedCase {
+                category,
+                problem,
+                number,
+            });
+        }
+    }
+    cases
+}
+
+fn document(title: &str, cases: &[NumberedCase<'_>]) -> String {
     let mut xml = Writer::new_with_indent(Vec::new(), ' ', 2);
-    write_quiz(&mut xml, title, categories).expect("writing to memory cannot fail");
+    write_quiz(&mut xml, title, cases).expect("writing to memory cannot fail");
     String::from_utf8(xml.into_inner()).expect("all parts are UTF-8") + "\n"
 }
 
-fn write_quiz(xml: &mut Xml, title: &str, categories: &[QuizCategory]) -> io::Result<()> {
+fn write_quiz(xml: &mut Xml, title: &str, cases: &[NumberedCase<'_>]) -> io::Result<()> {
     xml.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let parent = format!("laggard: {title}");
     xml.create_element("quiz").write_inner_content(|xml| {
-        for (problem, category) in (1..).zip(categories) {
+        for cases in cases.chunk_by(|case, next| case.problem == next.problem) {
+            let category = cases[0].category;
             xml.create_element("question")
                 .with_attribute(("type", "category"))
                 .write_inner_content(|xml| {
                     write_name(xml, "category", &category_path(&parent, &category.name))
                 })?;
             let digits = category.cases.len().to_string().len();
-            for (number, case) in (1..).zip(&category.cases) {
+            for NumberedCase {
+                problem, number, ..
+            } in cases
+            {
+                let case = &category.cases[number - 1];
                 let name = format!("{} (case {number:0digits$})", category.name);
                 // Programs that convert the quiz may extract all pictures into one folder.
                 let file = format!("picture-{problem}-{number}.svg");
@@ -146,5 +202,54 @@ fn html_block(lines: &[&str]) -> String {
         format!("<p>{}</p>", escape_xml(&lines.concat()))
     } else {
         format!("<ul>{items}</ul>")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use laggard_testkit::{for_draws, runs};
+    use proptest::{collection::vec, prop_assert, prop_assert_eq};
+
+    use super::*;
+
+    /// Returns each question of a file, together with the category into which Moodle imports it.
+    fn questions(xml: &str) -> Vec<(&str, &str)> {
+        let mut category = "";
+        let mut found = Vec::new();
+        for rest in xml.split("<question type=").skip(1) {
+            let (element, _) = rest.split_once("</question>").expect("a closing tag");
+            if element.starts_with("\"category\"") {
+                category = element;
+            } else {
+                found.push((category, element));
+            }
+        }
+        found
+    }
+
+    #[test]
+    fn a_split_quiz_fits_the_limit_and_has_each_question_once_in_its_category() {
+        let draws = (vec(vec(0..900_usize, 1..12), 1..5), 2_000..9_000_usize);
+        for_draws(runs(10, 1_000), &draws, |(lengths, limit)| {
+            let case = |length: &usize| QuizCase {
+                text: "x".repeat(*length),
+                picture: None,
+                choices: Vec::new(),
+                answer: 0,
+            };
+            let mut categories = Vec::new();
+            for (number, lengths) in lengths.iter().enumerate() {
+                categories.push(QuizCategory {
+                    name: number.to_string(),
+                    cases: lengths.iter().map(case).collect(),
+                });
+            }
+            let whole = moodle_xml("Title", &categories);
+            let files = moodle_files("Title", &categories, limit);
+            prop_assert!(files.iter().all(|file| file.len() <= limit));
+            let split: Vec<_> = files.iter().flat_map(|file| questions(file)).collect();
+            prop_assert_eq!(split, questions(&whole));
+            Ok(())
+        });
     }
 }

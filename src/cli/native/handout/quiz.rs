@@ -1,11 +1,11 @@
 //! `laggard handout --format moodle`: the practice problems of some lessons as a question bank.
 
-use std::sync::Arc;
+use std::{path::Path, sync::Arc};
 
 use laggard_practice::{Problem, ProblemError};
 use laggard_preset::problem::quoted;
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_support::{text::pluralize, threads};
+use laggard_support::{files::WriteMode, text::pluralize, threads};
 
 use super::list_title;
 use crate::{
@@ -13,14 +13,16 @@ use crate::{
         error::CliResult,
         given::{find_lesson, load},
         native::{args::HandoutArgs, threads::thread_count},
-        output::print_error,
+        output::{check_file, print_error, write_file},
     },
     course::lessons::lesson_name,
     presets::problems_of,
-    print::handout::{QuizCategory, distinct_cases, moodle_xml},
+    print::handout::{QuizCategory, distinct_cases, moodle_files, moodle_xml},
 };
 
 const DEFAULT_CASES: u16 = 20;
+/// A little less than the default of PHP's `upload_max_filesize`, which is 2 MiB.
+const MAX_UPLOAD_BYTES: usize = 2_000_000;
 
 #[derive(Debug, thiserror::Error)]
 enum QuizError {
@@ -44,7 +46,8 @@ struct LessonProblem {
     problem: Problem,
 }
 
-/// Returns the quiz for `lessons`, which are the lessons that `args` refers to.
+/// Returns the quiz for `lessons`, which are the lessons that `args` refers to. If it is too large
+/// for one upload, this returns its first file and writes the others beside that of `-o`.
 pub(super) fn quiz(args: &HandoutArgs, lessons: &[String]) -> CliResult<String> {
     let problems = load_problems(lessons)?;
     let Some(first) = problems.first() else {
@@ -74,7 +77,44 @@ pub(super) fn quiz(args: &HandoutArgs, lessons: &[String]) -> CliResult<String> 
         }
         categories.push(QuizCategory { name, cases });
     }
-    Ok(moodle_xml(&title, &categories))
+    let whole = moodle_xml(&title, &categories);
+    if whole.len() <= MAX_UPLOAD_BYTES {
+        return Ok(whole);
+    }
+    match args.output.file.path() {
+        Some(first) if first.is_file() || !first.exists() => {
+            let mut files = moodle_files(&title, &categories, MAX_UPLOAD_BYTES);
+            write_further_files(first, &files[1..])?;
+            Ok(files.swap_remove(0))
+        }
+        _ => {
+            print_error(
+                "warning: this quiz is larger than 2 MB, which some Moodle sites refuse\n\
+                 help: with `-o quiz.xml`, it is split into smaller files",
+            );
+            Ok(whole)
+        }
+    }
+}
+
+/// Writes the files that follow `quiz.xml` as `quiz.2-of-3.xml` and `quiz.3-of-3.xml`.
+fn write_further_files(first: &Path, texts: &[String]) -> CliResult<()> {
+    let count = texts.len() + 1;
+    let paths = (2..=count).map(|number| first.with_extension(format!("{number}-of-{count}.xml")));
+    for path in paths.clone() {
+        check_file(&path)?;
+    }
+    let mut names = vec![quoted(&first.to_string_lossy())];
+    for (path, text) in paths.zip(texts) {
+        write_file(&path, text, WriteMode::Replace)?;
+        names.push(quoted(&path.to_string_lossy()));
+    }
+    print_error(&format!(
+        "note: the quiz was split, because some Moodle sites refuse files over 2 MB\n\
+         help: import each of these files once: {}",
+        names.join(", ")
+    ));
+    Ok(())
 }
 
 fn load_problems(lessons: &[String]) -> CliResult<Vec<LessonProblem>> {
