@@ -182,7 +182,7 @@ fn a_folder_can_name_the_student() {
 }
 
 /// Returns the file of a student who has not answered the first `open` questions on conflicts.
-fn answers(student: &str, open: usize) -> String {
+pub(crate) fn answers(student: &str, open: usize) -> String {
     let mut homework = solved(&["lesson-conflicts".to_owned()], student);
     homework.answers[..open].fill(None);
     homework.to_yaml()
@@ -453,7 +453,10 @@ fn the_table_is_the_same_on_any_number_of_threads() {
 #[test]
 fn a_wrong_argument_grades_nothing_and_exits_with_2() {
     let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join(".plain.yaml"), "title: No checks").expect("written");
     for (arguments, message) in [
+        (".plain.yaml .", "neither checks nor practice problems"),
+        ("favorite-color .", "cannot run a program"),
         ("part9 .", "part1, part2"),
         ("retries ben.yaml", "there is no file or folder `ben.yaml`"),
         ("retries .", "there are no submissions"),

@@ -14,6 +14,7 @@ mod lab;
 mod linear;
 mod links;
 mod many_runs;
+mod moodle;
 mod mutants;
 mod overrides;
 mod play;

@@ -157,6 +157,43 @@ def limit_memory():
         pass  # Windows and macOS have no such limit.
 
 
+class RenamedModules:
+    """Lets `import` find modules whose files a course platform has renamed."""
+
+    def __init__(self, paths):
+        self.paths = paths
+
+    def find_spec(self, name, *_):
+        if name not in self.paths:
+            return None
+        from importlib.util import spec_from_file_location
+
+        return spec_from_file_location(name, self.paths[name])
+
+
+def offer_modules_beside(program):
+    """Makes the files beside a program importable.
+
+    Moodle and Canvas can put the files of a whole class into one folder. A program then gets only
+    the modules that have the prefix of its own author.
+    """
+    folder, file = os.path.split(program)
+    moodle = re.match(r".*?_\d+_assignsubmission_file_", file)
+    canvas = re.match(r"((?:LATE_)?anon_[^_]+_|.+?_\d+_)\d+_", file)
+    paths = {}
+    if moodle or canvas:
+        prefix = re.escape(moodle[0]) if moodle else re.escape(canvas[1]) + r"\d+_"
+        for name in sorted(os.listdir(folder)):
+            module = re.fullmatch(prefix + r"(\w+)(-\d+)?\.py", name)
+            if module and name != file:
+                paths[module[1]] = os.path.join(folder, name)
+    # An ordinary name such as lab_1_2_final.py can look like one from Canvas.
+    if moodle or paths:
+        sys.meta_path.append(RenamedModules(paths))
+    else:
+        sys.path.append(folder)
+
+
 class Runner:
     def __init__(self, results, path, source):
         self.results = results
@@ -171,7 +208,7 @@ class Runner:
     def load(self):
         module = sys.modules["replica"] = types.ModuleType("replica")
         module.__file__ = self.path
-        sys.path.append(os.path.dirname(self.path))
+        offer_modules_beside(self.path)
         # Only a process's first call runs these lines, so they must not depend on that call.
         random.seed(0)
         sys.stdout = sys.stderr = Printed()

@@ -1,11 +1,12 @@
-//! `laggard grade`: grades homework or programs on all cores. Every file gets a row in the report,
-//! whatever it contains.
+//! `laggard grade`: grades homework or programs on all cores. Every submission gets a row in the
+//! report, whatever it contains.
 //!
 //! ```text
-//! files       finds the submissions          homework     marks files of answers
-//! sender      reads who uploaded a file      lab          runs programs
-//! class_list  the platform's table           feedback     sheets, and the problems most missed
-//! table       formats the report
+//! files       finds the files                homework     marks files of answers
+//! sender      reads who uploaded a file      feedback     sheets, and the problems most missed
+//! class_list  the platform's table           submission   finds each student's program
+//! table       formats the report             stage        plays one stage with one program
+//!                                            lab          gives programs their points
 //! ```
 
 mod class_list;
@@ -14,6 +15,8 @@ mod files;
 mod homework;
 mod lab;
 mod sender;
+mod stage;
+mod submission;
 mod table;
 
 use std::{
@@ -21,6 +24,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_sim::Seed;
 use laggard_support::{
     files::{WriteMode, is_same_file},
     text::join,
@@ -29,8 +33,9 @@ use strum::{Display, VariantArray};
 
 use self::{
     class_list::{ClassList, MARK_PREFIX, Mark},
-    files::{SubmissionFiles, SubmissionKind},
-    table::{format_rows, printable, table_with_details},
+    files::{SubmissionFiles, SubmissionKind, is_archive},
+    stage::load_stages,
+    table::{format_rows, printable},
 };
 use super::{
     args::{GradeArgs, GradeFormat},
@@ -44,7 +49,7 @@ use crate::{
     course::lessons::lesson_name,
 };
 
-/// The exit status if a submission does not pass, or belongs to nobody on the class list.
+/// The exit status if a submission does not pass, or if its mark will not reach the gradebook.
 const EXIT_FAILED: u8 = 1;
 
 /// The reason why nothing is graded.
@@ -52,6 +57,8 @@ const EXIT_FAILED: u8 = 1;
 enum GradeError {
     #[error("there is no file or folder `{}`", printable(&.0.to_string_lossy()))]
     NotFound(PathBuf),
+    #[error("`{}` is an archive\nhelp: unpack it, and give the folder instead", printable(&.0.to_string_lossy()))]
+    Archive(PathBuf),
     #[error("there are no submissions\nhelp: give {0} files, or folders that contain them")]
     NoSubmission(SubmissionKind),
     #[error(
@@ -68,23 +75,26 @@ enum GradeError {
     EarlierMarks(String),
 }
 
-/// The verdict on a submission.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Display, VariantArray)]
+/// The verdict on a submission or on a stage. That on a program is the greatest among its stages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 enum GradeResult {
     Pass,
     Fail,
     /// The file has no score, because it cannot be read or run, or is not what was asked for.
     Refused,
+    /// The program has no score, because this machine was too slow or lacks a module.
+    #[strum(serialize = "not graded")]
+    NotGraded,
 }
 
 /// The outcome of grading all files.
 struct Report {
-    /// A heading, and then a row for each file.
+    /// A heading, and then a row for each submission, for CSV and JSON.
     rows: Vec<Vec<String>>,
-    /// The number of columns that a table shows side by side. The others follow below each row.
-    table_columns: usize,
-    /// The mark of each file.
+    /// The same for a terminal.
+    table: String,
+    /// The mark of each submission.
     marks: Vec<Mark>,
     /// The highest possible number of points.
     maximum: usize,
@@ -107,7 +117,7 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
 }
 
 fn grade_files(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Report> {
-    match lab::stages(&args.homework)? {
+    match load_stages(&args.homework, Seed(args.seed.value.unwrap_or(0)))? {
         Some(_) if args.sheets.is_some() => Err(GradeError::SheetsForLab.into()),
         Some(stages) => lab::grade(&stages, class, args),
         None => homework::grade(class, args),
@@ -152,7 +162,7 @@ fn fill_class_list(list: &Path, args: &GradeArgs) -> CliResult {
         Some(output) => write_file(output, &class.to_csv(), mode)?,
         None => print(&class.to_csv()),
     }
-    if report.marks.iter().any(|mark| mark.rows.len() != 1) {
+    if !class.accepts_all(&report.marks) {
         return Ok(EXIT_FAILED);
     }
     Ok(report.exit_code())
@@ -184,6 +194,10 @@ fn list_files(args: &GradeArgs, kind: SubmissionKind) -> CliResult<SubmissionFil
         let metadata = path.symlink_metadata();
         if metadata.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
             return Err(GradeError::NotFound(path).into());
+        }
+        // Among several files, an archive is one student's submission, and gets a row.
+        if is_archive(&path) && args.submissions == [path.as_path()] {
+            return Err(GradeError::Archive(path).into());
         }
         files.add(path);
     }
@@ -224,9 +238,10 @@ impl Report {
     fn print(&self, format: GradeFormat, out: fn(&str)) {
         match format {
             GradeFormat::Text => {
-                out(&table_with_details(&self.rows, self.table_columns));
+                out(&self.table);
                 let counts = GradeResult::VARIANTS
                     .iter()
+                    .filter(|&&result| result != GradeResult::NotGraded || self.count(result) > 0)
                     .map(|&result| format!("{} {result}", self.count(result)));
                 out(&format!("\n{}\n", join(counts, ", ")));
                 for note in &self.notes {

@@ -11,29 +11,31 @@ use crate::cli::{
 
 const HELP: &str = "\
 For homework, a submission is the file that a student creates with
-`laggard lesson part1 --student NAME --seed N`. You can grade a folder of
-submissions exactly as it was downloaded from Moodle or Canvas. Give the same
---seed as the students.
+`laggard lesson part1 --student NAME --seed N`. Unpack the download from Moodle
+or Canvas, and grade that folder. Give the same --seed as the students. For
+Moodle, use the assignment's grading worksheet as the class list.
 
-For `lab`, a submission is a program like those that --program runs. The program
-must pass each stage with ten consecutive seeds, starting at --seed. In a
-folder, only .py files are run. To use your own stages, give a .txt file that
-lists presets without practice problems. There is no sandbox: the programs run
-with your permissions, so grade them in a container.
+For `lab` and `lab-part2`, a submission is a program like those that --program
+runs, with its modules. It earns the points of each stage that it passes with
+ten consecutive seeds, starting at --seed. In a folder, only .py files are run.
+Any preset with checks and without practice problems is a stage, and a .txt file
+can list several. There is no sandbox: the programs run with your permissions,
+so grade them in a container.
 
 Examples:
   laggard grade part1 answers/ --seed 2027    grade every file in the folder
   laggard grade part1 answers/ --seed 2027 --class-list class.csv -o marks.csv
   laggard grade part1 late/ --seed 2027 --class-list marks.csv -o marks.csv
-  laggard grade lab replica.py                run all stages of the lab
+  laggard grade lab replica.py                run the first part of the lab
+  laggard grade my-stage.yaml replica.py      run a stage of your own
 
-The exit status is 0 if every submission passes, 1 if a submission fails, is
-refused or is not on the class list, and 2 if an argument is invalid.";
+The exit status is 0 if every submission passes, 2 if an argument is invalid,
+and 1 if a submission fails or its mark cannot be given or entered.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct GradeArgs {
-    /// What was set: a part of the course (part1), a lesson, `lab`, or a .txt file that lists lessons or stages
+    /// What was set: a part of the course (part1), a lesson, `lab`, `lab-part2`, a stage, or a .txt file that lists lessons or stages
     pub(crate) homework: String,
     /// The submitted files, or folders that contain them at any depth
     #[arg(required = true)]
@@ -58,6 +60,6 @@ pub(crate) enum GradeFormat {
     Text,
     /// CSV for a spreadsheet (RFC 4180)
     Csv,
-    /// An array with an object for each file
+    /// An array with an object for each submission
     Json,
 }

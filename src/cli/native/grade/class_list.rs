@@ -2,6 +2,8 @@
 //!
 //! Moodle translates its headings, so its tables are recognised by their cells.
 
+mod matcher;
+
 use std::{collections::BTreeSet, path::Path};
 
 use csv::{ReaderBuilder, Terminator, WriterBuilder};
@@ -10,10 +12,11 @@ use laggard_support::{
     text::{join, pluralize},
 };
 
+pub(super) use self::matcher::Matcher;
 use super::{
     GradeResult,
     files::read_submission,
-    sender::{Account, Sender, is_number, spelling, spellings},
+    sender::{Account, given_name_first, is_number, spelling, spellings, split_number},
     table::printable,
 };
 
@@ -22,11 +25,39 @@ pub(super) const MARK_PREFIX: &str = "laggard ";
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// The separators that Moodle offers. Canvas uses the last two. A tie goes to the later one.
 const DELIMITERS: [u8; 4] = *b":\t;,";
+/// The word "no" in common languages of Moodle.
+const NO: [&str; 18] = [
+    "No",
+    "Nein",
+    "Non",
+    "Não",
+    "Nee",
+    "Nej",
+    "Nei",
+    "Nie",
+    "Ne",
+    "Nem",
+    "Nu",
+    "Ei",
+    "Hayır",
+    "Нет",
+    "Ні",
+    "否",
+    "いいえ",
+    "아니오",
+];
+/// The beginnings of headings above family names, in lower case.
+const FAMILY_NAME_HEADINGS: [&str; 4] = ["last", "surname", "family", "nachname"];
+
+const WORKSHEET_ADVICE: &str = "\
+Upload the marks before any feedback files. Moodle skips a student who got a
+grade or a feedback file after you downloaded the worksheet, unless you tick
+\"Allow updating records that have been modified more recently\".";
 
 /// The reason why a class list cannot be used.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "cannot use `{}` as a class list: {}\nhelp: export the gradebook from Moodle or Canvas as a CSV file in UTF-8",
+    "cannot use `{}` as a class list: {}\nhelp: download Moodle's grading worksheet, or export the gradebook as a CSV file in UTF-8",
     printable(.path),
     printable(.reason)
 )]
@@ -35,15 +66,29 @@ pub(super) struct ClassListError {
     reason: String,
 }
 
-/// The result of one file, and the students to whom it may belong.
+/// The result of one submission, and the students to whom it may belong.
 #[derive(Debug)]
 pub(super) struct Mark {
     pub(super) file: String,
+    pub(super) account: Option<Account>,
     pub(super) result: GradeResult,
-    /// The number of right answers or passed stages, unless the file was refused.
+    /// The number of right answers or points, unless the submission was refused or not graded.
     pub(super) points: Option<usize>,
     /// The matching rows of the class list. The mark is entered only if there is exactly one.
     pub(super) rows: Vec<usize>,
+}
+
+/// The reason why a student gets no new mark.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+enum NoMark {
+    #[error("no submission was matched to this student")]
+    NoSubmission,
+    #[error("the submission was refused")]
+    Refused,
+    #[error("the submission was not graded")]
+    NotGraded,
+    #[error("the submissions of several accounts match this student")]
+    SeveralAccounts,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -68,10 +113,13 @@ enum Layout {
 #[derive(Debug)]
 struct Student {
     row: usize,
-    /// The cells that may identify the student, in lower case.
-    cells: Vec<String>,
-    /// The spellings of those cells, and of names that are spread over two cells.
+    /// The cells that may identify the student, and names that are spread over two cells. They are
+    /// in lower case, with the given name first.
+    identifiers: BTreeSet<String>,
+    /// The spelling of each identifier.
     spellings: BTreeSet<String>,
+    /// Those spellings, beginning at any word.
+    rotations: BTreeSet<String>,
 }
 
 #[derive(Debug)]
@@ -119,7 +167,7 @@ impl ClassList {
         }
 
         let layout = Layout::of(&rows);
-        let students = (1..rows.len()).filter_map(|row| Student::of(row, &rows[row], layout));
+        let students = (1..rows.len()).filter_map(|row| Student::of(row, &rows, layout));
         let first_line = body.split('\n').next().unwrap_or_default();
         Ok(Self {
             students: students.collect(),
@@ -138,38 +186,6 @@ impl ClassList {
     fn rows_where(&self, matches: impl Fn(&Student) -> bool) -> Vec<usize> {
         let students = self.students.iter().filter(|student| matches(student));
         students.map(|student| student.row).collect()
-    }
-
-    /// Returns the rows that have this name, e-mail address or ID number. Similar spellings count
-    /// only if no cell has exactly this text.
-    pub(super) fn rows_named(&self, name: &str) -> Vec<usize> {
-        let text = name.trim().to_lowercase();
-        let exact = self.rows_where(|student| student.cells.contains(&text));
-        if !exact.is_empty() {
-            return exact;
-        }
-        let spelling = spelling(name);
-        self.rows_where(|student| student.spellings.contains(&spelling))
-    }
-
-    /// Returns the rows to which the path of a submission points.
-    pub(super) fn rows_of(&self, sender: &Sender) -> Vec<usize> {
-        match (&sender.account, self.layout) {
-            (Some(Account::Moodle { participant, .. }), Layout::Worksheet { .. }) => {
-                self.rows_where(|student| split_number(&self.rows[student.row][0]).1 == participant)
-            }
-            (Some(Account::Canvas { user, .. }), Layout::Canvas { id, .. }) => {
-                self.rows_where(|student| self.rows[student.row][id] == *user)
-            }
-            (Some(Account::Moodle { name, .. } | Account::Canvas { name, .. }), _) => {
-                self.rows_named(name)
-            }
-            (Some(Account::AnonymousCanvas { .. }) | None, _) => {
-                let matches = sender.possible_names().map(|name| self.rows_named(name));
-                let found = matches.into_iter().filter(|rows| !rows.is_empty());
-                found.min_by_key(Vec::len).unwrap_or_default()
-            }
-        }
     }
 
     /// Returns the student's name, or else the first cell of the row, followed by the row's number.
@@ -234,44 +250,42 @@ impl ClassList {
     /// A student without a new mark keeps the earlier one.
     /// Returns the lines that tell the teacher what was entered and what was not.
     pub(super) fn enter(&mut self, heading: &str, marks: &[Mark], maximum: usize) -> Vec<String> {
-        let mut notes: Vec<String> = marks
-            .iter()
-            .filter_map(|mark| self.mismatch(mark))
-            .collect();
+        let mut notes = self.mismatches(marks);
         notes.extend(self.defuse_formulas());
 
         let column = self.column(heading);
+        self.copy_imported_marks(column);
         let mut entries = Vec::new();
         for row in self.rows_where(|_| true) {
-            let own: Vec<&Mark> = marks.iter().filter(|mark| mark.rows == [row]).collect();
-            let points: Vec<usize> = own.iter().filter_map(|mark| mark.points).collect();
             let student = self.label(row);
-            let earlier = printable(self.rows[row][column].trim());
-            let outcome = if earlier.is_empty() {
-                "has no mark".to_owned()
-            } else {
-                format!("keeps the earlier mark of {earlier}")
-            };
-            match points.len() {
-                0 if own.is_empty() => notes.push(format!(
-                    "{student} {outcome}, because no submission was matched to this student."
-                )),
-                0 => notes.push(format!(
-                    "{student} {outcome}, because the submission was refused."
-                )),
-                1 => {}
-                count => notes.push(format!(
-                    "{student} has {count} submissions and gets the highest mark among them."
-                )),
-            }
-            if let Some(points) = points.into_iter().max() {
-                if !earlier.is_empty() && earlier != points.to_string() {
+            let points = match points_of(row, marks) {
+                Ok(points) => points,
+                Err(reason) => {
                     notes.push(format!(
-                        "warning: the mark of {student} changes from {earlier} to {points}"
+                        "{student} {}, because {reason}.",
+                        self.without_new_mark(row, column)
                     ));
+                    continue;
                 }
-                entries.push((row, points));
+            };
+            let count = marks
+                .iter()
+                .filter(|mark| mark.rows == [row] && mark.points.is_some())
+                .count();
+            if count > 1 {
+                notes.push(format!(
+                    "{student} has {count} submissions and gets the highest mark among them."
+                ));
             }
+            let earlier = printable(self.rows[row][column].trim());
+            let is_same =
+                earlier == points.to_string() || hundredths(&earlier) == Some(100 * points);
+            if !earlier.is_empty() && !is_same {
+                notes.push(format!(
+                    "warning: the mark of {student} changes from {earlier} to {points}"
+                ));
+            }
+            entries.push((row, points));
         }
 
         for &(row, points) in &entries {
@@ -284,6 +298,118 @@ impl ClassList {
             pluralize(self.students.len() as u64, "student")
         ));
         notes.extend(self.complete_for_import(column, &entries, maximum));
+        notes.extend(self.lock_warning(&entries));
+        notes
+    }
+
+    /// Returns true if each mark belongs to one student, whose grade the platform will change.
+    pub(super) fn accepts_all(&self, marks: &[Mark]) -> bool {
+        marks.iter().all(|mark| match mark.rows[..] {
+            [row] => points_of(row, marks).is_ok() && !self.is_locked(row),
+            _ => false,
+        })
+    }
+
+    /// Says what a student who gets no new mark is left with.
+    fn without_new_mark(&self, row: usize, column: usize) -> String {
+        let cell = |column: usize| printable(self.rows[row][column].trim());
+        match self.layout {
+            _ if !cell(column).is_empty() => format!("keeps the earlier mark of {}", cell(column)),
+            Layout::Worksheet { maximum: Some(top) } if !cell(top - 1).is_empty() => {
+                format!("keeps the earlier grade of {}", cell(top - 1))
+            }
+            _ => "has no mark".to_owned(),
+        }
+    }
+
+    /// Fills the empty cells of `column` with the marks of an earlier import, which Moodle exports
+    /// with `(Real)` after the heading. Importing an empty cell would erase them.
+    fn copy_imported_marks(&mut self, column: usize) {
+        if !self.is_moodle_gradebook() {
+            return;
+        }
+        let start = format!("{} (", self.rows[0][column]);
+        let Some(imported) = self.rows[0]
+            .iter()
+            .position(|cell| cell.starts_with(&start))
+        else {
+            return;
+        };
+        for row in &mut self.rows[1..] {
+            if row[column].is_empty() && hundredths(&row[imported]).is_some() {
+                let mark = row[imported].clone();
+                row[column] = mark;
+            }
+        }
+    }
+
+    /// Returns true if the table is wide enough for Moodle's gradebook, and ends like it with the
+    /// time of the export in seconds.
+    fn is_moodle_gradebook(&self) -> bool {
+        const MAX_EXPORT_SECONDS: u64 = 600;
+        let Some(last @ 4..) = self.rows[0]
+            .iter()
+            .rposition(|cell| !cell.starts_with(MARK_PREFIX))
+        else {
+            return false;
+        };
+        let Ok(first @ 1_000_000_000..) = self.rows[1][last].parse::<u64>() else {
+            return false;
+        };
+        self.rows[1..].iter().all(|row| {
+            row[last]
+                .parse()
+                .is_ok_and(|time| first.abs_diff(time) <= MAX_EXPORT_SECONDS)
+        })
+    }
+
+    /// Returns true if a worksheet says "No" under "Grade can be changed". That column follows the
+    /// maximum grade, or the state of the marking workflow if there is one.
+    fn is_locked(&self, row: usize) -> bool {
+        let Layout::Worksheet { maximum: Some(top) } = self.layout else {
+            return false;
+        };
+        let mut cells = self.rows[row][top + 1..].iter().take(2);
+        cells.any(|cell| NO.contains(&cell.as_str()))
+    }
+
+    fn lock_warning(&self, entries: &[(usize, usize)]) -> Option<String> {
+        let locked = entries.iter().filter(|(row, _)| self.is_locked(*row));
+        let students = join(locked.map(|(row, _)| self.label(*row)), ", ");
+        if students.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "warning: Moodle will ignore the marks of these students, because the worksheet says that their grades cannot be changed: {students}\n\
+             help: remove the override or the lock from these grades in Moodle's gradebook, download the worksheet again, and grade again"
+        ))
+    }
+
+    /// Returns a warning for each file that does not belong to exactly one student, and what to do.
+    fn mismatches(&self, marks: &[Mark]) -> Vec<String> {
+        let mut notes: Vec<String> = marks
+            .iter()
+            .filter_map(|mark| self.mismatch(mark))
+            .collect();
+        let is_unmatched = |mark: &&Mark| match mark.rows[..] {
+            [row] => points_of(row, marks) == Err(NoMark::SeveralAccounts),
+            _ => true,
+        };
+        let mut unmatched = marks.iter().filter(is_unmatched);
+        if unmatched
+            .clone()
+            .any(|mark| matches!(mark.account, Some(Account::Moodle { .. })))
+        {
+            notes.push(match self.layout {
+                Layout::Worksheet { .. } => "help: use the worksheet of the assignment that these files come from, with all groups and no filter".into(),
+                Layout::Canvas { .. } | Layout::Plain => "help: use the assignment's grading worksheet as the class list, because it identifies each student by a number".into(),
+            });
+        } else if unmatched.any(|mark| mark.rows.len() > 1) {
+            notes.push(
+                "help: name each of these files after the student's e-mail address or ID number"
+                    .into(),
+            );
+        }
         notes
     }
 
@@ -323,6 +449,7 @@ impl ClassList {
         maximum: usize,
     ) -> Option<String> {
         match self.layout {
+            Layout::Plain if self.is_moodle_gradebook() => Some(gradebook_advice(maximum)),
             Layout::Plain => None,
             Layout::Canvas { .. } => {
                 let mut rows = self.rows.iter_mut();
@@ -338,7 +465,7 @@ impl ClassList {
                 let full = hundredths(&highest)?;
                 let mut lines = Vec::new();
                 for &(row, points) in entries {
-                    let grade = (full * points + maximum / 2) / maximum;
+                    let grade = (full * points + maximum / 2).checked_div(maximum)?;
                     let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
                     let old = std::mem::replace(&mut self.rows[row][top - 1], new.clone());
                     if hundredths(&old).is_some_and(|old| old != grade) {
@@ -350,6 +477,7 @@ impl ClassList {
                     "Moodle imports the column `{}`, which has the same marks out of {highest}.",
                     printable(&self.rows[0][top - 1])
                 ));
+                lines.push(WORKSHEET_ADVICE.to_owned());
                 Some(lines.join("\n"))
             }
         }
@@ -426,24 +554,81 @@ impl Layout {
 
 impl Student {
     /// Returns the student in a row, or `None` if the row has another purpose.
-    fn of(row: usize, cells: &[String], layout: Layout) -> Option<Self> {
-        let cells = match layout {
+    fn of(row: usize, table: &[Vec<String>], layout: Layout) -> Option<Self> {
+        let (headings, cells) = (&table[0], &table[row]);
+        let end = match layout {
             Layout::Canvas { id, .. } if cells[id].is_empty() => return None,
-            Layout::Canvas { section, .. } => &cells[..section],
-            Layout::Worksheet { .. } | Layout::Plain => cells,
+            Layout::Canvas { section, .. } => section,
+            Layout::Worksheet { maximum: Some(top) } => top - 1,
+            Layout::Worksheet { maximum: None } | Layout::Plain => cells.len(),
         };
-        let full_names = cells.windows(2).map(|pair| pair.join(" "));
-        let full_names = full_names.filter(|name| !name.contains(|c: char| c.is_ascii_digit()));
-        let names = cells.iter().cloned().chain(full_names);
-        let spellings = names.flat_map(|name| spellings(&name)).collect();
-        let cells = cells.iter().map(|cell| cell.trim().to_lowercase());
-        let cells: Vec<String> = cells.filter(|cell| !cell.is_empty()).collect();
-        (!cells.is_empty()).then_some(Self {
+        let mut identifiers = BTreeSet::new();
+        for (column, cell) in cells[..end].iter().enumerate() {
+            let heading = headings[column].to_lowercase();
+            if heading.starts_with(MARK_PREFIX) || cell.trim().is_empty() {
+                continue;
+            }
+            identifiers.insert(given_name_first(cell));
+            let Some(next) = cells[..end].get(column + 1) else {
+                continue;
+            };
+            let mut full_name = [cell.trim(), next.trim()];
+            if FAMILY_NAME_HEADINGS
+                .iter()
+                .any(|start| heading.starts_with(start))
+            {
+                full_name.reverse();
+            }
+            let is_name = |part: &&str| {
+                part.contains(char::is_alphabetic) && !part.contains(|c: char| c.is_ascii_digit())
+            };
+            if full_name.iter().all(is_name) {
+                identifiers.insert(full_name.join(" ").to_lowercase());
+            }
+        }
+        (!identifiers.is_empty()).then(|| Self {
             row,
-            cells,
-            spellings,
+            spellings: identifiers.iter().map(|name| spelling(name)).collect(),
+            rotations: identifiers
+                .iter()
+                .flat_map(|name| spellings(name))
+                .collect(),
+            identifiers,
         })
     }
+}
+
+/// Returns the highest mark of the student in `row`, unless it could be too low or someone else's.
+fn points_of(row: usize, marks: &[Mark]) -> Result<usize, NoMark> {
+    let own = || marks.iter().filter(|mark| mark.rows == [row]);
+    if own().next().is_none() {
+        return Err(NoMark::NoSubmission);
+    }
+    if own().any(|mark| mark.result == GradeResult::NotGraded) {
+        return Err(NoMark::NotGraded);
+    }
+    let points = own()
+        .filter_map(|mark| mark.points)
+        .max()
+        .ok_or(NoMark::Refused)?;
+    let accounts: Vec<&Account> = own().filter_map(|mark| mark.account.as_ref()).collect();
+    if accounts.iter().any(|account| *account != accounts[0]) {
+        return Err(NoMark::SeveralAccounts);
+    }
+    Ok(points)
+}
+
+fn gradebook_advice(maximum: usize) -> String {
+    format!(
+        "\
+warning: an import into Moodle's gradebook can erase or distort marks
+help: use the assignment's grading worksheet instead, or take care to:
+  - set both \"Map from\" and \"Map to\" to \"Email address\"
+  - map the column to an item of its own, and never to the assignment
+  - give that item the maximum {maximum}, without rescaling existing grades
+  - check the empty cells, because each erases that student's mark in the item
+  - tick \"Force import\" if you have imported from this export before"
+    )
 }
 
 fn records(text: &str, delimiter: u8) -> Vec<Vec<String>> {
@@ -457,11 +642,6 @@ fn records(text: &str, delimiter: u8) -> Vec<Vec<String>> {
     records
         .map(|record| record.iter().map(str::to_owned).collect())
         .collect()
-}
-
-/// Splits a text before the digits at its end.
-fn split_number(text: &str) -> (&str, &str) {
-    text.split_at(text.trim_end_matches(|c: char| c.is_ascii_digit()).len())
 }
 
 /// Parses a grade such as `100.00` or `100,00` as a number of hundredths.
@@ -487,4 +667,43 @@ fn is_formula(cell: &str) -> bool {
         .and_then(|rest| rest.strip_suffix('"'));
     let is_literal = literal.is_some_and(|text| !text.contains('"'));
     cell.starts_with(['=', '@']) && !is_literal
+}
+
+#[cfg(test)]
+mod tests {
+    use laggard_testkit::{for_draws, runs};
+    use proptest::{collection::vec, option, prop_assert_eq};
+
+    use super::*;
+
+    #[test]
+    fn a_doubtful_mark_is_not_entered_and_erases_nothing() {
+        const LIST: &str =
+            "Identifier,Status,Grade,Maximum,laggard lab\nParticipant 1,,7.50,20.00,3";
+        let submission = (0..2_u8, option::weighted(0.7, 0..=8_usize));
+        for_draws(runs(60, 2_000), &vec(submission, 1..4), |submissions| {
+            let mark = |&(account, points): &(u8, Option<usize>)| Mark {
+                file: String::new(),
+                account: Some(Account::AnonymousCanvas {
+                    id: account.to_string(),
+                }),
+                result: points.map_or(GradeResult::NotGraded, |_| GradeResult::Fail),
+                points,
+                rows: vec![1],
+            };
+            let marks: Vec<Mark> = submissions.iter().map(mark).collect();
+            let mut class = ClassList::parse(LIST).unwrap();
+            class.enter("laggard lab", &marks, 8);
+
+            let is_certain =
+                |mark: &Mark| mark.points.is_some() && mark.account == marks[0].account;
+            let expected = match marks.iter().filter_map(|mark| mark.points).max() {
+                Some(best) if marks.iter().all(is_certain) => best,
+                _ => 3,
+            };
+            prop_assert_eq!(class.rows[1][4].parse(), Ok(expected));
+            prop_assert_eq!(hundredths(&class.rows[1][2]), Some(250 * expected));
+            Ok(())
+        });
+    }
 }

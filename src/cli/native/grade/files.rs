@@ -7,7 +7,9 @@ use std::{
 
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_program::is_python_file;
-use laggard_support::files::{YAML_EXTENSIONS, has_extension, is_same_file, list_folder};
+use laggard_support::files::{
+    YAML_EXTENSIONS, has_extension, is_same_file, list_folder, protect_input,
+};
 
 use super::feedback::is_sheet;
 
@@ -16,6 +18,8 @@ use super::feedback::is_sheet;
 pub(super) enum SubmissionError {
     #[error("this is not a readable file")]
     NotAFile,
+    #[error("this is an archive; unpack it into a folder of the same name, and grade again")]
+    Archive,
     #[error("{}", .0.list()[0].message)]
     Unreadable(DocumentErrors),
 }
@@ -31,7 +35,7 @@ pub(super) enum SubmissionKind {
 
 impl SubmissionKind {
     /// Returns true if `path` has the ending of such a submission.
-    fn matches(self, path: &Path) -> bool {
+    pub(super) fn matches(self, path: &Path) -> bool {
         match self {
             Self::Homework => has_extension(path, YAML_EXTENSIONS),
             Self::Program => is_python_file(path),
@@ -101,10 +105,19 @@ impl SubmissionFiles {
     }
 }
 
+pub(super) fn is_archive(path: &Path) -> bool {
+    const EXTENSIONS: [&str; 9] = ["zip", "7z", "rar", "tar", "tgz", "gz", "bz2", "xz", "zst"];
+    has_extension(path, &EXTENSIONS) && !path.is_dir()
+}
+
 /// Reads a submission. Pipes and devices are refused, because reading them might never end.
 pub(super) fn read_submission(path: &Path) -> Result<Vec<u8>, SubmissionError> {
     if fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
         return Err(SubmissionError::NotAFile);
+    }
+    if is_archive(path) {
+        protect_input(path);
+        return Err(SubmissionError::Archive);
     }
     read_bytes(path).map_err(SubmissionError::Unreadable)
 }

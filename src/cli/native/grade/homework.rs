@@ -8,11 +8,12 @@ use laggard_support::{text::join, threads};
 
 use super::{
     GradeResult, Report,
-    class_list::{ClassList, Mark},
+    class_list::{ClassList, Mark, Matcher},
     feedback::{Feedback, most_missed, refusal_sheet, write_sheets},
     files::{SubmissionError, SubmissionKind, read_submission},
     list_files, nothing_written,
-    sender::{Sender, spelling, spellings},
+    sender::{Account, Sender, spelling, spellings},
+    table::{TextRow, text_table},
 };
 use crate::{
     cli::{
@@ -64,8 +65,10 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
     let mut files = threads::map(&paths, thread_count(args.threads.value), |path| {
         GradedFile::read(path, &syllabus, Seed(args.seed.value.unwrap_or(0)))
     });
+    remove_attachments(&mut files);
+    let matcher = class.map(|class| Matcher::new(class, files.iter().map(|file| &file.sender)));
     for file in &mut files {
-        file.attribute(class);
+        file.attribute(matcher);
     }
     refuse_copies(&mut files);
 
@@ -77,11 +80,16 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
         Some(folder) => write_sheets(folder, &sheets(&files, name))?,
         None => {}
     }
-    let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
-    rows.extend(files.iter().map(|file| file.row(name, &files)));
+    let headings = COLUMNS.map(str::to_owned);
+    let text_rows: Vec<TextRow> = files.iter().map(|file| file.row(name, &files)).collect();
+    let mut rows = vec![headings.to_vec()];
+    for row in &text_rows {
+        rows.push([from_ref(&row.file), &row.cells, from_ref(&row.reason)].concat());
+    }
+    let [_file, short_headings @ .., _reason] = headings;
     Ok(Report {
         rows,
-        table_columns: COLUMNS.len(),
+        table: text_table(&short_headings, &text_rows),
         marks: files.iter().map(GradedFile::mark).collect(),
         maximum: syllabus.question_count(),
         notes,
@@ -112,8 +120,10 @@ impl<'a> GradedFile<'a> {
 
     /// Finds the file's rows in the class list, and refuses the file if its path and its text point
     /// to different students.
-    fn attribute(&mut self, class: Option<&ClassList>) {
-        self.rows = class.map_or_else(Vec::new, |class| class.rows_of(&self.sender));
+    fn attribute(&mut self, class: Option<Matcher<'_>>) {
+        self.rows = class.map_or_else(Vec::new, |class| {
+            class.rows_of(&self.sender, &[&self.sender])
+        });
         let Some(author) = self.author.clone() else {
             return;
         };
@@ -131,7 +141,9 @@ impl<'a> GradedFile<'a> {
         if !self.is_from_author && self.sender.account.is_none() {
             return self.disown(Refusal::Misnamed(author));
         }
-        if self.rows.is_empty() {
+        let is_matched_by_number =
+            class.is_some_and(|class| class.rows_by_number(&self.sender).is_some());
+        if self.rows.is_empty() && !is_matched_by_number {
             self.rows = named;
         }
     }
@@ -150,10 +162,28 @@ impl<'a> GradedFile<'a> {
         self.sender.account == other.sender.account && self.rows == other.rows
     }
 
+    /// Returns true if two accounts have the same name, and both students have typed that name.
+    fn is_namesake_of(&self, other: &Self) -> bool {
+        let has_typed_own_name = |file: &Self| {
+            let name = file.sender.account.as_ref().and_then(Account::name);
+            let names = name.zip(file.author.as_ref());
+            names.is_some_and(|(name, author)| spelling(name) == spelling(author.slug()))
+        };
+        self.has_same_author(other)
+            && self.sender.account != other.sender.account
+            && has_typed_own_name(self)
+            && has_typed_own_name(other)
+    }
+
     fn mark(&self) -> Mark {
         let score = self.feedback.as_ref().ok().map(|feedback| &feedback.score);
         Mark {
             file: self.path.to_string_lossy().into_owned(),
+            account: match self.feedback {
+                // A known copy casts no doubt on the mark of its author.
+                Err(Refusal::Copied(_)) => None,
+                _ => self.sender.account.clone(),
+            },
             result: match score {
                 Some(score) if score.passes() => GradeResult::Pass,
                 Some(_) => GradeResult::Fail,
@@ -191,17 +221,20 @@ impl<'a> GradedFile<'a> {
     }
 
     /// Returns the cells of the [`COLUMNS`].
-    fn row(&self, homework: &str, all: &[Self]) -> Vec<String> {
+    fn row(&self, homework: &str, all: &[Self]) -> TextRow {
         let mut reasons = Vec::new();
         let mut counts = [String::new(), String::new()];
         match &self.feedback {
             Ok(Feedback { score, .. }) => {
                 let files = all
                     .iter()
-                    .filter(|other| self.has_same_author(other))
+                    .filter(|other| self.has_same_author(other) && !self.is_namesake_of(other))
                     .count();
                 if files > 1 {
                     reasons.push(format!("this student has {files} files"));
+                }
+                if all.iter().any(|other| self.is_namesake_of(other)) {
+                    reasons.push("a namesake had the same questions".to_owned());
                 }
                 for (what, numbers) in [("wrong", &score.wrong), ("no answer", &score.open)] {
                     if !numbers.is_empty() {
@@ -217,15 +250,31 @@ impl<'a> GradedFile<'a> {
         }
         let Mark { file, result, .. } = self.mark();
         let [right, total] = counts;
-        vec![
+        TextRow {
+            cells: vec![self.student(homework), result.to_string(), right, total],
             file,
-            self.student(homework),
-            result.to_string(),
-            right,
-            total,
-            reasons.join(", "),
-        ]
+            is_refused: result == GradeResult::Refused,
+            reason: reasons.join(", "),
+            command: String::new(),
+        }
     }
+}
+
+/// Leaves out the files of other kinds that an account has uploaded together with a homework.
+fn remove_attachments(files: &mut Vec<GradedFile<'_>>) {
+    let marked = files.iter().filter(|file| file.feedback.is_ok());
+    let accounts: Vec<Account> = marked
+        .filter_map(|file| file.sender.account.clone())
+        .collect();
+    files.retain(|file| {
+        let is_homework = file.author.is_some() || SubmissionKind::Homework.matches(file.path);
+        is_homework
+            || file
+                .sender
+                .account
+                .as_ref()
+                .is_none_or(|own| !accounts.contains(own))
+    });
 }
 
 /// Returns true if the sender's account has the name of `author`. Without an account, the name of
@@ -250,7 +299,7 @@ fn refuse_copies(files: &mut [GradedFile<'_>]) {
         let rivals: Vec<&GradedFile<'_>> = files
             .iter()
             .filter(|other| other.feedback.is_ok() && other.has_same_author(file))
-            .filter(|other| !other.has_same_sender(file))
+            .filter(|other| !other.has_same_sender(file) && !other.is_namesake_of(file))
             .collect();
         let has_rival_author = rivals.iter().any(|rival| rival.is_from_author);
         if rivals.is_empty() {

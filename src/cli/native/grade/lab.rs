@@ -1,122 +1,64 @@
-//! `laggard grade lab`: plays the stages of the lab with each student's program. Every submission
-//! has its own processes, which end as soon as it is graded.
+//! Grades each student's program in each stage, and makes the report. Every such pair has its own
+//! processes, so its result depends on no other pair.
 
 use std::{
-    collections::BTreeMap,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::{Duration, Instant},
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
 };
 
-use laggard_explain::describe_failure;
 use laggard_program::{ChildProgram, LoadError};
-use laggard_run::{ExpectationResult, RunDetail, RunOptions, check::Verdict, run_with};
-use laggard_sim::{
-    Seed,
-    protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
-    scenario::Scenario,
-};
 use laggard_support::{encoding::normalize, files::is_pattern, text::join, threads};
-use laggard_term::shell::{shell_quote, with_program_option};
 
 use super::{
     GradeResult, Report,
-    class_list::{ClassList, Mark},
+    class_list::{ClassList, Mark, Matcher},
     files::{SubmissionKind, read_submission},
     list_files,
-    sender::Sender,
-    table::printable,
+    sender::{Sender, split_number},
+    stage::{MAX_STAGE_TIME, Stage, StageGrade},
+    submission::{LabFile, Submission, group},
+    table::{TextRow, fits_terminal, printable, text_table, wrap},
 };
 use crate::{
     cli::{
         error::CliResult,
-        given::{expand_lesson_lists, find_lesson, is_list, load},
-        native::{args::GradeArgs, progress::progress_line, threads::thread_count},
+        native::{
+            args::GradeArgs, paths::expand_patterns, progress::progress_line, threads::thread_count,
+        },
         output::print_error,
     },
-    presets::{LAB_PARTS, LAB_STAGES, problems_of},
+    course::lessons::lesson_name,
 };
 
-const SEEDS_PER_STAGE: u8 = 10;
-/// How long all runs of one stage may take. Without a limit, a program whose calls each end just
-/// in time would hold up the report for hours.
-const MAX_STAGE_SECONDS: u64 = 120;
-
-const COLUMNS: [&str; 7] = [
-    "file", "student", "result", "passed", "stages", "reason", "command",
+/// The columns of CSV and JSON. Those of the stages stand between the two lists.
+const FIRST_COLUMNS: [&str; 7] = [
+    "file", "student", "result", "points", "maximum", "passed", "stages",
 ];
-/// The first columns fit a terminal together. A failure and its command each need a line.
-const SHORT_COLUMNS: usize = 5;
+const LAST_COLUMNS: [&str; 2] = ["reason", "command"];
+/// The columns that precede those of the stages in a terminal.
+const TEXT_COLUMNS: [&str; 4] = ["student", "result", "points", "passed"];
 
 const NO_SANDBOX: &str = "\
 warning: there is no sandbox, so these programs run with your permissions
 help: use a container to grade programs that you have not read";
 
-/// A preset that a program must pass.
-pub(super) struct Stage {
-    /// The argument that opens the preset.
-    name: String,
-    preset: Arc<Scenario>,
-}
-
-/// The reason why no program at all can be graded.
-#[derive(Debug, thiserror::Error)]
-enum LabError {
-    #[error(transparent)]
-    NoPython(LoadError),
-    #[error("the stage `{stage}` cannot run a program: {reason}")]
-    UnsuitableStage {
-        stage: String,
-        reason: NotForPrograms,
-    },
-}
-
-/// The result of one file.
-enum ProgramGrade<'a> {
-    /// The stages that the program has failed, in their order.
-    Played(Vec<FailedStage<'a>>),
-    /// The reason why the file was not run.
-    Refused(String),
-}
-
-/// The first run of a stage that a program has not passed.
-struct FailedStage<'a> {
-    stage: &'a Stage,
-    seed: Seed,
+/// The result of one program.
+struct ProgramGrade<'a> {
+    file: &'a LabFile,
+    result: GradeResult,
+    /// A program that is refused or not graded has no score.
+    score: Option<Score>,
+    /// The result of each stage. It is empty if the program was refused.
+    stages: Vec<GradeResult>,
     reason: String,
+    command: String,
 }
 
-/// Returns the stages that `argument` names, or `None` if it names homework. Only this argument
-/// decides whether code is run, so no student's file can turn homework into a lab.
-pub(super) fn stages(argument: &str) -> CliResult<Option<Vec<Stage>>> {
-    let part = |wanted: &str| LAB_PARTS.iter().find(|(name, _)| *name == wanted);
-    if part(argument).is_none() && !LAB_STAGES.contains(&argument) && !is_list(argument) {
-        return Ok(None);
-    }
-    let entries = if is_list(argument) {
-        expand_lesson_lists(&[argument.to_owned()])?
-    } else {
-        vec![argument.to_owned()]
-    };
-    let mut names = Vec::new();
-    for entry in entries {
-        if let Some((_, stages)) = part(&entry) {
-            names.extend(stages.iter().map(ToString::to_string));
-        } else {
-            names.push(find_lesson(&entry)?);
-        }
-    }
-
-    let mut stages = Vec::new();
-    for name in names {
-        let preset = load(&name)?;
-        let has_no_problems = problems_of(&preset).is_ok_and(|problems| problems.is_empty());
-        if !has_no_problems {
-            return Ok(None);
-        }
-        stages.push(Stage { name, preset });
-    }
-    Ok((!stages.is_empty()).then_some(stages))
+#[derive(Clone, Copy)]
+struct Score {
+    points: usize,
+    maximum: usize,
+    passed: usize,
 }
 
 pub(super) fn grade(
@@ -124,71 +66,281 @@ pub(super) fn grade(
     class: Option<&ClassList>,
     args: &GradeArgs,
 ) -> CliResult<Report> {
-    let files = list_files(args, SubmissionKind::Program)?;
+    let paths = list_files(args, SubmissionKind::Program)?.into_paths();
+    let files: Vec<LabFile> = paths.into_iter().map(LabFile::read).collect();
+    let submissions = group(&files, &expand_patterns(&args.submissions)?);
     let is_single_file =
         matches!(&args.submissions[..], [only] if !only.is_dir() && !is_pattern(only));
     if !is_single_file {
         print_error(NO_SANDBOX);
     }
+    let grades = grade_all(&submissions, stages, args)?;
 
-    let mut grades = grade_all(&files.paths, stages, args)?;
-    for _ in &files.others {
-        let reason = "in a folder, only .py files are run";
-        grades.push(ProgramGrade::Refused(reason.to_owned()));
-    }
-    let paths = files.into_paths();
-    let senders: Vec<Sender> = paths.iter().map(|path| Sender::of(path)).collect();
-    let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
+    let matcher = class.map(|class| Matcher::new(class, files.iter().map(|file| &file.sender)));
+    let names = column_names(stages);
+    let headings = FIRST_COLUMNS
+        .into_iter()
+        .chain(names.iter().map(String::as_str));
+    let mut rows = vec![headings.chain(LAST_COLUMNS).map(str::to_owned).collect()];
     let mut marks = Vec::new();
-    for ((path, sender), grade) in paths.iter().zip(&senders).zip(&grades) {
-        let mark = Mark {
-            file: path.to_string_lossy().into_owned(),
-            result: grade.result(),
-            points: match grade {
-                ProgramGrade::Played(failures) => Some(stages.len() - failures.len()),
-                ProgramGrade::Refused(_) => None,
-            },
-            rows: class.map_or_else(Vec::new, |class| class.rows_of(sender)),
-        };
-        let mut row = vec![
-            mark.file.clone(),
-            student(sender, &senders),
-            mark.result.to_string(),
-        ];
-        row.extend(grade.details(path, stages.len()));
-        rows.push(row);
-        marks.push(mark);
+    let mut notes = Vec::new();
+    for (submission, grade) in submissions.iter().zip(&grades) {
+        let sender = &grade.file.sender;
+        let senders: Vec<&Sender> = submission.files.iter().map(|file| &file.sender).collect();
+        marks.push(Mark {
+            file: grade.path(),
+            account: sender.account.clone(),
+            result: grade.result,
+            points: grade.score.map(|score| score.points),
+            rows: matcher.map_or_else(Vec::new, |matcher| {
+                matcher.rows_of_program(sender, &senders)
+            }),
+        });
+        rows.push(grade.row(stages.len(), &grades));
+        if let Ok(programs @ [_, _, ..]) = submission.programs.as_deref() {
+            notes.push(format!(
+                "{} handed in {} programs, and the row describes `{}`.",
+                printable(&grade.student(&grades)),
+                programs.len(),
+                printable(&sender.file)
+            ));
+        }
     }
+    notes.extend(identical_programs(&grades));
     Ok(Report {
         rows,
-        table_columns: SHORT_COLUMNS,
-        notes: identical_programs(&paths, &marks),
+        table: terminal_table(&names, &grades),
+        notes,
         marks,
-        maximum: stages.len(),
+        maximum: maximum(stages),
     })
 }
 
-/// Returns the student's account, or else the name of the file. If several students have used that
-/// name, the folder tells them apart.
-fn student(sender: &Sender, all: &[Sender]) -> String {
-    let is_namesake = |other: &Sender| other.file == sender.file && other.folder != sender.folder;
-    match &sender.account {
-        Some(account) => account.label(),
-        None if all.iter().any(is_namesake) => sender.folder.clone(),
-        None => sender.stem().to_owned(),
+fn maximum(stages: &[Stage]) -> usize {
+    stages.iter().map(|stage| stage.weight).sum()
+}
+
+/// Returns the grade that counts for each submission. It uses all threads, and shows the progress.
+fn grade_all<'a>(
+    submissions: &[Submission<'a>],
+    stages: &[Stage],
+    args: &GradeArgs,
+) -> Result<Vec<ProgramGrade<'a>>, LoadError> {
+    let programs = submissions
+        .iter()
+        .flat_map(|submission| submission.programs.iter().flatten());
+    let tasks: Vec<(&LabFile, &Stage)> = programs
+        .flat_map(|&program| stages.iter().map(move |stage| (program, stage)))
+        .collect();
+    let runs = tasks.iter().map(|(_, stage)| stage.runs.len() as u64);
+    let progress = progress_line(0, runs.sum());
+    let results = threads::map(&tasks, thread_count(args.threads.value), |(file, stage)| {
+        let grade =
+            ChildProgram::load(&file.path).map(|program| stage.grade(program, MAX_STAGE_TIME));
+        progress.inc(stage.runs.len() as u64);
+        grade
+    });
+    if results
+        .iter()
+        .any(|result| matches!(result, Err(LoadError::NoPython)))
+    {
+        return Err(LoadError::NoPython);
     }
+
+    let mut results = results.chunks(stages.len());
+    let grade_of = |submission: &Submission<'a>| match &submission.programs {
+        Ok(programs) => {
+            let played = programs.iter().zip(&mut results);
+            let grades = played.map(|(file, results)| ProgramGrade::new(file, stages, results));
+            grades
+                .min_by_key(ProgramGrade::precedence)
+                .expect("there is at least one program")
+        }
+        Err(reason) => ProgramGrade::refused(submission.files[0], reason.to_string()),
+    };
+    Ok(submissions.iter().map(grade_of).collect())
+}
+
+impl<'a> ProgramGrade<'a> {
+    fn new(file: &'a LabFile, stages: &[Stage], results: &[Result<StageGrade, LoadError>]) -> Self {
+        let mut grade = Self {
+            result: GradeResult::Pass,
+            ..Self::refused(file, String::new())
+        };
+        let mut score = Score {
+            points: 0,
+            maximum: maximum(stages),
+            passed: 0,
+        };
+        for (stage, result) in stages.iter().zip(results) {
+            let (result, run, reason) = match result {
+                Err(error) => return Self::refused(file, error.problem()),
+                Ok(StageGrade::Passed) => {
+                    score.points += stage.weight;
+                    score.passed += 1;
+                    grade.stages.push(GradeResult::Pass);
+                    continue;
+                }
+                Ok(StageGrade::Failed { run, reason }) => (GradeResult::Fail, run, reason),
+                Ok(StageGrade::NotGraded { run, reason }) => (GradeResult::NotGraded, run, reason),
+            };
+            grade.stages.push(result);
+            if result > grade.result {
+                grade.result = result;
+                grade.reason = format!("{}: {reason}", stage.name);
+                grade.command = stage.command(*run, &file.path);
+            }
+        }
+        if grade.result != GradeResult::NotGraded {
+            grade.score = Some(score);
+        }
+        grade
+    }
+
+    fn refused(file: &'a LabFile, reason: String) -> Self {
+        Self {
+            file,
+            result: GradeResult::Refused,
+            score: None,
+            stages: Vec::new(),
+            reason,
+            command: String::new(),
+        }
+    }
+
+    /// Returns a key that is smallest for the program of a student that counts. A program without a
+    /// score could be better than any that fails.
+    fn precedence(&self) -> (bool, Option<Reverse<usize>>) {
+        (
+            self.result != GradeResult::Pass,
+            self.score.map(|score| Reverse(score.points)),
+        )
+    }
+
+    fn path(&self) -> String {
+        self.file.path.to_string_lossy().into_owned()
+    }
+
+    /// Returns the student's account, or else the name of the file. If several students have used
+    /// that name, the folder tells them apart.
+    fn student(&self, all: &[Self]) -> String {
+        let sender = &self.file.sender;
+        let mut others = all.iter().map(|other| &other.file.sender);
+        let is_ambiguous =
+            others.any(|other| other.file == sender.file && other.folder != sender.folder);
+        match &sender.account {
+            Some(account) => account.label(),
+            None if is_ambiguous => sender.folder.clone(),
+            None => sender.stem().to_owned(),
+        }
+    }
+
+    /// Returns the cells for CSV and JSON.
+    fn row(&self, stages: usize, all: &[Self]) -> Vec<String> {
+        let mut row = vec![self.path(), self.student(all), self.result.to_string()];
+        if let Some(score) = self.score {
+            row.extend(
+                [score.points, score.maximum, score.passed, stages].map(|count| count.to_string()),
+            );
+        }
+        row.resize(FIRST_COLUMNS.len(), String::new());
+        row.extend(self.stages.iter().map(GradeResult::to_string));
+        row.resize(FIRST_COLUMNS.len() + stages, String::new());
+        row.extend([self.reason.clone(), self.command.clone()]);
+        row
+    }
+
+    /// Returns the row for a terminal, which ends with the cells for the `stages`.
+    fn text_row(&self, stages: impl IntoIterator<Item = String>, all: &[Self]) -> TextRow {
+        let mut cells = vec![self.student(all), self.result.to_string()];
+        if let Some(score) = self.score {
+            cells.push(format!("{}/{}", score.points, score.maximum));
+            cells.push(format!("{}/{}", score.passed, self.stages.len()));
+        }
+        cells.resize(TEXT_COLUMNS.len(), String::new());
+        cells.extend(stages);
+        TextRow {
+            cells,
+            file: self.path(),
+            is_refused: self.result == GradeResult::Refused,
+            reason: self.reason.clone(),
+            command: self.command.clone(),
+        }
+    }
+}
+
+/// Returns a heading for each stage that differs from all other headings.
+fn column_names(stages: &[Stage]) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
+    for (number, stage) in (1..).zip(stages) {
+        let mut name = lesson_name(&stage.name).to_owned();
+        while names.contains(&name)
+            || FIRST_COLUMNS.contains(&&*name)
+            || LAST_COLUMNS.contains(&&*name)
+        {
+            name = format!("{name} ({number})");
+        }
+        names.push(name);
+    }
+    names
+}
+
+/// Returns the table with the `names` of the stages, or with their numbers if the names do not fit.
+fn terminal_table(names: &[String], grades: &[ProgramGrade<'_>]) -> String {
+    let first = TEXT_COLUMNS.map(str::to_owned);
+    let headings = [&first, names].concat();
+    let rows: Vec<TextRow> = grades
+        .iter()
+        .map(|grade| grade.text_row(grade.stages.iter().map(GradeResult::to_string), grades))
+        .collect();
+    if fits_terminal(&headings, &rows) {
+        return text_table(&headings, &rows);
+    }
+
+    let numbers = stage_numbers(names);
+    let mut rows = Vec::new();
+    for grade in grades {
+        let signs = grade.stages.iter().zip(&numbers).map(|(result, number)| {
+            let sign = match result {
+                GradeResult::Pass => '+',
+                GradeResult::Fail => '-',
+                GradeResult::Refused | GradeResult::NotGraded => '?',
+            };
+            format!("{sign:width$}", width = number.len())
+        });
+        rows.push(grade.text_row([join(signs, " ")], grades));
+    }
+    let table = text_table(&[&first[..], &[numbers.join(" ")]].concat(), &rows);
+    let legend = format!(
+        "The numbered columns are the stages {}.\n+ is passed, - is failed, and ? is not graded.",
+        join(names.iter().map(|name| printable(name)), ", ")
+    );
+    format!("{table}\n{}\n", wrap(&legend, ""))
+}
+
+/// Returns the numbers in which the names end if these tell them apart, and otherwise counts from 1.
+fn stage_numbers(names: &[String]) -> Vec<String> {
+    let endings = names.iter().map(|name| split_number(name).1);
+    let distinct: BTreeSet<&str> = endings
+        .clone()
+        .filter(|number| !number.is_empty())
+        .collect();
+    if distinct.len() == names.len() {
+        return endings.map(str::to_owned).collect();
+    }
+    (1..=names.len()).map(|number| number.to_string()).collect()
 }
 
 /// Returns a warning for each group of identical programs that have earned points. A program does
 /// not name its author, so the teacher has to decide for whom it counts.
-fn identical_programs(paths: &[PathBuf], marks: &[Mark]) -> Vec<String> {
+fn identical_programs(grades: &[ProgramGrade<'_>]) -> Vec<String> {
     let mut groups: BTreeMap<Vec<u8>, Vec<String>> = BTreeMap::new();
-    for (path, mark) in paths.iter().zip(marks) {
-        if mark.points.is_some_and(|points| points > 0)
-            && let Ok(code) = read_submission(path)
+    for grade in grades {
+        if grade.score.is_some_and(|score| score.points > 0)
+            && let Ok(code) = read_submission(&grade.file.path)
             && let Ok(code) = normalize(&code)
         {
-            let file = format!("`{}`", printable(&mark.file));
+            let file = format!("`{}`", printable(&grade.path()));
             groups.entry(code.into_owned()).or_default().push(file);
         }
     }
@@ -203,165 +355,53 @@ fn identical_programs(paths: &[PathBuf], marks: &[Mark]) -> Vec<String> {
         .collect()
 }
 
-/// Grades the programs on all threads, and shows the progress meanwhile.
-fn grade_all<'a>(
-    paths: &[PathBuf],
-    stages: &'a [Stage],
-    args: &GradeArgs,
-) -> Result<Vec<ProgramGrade<'a>>, LabError> {
-    let runs_per_stage = usize::from(SEEDS_PER_STAGE);
-    let runs = paths.len() * stages.len() * runs_per_stage;
-    let progress = progress_line(0, runs as u64);
-    let on_stages_done = |count: usize| {
-        progress.inc((count * runs_per_stage) as u64);
-    };
-    let grades = threads::map(paths, thread_count(args.threads.value), |path| {
-        grade_program(
-            path,
-            stages,
-            Seed(args.seed.value.unwrap_or(0)),
-            &on_stages_done,
-        )
-    });
-    grades.into_iter().collect()
-}
+#[cfg(test)]
+mod tests {
+    use laggard_testkit::{for_draws, runs};
+    use proptest::{collection::vec, prop_assert, prop_assert_eq, sample::select};
 
-fn grade_program<'a>(
-    path: &Path,
-    stages: &'a [Stage],
-    first_seed: Seed,
-    on_stages_done: &dyn Fn(usize),
-) -> Result<ProgramGrade<'a>, LabError> {
-    let program = match ChildProgram::load(path) {
-        Ok(program) => Arc::new(program),
-        Err(error @ LoadError::NoPython) => return Err(LabError::NoPython(error)),
-        Err(error) => {
-            on_stages_done(stages.len());
-            return Ok(ProgramGrade::Refused(error.problem()));
-        }
-    };
-    let mut failures = Vec::new();
-    for stage in stages {
-        failures.extend(stage.first_failure(&program, first_seed)?);
-        on_stages_done(1);
-    }
-    Ok(ProgramGrade::Played(failures))
-}
+    use super::{super::stage::load_stages, *};
 
-impl Stage {
-    /// Plays the stage with each seed, until a run does not pass.
-    fn first_failure(
-        &self,
-        program: &Arc<ChildProgram>,
-        first_seed: Seed,
-    ) -> Result<Option<FailedStage<'_>>, LabError> {
-        let program = Arc::new(TimedProgram::starting_now(Arc::clone(program)));
-        let scenario = Scenario::clone(&self.preset).with_program(program);
-        let scenario = Arc::new(scenario.map_err(|reason| LabError::UnsuitableStage {
-            stage: self.name.clone(),
-            reason,
-        })?);
-        let options = RunOptions {
-            detail: RunDetail::Figures,
-            describe_failure,
-            ..RunOptions::default()
+    #[test]
+    fn the_points_are_the_weights_of_the_passed_stages_unless_one_is_not_graded() {
+        let file = LabFile::read("Ann Marie Lee_27_assignsubmission_file_a.py".into());
+        let mut stages = load_stages("lab", laggard_sim::Seed(0)).unwrap().unwrap();
+        let failed = StageGrade::Failed {
+            run: 0,
+            reason: "why ".repeat(50),
         };
-
-        for offset in 0..SEEDS_PER_STAGE {
-            let seed = Seed(first_seed.0.wrapping_add(offset.into()));
-            let report = run_with(&scenario, seed, options, |_, _| ());
-            let reason = match report.timeline.simulation().program_failure() {
-                Some(failure) => Some(failure.to_string()),
-                None => report.findings.iter().find_map(failure_text),
-            };
-            if let Some(reason) = reason {
-                return Ok(Some(FailedStage {
-                    stage: self,
-                    seed,
-                    reason,
-                }));
-            }
-        }
-        Ok(None)
-    }
-}
-
-/// Returns why a claim or an expectation does not hold, or `None` if it holds.
-fn failure_text(finding: &ExpectationResult) -> Option<String> {
-    match &finding.verdict {
-        Verdict::Holds => None,
-        Verdict::Unknown(why) => Some(why.clone()),
-        Verdict::Violated(evidence) => {
-            Some(join(evidence.iter().map(|piece| piece.text.clone()), "; "))
-        }
-    }
-}
-
-impl ProgramGrade<'_> {
-    fn result(&self) -> GradeResult {
-        match self {
-            Self::Played(failures) if failures.is_empty() => GradeResult::Pass,
-            Self::Played(_) => GradeResult::Fail,
-            Self::Refused(_) => GradeResult::Refused,
-        }
-    }
-
-    /// Returns the cells of the [`COLUMNS`] from `passed` on, for the program at `path`.
-    fn details(&self, path: &Path, stages: usize) -> [String; 4] {
-        let failures = match self {
-            Self::Played(failures) => failures,
-            Self::Refused(reason) => {
-                return [String::new(), String::new(), reason.clone(), String::new()];
-            }
+        let not_graded = StageGrade::NotGraded {
+            run: 0,
+            reason: String::new(),
         };
-        let first = failures.first();
-        let reason = first.map(|first| format!("{}: {}", first.stage.name, first.reason));
-        [
-            (stages - failures.len()).to_string(),
-            stages.to_string(),
-            reason.unwrap_or_default(),
-            first.map(|first| first.command(path)).unwrap_or_default(),
-        ]
-    }
-}
+        let result = select(vec![
+            StageGrade::Passed,
+            StageGrade::Passed,
+            failed,
+            not_graded.clone(),
+        ]);
+        for_draws(
+            runs(40, 2_000),
+            &vec((1..50_usize, result), stages.len()),
+            |draws| {
+                let mut expected = Some(0);
+                for (stage, (weight, result)) in stages.iter_mut().zip(&draws) {
+                    stage.weight = *weight;
+                    if *result == StageGrade::Passed {
+                        expected = expected.map(|points| points + weight);
+                    } else if *result == not_graded {
+                        expected = None;
+                    }
+                }
+                let results: Vec<_> = draws.into_iter().map(|(_, result)| Ok(result)).collect();
+                let grade = ProgramGrade::new(&file, &stages, &results);
+                prop_assert_eq!(grade.score.map(|score| score.points), expected);
 
-impl FailedStage<'_> {
-    /// Returns the command that shows the failed run on the screen.
-    fn command(&self, program: &Path) -> String {
-        let arguments = with_program_option(&shell_quote(&self.stage.name), Some(program));
-        format!("laggard {arguments} --seed {}", self.seed.0)
-    }
-}
-
-/// A program that fails once it has been in use for [`MAX_STAGE_SECONDS`].
-#[derive(Debug)]
-struct TimedProgram {
-    program: Arc<ChildProgram>,
-    started: Instant,
-}
-
-impl TimedProgram {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "only a program that is far too slow notices the time"
-    )]
-    fn starting_now(program: Arc<ChildProgram>) -> Self {
-        let started = Instant::now();
-        Self { program, started }
-    }
-}
-
-impl Program for TimedProgram {
-    fn name(&self) -> &str {
-        self.program.name()
-    }
-
-    fn call(&self, call: &ProgramCall<'_>) -> CallResult {
-        if self.started.elapsed() > Duration::from_secs(MAX_STAGE_SECONDS) {
-            return CallResult::failed(format!(
-                "its calls took more than {MAX_STAGE_SECONDS} s in this stage"
-            ));
-        }
-        self.program.call(call)
+                let command = grade.command.clone();
+                let table = terminal_table(&column_names(&stages), &[grade]).replace(&command, "");
+                prop_assert!(table.lines().all(|line| line.len() <= 80), "{table}");
+                Ok(())
+            },
+        );
     }
 }

@@ -106,11 +106,11 @@ impl Sender {
             .map_or(&self.file, |(stem, _)| stem)
     }
 
-    /// Returns the parts of the path that may be a student's name, the most reliable first.
-    pub(super) fn possible_names(&self) -> [&str; 4] {
+    /// Returns the parts of the file's name that may be a student's name, the most reliable first.
+    pub(super) fn possible_names(&self) -> [&str; 3] {
         let stem = self.stem();
         let before_dot = stem.split('.').next().unwrap_or(stem);
-        [&self.folder, stem, before_dot, without_copy_number(stem)]
+        [stem, without_copy_number(stem), before_dot]
     }
 }
 
@@ -169,6 +169,19 @@ fn canvas_name(text: &str) -> Option<(Account, String)> {
 
 pub(super) fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Splits a text before the digits at its end.
+pub(super) fn split_number(text: &str) -> (&str, &str) {
+    text.split_at(text.trim_end_matches(|c: char| c.is_ascii_digit()).len())
+}
+
+/// Returns a name in lower case, and turns `Lee, Ann` into `ann lee`.
+pub(super) fn given_name_first(name: &str) -> String {
+    match name.split_once(',') {
+        Some((family, given)) => format!("{} {}", given.trim(), family.trim()).to_lowercase(),
+        None => name.trim().to_lowercase(),
+    }
 }
 
 /// Returns the letters and digits of a name, in lower case and without accents.

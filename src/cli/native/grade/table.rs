@@ -7,27 +7,30 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::cli::native::{args::GradeFormat, figure_tables::align_left};
 
-/// A cell that is wider than this does not widen its column, but shifts the rest of its row. The
-/// first column has no such limit, because the paths from a course platform are usually longer.
+/// A cell that is wider than this does not widen its column, but shifts the rest of its row.
 const MAX_COLUMN_WIDTH: usize = 48;
 /// Cells are cut to this width, because a reason may quote a long part of a submission.
-const MAX_CELL_WIDTH: usize = 400;
+const MAX_CELL_WIDTH: usize = 600;
+const TERMINAL_WIDTH: usize = 80;
+
+/// A submission in the table for a terminal.
+pub(super) struct TextRow {
+    /// The cells that stand side by side, beginning with the student. The last ones may be missing.
+    pub(super) cells: Vec<String>,
+    pub(super) file: String,
+    pub(super) is_refused: bool,
+    pub(super) reason: String,
+    pub(super) command: String,
+}
 
 /// Formats the rows, of which the first is the heading.
 pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
-    let mut rows: Vec<Vec<String>> = rows
+    let rows: Vec<Vec<String>> = rows
         .iter()
         .map(|row| row.iter().map(|cell| printable(cell)).collect())
         .collect();
     match format {
-        GradeFormat::Text => {
-            let width = rows.iter().map(|row| row[0].width()).max().unwrap_or(0);
-            for row in &mut rows {
-                let padding = " ".repeat(width.saturating_sub(row[0].width()));
-                row[0].push_str(&padding);
-            }
-            align_left(&rows, MAX_COLUMN_WIDTH)
-        }
+        GradeFormat::Text => align_left(&rows, MAX_COLUMN_WIDTH),
         GradeFormat::Json => {
             let objects = rows[1..].iter().map(|row| json_object(&rows[0], row));
             json_document(&objects.collect::<Value>())
@@ -41,7 +44,14 @@ pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
 
 /// Returns a row as an object in which counts are numbers, and empty cells are null.
 fn json_object(headings: &[String], row: &[String]) -> Value {
-    const COUNTS: [&str; 4] = ["right", "questions", "passed", "stages"];
+    const COUNTS: [&str; 6] = [
+        "right",
+        "questions",
+        "points",
+        "maximum",
+        "passed",
+        "stages",
+    ];
 
     let fields = headings.iter().zip(row).map(|(heading, cell)| {
         let value = match cell.parse::<u64>() {
@@ -54,21 +64,54 @@ fn json_object(headings: &[String], row: &[String]) -> Value {
     fields.collect()
 }
 
-/// Returns a table of the first `columns` of `rows`, the first of which is the heading. Each further
-/// cell that is not empty follows its row, on an indented line that begins with its column's name.
-pub(super) fn table_with_details(rows: &[Vec<String>], columns: usize) -> String {
-    let short_rows: Vec<Vec<String>> = rows.iter().map(|row| row[..columns].to_vec()).collect();
-    let table = format_rows(&short_rows, GradeFormat::Text);
-    let mut lines = Vec::new();
-    for (index, line) in table.lines().enumerate() {
-        lines.push(line.to_owned());
-        for (name, cell) in rows[0].iter().zip(&rows[index]).skip(columns) {
-            if index > 0 && !cell.is_empty() {
-                lines.push(format!("  {name}: {}", printable(cell)));
-            }
+/// Returns a table with the reason and the command below each row. The file is named too if it is
+/// refused, or if nothing else tells its row from another.
+pub(super) fn text_table(headings: &[String], rows: &[TextRow]) -> String {
+    let table = align(headings, rows);
+    let mut aligned = table.lines().map(str::to_owned);
+    let mut lines = Vec::from_iter(aligned.next());
+    for (line, row) in aligned.zip(rows) {
+        lines.push(line);
+        let namesakes = rows.iter().filter(|other| other.cells[0] == row.cells[0]);
+        if row.is_refused || (row.command.is_empty() && namesakes.count() > 1) {
+            lines.push(format!("  file: {}", printable(&row.file)));
+        }
+        if !row.reason.is_empty() {
+            lines.push(wrap(
+                &format!("  reason: {}", printable(&row.reason)),
+                "    ",
+            ));
+        }
+        // A command stays on one line, so that it can be copied.
+        if !row.command.is_empty() {
+            lines.push(format!("  command: {}", printable(&row.command)));
         }
     }
     lines.join("\n") + "\n"
+}
+
+pub(super) fn fits_terminal(headings: &[String], rows: &[TextRow]) -> bool {
+    align(headings, rows)
+        .lines()
+        .all(|line| line.width() <= TERMINAL_WIDTH)
+}
+
+fn align(headings: &[String], rows: &[TextRow]) -> String {
+    let mut table = vec![headings.to_vec()];
+    for row in rows {
+        let mut cells = row.cells.clone();
+        cells.resize(headings.len(), String::new());
+        table.push(cells);
+    }
+    format_rows(&table, GradeFormat::Text)
+}
+
+/// Breaks `text` at spaces to fit a terminal, and puts `indent` before all lines but the first.
+pub(super) fn wrap(text: &str, indent: &str) -> String {
+    let options = textwrap::Options::new(TERMINAL_WIDTH)
+        .subsequent_indent(indent)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    textwrap::fill(text, options)
 }
 
 /// Escapes the characters that move the cursor, break a line or change the direction of the text.

@@ -1,0 +1,284 @@
+//! The stages that the first argument of `laggard grade` names, and the result of one program in
+//! one of them.
+
+use std::{
+    path::Path,
+    sync::{Arc, OnceLock},
+    time::{Duration, Instant},
+};
+
+use laggard_explain::describe_failure;
+use laggard_run::{RunDetail, RunOptions, check::Verdict, run_with};
+use laggard_sim::{
+    Seed,
+    protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
+    scenario::Scenario,
+};
+use laggard_support::text::join;
+use laggard_term::shell::{shell_quote, with_program_option};
+
+use crate::{
+    cli::{
+        error::CliResult,
+        given::{expand_lesson_lists, find_lesson, load},
+    },
+    presets::{LAB_PARTS, problems_of},
+};
+
+const SEEDS_PER_STAGE: u64 = 10;
+/// The wall time after which a stage is left ungraded. Without a limit, a program whose calls each
+/// end just in time would hold up the report for hours.
+pub(super) const MAX_STAGE_TIME: Duration = Duration::from_secs(20 * 60);
+
+const ADVICE_ON_TIME: &str = "Grade this submission again when the machine is less busy. If that does not help, look for code that waits or is very slow.";
+const ADVICE_ON_MODULE: &str = "Add that module to the submission or install it, and grade again. From Moodle, download the submissions in folders.";
+
+/// A preset that a program must pass.
+pub(super) struct Stage {
+    /// The argument that opens the preset.
+    pub(super) name: String,
+    /// The points that a pass earns.
+    pub(super) weight: usize,
+    /// A program must pass all of these. They are the same for every submission.
+    pub(super) runs: Vec<StageRun>,
+}
+
+pub(super) struct StageRun {
+    scenario: Arc<Scenario>,
+    seed: Seed,
+}
+
+/// The result of a program in a stage. `run` is the index of the first run that it has not passed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum StageGrade {
+    Passed,
+    Failed {
+        run: usize,
+        reason: String,
+    },
+    /// The program might pass on another machine. The reason says what to do.
+    NotGraded {
+        run: usize,
+        reason: String,
+    },
+}
+
+/// The reason why a preset is neither homework nor a stage.
+#[derive(Debug, thiserror::Error)]
+enum StageError {
+    #[error(
+        "`{0}` has neither checks nor practice problems, so there is nothing to grade\nhelp: to grade programs, add a `claim` or an `expect` to it; for homework, add `lesson.problems`"
+    )]
+    NoChecks(String),
+    #[error("`{stage}` has no practice problems, and cannot run a program either: {reason}")]
+    Unsuitable {
+        stage: String,
+        reason: NotForPrograms,
+    },
+}
+
+/// Returns the stages that `argument` names, or `None` if it names homework. Only this argument
+/// decides whether code is run, so no student's file can turn homework into a lab.
+pub(super) fn load_stages(argument: &str, first_seed: Seed) -> CliResult<Option<Vec<Stage>>> {
+    // Standard input can be read only once, and no printed command could open it again.
+    if argument == "-" {
+        return Ok(None);
+    }
+    let mut presets = Vec::new();
+    for name in preset_names(argument)? {
+        let preset = load(&name)?;
+        let has_no_problems = problems_of(&preset).is_ok_and(|problems| problems.is_empty());
+        if !has_no_problems {
+            return Ok(None);
+        }
+        presets.push((name, preset));
+    }
+    let mut stages = Vec::new();
+    for (name, preset) in presets {
+        stages.push(Stage::new(name, &preset, first_seed)?);
+    }
+    Ok((!stages.is_empty()).then_some(stages))
+}
+
+fn preset_names(argument: &str) -> CliResult<Vec<String>> {
+    // A folder of submissions may be called `lab` too.
+    if let Some(names) = lab_part(argument) {
+        return Ok(names);
+    }
+    let mut names = Vec::new();
+    for entry in expand_lesson_lists(&[argument.to_owned()])? {
+        match lab_part(&entry) {
+            Some(part) => names.extend(part),
+            None => names.push(find_lesson(&entry)?),
+        }
+    }
+    Ok(names)
+}
+
+fn lab_part(name: &str) -> Option<Vec<String>> {
+    let (_, stages) = LAB_PARTS.iter().find(|(part, _)| *part == name)?;
+    Some(stages.iter().map(|&stage| stage.to_owned()).collect())
+}
+
+/// Returns the runs of the stage `preset`, in the order in which they are played.
+fn runs_of(preset: &Arc<Scenario>, first_seed: Seed) -> Vec<StageRun> {
+    let run = |offset| StageRun {
+        scenario: Arc::clone(preset),
+        seed: Seed(first_seed.0.wrapping_add(offset)),
+    };
+    (0..SEEDS_PER_STAGE).map(run).collect()
+}
+
+impl Stage {
+    fn new(name: String, preset: &Arc<Scenario>, first_seed: Seed) -> CliResult<Self> {
+        if !preset.has_checks() {
+            return Err(StageError::NoChecks(name).into());
+        }
+        if let Err(reason) = Scenario::clone(preset).with_program(Arc::new(IdleProgram)) {
+            return Err(StageError::Unsuitable {
+                stage: name,
+                reason,
+            }
+            .into());
+        }
+        Ok(Self {
+            name,
+            weight: preset.weight().into(),
+            runs: runs_of(preset, first_seed),
+        })
+    }
+
+    /// Returns the command that shows one of the runs on the screen.
+    pub(super) fn command(&self, run: usize, program: &Path) -> String {
+        let arguments = with_program_option(&shell_quote(&self.name), Some(program));
+        format!("laggard {arguments} --seed {}", self.runs[run].seed.0)
+    }
+
+    /// Plays the runs until one does not pass, or until they have taken `limit` in wall time.
+    pub(super) fn grade(&self, program: impl Program + 'static, limit: Duration) -> StageGrade {
+        let program = Arc::new(SupervisedProgram::starting_now(program, limit));
+        for (run, StageRun { scenario, seed }) in self.runs.iter().enumerate() {
+            let scenario = Scenario::clone(scenario).with_program(program.clone());
+            let scenario = scenario.expect("the runs of a suitable stage suit a program");
+            let failure = first_failure(&Arc::new(scenario), *seed);
+            if let Some(reason) = program.obstacle.get().cloned() {
+                return StageGrade::NotGraded { run, reason };
+            }
+            if let Some(reason) = failure {
+                return StageGrade::Failed { run, reason };
+            }
+        }
+        StageGrade::Passed
+    }
+}
+
+/// Plays one run, and returns why it does not pass.
+fn first_failure(scenario: &Arc<Scenario>, seed: Seed) -> Option<String> {
+    let options = RunOptions {
+        detail: RunDetail::Figures,
+        describe_failure,
+        ..RunOptions::default()
+    };
+    let report = run_with(scenario, seed, options, |_, _| ());
+    if let Some(failure) = report.timeline.simulation().program_failure() {
+        return Some(failure.to_string());
+    }
+    report
+        .findings
+        .iter()
+        .find_map(|finding| match &finding.verdict {
+            Verdict::Holds => None,
+            Verdict::Unknown(why) => Some(why.clone()),
+            Verdict::Violated(evidence) => {
+                Some(join(evidence.iter().map(|piece| &piece.text), "; "))
+            }
+        })
+}
+
+fn with_advice(problem: &str, advice: &str) -> String {
+    format!("{}. {advice}", problem.trim_end_matches('.'))
+}
+
+/// Stands in for the submissions, so that an unsuitable preset is reported before any code is run.
+#[derive(Debug)]
+struct IdleProgram;
+
+impl Program for IdleProgram {
+    fn name(&self) -> &'static str {
+        "idle"
+    }
+
+    fn call(&self, _: &ProgramCall<'_>) -> CallResult {
+        CallResult::default()
+    }
+}
+
+/// A program whose calls are watched for failures that may be due to the teacher's machine.
+#[derive(Debug)]
+struct SupervisedProgram<P> {
+    program: P,
+    started: Instant,
+    limit: Duration,
+    /// Why the stage cannot be graded, whatever the run makes of the failed call.
+    obstacle: OnceLock<String>,
+}
+
+impl<P> SupervisedProgram<P> {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the time can withhold a mark, but cannot change it"
+    )]
+    fn starting_now(program: P, limit: Duration) -> Self {
+        Self {
+            program,
+            started: Instant::now(),
+            limit,
+            obstacle: OnceLock::new(),
+        }
+    }
+}
+
+impl<P: Program> Program for SupervisedProgram<P> {
+    fn name(&self) -> &str {
+        self.program.name()
+    }
+
+    fn call(&self, call: &ProgramCall<'_>) -> CallResult {
+        if self.started.elapsed() >= self.limit {
+            let minutes = self.limit.as_secs() / 60;
+            let problem = format!("the stage was stopped after {minutes} minutes");
+            self.obstacle
+                .get_or_init(|| with_advice(&problem, ADVICE_ON_TIME));
+            return CallResult::failed(problem);
+        }
+        let result = self.program.call(call);
+        if let Some(error) = &result.error
+            && error.text.starts_with("ModuleNotFoundError")
+        {
+            self.obstacle
+                .get_or_init(|| with_advice(&error.text, ADVICE_ON_MODULE));
+        }
+        result
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use laggard_testkit::built_in;
+
+    use super::*;
+
+    fn first_stage() -> Stage {
+        let stage = Stage::new("lab-1".to_owned(), &Arc::new(built_in("lab-1")), Seed(0));
+        stage.expect("a stage")
+    }
+
+    #[test]
+    fn a_stage_that_runs_out_of_wall_time_is_not_graded() {
+        let stage = first_stage();
+        let in_time = stage.grade(IdleProgram, Duration::MAX);
+        assert!(matches!(in_time, StageGrade::Failed { .. }), "{in_time:?}");
+        let late = stage.grade(IdleProgram, Duration::ZERO);
+        assert!(matches!(late, StageGrade::NotGraded { .. }), "{late:?}");
+    }
+}
