@@ -9,6 +9,14 @@ const MAX_PRINTED = 2000;
 
 /** Answers each call on standard input with one line on standard output. */
 function run(Replica) {
+  globalThis.Date = class extends Date {
+    constructor(...parts) {
+      super(...(parts.length > 0 ? parts : [Date.now()]));
+    }
+  };
+  globalThis.setTimeout = globalThis.setInterval = () => {
+    throw new Error("a replica cannot start a timer, so do that work in onTick");
+  };
   readline.createInterface({ input: process.stdin }).on("line", (line) => {
     process.stdout.write(JSON.stringify(answer(Replica, JSON.parse(line))) + "\n");
   });
@@ -21,6 +29,7 @@ function answer(Replica, call) {
   };
   Math.random = randomNumbers(call.seed);
   Date.now = () => call.now * 1000;
+  performance.now = () => call.monotonic * 1000;
 
   try {
     const result = perform(Replica, call);
@@ -64,9 +73,9 @@ function perform(Replica, call) {
 
 /** Returns `data` as JSON, and refuses what JSON would silently lose. */
 function pack(data) {
-  return JSON.stringify(data, (_, value) => {
+  return JSON.stringify(data, (name, value) => {
     if (value instanceof Map || value instanceof Set || typeof value === "function") {
-      throw new TypeError("a Map, a Set or a function cannot be saved, so use objects and arrays");
+      throw new TypeError(`${name || "the message"} is a Map, a Set or a function, so use an object or an array`);
     }
     return value;
   });

@@ -56,7 +56,10 @@ fn with_statement(statement: &str) -> String {
 fn failing_programs() -> Vec<(&'static str, String)> {
     let flood = "for _ in range(500): node.send(node.peers[0], {})";
     let shared = GOSSIP.replace("self.entries = {}", "pass\n    entries = {}");
-    let irregular = GOSSIP.replace("self.entries = {}", "self.entries = {}\n    def __getstate__(self): return dict(vars(self), luck=os.urandom(16))");
+    let irregular = GOSSIP.replace(
+        "self.entries = {}",
+        "self.entries = {}; self.file = os.open(os.devnull, os.O_RDONLY)",
+    );
     vec![
         ("throws.py", with_statement("self.entries['y']")),
         ("syntax.py", with_statement("x = = 1")),
@@ -183,6 +186,76 @@ fn each_failure_names_its_cause() {
         transcript += &folder.transcript(&[&format!("check stage.yaml --program {name}")]);
     }
     insta::assert_snapshot!(transcript);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn what_cannot_work_is_named_with_its_replacement() {
+    let folder = Folder::new();
+    folder.write("helper.py", "def fail():\n    return 1 + None\n");
+    let mut transcript = String::new();
+    for statement in [
+        "self.later = [lambda: node.name]",
+        "self.ids = (n for n in range(9))",
+        "self.me = self; self.lock = threading.Lock()",
+        "node.send(node.name, self.entries.items())",
+        "threading.Timer(1, print).start()",
+        "import queue; queue.Queue().get()",
+        "import time; time.sleep(1)",
+        "import asyncio; asyncio.run(asyncio.sleep(1))",
+        "yield",
+        "global count; count += 1",
+        "next(ids)",
+        "Replica.ticks = 1",
+        "node.ticks = 1",
+        "import helper; helper.fail()",
+    ] {
+        let globals = "import itertools, threading\ncount, ids = 0, itertools.count()\n";
+        folder.write("r.py", &(with_statement(statement) + globals));
+        let output = folder.transcript(&["check stage.yaml --program r.py"]);
+        let _ = writeln!(
+            transcript,
+            "{statement}\n{}",
+            output.lines().nth(2).unwrap_or(&output)
+        );
+    }
+    insta::assert_snapshot!(transcript);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_standard_library_gives_the_same_run_in_every_process() {
+    let folder = Folder::new();
+    folder.write("gossip.py", GOSSIP);
+    folder.write("ordinary.py", include_str!("../programs/ordinary.py"));
+    let run = || folder.transcript(&["run stage.yaml --program ordinary.py --verbose"]);
+    let first = run();
+    assert!(first.ends_with("[0]\n\n"), "{first}");
+    assert!(
+        first.contains("a line of the log") && first.contains("UserWarning"),
+        "{first}"
+    );
+    assert_eq!(run(), first);
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs Python"]
+fn a_killed_process_is_inconclusive_and_a_loop_inside_an_operator_is_not() {
+    let folder = Folder::new();
+    for (statement, is_inconclusive) in [
+        ("import signal; signal.raise_signal(signal.SIGKILL)", true),
+        ("sum(range(10 ** 15))", false),
+    ] {
+        folder.write("r.py", &with_statement(statement));
+        let program =
+            laggard_program::ChildProgram::load(&folder.0.path().join("r.py")).expect("a program");
+        let scenario =
+            laggard_testkit::programs::with_program(laggard_testkit::scenario(STAGE), program);
+        let run = laggard_explain::run(&scenario, scenario.seed, |_, _| {}).timeline;
+        let failure = run.simulation().program_failure().expect("a failure");
+        assert_eq!(failure.is_inconclusive(), is_inconclusive, "{failure}");
+    }
 }
 
 #[test]

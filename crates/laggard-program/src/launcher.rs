@@ -10,13 +10,21 @@ use std::{
     sync::LazyLock,
 };
 
+use laggard_sim::protocol::program::ProgramCall;
 use laggard_support::{
     encoding::{EncodingError, decode},
     files::{has_extension, is_pattern, protect_input},
 };
 use thiserror::Error;
 
-const RUNNER: &str = include_str!("runner.py");
+const START: &str = include_str!("runner/start.py");
+/// The names and the texts of the runner's modules. Each imports only earlier ones.
+const MODULES: [[&str; 2]; 4] = [
+    ["laggard_call", include_str!("runner/call.py")],
+    ["laggard_library", include_str!("runner/library.py")],
+    ["laggard_saving", include_str!("runner/saving.py")],
+    ["laggard_runner", include_str!("runner.py")],
+];
 /// The largest Python file, in bytes.
 const MAX_SOURCE_BYTES: u64 = 1_000_000;
 
@@ -107,7 +115,7 @@ pub(crate) enum Launcher {
     /// The runner gets the file's text, so that saving the file does not change a run.
     Python {
         python: CommandWords,
-        greeting: String,
+        greeting: serde_json::Value,
     },
     Executable(PathBuf),
 }
@@ -147,10 +155,13 @@ impl Launcher {
         let greeting = serde_json::json!({
             "path": absolute.to_string_lossy(),
             "source": text,
+            "modules": MODULES,
+            "clock_start": ProgramCall::CLOCK_START,
+            "has_texts": true,
         });
         Ok(Self::Python {
             python: PYTHON.ok_or(LoadError::NoPython)?,
-            greeting: format!("{greeting}\n"),
+            greeting,
         })
     }
 
@@ -161,18 +172,27 @@ impl Launcher {
                 let mut command = command_of(python);
                 // The order of a set of texts depends on the seed of their hashes.
                 command
-                    .args(["-B", "-c", RUNNER])
-                    .env("PYTHONHASHSEED", "0");
+                    .args(["-B", "-c", START])
+                    .env("PYTHONHASHSEED", "0")
+                    .env("TZ", "UTC0")
+                    .env_remove("PYTHONOPTIMIZE")
+                    .env_remove("PYTHONWARNINGS");
                 command
             }
         }
     }
 
-    /// Returns what a new process must read before its first call.
-    pub(crate) fn greeting(&self) -> &str {
+    /// Returns the line that a new process must answer before its first call.
+    pub(crate) fn greeting(&self) -> Option<String> {
         match self {
-            Self::Python { greeting, .. } => greeting,
-            Self::Executable(_) => "",
+            Self::Python { greeting, .. } => Some(format!("{greeting}\n")),
+            Self::Executable(_) => None,
+        }
+    }
+
+    pub(crate) fn omit_texts(&mut self) {
+        if let Self::Python { greeting, .. } = self {
+            greeting["has_texts"] = false.into();
         }
     }
 }

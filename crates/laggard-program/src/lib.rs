@@ -10,7 +10,9 @@
 //!
 //! ```text
 //! launcher  finds out how to start a file, and finds Python
+//! system    what the operating system says about a process
 //! worker    one child process, and the lines that go in and out
+//! reuse     remembers the results that depend on neither time nor chance
 //! pool      gives each thread a process, and replaces those that fail
 //! ```
 
@@ -18,6 +20,8 @@
 
 mod launcher;
 mod pool;
+mod reuse;
+mod system;
 mod worker;
 
 pub use launcher::{LoadError, is_python_file};

@@ -1,12 +1,13 @@
 //! The processes of one program. A call takes an idle process or starts one, so there are as many
 //! as there are threads that call at once.
 
-use std::{collections::VecDeque, path::Path, sync::Mutex};
+use std::{array, collections::VecDeque, path::Path, sync::Mutex};
 
 use laggard_sim::protocol::program::{CallResult, Program, ProgramCall};
 
 use crate::{
     launcher::{Launcher, LoadError},
+    reuse::{CallKey, ReusableResults},
     worker::{Worker, WorkerError, lock},
 };
 
@@ -19,6 +20,7 @@ pub struct ChildProgram {
     name: String,
     launcher: Launcher,
     idle: Mutex<Vec<Worker>>,
+    reusable: Mutex<ReusableResults>,
     /// Replaying a run then does not wait for an endless loop again.
     failures: Mutex<VecDeque<FailedCall>>,
 }
@@ -41,8 +43,17 @@ impl ChildProgram {
             name: name.to_string_lossy().into_owned(),
             launcher: Launcher::of(path)?,
             idle: Mutex::default(),
+            reusable: Mutex::default(),
             failures: Mutex::default(),
         })
+    }
+
+    /// Saves the time for describing states and messages, for runs that nobody looks at. The
+    /// verdicts stay the same.
+    #[must_use]
+    pub fn without_texts(mut self) -> Self {
+        self.launcher.omit_texts();
+        self
     }
 
     fn earlier_failure(&self, line: &[u8]) -> Option<CallResult> {
@@ -57,18 +68,41 @@ impl ChildProgram {
         failures.push_front(FailedCall { line, result });
     }
 
-    /// Makes one call. A process is not used again after a failure.
-    fn call_process(&self, line: &[u8]) -> Result<CallResult, WorkerError> {
-        let idle = lock(&self.idle).pop();
-        let mut worker = match idle {
-            Some(worker) => worker,
-            None => Worker::start(&self.launcher)?,
-        };
-        let result = worker.call(line)?;
-        if result.error.is_none() {
-            lock(&self.idle).push(worker);
+    /// Makes a call `N` times in one process, unless its results are known.
+    fn call_times<const N: usize>(&self, call: &ProgramCall<'_>) -> [CallResult; N] {
+        let key = CallKey::new(call);
+        if let Some(key) = &key
+            && let Some(results) = lock(&self.reusable).get(key)
+        {
+            return results;
         }
-        Ok(result)
+
+        let mut line = serde_json::to_vec(call).expect("a call has only texts and numbers");
+        line.push(b'\n');
+        let mut worker = lock(&self.idle).pop();
+        let results = array::from_fn(|_| self.send_line(&line, &mut worker));
+        lock(&self.idle).extend(worker);
+        if let Some(key) = key {
+            lock(&self.reusable).offer(key, &results);
+        }
+        results
+    }
+
+    /// Makes one call. A process is not used again after a failure.
+    fn send_line(&self, line: &[u8], worker: &mut Option<Worker>) -> CallResult {
+        if let Some(result) = self.earlier_failure(line) {
+            return result;
+        }
+        let result = match worker {
+            Some(worker) => worker.call(line),
+            None => Worker::start(&self.launcher).and_then(|new| worker.insert(new).call(line)),
+        };
+        let result = result.unwrap_or_else(WorkerError::into_result);
+        if result.error.is_some() {
+            *worker = None;
+            self.remember_failure(line.to_vec(), result.clone());
+        }
+        result
     }
 }
 
@@ -78,17 +112,13 @@ impl Program for ChildProgram {
     }
 
     fn call(&self, call: &ProgramCall<'_>) -> CallResult {
-        let mut line = serde_json::to_vec(call).expect("a call has only texts and numbers");
-        line.push(b'\n');
-        if let Some(result) = self.earlier_failure(&line) {
-            return result;
-        }
-        let result = self
-            .call_process(&line)
-            .unwrap_or_else(|error| CallResult::failed(error.to_string()));
-        if result.error.is_some() {
-            self.remember_failure(line, result.clone());
-        }
+        let [result] = self.call_times(call);
         result
+    }
+
+    /// Two processes could differ without the program's fault, because `None` is hashed by its
+    /// address before Python 3.12.
+    fn call_twice(&self, call: &ProgramCall<'_>) -> [CallResult; 2] {
+        self.call_times(call)
     }
 }

@@ -1,42 +1,48 @@
 """Runs the class Replica of one Python file for laggard (docs/program-calls.md).
 
-The first line of standard input has the file's path and text. Each further line is a call, and
-gets one line of standard output as its result.
+Each line of standard input is a call, and gets one line of standard output as its result. The
+modules laggard_* are the files in the folder `runner`.
 """
-import sys
-
-# A student's random.py in the current folder must not replace the standard library.
-if sys.path and sys.path[0] == "":
-    del sys.path[0]
-
+import _thread
 import faulthandler
 import io
 import json
 import os
-import pickle
-import random
 import re
-import threading
+import signal
+import sys
 import time
-import traceback
 import types
 
-MAX_CPU_SECONDS = 1
+from laggard_call import CALL, Unsupported
+from laggard_library import NO_ASYNC, adapt
+from laggard_saving import Globals, attributes, pack, register_functions, unpack
+
+# The CPU time of one call, and that of loading the file with its imports.
+MAX_CALL_SECONDS = 2
+MAX_LOADING_SECONDS = 10
+# A computation inside one operator never lets the watchdog run. The system then ends the process
+# after this much more CPU time, even if laggard is gone.
+STUCK_SECONDS = 3
+# Windows has no timer for CPU time. This wall time is far beyond that at which laggard gives up.
+ORPHAN_SECONDS = 600
+HAS_CPU_TIMER = hasattr(signal, "setitimer")
 MAX_PRINTED = 2000
 MAX_TEXT = 4000
 MAX_MESSAGES = 10_000
 MAX_MEMORY = 2 << 30
-# A computation inside one operator never lets the watchdog run. The process then ends by itself
-# after this time, even if laggard is gone.
-MAX_STUCK_SECONDS = 20
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
+NO_TEXT = "-"
+STANDARD_LIBRARY = os.path.dirname(os.__file__)
 
 real_sleep = time.sleep
 cpu_time = time.process_time
+to_json = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
+from_json = json.JSONDecoder().raw_decode
 
 
 class Printed(io.TextIOBase):
-    """Keeps the beginning of what one call prints."""
+    """Keeps the beginning of what one call prints. A logger may hold on to it between calls."""
 
     def __init__(self):
         self.text = ""
@@ -69,30 +75,31 @@ class Request:
 class Node:
     """What a replica can do in the current call."""
 
-    def begin(self, call):
-        self.name = call["name"]
-        self.peers = list(call["peers"])
-        self._call = call
-        self._sent = []
-        self._replies = []
+    name = property(lambda self: CALL.fields["name"])
+    peers = property(lambda self: CALL.peers)
 
     def now(self):
-        return self._call["now"]
+        return CALL.now()
 
     def send(self, peer, message):
-        peers = self._call["peers"]
-        if peer not in peers:
+        peers = CALL.fields["peers"]
+        if peer not in peers and peer != self.name:
             raise ValueError(f"cannot send to {peer!r}, because the peers of {self.name} are {peers}")
-        if len(self._sent) == MAX_MESSAGES:
-            raise RuntimeError(f"this call has sent {MAX_MESSAGES} messages, which is far too many")
-        self._sent.append({"to": peer, "body": pack(message, "the message"), "text": describe(message)})
+        if len(CALL.sent) == MAX_MESSAGES:
+            raise Unsupported(f"this call has sent {MAX_MESSAGES} messages, which is far too many")
+        caller = sys._getframe(1)
+        line = caller.f_lineno if caller.f_globals.get("__name__") == "replica" else None
+        CALL.sent.append((peer, pack(message, "message"), line))
 
     def reply(self, request, value=None):
         if not isinstance(request, Request):
             raise TypeError("write node.reply(request) or node.reply(request, value)")
-        if request.replica != self._call["name"]:
+        if request.replica != self.name:
             raise ValueError(f"only {request.replica} can reply, because the client asked there")
-        self._replies.append({"id": request.id, "value": as_value(value)})
+        CALL.replies.append({"id": request.id, "value": as_value(value)})
+
+    def __setattr__(self, name, _value):
+        raise Unsupported(f"node.{name} cannot be set, so use self.{name}")
 
     def __reduce__(self):
         # A replica may keep the node in self. It is saved as a reference to this global.
@@ -105,32 +112,22 @@ class Node:
 NODE = Node()
 
 
-def pack(data, what):
-    try:
-        return pickle.dumps(data, 4).decode("latin-1")
-    except (pickle.PicklingError, AttributeError, TypeError) as error:
-        raise TypeError(
-            f"{what} cannot be saved ({error}). Use lists, tuples, sets, dictionaries and classes, "
-            "but no lambda, iterator or view such as items()."
-        ) from None
-
-
-def unpack(text):
-    return pickle.loads(text.encode("latin-1"))
-
-
 def printable(text):
-    """Removes addresses, which differ between runs, and characters that JSON cannot carry."""
-    return ADDRESS.sub("", text[:MAX_TEXT]).encode("utf-8", "replace").decode("utf-8")
+    """Removes addresses, which differ between runs."""
+    return ADDRESS.sub("", text[:MAX_TEXT])
 
 
 def describe(data):
-    return printable(repr(data))
+    """A faulty __repr__ is no failure, because grading asks for no texts and would not notice it."""
+    try:
+        return printable(repr(data))
+    except Exception as error:
+        return f"<__repr__ raised {type(error).__name__}>"
 
 
 def describe_state(replica):
-    fields = getattr(replica, "__dict__", {})
-    return printable("\n".join(f"self.{name} = {value!r}" for name, value in fields.items())) or "no data"
+    lines = [f"self.{name} = {describe(value)}" for name, value in attributes(replica).items()]
+    return "\n".join(lines)[:MAX_TEXT] or "no data"
 
 
 def as_value(value):
@@ -138,14 +135,18 @@ def as_value(value):
     return value if value is None or isinstance(value, str) else describe(value)
 
 
-def refuse_sleep(_seconds):
-    raise RuntimeError("a replica cannot sleep, so do the rest of the work in on_tick")
+def stack_of(frame):
+    """Returns each frame with its line, the innermost first."""
+    stack = []
+    while frame:
+        stack.append((frame, frame.f_lineno))
+        frame = frame.f_back
+    return stack
 
 
-def simulate_time():
-    time.time = time.monotonic = time.perf_counter = NODE.now
-    time.time_ns = time.monotonic_ns = time.perf_counter_ns = lambda: round(NODE.now() * 1e9)
-    time.sleep = refuse_sleep
+def set_cpu_timer(seconds):
+    if HAS_CPU_TIMER:
+        signal.setitimer(signal.ITIMER_PROF, seconds)
 
 
 def limit_memory():
@@ -195,53 +196,100 @@ def offer_modules_beside(program):
 
 
 class Runner:
-    def __init__(self, results, path, source):
+    def __init__(self, results, path, source, clock_start, has_texts):
         self.results = results
         self.path = path
         self.source = source
+        self.clock_start = clock_start
+        self.has_texts = has_texts
         self.replica_class = None
-        self.printed = Printed()
-        # The CPU time at which the current call began, or None between calls.
-        self.began = None
-        self.lock = threading.Lock()
+        self.globals = None
+        self.printed = sys.stdout = sys.stderr = Printed()
+        # The limit of the work in progress, which is a new object each time, or None between calls.
+        self.limit = None
+        self.lock = _thread.allocate_lock()
+        self.thread = _thread.get_ident()
+
+    def is_own_file(self, path):
+        is_library = path.startswith(STANDARD_LIBRARY) or "-packages" in path
+        return path == self.path or (path.startswith(os.path.dirname(self.path)) and not is_library)
+
+    def limit_cpu(self, seconds):
+        self.limit = types.SimpleNamespace(seconds=seconds, began=None)
+        set_cpu_timer(seconds + STUCK_SECONDS)
 
     def load(self):
         module = sys.modules["replica"] = types.ModuleType("replica")
         module.__file__ = self.path
         offer_modules_beside(self.path)
         # Only a process's first call runs these lines, so they must not depend on that call.
-        random.seed(0)
-        sys.stdout = sys.stderr = Printed()
-        exec(compile(self.source, self.path, "exec"), vars(module))
+        CALL.begin({"name": "", "peers": [], "now": self.clock_start, "monotonic": 1.0, "seed": 0})
+        adapt(self.is_own_file)
+        module.id = CALL.id_of
+        code = compile(self.source, self.path, "exec")
+        register_functions(code, vars(module))
+        exec(code, vars(module))
         if not hasattr(module, "Replica"):
             raise NameError("the file must define a class called Replica")
+        modules = list(sys.modules.values())
+        self.globals = Globals([own for own in modules if self.is_own_file(getattr(own, "__file__", None) or "")])
+        CALL.end_loading()
+        self.printed.text = ""
         return module.Replica
 
     def perform(self, call):
-        NODE.begin(call)
         if self.replica_class is None:
+            self.limit_cpu(MAX_LOADING_SECONDS)
             self.replica_class = self.load()
-        sys.stdout = sys.stderr = self.printed
-        random.seed(call["seed"])
+        self.limit_cpu(MAX_CALL_SECONDS)
+        CALL.begin(call)
 
         event = call["event"]
         replica = self.replica_class(NODE) if event == "start" else unpack(call["state"])
+        returned = None
         if event == "read":
-            replica.on_read(NODE, Request(call["name"], **call["request"]))
+            returned = replica.on_read(NODE, Request(call["name"], **call["request"]))
         elif event == "write":
-            replica.on_write(NODE, Request(call["name"], **call["request"]))
+            returned = replica.on_write(NODE, Request(call["name"], **call["request"]))
         elif event == "message":
-            replica.on_message(NODE, call["sender"], unpack(call["body"]))
+            returned = replica.on_message(NODE, call["sender"], unpack(call["body"]))
         elif event == "tick":
-            replica.on_tick(NODE)
+            returned = replica.on_tick(NODE)
+        if isinstance(returned, (types.CoroutineType, types.GeneratorType)):
+            # This raises the error at the first line of the method.
+            returned.throw(Unsupported(NO_ASYNC))
+        return self.result(replica, call)
 
-        result = {"state": pack(replica, "self"), "text": describe_state(replica)}
+    def result(self, replica, call):
         # shows() runs after every call, so its output would hide all other output.
-        sys.stdout = sys.stderr = Printed()
+        printed, sent, replies = self.printed.text, CALL.sent, CALL.replies
+        CALL.sent, CALL.replies = [], []
+        result = {"state": pack(replica, "self"), "text": NO_TEXT}
         result["shows"] = {key: as_value(replica.shows(key)) for key in call["keys"]}
-        result["send"] = NODE._sent
-        result["reply"] = NODE._replies
+        shared = self.globals.changed()
+        if shared:
+            raise Unsupported(f"it changed {shared}, which all replicas would share. Create it in __init__, in self.")
+
+        # If the repetition of a start or a write differs, the texts tell in which attribute.
+        if self.has_texts or call["event"] in ("start", "write"):
+            result["text"] = describe_state(unpack(result["state"]))
+        if sent:
+            result["send"] = self.messages(sent)
+        if replies:
+            result["reply"] = replies
+        result["reusable"] = CALL.is_reusable
+        self.printed.text = printed
         return result
+
+    def messages(self, sent):
+        messages = []
+        for peer, body, line in sent:
+            if messages and messages[-1]["body"] == body and messages[-1]["line"] == line:
+                messages[-1]["also_to"].append(peer)
+            else:
+                text = describe(unpack(body)) if self.has_texts else NO_TEXT
+                messages.append({"to": peer, "also_to": [], "body": body, "text": text, "line": line})
+        return messages
 
     def location(self, line, function):
         lines = self.source.split("\n")
@@ -253,30 +301,37 @@ class Runner:
         return self.location(own[-1].lineno, own[-1].name) if own else None
 
     def failure(self, error):
+        import traceback
+
         if isinstance(error, SyntaxError) and error.filename == self.path:
             at = self.location(error.lineno or 1, "")
             return {"error": {"text": f"{type(error).__name__}: {error.msg}", "at": at}}
         if isinstance(error, SystemExit):
             text = "the code has called exit()"
+        elif isinstance(error, Unsupported):
+            text = str(error)
         else:
             text = printable(f"{type(error).__name__}: {error}").rstrip(": ")
-        return {"error": {"text": text, "at": self.innermost_own(traceback.extract_tb(error.__traceback__))}}
+        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if self.is_own_file(frame.filename)]
+        if frames and frames[-1].filename != self.path:
+            text += f" ({os.path.basename(frames[-1].filename)}:{frames[-1].lineno})"
+        return {"error": {"text": text, "at": self.innermost_own(frames)}}
 
     def answer(self, result):
-        result["printed"] = printable(self.printed.text)
-        self.results.write(json.dumps(result) + "\n")
+        self.results.write(to_json(result).encode("utf-8", "replace") + b"\n")
         self.results.flush()
 
     def serve(self, calls):
         for line in calls:
-            self.printed = Printed()
-            self.began = cpu_time()
+            self.printed.text = ""
             try:
-                result = self.perform(json.loads(line))
+                result = self.perform(from_json(line.decode())[0])
             except BaseException as error:
                 result = self.failure(error)
+            if self.printed.text:
+                result["printed"] = printable(self.printed.text)
             with self.lock:
-                self.began = None
+                self.limit = None
                 self.answer(result)
 
     def looping_line(self):
@@ -287,8 +342,7 @@ class Runner:
         """
         stacks = []
         for _ in range(20):
-            frame = sys._current_frames()[threading.main_thread().ident]
-            stack = [(frame, frame.f_lineno) for frame, _ in traceback.walk_stack(frame)]
+            stack = stack_of(sys._current_frames()[self.thread])
             stacks.append([(frame, line) for frame, line in stack if frame.f_code.co_filename == self.path])
             real_sleep(0.001)
         for frame, line in stacks[0]:
@@ -309,32 +363,36 @@ class Runner:
     def watch(self):
         nowhere = open(os.devnull, "w")
         while True:
-            faulthandler.dump_traceback_later(MAX_STUCK_SECONDS, file=nowhere, exit=True)
+            if not HAS_CPU_TIMER:
+                faulthandler.dump_traceback_later(ORPHAN_SECONDS, file=nowhere, exit=True)
             real_sleep(0.25)
             with self.lock:
-                if self.began is not None and cpu_time() - self.began > MAX_CPU_SECONDS:
+                limit = self.limit
+                if limit is None:
+                    # This thread's own work must not use up the timer while the screen is paused.
+                    set_cpu_timer(MAX_LOADING_SECONDS + STUCK_SECONDS)
+                elif limit.began is None:
+                    limit.began = cpu_time()
+                elif cpu_time() - limit.began > limit.seconds:
                     text = "the call did not end. Each call must return, and on_tick can do the rest."
-                    # How much the loop has printed depends on the machine's speed.
-                    self.printed = Printed()
+                    # What the loop has printed is left out, because it depends on the machine's speed.
                     self.answer({"error": {"text": text, "at": self.looping_line()}})
                     os._exit(1)
 
 
-def main():
-    calls = os.fdopen(os.dup(0), encoding="utf-8")
-    results = os.fdopen(os.dup(1), "w", encoding="utf-8")
+def main(**program):
+    calls = os.fdopen(os.dup(0), "rb", 1 << 16)
+    results = os.fdopen(os.dup(1), "wb")
     # The code and its child processes must not read calls or write results.
     nowhere = os.open(os.devnull, os.O_RDWR)
     os.dup2(nowhere, 0)
     os.dup2(nowhere, 1)
 
-    runner = Runner(results, **json.loads(calls.readline()))
-    threading.Thread(target=runner.watch, daemon=True).start()
-    simulate_time()
+    runner = Runner(results, **program)
+    _thread.start_new_thread(runner.watch, ())
     limit_memory()
+    # Until this line, none of the program has run, so only the machine can be at fault.
+    runner.answer({})
     runner.serve(calls)
-    # Threads that the code has started must not keep the process alive.
+    # Nothing that the code has left behind may keep the process alive.
     os._exit(0)
-
-
-main()

@@ -6,7 +6,7 @@ use std::{
     process::{Child, ChildStderr, ChildStdin, ChildStdout, ExitStatus, Stdio},
     sync::{
         Arc, Mutex, MutexGuard, PoisonError, Weak,
-        atomic::{AtomicBool, AtomicU64, Ordering},
+        atomic::{AtomicU64, Ordering},
     },
     thread,
     time::Duration,
@@ -15,10 +15,16 @@ use std::{
 use laggard_sim::protocol::program::CallResult;
 use thiserror::Error;
 
-use crate::launcher::Launcher;
+use crate::{
+    launcher::Launcher,
+    system::{Ending, cpu_time_of_group, is_fault_of_file},
+};
 
-/// How long a call may take. The Python runner ends a loop much sooner, and names its line.
-const MAX_CALL_SECONDS: u64 = 10;
+/// The CPU time of one call, which may include the start of a virtual machine. The Python runner
+/// ends a loop much sooner, and names its line.
+const MAX_CPU_TIME: Duration = Duration::from_secs(20);
+/// How long laggard waits for a result. Reaching this limit says nothing about the program.
+const MAX_WALL_SECONDS: u64 = 60;
 /// The longest result, in bytes.
 const MAX_LINE_BYTES: u64 = 16_000_000;
 /// How much of the end of standard error is kept, in bytes.
@@ -47,11 +53,17 @@ pub(crate) enum WorkerError {
     #[error(
         "it cannot be started: {0}. A program must be an executable file, unless its name ends in .py."
     )]
-    NotStarted(io::Error),
+    NotExecutable(io::Error),
+    #[error("this machine could not start its process: {0}")]
+    NotStarted(String),
+    #[error("the call did not end. Each call must return, and on_tick can do the rest.")]
+    Endless,
     #[error(
-        "the call did not return within {MAX_CALL_SECONDS} s. Each call must return immediately."
+        "no result came within {MAX_WALL_SECONDS} s. The machine is too busy, or the call waits for something."
     )]
     TimedOut,
+    #[error("its process was killed, perhaps because the machine has too little memory")]
+    Killed,
     #[error("its process has ended ({status}){complaint}")]
     Died { status: String, complaint: String },
     #[error("the result of one call is larger than 16 MB")]
@@ -60,14 +72,27 @@ pub(crate) enum WorkerError {
     NotAResult(serde_json::Error),
 }
 
+impl WorkerError {
+    pub(crate) fn into_result(self) -> CallResult {
+        match self {
+            Self::NotStarted(_) | Self::TimedOut | Self::Killed => {
+                CallResult::inconclusive(self.to_string())
+            }
+            Self::NotExecutable(_)
+            | Self::Endless
+            | Self::Died { .. }
+            | Self::TooLong
+            | Self::NotAResult(_) => CallResult::failed(self.to_string()),
+        }
+    }
+}
+
 /// A running process. Dropping it ends the process.
 #[derive(Debug)]
 pub(crate) struct Worker {
     calls: ChildStdin,
     results: BufReader<ChildStdout>,
     shared: Arc<Shared>,
-    /// What the process must still read before its first call.
-    greeting: String,
     /// The thread that reads standard error.
     listener: thread::JoinHandle<()>,
 }
@@ -79,7 +104,8 @@ struct Shared {
     child: Mutex<Option<Child>>,
     /// Counts the beginnings and the ends of calls, so it is odd during a call.
     progress: AtomicU64,
-    has_timed_out: AtomicBool,
+    /// The limit because of which the process was ended.
+    reached_limit: Mutex<Option<WorkerError>>,
     /// The end of what the process has written to standard error.
     complaint: Mutex<Vec<u8>>,
 }
@@ -93,7 +119,13 @@ impl Worker {
             .stderr(Stdio::piped());
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let mut child = command.spawn().map_err(WorkerError::NotStarted)?;
+        let mut child = command.spawn().map_err(|error| match launcher {
+            Launcher::Executable(_) if is_fault_of_file(&error) => {
+                WorkerError::NotExecutable(error)
+            }
+            _ => WorkerError::NotStarted(error.to_string()),
+        })?;
+        let group = child.id();
 
         let calls = child.stdin.take().expect("standard input is a pipe");
         let results = child.stdout.take().expect("standard output is a pipe");
@@ -101,7 +133,7 @@ impl Worker {
         let shared = Arc::new(Shared {
             child: Mutex::new(Some(child)),
             progress: AtomicU64::new(0),
-            has_timed_out: AtomicBool::new(false),
+            reached_limit: Mutex::default(),
             complaint: Mutex::default(),
         });
         register_process(&shared);
@@ -109,16 +141,21 @@ impl Worker {
         let heard = Arc::downgrade(&shared);
         let spawn = thread::Builder::new;
         let listener = spawn()
-            .spawn(move || watch(&watched))
+            .spawn(move || watch(&watched, group))
             .and_then(|_| spawn().spawn(move || listen(complaints, &heard)))
-            .map_err(WorkerError::NotStarted)?;
-        Ok(Self {
+            .map_err(|error| WorkerError::NotStarted(error.to_string()))?;
+        let mut worker = Self {
             calls,
             results: BufReader::new(results),
             shared,
-            greeting: launcher.greeting().to_owned(),
             listener,
-        })
+        };
+        if let Some(greeting) = launcher.greeting()
+            && let Err(error) = worker.call(greeting.as_bytes())
+        {
+            return Err(WorkerError::NotStarted(error.to_string()));
+        }
+        Ok(worker)
     }
 
     /// Sends one line, which ends in a line break, and returns its result.
@@ -131,14 +168,11 @@ impl Worker {
                 serde_json::from_slice(&answer).map_err(WorkerError::NotAResult)
             }
             Ok(answer) if answer.len() as u64 == MAX_LINE_BYTES => Err(WorkerError::TooLong),
-            _ if self.shared.has_timed_out.load(Ordering::Relaxed) => Err(WorkerError::TimedOut),
             _ => Err(self.death()),
         }
     }
 
     fn exchange(&mut self, line: &[u8]) -> io::Result<Vec<u8>> {
-        self.calls
-            .write_all(std::mem::take(&mut self.greeting).as_bytes())?;
         self.calls.write_all(line)?;
         let mut answer = Vec::new();
         let mut results = self.results.by_ref().take(MAX_LINE_BYTES);
@@ -148,6 +182,9 @@ impl Worker {
 
     /// Describes the end of a process that has closed its pipes.
     fn death(&self) -> WorkerError {
+        if let Some(limit) = lock(&self.shared.reached_limit).take() {
+            return limit;
+        }
         // Standard error closes a moment after standard output, unless a grandchild holds it.
         for _ in 0..100 {
             if self.listener.is_finished() {
@@ -155,11 +192,18 @@ impl Worker {
             }
             thread::sleep(Duration::from_millis(10));
         }
-        let status = self.shared.end_process();
+        let Some(status) = self.shared.end_process() else {
+            return WorkerError::Killed;
+        };
+        match Ending::from(status) {
+            Ending::CpuTimer => return WorkerError::Endless,
+            Ending::Killed => return WorkerError::Killed,
+            Ending::Itself => {}
+        }
         let complaint = String::from_utf8_lossy(&lock(&self.shared.complaint)).into_owned();
         let last_line = complaint.lines().rfind(|line| !line.trim().is_empty());
         WorkerError::Died {
-            status: status.map_or_else(|| "status unknown".into(), status_text),
+            status: status_text(status),
             complaint: last_line.map_or_else(String::new, |line| format!(": {}", line.trim())),
         }
     }
@@ -202,9 +246,10 @@ impl Drop for Worker {
 }
 
 /// Ends the process if one call lasts too long. Returns once the worker is gone.
-fn watch(shared: &Weak<Shared>) {
+fn watch(shared: &Weak<Shared>, group: u32) {
     let mut last_progress = 0;
     let mut seconds = 0;
+    let mut earlier_cpu_time = Duration::ZERO;
     loop {
         thread::sleep(Duration::from_secs(1));
         let Some(shared) = shared.upgrade() else {
@@ -214,10 +259,23 @@ fn watch(shared: &Weak<Shared>) {
         let is_same_call = progress == last_progress && progress % 2 == 1;
         seconds = if is_same_call { seconds + 1 } else { 0 };
         last_progress = progress;
-        if seconds == MAX_CALL_SECONDS {
-            shared.has_timed_out.store(true, Ordering::Relaxed);
-            shared.end_process();
+        if seconds == 0 {
+            continue;
         }
+
+        let cpu_time = cpu_time_of_group(group);
+        if seconds == 1 || earlier_cpu_time.is_zero() {
+            earlier_cpu_time = cpu_time;
+        }
+        let limit = if cpu_time > earlier_cpu_time + MAX_CPU_TIME {
+            WorkerError::Endless
+        } else if seconds == MAX_WALL_SECONDS {
+            WorkerError::TimedOut
+        } else {
+            continue;
+        };
+        *lock(&shared.reached_limit) = Some(limit);
+        shared.end_process();
     }
 }
 

@@ -69,6 +69,8 @@ pub struct Scenario {
     pub replicas: Vec<ReplicaSpec>,
     /// The replication settings at the start.
     pub settings: ClusterSettings,
+    /// True if the preset gives the N of a leaderless cluster, instead of taking the default.
+    pub has_explicit_copies: bool,
     /// The links at the start.
     pub network: Network,
     /// The clients at the start, indexed by [`ClientId`].
@@ -370,6 +372,7 @@ impl Scenario {
             stage: None,
             phones: PhoneAccess::default(),
             has_captions: true,
+            has_explicit_copies: false,
             seed: Seed(42),
             focus: KeyId(0),
             replicas: (0..count).map(replica).collect(),

@@ -124,11 +124,13 @@ impl Gossip {
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
-        reason = "the clocks of tests are near zero"
+        reason = "the clocks of tests are near their start"
     )]
     fn next_rank(self, call: &ProgramCall<'_>, highest: u64) -> u64 {
         match self.ranking {
-            Ranking::Timestamps => (call.now * 1e9).round() as u64,
+            Ranking::Timestamps => {
+                ((call.now - ProgramCall::CLOCK_START) * 1e6).round() as u64 * 1_000
+            }
             Ranking::Counters => highest + 1,
         }
     }
@@ -178,7 +180,7 @@ impl Program for Gossip {
             let message = |peer: &&str| OutgoingMessage {
                 to: (*peer).to_owned(),
                 body: outgoing.text(),
-                text: String::new(),
+                ..OutgoingMessage::default()
             };
             result.send = call.peers.iter().map(message).collect();
         }
@@ -227,6 +229,7 @@ impl Program for Faulty {
             error: Some(CallError {
                 text: "KeyError: 'x'".into(),
                 at: Some(at),
+                ..CallError::default()
             }),
             ..CallResult::default()
         }

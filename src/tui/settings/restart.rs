@@ -254,6 +254,11 @@ impl Restart {
             set_failover(&mut yaml, new.failover, first);
         }
         self.write_rules(&mut yaml, new.replication, snapshot)?;
+        // A program decides who keeps a key, so an N that suited the old cluster must not limit it.
+        let names_copies = !yaml["cluster"]["replication"]["leaderless"]["n"].is_null();
+        if names_copies && snapshot.scenario.settings.program().is_some() {
+            remove(&mut yaml["cluster"]["replication"]["leaderless"], "n");
+        }
         let text = serde_yaml::to_string(&yaml)?;
         let scenario = laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
             let first_problem = errors.list()[0].message.clone();

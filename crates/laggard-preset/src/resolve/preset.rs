@@ -184,6 +184,8 @@ impl PresetResolver<'_> {
         self.declare_new_keys(preset);
         let script = self.script(&preset.script, &replicas, &top.key("script"));
         let expect = self.expectations(preset, &top.key("expect"));
+        let replication = preset.cluster.replication.as_ref();
+        let leaderless = replication.and_then(|replication| replication.leaderless.as_ref());
         Scenario {
             title: preset.title.clone(),
             text: self.report.document.source().text.as_str().into(),
@@ -196,6 +198,7 @@ impl PresetResolver<'_> {
             stage,
             phones: preset.phones.unwrap_or_default(),
             has_captions: preset.captions.unwrap_or(true),
+            has_explicit_copies: leaderless.is_some_and(|leaderless| leaderless.n.is_some()),
             seed: Seed(preset.seed.unwrap_or(0)),
             focus: KeyId::at(focus),
             replicas,

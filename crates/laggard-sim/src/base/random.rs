@@ -72,6 +72,12 @@ pub enum RandomPurpose {
     PageBoundary,
     /// The seed that a user's program gets with a call.
     ProgramCall = 200,
+    /// The numbers by which a program knows writes.
+    ProgramMark,
+    /// The numbers by which a program knows requests.
+    ProgramRequest,
+    /// The first reading of a program's monotonic clock.
+    ProgramUptime,
     /// The trial runs of a prediction. The run itself never uses this stream.
     Prediction = 80,
     /// The delay of a message of the cache.

@@ -29,8 +29,8 @@ pub enum ConflictResolution {
     /// and its replicas follow that order.
     #[serde(skip)]
     LogOrder,
-    /// A user's program keeps one value by a rule that is unknown. Only ancestry and real time then
-    /// order two writes.
+    /// A user's program keeps one value by a rule that is unknown. Only real time then orders two
+    /// writes.
     #[serde(skip)]
     Opaque,
 }

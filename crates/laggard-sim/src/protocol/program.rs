@@ -9,11 +9,12 @@
 //! is therefore complete, and one program serves all replicas and all branches of a run.
 //!
 //! The program handles only values, and the replica makes the versions. Each written value carries
-//! the id of its write as a *mark*, as in `green~7~`. The marks in a state or a message tell which
-//! writes it holds, whatever its format.
+//! a *mark* that stands for its write, as in `green~2750418~`. The marks in a state or a message tell
+//! which writes it holds, whatever its format.
 //!
 //! ```text
 //! call        what the program gets and returns
+//! clock       the time that the program gets
 //! failure     the ways in which a program can fail
 //! refusal     what does not apply to programs
 //! marks       adds marks to values, and finds them in texts
@@ -26,6 +27,7 @@
 //! ```
 
 mod call;
+mod clock;
 mod failure;
 mod handlers;
 mod marks;

@@ -135,8 +135,8 @@ fn grade_all<'a>(
     let runs = tasks.iter().map(|(_, stage)| stage.runs.len() as u64);
     let progress = progress_line(0, runs.sum());
     let results = threads::map(&tasks, thread_count(args.threads.value), |(file, stage)| {
-        let grade =
-            ChildProgram::load(&file.path).map(|program| stage.grade(program, MAX_STAGE_TIME));
+        let grade = ChildProgram::load(&file.path)
+            .map(|program| stage.grade(program.without_texts(), MAX_STAGE_TIME));
         progress.inc(stage.runs.len() as u64);
         grade
     });

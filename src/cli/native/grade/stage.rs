@@ -236,6 +236,31 @@ impl<P> SupervisedProgram<P> {
             obstacle: OnceLock::new(),
         }
     }
+
+    fn supervise<const N: usize>(
+        &self,
+        calls: impl FnOnce() -> [CallResult; N],
+    ) -> [CallResult; N] {
+        let results = if self.started.elapsed() < self.limit {
+            calls()
+        } else {
+            let minutes = self.limit.as_secs() / 60;
+            let problem = format!("the stage was stopped after {minutes} minutes");
+            std::array::from_fn(|_| CallResult::inconclusive(&problem))
+        };
+        for error in results.iter().filter_map(|result| result.error.as_ref()) {
+            let advice = if error.is_inconclusive {
+                ADVICE_ON_TIME
+            } else if error.text.starts_with("ModuleNotFoundError") {
+                ADVICE_ON_MODULE
+            } else {
+                continue;
+            };
+            self.obstacle
+                .get_or_init(|| with_advice(&error.text, advice));
+        }
+        results
+    }
 }
 
 impl<P: Program> Program for SupervisedProgram<P> {
@@ -244,21 +269,12 @@ impl<P: Program> Program for SupervisedProgram<P> {
     }
 
     fn call(&self, call: &ProgramCall<'_>) -> CallResult {
-        if self.started.elapsed() >= self.limit {
-            let minutes = self.limit.as_secs() / 60;
-            let problem = format!("the stage was stopped after {minutes} minutes");
-            self.obstacle
-                .get_or_init(|| with_advice(&problem, ADVICE_ON_TIME));
-            return CallResult::failed(problem);
-        }
-        let result = self.program.call(call);
-        if let Some(error) = &result.error
-            && error.text.starts_with("ModuleNotFoundError")
-        {
-            self.obstacle
-                .get_or_init(|| with_advice(&error.text, ADVICE_ON_MODULE));
-        }
+        let [result] = self.supervise(|| [self.program.call(call)]);
         result
+    }
+
+    fn call_twice(&self, call: &ProgramCall<'_>) -> [CallResult; 2] {
+        self.supervise(|| self.program.call_twice(call))
     }
 }
 

@@ -1,7 +1,13 @@
 //! A user's program is judged like a built-in protocol, is never accused without cause, and can be
 //! rewound. The programs here run inside the test's process.
 
-use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
+mod registers;
+
+use std::{
+    collections::BTreeSet,
+    fmt::Write as _,
+    sync::{Arc, Mutex},
+};
 
 use laggard_explain::{
     cause::{Cause, Effort},
@@ -11,9 +17,11 @@ use laggard_run::{CommandSource, Timeline, check::AnomalyKind};
 use laggard_sim::{
     ClientId, EventKind, KeyId, RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
     SimTime,
-    action::Command,
+    action::{Command, SessionGuarantee},
     data::Value,
-    protocol::program::{CallEvent, CallResult, NotForPrograms, OutgoingMessage, Program},
+    protocol::program::{
+        CallEvent, CallResult, FailureCause, NotForPrograms, OutgoingMessage, Program, ProgramCall,
+    },
     scenario::Scenario,
 };
 use laggard_testkit::{
@@ -281,6 +289,7 @@ fn failure_of(program: impl Program + 'static) -> String {
 fn message_to(peer: &str) -> OutgoingMessage {
     OutgoingMessage {
         to: peer.into(),
+        line: Some(7),
         ..OutgoingMessage::default()
     }
 }
@@ -290,13 +299,15 @@ fn each_kind_of_failure_is_named_and_ends_the_run() {
     let programs = [
         Tampered(|call, result| result.send = vec![message_to(call.peers[0]); 101]),
         Tampered(|call, result| result.send = vec![message_to(call.peers[0]); 3]),
+        Tampered(|_, result| result.send.push(message_to("nobody"))),
         Tampered(|call, result| result.send.push(message_to(call.name))),
-        Tampered(|_, result| result.state.push_str(&"\n".repeat(64_001))),
+        Tampered(|_, result| result.state.push_str(&"\n".repeat(256_001))),
         Tampered(|_, result| result.state.clear()),
         Tampered(|_, result| drop(result.shows.insert("x".into(), Some("blue".into())))),
         Tampered(|call, result| {
             if let CallEvent::Read { .. } = call.event {
-                result.reply[0].value = Some("red~0~".into());
+                let value = &mut result.reply[0].value;
+                *value = value.as_ref().map(|value| value.replace("green", "red"));
             }
         }),
         Tampered(|call, result| {
@@ -328,6 +339,130 @@ fn a_program_that_never_stops_changing_is_given_up_after_forty_seconds() {
 }
 
 #[test]
+fn a_stale_read_reveals_that_a_card_shows_writes_out_of_order() {
+    let text = "title: The first write is dropped
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - isolate: b
+  - write: {by: ann, key: x, value: green}
+  - {heal: all, after: 5s}
+  - write: {by: ann, key: y, value: red}
+  - {read: {by: ben, key: x}, after: 5s}";
+    let run = play_with(text, gossip(Ranking::Timestamps, Sending::Once));
+    let kinds: Vec<_> = run
+        .ledger()
+        .anomalies()
+        .iter()
+        .map(|anomaly| anomaly.kind)
+        .collect();
+    assert_eq!(
+        kinds,
+        [
+            AnomalyKind::Broken(SessionGuarantee::MonotonicWrites),
+            AnomalyKind::StaleRead
+        ]
+    );
+}
+
+#[test]
+fn endless_answers_to_answers_use_up_the_calls_of_a_run() {
+    let echo = Tampered(|call, result| result.send = vec![message_to(call.peers[0])]);
+    let text =
+        "{title: Fast, cluster: {replicas: 2}, network: {latency: 1ms}, script: [{pause: 1min}]}";
+    let run = play_with(text, echo);
+    let failure = run.simulation().program_failure().expect("a failure");
+    assert!(
+        matches!(failure.cause, FailureCause::TooMuchWork { at: Some(_) }),
+        "{failure}"
+    );
+}
+
+/// A correct program whose machine fails at one call.
+#[derive(Debug)]
+struct Interrupted {
+    calls_left: Mutex<i64>,
+}
+
+impl Program for Interrupted {
+    fn name(&self) -> &'static str {
+        "replica.py"
+    }
+
+    fn call(&self, call: &ProgramCall<'_>) -> CallResult {
+        let mut calls_left = self.calls_left.lock().expect("a lock");
+        *calls_left -= 1;
+        if *calls_left == 0 {
+            return CallResult::inconclusive("killed");
+        }
+        Gossip::default().call(call)
+    }
+}
+
+#[test]
+fn a_failure_of_the_machine_is_inconclusive_at_any_call() {
+    for calls in 1..30 {
+        let calls_left = Mutex::new(calls);
+        let run = play_with(ONE_WRITE, Interrupted { calls_left });
+        let failure = run.simulation().program_failure().expect("a failure");
+        assert!(failure.is_inconclusive(), "call {calls}: {failure}");
+    }
+}
+
+#[test]
+fn only_the_clock_reveals_the_order_of_the_writes_of_one_instant() {
+    let printing = Tampered(|call, result| {
+        if let CallEvent::Write { request } = &call.event {
+            let value = request.value.as_deref().expect("a value");
+            let mark = value.split('~').nth(1).expect("a mark");
+            result.printed = format!("{} {mark} {}", call.now, request.id);
+        }
+    });
+    let script = ["{write: {key: x, value: green}}"; 30].join(", ");
+    for seed in seeds(runs(3, 100)) {
+        let cluster = "{replicas: [{name: a, clock: {skew: -24h}}]}";
+        let run = play_with(
+            &format!("{{title: Writes, seed: {seed}, cluster: {cluster}, script: [{script}]}}"),
+            printing,
+        );
+        let mut columns: [Vec<f64>; 3] = Default::default();
+        for fact in run.fact_log().facts() {
+            if let EventKind::ProgramPrinted { text, .. } = &fact.kind {
+                for (column, number) in columns.iter_mut().zip(text.split(' ')) {
+                    column.push(number.parse().expect("a number"));
+                }
+            }
+        }
+        let [times, marks, ids] = columns;
+        assert!(times[0] > 0.0 && times[0] + 1e-9 > times[0], "{times:?}");
+        assert!(
+            times.is_sorted_by(|earlier, later| earlier + 1e-6 < *later),
+            "{times:?}"
+        );
+        for numbers in [marks, ids] {
+            assert!(
+                !numbers.is_sorted() && !numbers.iter().rev().is_sorted(),
+                "{numbers:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn old_values_that_every_replica_keeps_cause_no_calls_after_the_script() {
+    let hoarding = Tampered(|call, result| {
+        assert!(call.now <= ProgramCall::CLOCK_START + 10.0, "{call:?}");
+        // A line of one word is no entry of the table.
+        let values: BTreeSet<&str> = call.state.split_whitespace().collect();
+        for value in values {
+            result.state = format!("{}\n{value}", result.state);
+        }
+    });
+    let text = "title: Two writes
+script: [{write: {key: x, value: green}}, {pause: 5s}, {write: {key: x, value: red}}, {pause: 5s}]";
+    assert!(play_with(text, hoarding).simulation().settled());
+}
+
+#[test]
 fn what_does_not_apply_to_a_program_is_refused_with_its_reason() {
     use NotForPrograms::{
         Cache, Copies, Deletes, Guarantees, InitialData, Levels, Members, MergedValues, Orders,
@@ -339,6 +474,10 @@ fn what_does_not_apply_to_a_program_is_refused_with_its_reason() {
         ("data: {x: {counter: 1}}", MergedValues),
         ("cache: {}", Cache),
         ("cluster: {replication: {leaderless: {n: 2}}}", Copies),
+        (
+            "cluster: {replicas: 5, replication: {leaderless: {n: 3}}}",
+            Copies,
+        ),
         ("cluster: {replication: {leaderless: {read: all}}}", Levels),
         (
             "clients: [{name: s, guarantees: [monotonic_reads]}]",

@@ -89,11 +89,14 @@ impl KeyHistory {
             oldest_held.is_some_and(|oldest| oldest <= write)
                 && states().any(|state| state.contains_id(write))
         };
+        // A program may yet show or return any write that it keeps.
+        let is_opaque = self.conflicts.is_opaque();
         let is_expendable = |record: &WriteRecord| {
             record.missing == 0
                 && record.reply != WriteReply::Awaited
                 && record.loss != LossStatus::Suspected
                 && !is_held(record.id)
+                && !(is_opaque && simulation.may_still_spread(&record.version))
         };
 
         let mut quotas = self.quotas(limit, is_expendable);
@@ -156,7 +159,8 @@ impl KeyHistory {
         let Some(acked) = record.acknowledged_at() else {
             return;
         };
-        let is_replaced = record.superseded || self.is_crdt || record.is_purged();
+        let has_given_way = self.conflicts.is_opaque() && record.loss != LossStatus::Reported;
+        let is_replaced = record.superseded || has_given_way || self.is_crdt || record.is_purged();
         let is_reported_lost =
             record.loss == LossStatus::Reported && (record.missing > 0 || record.is_purged());
         if !is_replaced || is_reported_lost {

@@ -9,6 +9,9 @@
 //! replica shows a write but lacks another write that must come before it, even if no client reads
 //! there. The same rule applies to a replica that has lost its disk, and to a replica that gets a
 //! key because N has grown.
+//!
+//! A program may ask other replicas before it answers, so its cards need not be what clients see.
+//! They are judged only when a stale read has returned the value of one.
 
 use std::sync::Arc;
 
@@ -294,7 +297,7 @@ impl Ledger {
         let is_newer = |operation: &RecentOperation, later: &WriteRecord| match operation.kind {
             _ if later.op == found.op => false,
             _ if later.replaces(found) => true,
-            PastKind::Read => later.version.covers(&found.version),
+            PastKind::Read => history.is_built_on(&later.version, &found.version),
             PastKind::Written => {
                 let follows_own = found.writer() == Some(request.client) && later.follows(found);
                 follows_own || had_read(operation.asked_step)
@@ -386,6 +389,9 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
+        if self.keys[key.index()].conflicts.is_opaque() {
+            return;
+        }
         for shown in held.versions() {
             let history = &self.keys[key.index()];
             let Some(record) = history
@@ -400,6 +406,32 @@ impl Ledger {
                 || record.reflected(node).is_none_or(|since| since == at.time)
                 || history.conflicts.keeps_revisions();
             if is_new && let Some(client) = record.writer() {
+                self.judge_pasts(client, record.unbroken_pasts, node, shown, at, simulation);
+            }
+        }
+    }
+
+    /// Works like [`Self::judge_order`] for all that a program shows where a stale read `found` this.
+    pub(super) fn judge_order_of_program(
+        &mut self,
+        read: &OperationRequest,
+        found: &KeyState,
+        at: RunPosition,
+        simulation: &Simulation,
+    ) {
+        let node = read.source;
+        if !self.keys[read.key.index()].conflicts.is_opaque()
+            || simulation.held(node, read.key).digest() != found.digest()
+        {
+            return;
+        }
+        for shown in simulation
+            .key_ids()
+            .flat_map(|key| simulation.held(node, key).versions())
+        {
+            if let Some(record) = self.record(shown.key, shown.id)
+                && let Some(client) = record.writer()
+            {
                 self.judge_pasts(client, record.unbroken_pasts, node, shown, at, simulation);
             }
         }
@@ -460,6 +492,9 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) {
+        if self.keys[request.key.index()].conflicts.is_opaque() {
+            return;
+        }
         for shown in found.versions() {
             let record = self.keys[request.key.index()].record(shown.id);
             let Some(write) = record.and_then(|record| record.request) else {

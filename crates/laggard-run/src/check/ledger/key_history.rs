@@ -372,7 +372,20 @@ impl KeyHistory {
             .and_then(|record| record.dropped_for)
             .is_some_and(|dropped| dropped.order == CausalOrder::Before);
         let mut shown = held.versions().iter();
-        shown.any(|shown| has_lost_to_ancestor || !version.covers(shown))
+        shown.any(|shown| has_lost_to_ancestor || !self.is_built_on(version, shown))
+    }
+
+    /// True if `later` was made on top of `earlier`. A program may commit overlapping writes in any
+    /// order, whatever its cards showed, so real time must then agree.
+    pub(super) fn is_built_on(&self, later: &Version, earlier: &Version) -> bool {
+        if !later.covers(earlier) {
+            return false;
+        }
+        if !self.conflicts.is_opaque() {
+            return true;
+        }
+        let records = self.record(later.id).zip(self.record(earlier.id));
+        records.is_some_and(|(later, earlier)| later.follows(earlier))
     }
 
     pub(super) fn acknowledge(&mut self, write: WriteId, time: SimTime) {

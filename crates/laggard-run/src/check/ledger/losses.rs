@@ -63,6 +63,20 @@ impl KeyHistory {
             && !self.was_never_undone(record, simulation)
     }
 
+    /// True if a program no longer shows the write, but keeps one that may come after it. A program
+    /// can order two writes without passing their values around, so ancestry cannot tell.
+    pub(super) fn has_given_way(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        let is_successor = |other: &WriteRecord| {
+            other.id != record.id
+                && !record.follows(other)
+                && self.is_kept(&other.version, simulation)
+        };
+        self.conflicts.is_opaque()
+            && record.loss != LossStatus::Reported
+            && !self.is_held(&record.version, simulation)
+            && self.writes.iter().rev().any(is_successor)
+    }
+
     /// True for a finished delete that was never reported as lost. A delete whose value has come
     /// back stays lost when a later write replaces that value.
     fn was_never_undone(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
@@ -117,6 +131,7 @@ impl KeyHistory {
             record.acknowledgement.is_some()
                 && self.must_be_kept(record, simulation)
                 && !self.is_kept(&record.version, simulation)
+                && !self.has_given_way(record, simulation)
         })
     }
 
@@ -207,7 +222,9 @@ impl KeyHistory {
         let is_held = || self.is_held(version, simulation);
         if 2 * showing > self.owners.len() {
             WriteOutcome::Visible
-        } else if self.counts_as_superseded(record, simulation) {
+        } else if self.counts_as_superseded(record, simulation)
+            || self.has_given_way(record, simulation)
+        {
             WriteOutcome::Superseded
         } else if showing > 0 && is_spreading(version) {
             WriteOutcome::Visible

@@ -453,6 +453,7 @@ impl Ledger {
                     )
                 })
             };
+            self.judge_order_of_program(request, found, at, simulation);
             let detail = AnomalyDetail::StaleRead {
                 asked,
                 contact: self.read_contact(request),

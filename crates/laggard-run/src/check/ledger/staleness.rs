@@ -136,6 +136,10 @@ impl KeyHistory {
         if other.is_some_and(|other| other.op == record.op) {
             return false;
         }
+        // A program may commit a write at any time until it acknowledges it, even after a timeout.
+        if self.conflicts.is_opaque() {
+            return other.is_some_and(|other| record.follows(other));
+        }
         if record.version.covers(shown) || self.is_initial(shown.id) {
             return true;
         }
@@ -152,9 +156,7 @@ impl KeyHistory {
     /// True if the replicas will not give up `version` for the concurrent version `shown`.
     fn wins_conflict(&self, version: &Version, shown: &Version) -> bool {
         // A log has no conflicts, because the later of two writes was made on top of the other.
-        !self.conflicts.uses_log_order()
-            && !self.conflicts.is_opaque()
-            && !self.conflicts.prefers(shown, version)
+        !self.conflicts.uses_log_order() && !self.conflicts.prefers(shown, version)
     }
 
     /// True if a copy of the write exists. A finished delete lives on in the replicas that have no

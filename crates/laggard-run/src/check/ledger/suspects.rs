@@ -173,7 +173,13 @@ impl Ledger {
             let Some(index) = history.index_of(write) else {
                 return false;
             };
-            let status = history.loss_status(&history.writes[index], simulation);
+            let mut status = history.loss_status(&history.writes[index], simulation);
+            if status == LossStatus::Reported
+                && history.has_given_way(&history.writes[index], simulation)
+            {
+                history.writes[index].superseded = true;
+                status = LossStatus::Unsuspected;
+            }
             if status == LossStatus::Reported {
                 let record = &history.writes[index];
                 anomalies.push(history.loss_note(record, simulation));

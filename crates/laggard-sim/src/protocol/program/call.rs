@@ -1,7 +1,7 @@
 //! One call of a program. With serde, these types are the lines of JSON that
 //! `docs/program-calls.md` specifies.
 
-use std::{collections::BTreeMap, fmt, sync::Arc};
+use std::{collections::BTreeMap, fmt, iter, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +13,11 @@ pub trait Program: fmt::Debug + Send + Sync {
     /// Handles one event. The result must depend on `call` alone. A failure of any kind is a result
     /// with an [`error`](CallResult::error).
     fn call(&self, call: &ProgramCall<'_>) -> CallResult;
+
+    /// Handles the same event twice, so that the results can be compared.
+    fn call_twice(&self, call: &ProgramCall<'_>) -> [CallResult; 2] {
+        [self.call(call), self.call(call)]
+    }
 }
 
 /// Everything that a program may know when it handles an event.
@@ -29,10 +34,19 @@ pub struct ProgramCall<'a> {
     pub peers: Vec<&'a str>,
     /// The keys whose values the result must show.
     pub keys: &'a [Arc<str>],
-    /// The replica's own clock, in seconds since the start of the run.
+    /// The replica's own clock, in seconds. A right clock begins at [`Self::CLOCK_START`].
     pub now: f64,
+    /// The seconds since the replica's machine started, which no change of its clock affects.
+    pub monotonic: f64,
     /// The seed for the random numbers of this call.
     pub seed: u32,
+}
+
+impl ProgramCall<'_> {
+    /// The reading of a right clock at the start of a run. A clock that is months behind is still
+    /// above 0, which programs take for "never". And it is below 2^24, beyond which a hybrid clock's
+    /// `+ 1e-9` would be rounded away.
+    pub const CLOCK_START: f64 = 10_000_000.0;
 }
 
 /// The reason for a call.
@@ -65,7 +79,7 @@ pub enum CallEvent<'a> {
 /// A client's request.
 #[derive(Debug, Clone, Serialize)]
 pub struct ProgramRequest<'a> {
-    /// The number that the reply must have.
+    /// The number that the reply must have. It is unique, and says nothing about order.
     pub id: u32,
     /// The key.
     pub key: &'a str,
@@ -89,6 +103,8 @@ pub struct CallResult {
     pub shows: BTreeMap<String, Option<String>>,
     /// What the code has printed.
     pub printed: String,
+    /// True if the call has used neither a clock nor the seed, so that its result may be reused.
+    pub reusable: bool,
     /// The failure of the call, if any. Only `printed` counts then.
     pub error: Option<CallError>,
 }
@@ -97,13 +113,25 @@ pub struct CallResult {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OutgoingMessage {
-    /// The name of the receiver, which must be a peer.
+    /// The name of the receiver, which is a peer or the sender itself.
     pub to: String,
+    /// Further receivers, each of which gets a message of its own.
+    #[serde(default)]
+    pub also_to: Vec<String>,
     /// The content, in any format that leaves the values as they are.
     pub body: String,
     /// The content as a person should see it. If it is empty, `body` is shown.
     #[serde(default)]
     pub text: String,
+    /// The line of the program that has sent it, if that is known.
+    #[serde(default)]
+    pub line: Option<u32>,
+}
+
+impl OutgoingMessage {
+    pub(super) fn receivers(&self) -> impl Iterator<Item = &String> {
+        iter::once(&self.to).chain(&self.also_to)
+    }
 }
 
 /// An answer to a client.
@@ -126,6 +154,9 @@ pub struct CallError {
     /// Where it went wrong, if that is known.
     #[serde(default)]
     pub at: Option<SourceLocation>,
+    /// True if the machine may be at fault. A program cannot claim this.
+    #[serde(skip)]
+    pub is_inconclusive: bool,
 }
 
 /// A line of the program.
@@ -147,7 +178,7 @@ impl CallResult {
     pub fn failed(text: impl Into<String>) -> Self {
         let error = CallError {
             text: text.into(),
-            at: None,
+            ..CallError::default()
         };
         Self {
             error: Some(error),
@@ -155,15 +186,34 @@ impl CallResult {
         }
     }
 
+    /// Returns the result of a call that the machine or a limit in wall time has stopped.
+    pub fn inconclusive(text: impl Into<String>) -> Self {
+        let error = CallError {
+            text: text.into(),
+            at: None,
+            is_inconclusive: true,
+        };
+        Self {
+            error: Some(error),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the name in the first line `name = value` in which the texts of two states differ.
+    pub(super) fn differing_attribute(&self, other: &Self) -> Option<&str> {
+        let mut lines = self.text.lines().zip(other.text.lines());
+        let (line, _) = lines.find(|(one, other)| one != other)?;
+        Some(line.split_once(" = ")?.0)
+    }
+
     /// Returns true if both results have the same effect. Texts for people may differ.
     pub(super) fn has_effect_of(&self, other: &Self) -> bool {
         let is_same = |(one, other): (&OutgoingMessage, &OutgoingMessage)| {
-            one.to == other.to && one.body == other.body
+            one.receivers().eq(other.receivers()) && one.body == other.body
         };
         self.state == other.state
             && self.reply == other.reply
             && self.shows == other.shows
-            && self.error.is_some() == other.error.is_some()
             && self.send.len() == other.send.len()
             && self.send.iter().zip(&other.send).all(is_same)
     }

@@ -1,6 +1,6 @@
 //! The ways in which a program can fail. After the first failure, a run calls its program no more.
 
-use std::{fmt, sync::Arc};
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use thiserror::Error;
 
@@ -32,6 +32,8 @@ pub enum FailureCause {
     TooManyMessages {
         /// The number of messages.
         count: usize,
+        /// The line that has sent most of them.
+        at: Option<SourceLocation>,
         /// The limit.
         limit: usize,
     },
@@ -41,8 +43,27 @@ pub enum FailureCause {
          brings nothing new?"
     )]
     Flood {
+        /// The line that has sent most of them.
+        at: Option<SourceLocation>,
         /// The limit.
         limit: usize,
+    },
+    /// A replica does not stop sending messages to itself.
+    #[error("it sent itself more than {limit} messages in a row. To try again later, use on_tick.")]
+    EndlessEcho {
+        /// The limit.
+        limit: usize,
+        /// The line that has sent the last one.
+        at: Option<SourceLocation>,
+    },
+    /// A replica has used up the calls and bytes that the run allows so far.
+    #[error(
+        "it needs far too many calls for a run of this length. Does each message cause a new \
+         one, even if it brings nothing new?"
+    )]
+    TooMuchWork {
+        /// The line that has sent most of the messages in flight.
+        at: Option<SourceLocation>,
     },
     /// The state or a message is too large.
     #[error("{what} has grown beyond {} kB. Does it keep every copy of a write?", limit / 1000)]
@@ -76,19 +97,51 @@ pub enum FailureCause {
     },
     /// The same call has given two different results.
     #[error(
-        "the same call gave two different results. Keep all data in self, and take the time from \
-         node.now()."
+        "the same call gave two different results{}. Keep all data in self, and use nothing from \
+         outside, such as a file.",
+        attribute.as_ref().map(|name| format!(" for {name}")).unwrap_or_default()
     )]
-    Irregular,
+    Irregular {
+        /// The part of the state that differs, if that is known.
+        attribute: Option<String>,
+    },
+}
+
+/// Returns the line that occurs most often.
+pub(super) fn most_frequent_line(
+    lines: impl IntoIterator<Item = Option<u32>>,
+) -> Option<SourceLocation> {
+    let mut counts: BTreeMap<Option<u32>, usize> = BTreeMap::new();
+    for line in lines {
+        *counts.entry(line).or_default() += 1;
+    }
+    let (line, _) = counts.into_iter().max_by_key(|(_, count)| *count)?;
+    Some(SourceLocation {
+        line: line?,
+        ..SourceLocation::default()
+    })
 }
 
 impl ProgramFailure {
+    /// Returns true if a limit in wall time or the machine has stopped the call. The run then says
+    /// nothing about the program.
+    pub fn is_inconclusive(&self) -> bool {
+        matches!(&self.cause, FailureCause::Reported(error) if error.is_inconclusive)
+    }
+
     /// Returns the line at which the program has failed, if that is known.
     pub fn location(&self) -> Option<&SourceLocation> {
-        if let FailureCause::Reported(error) = &self.cause {
-            error.at.as_ref()
-        } else {
-            None
+        match &self.cause {
+            FailureCause::Reported(CallError { at, .. })
+            | FailureCause::TooManyMessages { at, .. }
+            | FailureCause::Flood { at, .. }
+            | FailureCause::EndlessEcho { at, .. }
+            | FailureCause::TooMuchWork { at } => at.as_ref(),
+            FailureCause::TooLarge { .. }
+            | FailureCause::UnknownPeer(_)
+            | FailureCause::InventedValue { .. }
+            | FailureCause::SharedValue { .. }
+            | FailureCause::Irregular { .. } => None,
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     CallEvent, ProgramRequest,
-    marks::{VersionSet, marked_value},
+    marks::{VersionSet, marked_value, request_id},
     policy::TICK,
     replica::{Arrival, ProgramReplica, show},
     result::PendingRequest,
@@ -30,14 +30,17 @@ impl ReplicaProtocol for ProgramReplica {
 
     fn on_request(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
         let version = match &*request.action {
-            KeyOperation::Write { value, .. } => Some(self.version_for(request, value, ctx)),
+            KeyOperation::Write { value, .. } => Some(Self::version_for(request, value, ctx)),
             KeyOperation::Read | KeyOperation::Update(_) => None,
         };
         let keys = ctx.inputs.keys;
+        let seed = ctx.inputs.seed;
         let asked = ProgramRequest {
-            id: request.op.0,
+            id: request_id(request.op, seed),
             key: &keys[request.key.index()],
-            value: version.as_deref().map(marked_value),
+            value: version
+                .as_deref()
+                .map(|version| marked_value(version, seed)),
         };
         let event = if version.is_some() {
             CallEvent::Write { request: asked }
@@ -131,12 +134,10 @@ impl ProgramReplica {
     /// Makes the version of a write. It descends from what this replica shows, and from what the
     /// client has read.
     fn version_for(
-        &mut self,
         request: &ClientRequest,
         value: &Value,
         ctx: &mut ReplicaContext,
     ) -> Arc<Version> {
-        self.count_write(ctx.inputs.clock);
         let key = request.key;
         let mut version = ctx.new_version(key, value.clone(), None);
         let shown = ctx.store.held(key);

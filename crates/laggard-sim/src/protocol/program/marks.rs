@@ -1,11 +1,17 @@
-//! The marks by which the writes in a program's texts are found. The value `green` of write 7
-//! reaches the program as `green~7~`.
+//! The marks by which the writes in a program's texts are found. The value `green` reaches the
+//! program as `green~2750418~`. The number is the id of the write in a cipher, because the id itself
+//! would be a perfect global clock.
 
 use std::{fmt::Write as _, ops::Range, sync::Arc};
 
-use crate::{base::WriteId, data::Version};
+use crate::{
+    base::{OperationId, RandomPurpose, Seed, WriteId},
+    data::Version,
+};
 
 const DELIMITER: char = '~';
+/// The rounds of the cipher, which is a Feistel network and therefore maps no two ids to one number.
+const ROUNDS: Range<u64> = 0..4;
 
 /// Versions in the order of their ids, each once.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -33,15 +39,15 @@ impl VersionSet {
     }
 
     /// Returns the versions of this set whose marks are in `text`.
-    pub(super) fn marked_in(&self, text: &str) -> Self {
-        Self::of(marks(text).filter_map(|mark| self.get(mark.write)))
+    pub(super) fn marked_in(&self, text: &str, seed: Seed) -> Self {
+        Self::of(marks(text, seed).filter_map(|mark| self.get(mark.write)))
     }
 
-    /// Returns `text` for a person to read: `green~7~` becomes `green v2`.
-    pub(super) fn readable(&self, text: &str) -> String {
+    /// Returns `text` for a person to read: `green~2750418~` becomes `green v2`.
+    pub(super) fn readable(&self, text: &str, seed: Seed) -> String {
         let mut readable = String::new();
         let mut copied = 0;
-        for Mark { write, range } in marks(text) {
+        for Mark { write, range } in marks(text, seed) {
             if range.start >= copied
                 && let Some(version) = self.get(write)
             {
@@ -55,14 +61,45 @@ impl VersionSet {
 }
 
 /// Returns the value of `version` as the program gets it.
-pub(super) fn marked_value(version: &Version) -> String {
-    format!("{}{DELIMITER}{}{DELIMITER}", version.value, version.id.0)
+pub(super) fn marked_value(version: &Version, seed: Seed) -> String {
+    let mark = permute(version.id.0, seed, RandomPurpose::ProgramMark, ROUNDS);
+    format!("{}{DELIMITER}{mark}{DELIMITER}", version.value)
 }
 
 /// Splits a marked value into the client's value and its write.
-pub(super) fn split_mark(marked: &str) -> Option<(&str, WriteId)> {
+pub(super) fn split_mark(marked: &str, seed: Seed) -> Option<(&str, WriteId)> {
     let (value, id) = marked.strip_suffix(DELIMITER)?.rsplit_once(DELIMITER)?;
-    Some((value, WriteId(id.parse().ok()?)))
+    Some((value, parse_mark(id, seed)?))
+}
+
+/// Returns the id by which the program knows a request.
+pub(super) fn request_id(op: OperationId, seed: Seed) -> u32 {
+    permute(op.0, seed, RandomPurpose::ProgramRequest, ROUNDS)
+}
+
+fn parse_mark(digits: &str, seed: Seed) -> Option<WriteId> {
+    let mark = digits.parse().ok()?;
+    Some(WriteId(permute(
+        mark,
+        seed,
+        RandomPurpose::ProgramMark,
+        ROUNDS.rev(),
+    )))
+}
+
+/// Enciphers `number`. The same rounds in reverse order decipher it.
+fn permute(
+    number: u32,
+    seed: Seed,
+    purpose: RandomPurpose,
+    rounds: impl Iterator<Item = u64>,
+) -> u32 {
+    let (mut left, mut right) = (number >> 16, number & 0xFFFF);
+    for round in rounds {
+        let noise = (seed.stream(purpose, [round, right.into()]).bits() >> 48) as u32;
+        (left, right) = (right, left ^ noise);
+    }
+    (right << 16) | left
 }
 
 struct Mark {
@@ -73,11 +110,11 @@ struct Mark {
 
 /// Returns everything in `text` that looks like a mark. Two marks may share a delimiter, because a
 /// value may itself end in one.
-fn marks(text: &str) -> impl Iterator<Item = Mark> {
-    text.match_indices(DELIMITER).filter_map(|(start, _)| {
+fn marks(text: &str, seed: Seed) -> impl Iterator<Item = Mark> {
+    text.match_indices(DELIMITER).filter_map(move |(start, _)| {
         let rest = &text[start + 1..];
         let length = rest.bytes().take_while(u8::is_ascii_digit).count();
-        let write = WriteId(rest[..length].parse().ok()?);
+        let write = parse_mark(&rest[..length], seed)?;
         let range = start..start + length + 2;
         rest[length..]
             .starts_with(DELIMITER)

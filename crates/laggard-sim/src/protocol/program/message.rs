@@ -17,6 +17,8 @@ pub struct ProgramMessage {
     pub(crate) text: Arc<str>,
     /// The writes whose marks are in the body.
     pub(super) writes: VersionSet,
+    /// The line of the program that has sent it.
+    pub(super) line: Option<u32>,
     /// The number of messages that the sender had sent on this link before. It is the seed key,
     /// because repetitions would otherwise share one delay and one loss.
     pub(super) number: u64,

@@ -5,14 +5,18 @@ use std::sync::Arc;
 use super::Program;
 use crate::{
     action::{IdleRhythm, ProtocolPolicy, SettingGroup},
-    base::{NodeId, SimDuration},
+    base::{NodeId, SimDuration, SimTime},
     data::ConflictResolution,
 };
 
 /// The time between two ticks of a replica.
 pub(super) const TICK: SimDuration = SimDuration::secs(1);
 /// The largest state or message, in bytes.
-pub(super) const MAX_BYTES: usize = 64_000;
+pub(super) const MAX_BYTES: usize = 256_000;
+/// The most messages that a replica may send to itself because of one event.
+pub(super) const MAX_OWN_MESSAGES: usize = 1_000;
+/// A call counts as one more for each time that its result has this many bytes.
+pub(super) const BYTES_PER_CALL: usize = 10_000;
 
 /// A user's program as the protocol of a cluster.
 #[derive(Debug, Clone)]
@@ -41,14 +45,21 @@ impl ProgramPolicy {
         names
     }
 
-    pub(super) fn peer_named(&self, name: &str, me: NodeId) -> Option<NodeId> {
+    pub(super) fn node_named(&self, name: &str) -> Option<NodeId> {
         let index = self.names.iter().position(|known| &**known == name)?;
-        Some(NodeId::at(index)).filter(|node| *node != me)
+        Some(NodeId::at(index))
     }
 
     /// Returns the most messages of one call. A large cluster may send a few to each peer.
     pub(super) fn max_messages_per_call(&self) -> usize {
         (4 * self.names.len()).max(100)
+    }
+
+    /// Returns the most calls of one replica until `now`. The limit grows with the run, so that a
+    /// session on the screen can go on for ever. Gossip with all peers needs a twentieth of it.
+    pub(super) fn max_work(&self, now: SimTime, operations: u32) -> u64 {
+        let occasions = now.as_nanos() / TICK.as_nanos() + u64::from(operations);
+        20_000 + 20 * self.names.len() as u64 * occasions
     }
 
     /// Returns the most messages in flight. A large cluster may have ten on each link.

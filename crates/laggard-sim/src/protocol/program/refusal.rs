@@ -199,7 +199,7 @@ impl Scenario {
         refuse_if(has_levels, NotForPrograms::Levels)?;
         // A preset that says nothing has the default, however many replicas it has.
         let copies = usize::from(settings.copies);
-        let is_partial = copies < self.replicas.len() && copies != ClusterSettings::DEFAULT_COPIES;
+        let is_partial = copies < self.replicas.len() && self.has_explicit_copies;
         refuse_if(is_partial, NotForPrograms::Copies)?;
         refuse_if(settings.cache.is_some(), NotForPrograms::Cache)?;
         let merges = settings.conflicts != ConflictResolution::LastWriteWins

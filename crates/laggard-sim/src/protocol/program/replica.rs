@@ -1,23 +1,29 @@
 //! One replica that runs a program. It calls the program, and reports the changes of the shown
 //! values as any other protocol reports those of its store.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::Arc,
+};
 
 use super::{
     CallEvent, CallResult, FailureCause, ProgramCall, ProgramFailure, ProgramPolicy,
+    clock::{ProgramClock, monotonic_seconds},
+    failure::most_frequent_line,
     marks::VersionSet,
     message::ProgramMessage,
+    policy::{BYTES_PER_CALL, MAX_OWN_MESSAGES},
     result::{CheckedMessage, CheckedResult, PendingRequest, ResultChecker},
 };
 use crate::{
-    base::{KeyId, LocalTime, NodeId, RandomPurpose, Seed, WriteId},
+    base::{KeyId, NodeId, RandomPurpose, Seed, WriteId},
     data::{KeyState, Version},
     protocol::{EventKind, primary::DiscardReason, replica_protocol::ReplicaContext},
 };
 
 /// One in this many ticks and messages is called twice, to notice an irregular program.
 const REPETITION_INTERVAL: u64 = 16;
-/// The number of writes of which a replica remembers that it has received them.
+/// The number of writes of which a replica remembers that it has received or shown them.
 const MAX_RECEIVED: usize = 512;
 
 /// One replica that runs a program.
@@ -33,10 +39,11 @@ pub(crate) struct ProgramReplica {
     pub(super) calls: u64,
     /// The number of messages that were sent to each peer.
     sent: BTreeMap<NodeId, u64>,
-    /// The clock's reading at the latest write.
-    last_write: Option<LocalTime>,
-    /// The number of earlier writes with that reading.
-    writes_of_instant: u32,
+    /// The number of calls, in which a large one counts as several.
+    pub(super) work: u64,
+    clock: ProgramClock,
+    /// The latest writes that the card has shown, also before a crash.
+    pub(super) once_shown: VersionSet,
 }
 
 /// What a crash erases.
@@ -100,32 +107,8 @@ impl ProgramReplica {
         }
     }
 
-    /// Counts a write at this instant.
-    pub(super) fn count_write(&mut self, clock: LocalTime) {
-        if self.last_write.replace(clock) == Some(clock) {
-            self.writes_of_instant += 1;
-        } else {
-            self.writes_of_instant = 0;
-        }
-    }
-
-    /// Returns the program's clock in seconds. A real clock advances between two writes, so each
-    /// further write of one instant adds a nanosecond.
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "the reading is exact for a hundred days"
-    )]
-    fn seconds(&self, clock: LocalTime) -> f64 {
-        let is_same_instant = self.last_write == Some(clock);
-        let added = if is_same_instant {
-            self.writes_of_instant
-        } else {
-            0
-        };
-        clock.0.saturating_add(added.into()) as f64 / 1e9
-    }
-
-    /// Calls the program, after starting it if necessary. A call that fails has no effect.
+    /// Calls the program, after starting it if necessary. Its messages to itself never enter the
+    /// network, and arrive right after the call.
     pub(super) fn handle(&mut self, event: CallEvent, arrival: Arrival, ctx: &mut ReplicaContext) {
         if self.memory.is_none() && !matches!(event, CallEvent::Start) {
             self.handle(CallEvent::Start, Arrival::default(), ctx);
@@ -138,46 +121,77 @@ impl ProgramReplica {
             return;
         }
 
+        let mut own_messages = VecDeque::from(self.perform(event, arrival, policy, ctx));
+        let mut count = 0;
+        while ctx.inputs.program_failure.is_none()
+            && let Some(message) = own_messages.pop_front()
+        {
+            let event = CallEvent::Message {
+                sender: policy.name_of(ctx.me),
+                body: &message.body,
+            };
+            count += 1;
+            if count + own_messages.len() > MAX_OWN_MESSAGES {
+                let cause = FailureCause::EndlessEcho {
+                    limit: MAX_OWN_MESSAGES,
+                    at: most_frequent_line([message.line]),
+                };
+                return fail(handler_name(&event), cause, policy, ctx);
+            }
+            let arrival = Arrival {
+                writes: message.writes,
+                request: None,
+            };
+            own_messages.extend(self.perform(event, arrival, policy, ctx));
+        }
+    }
+
+    /// Makes one call, and returns its messages to this replica. A call that fails has no effect.
+    fn perform(
+        &mut self,
+        event: CallEvent,
+        arrival: Arrival,
+        policy: &ProgramPolicy,
+        ctx: &mut ReplicaContext,
+    ) -> Vec<CheckedMessage> {
         let handler = handler_name(&event);
         let kept = self.memory.iter().flat_map(|memory| memory.kept.all());
         let known = VersionSet::of(kept.chain(arrival.writes.all()));
         self.pending.extend(arrival.request.clone());
-        let result = self.call(event, policy, ctx);
+        let (result, repetition) = self.call(event, policy, ctx);
+        let sent_bytes: usize = result.send.iter().map(|message| message.body.len()).sum();
+        self.work += 1 + ((result.state.len() + sent_bytes) / BYTES_PER_CALL) as u64;
         let checker = ResultChecker {
-            me: ctx.me,
+            seed: ctx.inputs.seed,
             policy,
             keys: ctx.inputs.keys,
             known: &known,
             pending: &self.pending,
         };
-        let printed = result
-            .as_ref()
-            .map(|result| checker.text_for_people(&result.printed, ""))
-            .unwrap_or_default();
-        let outcome = result.and_then(|result| checker.check(&result));
+        let printed = checker.text_for_people(&result.printed, "");
+        let outcome = checker.check(&result, repetition.as_ref());
 
         self.print(printed, ctx);
         match outcome {
             Ok(result) => self.take_over(result, arrival, ctx),
             Err(cause) => {
-                let failure = Arc::new(ProgramFailure {
-                    node: ctx.me,
-                    program: policy.program.name().into(),
-                    handler: Some(handler),
-                    cause,
-                });
-                *ctx.inputs.program_failure = Some(Arc::clone(&failure));
-                ctx.report(EventKind::ProgramFailed(failure));
+                fail(handler, cause, policy, ctx);
+                Vec::new()
             }
         }
     }
 
+    /// Returns the result, and a second one if the call was made twice.
     fn call(
         &mut self,
         event: CallEvent,
         policy: &ProgramPolicy,
         ctx: &ReplicaContext,
-    ) -> Result<CallResult, FailureCause> {
+    ) -> (CallResult, Option<CallResult>) {
+        self.clock.advance(ctx.inputs.clock);
+        if matches!(event, CallEvent::Write { .. }) {
+            self.clock.count_write();
+        }
         self.calls += 1;
         // Starts and writes are rare, and are where a program takes the time or makes an id.
         let is_repeated = self.calls.is_multiple_of(REPETITION_INTERVAL)
@@ -189,15 +203,15 @@ impl ProgramReplica {
             name: policy.name_of(ctx.me),
             peers: policy.peers_of(ctx.me),
             keys: ctx.inputs.keys,
-            now: self.seconds(ctx.inputs.clock),
+            now: self.clock.seconds(),
+            monotonic: monotonic_seconds(ctx),
             seed: u32::try_from(seed).unwrap_or_default(),
         };
-        let result = policy.program.call(&call);
-        let needs_repetition = is_repeated && result.error.is_none();
-        if needs_repetition && !policy.program.call(&call).has_effect_of(&result) {
-            return Err(FailureCause::Irregular);
+        if !is_repeated {
+            return (policy.program.call(&call), None);
         }
-        Ok(result)
+        let [result, repetition] = policy.program.call_twice(&call);
+        (result, Some(repetition))
     }
 
     fn print(&mut self, text: Arc<str>, ctx: &mut ReplicaContext) {
@@ -207,8 +221,22 @@ impl ProgramReplica {
         }
     }
 
-    /// Carries out a result.
-    fn take_over(&mut self, result: CheckedResult, arrival: Arrival, ctx: &mut ReplicaContext) {
+    /// Carries out a result, and returns its messages to this replica.
+    fn take_over(
+        &mut self,
+        result: CheckedResult,
+        arrival: Arrival,
+        ctx: &mut ReplicaContext,
+    ) -> Vec<CheckedMessage> {
+        for version in result.shown.iter().flatten() {
+            if !self.once_shown.contains(version.id) {
+                let latest = self.once_shown.all().iter().rev().take(MAX_RECEIVED - 1);
+                self.once_shown = VersionSet::of(latest.chain([version]));
+            }
+        }
+        for (op, _) in &result.answers {
+            self.pending.retain(|request| request.op != *op);
+        }
         if let Some(request) = arrival.request
             && let Some(version) = request.version
         {
@@ -226,17 +254,30 @@ impl ProgramReplica {
             show(KeyId::at(index), version, DiscardReason::NoLongerShown, ctx);
         }
         for version in &new_writes {
-            if !memory.kept.contains(version.id) {
+            // A write that is passed on to a leader, or to the replica itself, is not decided yet.
+            let is_open = self
+                .pending
+                .iter()
+                .any(|request| request.version.as_ref() == Some(version));
+            let is_passed_on = result.messages.iter().any(|message| {
+                message.writes.contains(version.id) && (is_open || message.to == ctx.me)
+            });
+            if !memory.kept.contains(version.id) && !is_passed_on {
                 report_rejection(version, ctx);
             }
         }
+        let mut own_messages = Vec::new();
         for message in result.messages {
-            self.send(message, ctx);
+            if message.to == ctx.me {
+                own_messages.push(message);
+            } else {
+                self.send(message, ctx);
+            }
         }
         for (op, answer) in result.answers {
-            self.pending.retain(|request| request.op != op);
             ctx.reply(op, answer);
         }
+        own_messages
     }
 
     fn send(&mut self, message: CheckedMessage, ctx: &mut ReplicaContext) {
@@ -245,11 +286,28 @@ impl ProgramReplica {
             body: message.body,
             text: message.text,
             writes: message.writes,
+            line: message.line,
             number: *count,
         };
         *count += 1;
         ctx.send(message.to, Box::new(body));
     }
+}
+
+fn fail(
+    handler: &'static str,
+    cause: FailureCause,
+    policy: &ProgramPolicy,
+    ctx: &mut ReplicaContext,
+) {
+    let failure = Arc::new(ProgramFailure {
+        node: ctx.me,
+        program: policy.program.name().into(),
+        handler: Some(handler),
+        cause,
+    });
+    *ctx.inputs.program_failure = Some(Arc::clone(&failure));
+    ctx.report(EventKind::ProgramFailed(failure));
 }
 
 /// Makes the store hold `version` for `key`, and reports the change. `why` is the reason if the key

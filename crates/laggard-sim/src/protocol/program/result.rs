@@ -6,11 +6,12 @@ use laggard_support::text::is_unsafe_to_show;
 
 use super::{
     CallResult, FailureCause, OutgoingMessage, ProgramPolicy,
-    marks::{VersionSet, marked_value, split_mark},
+    failure::most_frequent_line,
+    marks::{VersionSet, marked_value, request_id, split_mark},
     policy::MAX_BYTES,
 };
 use crate::{
-    base::{KeyId, NodeId, OperationId},
+    base::{KeyId, NodeId, OperationId, Seed},
     data::{KeyState, Version},
     protocol::OperationOutcome,
 };
@@ -44,11 +45,12 @@ pub(super) struct CheckedMessage {
     pub(super) body: Arc<str>,
     pub(super) text: Arc<str>,
     pub(super) writes: VersionSet,
+    pub(super) line: Option<u32>,
 }
 
 /// What a result is checked against.
 pub(super) struct ResultChecker<'a> {
-    pub(super) me: NodeId,
+    pub(super) seed: Seed,
     pub(super) policy: &'a ProgramPolicy,
     pub(super) keys: &'a [Arc<str>],
     /// The writes in the old state and in the event. The call can know no others.
@@ -57,8 +59,13 @@ pub(super) struct ResultChecker<'a> {
 }
 
 impl ResultChecker<'_> {
-    pub(super) fn check(&self, result: &CallResult) -> Result<CheckedResult, FailureCause> {
-        if let Some(mut error) = result.error.clone() {
+    /// Checks `result`. `repetition` is the second result, if the call was made twice.
+    pub(super) fn check(
+        &self,
+        result: &CallResult,
+        repetition: Option<&CallResult>,
+    ) -> Result<CheckedResult, FailureCause> {
+        if let Some(mut error) = result.error.clone().or_else(|| repetition?.error.clone()) {
             error.text = self.text_for_people(&error.text, "").to_string();
             if let Some(at) = &mut error.at {
                 at.function = self.text_for_people(&at.function, "").to_string();
@@ -66,8 +73,16 @@ impl ResultChecker<'_> {
             }
             return Err(FailureCause::Reported(error));
         }
+        if let Some(other) = repetition
+            && !other.has_effect_of(result)
+        {
+            let attribute = result
+                .differing_attribute(other)
+                .map(|name| self.excerpt(name));
+            return Err(FailureCause::Irregular { attribute });
+        }
         check_size(&result.state, "the replica's data")?;
-        let kept = self.known.marked_in(&result.state);
+        let kept = self.known.marked_in(&result.state, self.seed);
         Ok(CheckedResult {
             state: result.state.as_str().into(),
             text: self.text_for_people(&result.text, &result.state),
@@ -82,9 +97,9 @@ impl ResultChecker<'_> {
     /// short, and has no control characters besides line breaks.
     pub(super) fn text_for_people(&self, text: &str, fallback: &str) -> Arc<str> {
         let text = if text.is_empty() { fallback } else { text };
-        let readable = self.known.readable(text);
+        let readable = self.known.readable(text, self.seed);
         let harmless = |c: char| {
-            if is_unsafe_to_show(c) && c != '\n' {
+            if !matches!(c, ' '..='~' | '\n') && is_unsafe_to_show(c) {
                 ' '
             } else {
                 c
@@ -109,24 +124,36 @@ impl ResultChecker<'_> {
 
     fn messages(&self, sent: &[OutgoingMessage]) -> Result<Vec<CheckedMessage>, FailureCause> {
         let limit = self.policy.max_messages_per_call();
-        if sent.len() > limit {
-            let count = sent.len();
-            return Err(FailureCause::TooManyMessages { count, limit });
-        }
-        sent.iter().map(|message| self.message(message)).collect()
-    }
-
-    fn message(&self, message: &OutgoingMessage) -> Result<CheckedMessage, FailureCause> {
-        let Some(to) = self.policy.peer_named(&message.to, self.me) else {
-            return Err(FailureCause::UnknownPeer(self.excerpt(&message.to)));
+        let lines = || {
+            sent.iter()
+                .flat_map(|message| message.receivers().map(|_| message.line))
         };
-        check_size(&message.body, "a message")?;
-        Ok(CheckedMessage {
-            to,
-            body: message.body.as_str().into(),
-            text: self.text_for_people(&message.text, &message.body),
-            writes: self.known.marked_in(&message.body),
-        })
+        let count = lines().count();
+        if count > limit {
+            let at = most_frequent_line(lines());
+            return Err(FailureCause::TooManyMessages { count, at, limit });
+        }
+
+        let mut checked = Vec::with_capacity(count);
+        for message in sent {
+            check_size(&message.body, "a message")?;
+            let body: Arc<str> = message.body.as_str().into();
+            let text = self.text_for_people(&message.text, &body);
+            let writes = self.known.marked_in(&body, self.seed);
+            for name in message.receivers() {
+                let Some(to) = self.policy.node_named(name) else {
+                    return Err(FailureCause::UnknownPeer(self.excerpt(name)));
+                };
+                checked.push(CheckedMessage {
+                    to,
+                    body: Arc::clone(&body),
+                    text: Arc::clone(&text),
+                    writes: writes.clone(),
+                    line: message.line,
+                });
+            }
+        }
+        Ok(checked)
     }
 
     /// Returns the answers for which a client still waits. Late and repeated ones are left out.
@@ -137,7 +164,10 @@ impl ResultChecker<'_> {
         let mut pending: Vec<&PendingRequest> = self.pending.iter().collect();
         let mut answers = Vec::new();
         for reply in &result.reply {
-            let Some(index) = pending.iter().position(|request| request.op.0 == reply.id) else {
+            let Some(index) = pending
+                .iter()
+                .position(|request| request_id(request.op, self.seed) == reply.id)
+            else {
                 continue;
             };
             let request = pending.remove(index);
@@ -163,12 +193,12 @@ impl ResultChecker<'_> {
             return Ok(None);
         };
         let name = Arc::clone(&self.keys[key.index()]);
-        if let Some((value, write)) = split_mark(marked) {
+        if let Some((value, write)) = split_mark(marked, self.seed) {
             let Some(version) = allowed.get(write) else {
                 let value = self.excerpt(value);
                 return Err(FailureCause::SharedValue { key: name, value });
             };
-            if version.key == key && marked_value(version) == marked {
+            if version.key == key && marked_value(version, self.seed) == marked {
                 return Ok(Some(Arc::clone(version)));
             }
         }

@@ -179,6 +179,10 @@ impl LookAhead {
                 return true;
             }
         }
+        // A program's calls are costly, and further rounds only give replicas that differ more time.
+        if self.copy.settings.program().is_some() && self.copy.converged() {
+            return false;
+        }
         if is_data && self.copy.election_may_change_data() {
             return true;
         }

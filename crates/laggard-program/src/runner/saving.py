@@ -1,0 +1,207 @@
+"""Turns a replica's data and its messages into texts, and notices data that is kept elsewhere."""
+import collections
+import copyreg
+import enum
+import io
+import itertools
+import pickle
+import types
+
+from laggard_call import CALL, Unsupported
+
+# Pickles are full of control characters, which JSON is slow to escape. They swap with rarer bytes.
+CONTROLS, RARE = bytes(range(0x20)), bytes(range(0xC0, 0xE0))
+SWAP = bytes.maketrans(CONTROLS + RARE, RARE + CONTROLS)
+CONTAINERS = (list, tuple, set, frozenset, dict, collections.deque)
+SAVING_ERRORS = (pickle.PicklingError, AttributeError, TypeError, ValueError)
+# A larger global is taken for a constant, because comparing it would slow down every call.
+MAX_WATCHED_BYTES = 10_000
+# What to write instead, by a part of the name of a type that cannot be saved.
+REPLACEMENTS = {
+    "function": "a lambda or an inner function. Use a method, or a def at the top of the file.",
+    "generator": "a generator. Use a list, or a number that you increase.",
+    "lock": "a lock. Remove it, because a replica handles one call at a time.",
+    "queue": "a queue for threads. Use collections.deque or heapq.",
+    "thread": "a thread. Do its work in on_tick.",
+    "timer": "a timer. Keep a deadline, and check it in on_tick.",
+    "dict_": "a view of a dictionary. Put list(...) around it.",
+    "textio": "a file. A replica has no disk, so use a list or print.",
+}
+
+# Parts of the program that are saved as their index here, which is the same in every process.
+FUNCTIONS = []
+SENTINELS = []
+
+
+def register_functions(code, namespace):
+    for inner in code.co_consts:
+        if isinstance(inner, types.CodeType):
+            FUNCTIONS.append((inner, namespace))
+            register_functions(inner, namespace)
+
+
+def function_at(index, defaults):
+    return types.FunctionType(*FUNCTIONS[index], argdefs=defaults)
+
+
+def sentinel_at(index):
+    return SENTINELS[index]
+
+
+def count_from(text):
+    return eval(text, {"count": itertools.count})
+
+
+class Cycle:
+    """Stands for itertools.cycle, which Python 3.14 cannot save."""
+
+    def __init__(self, items):
+        self.items = collections.deque(items)
+
+    def __iter__(self):
+        return self
+
+    def __next__(self):
+        if not self.items:
+            raise StopIteration
+        self.items.rotate(-1)
+        return self.items[-1]
+
+    def __repr__(self):
+        return f"cycle({list(self.items)})"
+
+
+itertools.cycle = Cycle
+copyreg.pickle(itertools.count, lambda count: (count_from, (repr(count),)))
+copyreg.pickle(object, lambda it: (sentinel_at, (SENTINELS.index(it),)) if it in SENTINELS else (object, ()))
+
+
+class LambdaPickler(pickle.Pickler):
+    """A slower pickler, which also saves a lambda that uses no variable of the function around it."""
+
+    def reducer_override(self, thing):
+        if isinstance(thing, types.FunctionType) and not thing.__closure__ and not thing.__kwdefaults__:
+            for index, (code, _) in enumerate(FUNCTIONS):
+                if code is thing.__code__:
+                    return function_at, (index, thing.__defaults__)
+        return NotImplemented
+
+
+def pickled(data):
+    """Returns None if the data cannot be saved."""
+    try:
+        return pickle.dumps(data, 4)
+    except SAVING_ERRORS:
+        file = io.BytesIO()
+    try:
+        LambdaPickler(file, 4).dump(data)
+    except SAVING_ERRORS:
+        return None
+    return file.getvalue()
+
+
+def pack(data, name):
+    saved = pickled(data)
+    if saved is None:
+        raise Unsupported(why_unsaved(data, name, []))
+    return saved.translate(SWAP).decode("latin-1")
+
+
+def unpack(text):
+    return pickle.loads(text.encode("latin-1").translate(SWAP))
+
+
+def attributes(thing):
+    slots = [name for name in getattr(thing, "__slots__", ()) if hasattr(thing, name)]
+    return {**getattr(thing, "__dict__", {}), **{name: getattr(thing, name) for name in slots}}
+
+
+def why_unsaved(data, name, outer):
+    """Names the innermost attribute that cannot be saved. `outer` has the objects around `data`."""
+    kind = type(data)
+    for word, replacement in REPLACEMENTS.items():
+        if word in kind.__name__.lower() and kind.__module__.lstrip("_").startswith(("builtins", "thread", "queue", "io")):
+            return f"{name} cannot be saved, because it holds {replacement}"
+    if "<locals>" in kind.__qualname__:
+        return f"{name} cannot be saved. Define the class {kind.__name__} at the top of the file."
+
+    parts = [(f"{name}.{field}", part) for field, part in attributes(data).items()]
+    if isinstance(data, CONTAINERS):
+        parts += [(name, part) for part in data]
+    if isinstance(data, dict):
+        parts += [(name, part) for part in (*data.values(), getattr(data, "default_factory", None))]
+    outer = [*outer, data]
+    for label, part in parts:
+        if not is_saved_apart(part, outer):
+            return why_unsaved(part, label, outer)
+    return f"{name} cannot be saved, because of its {kind.__name__}. Use lists, sets, dictionaries and your own classes."
+
+
+def is_saved_apart(part, outer):
+    """Returns true if `part` can be saved when its references to `outer` are left out."""
+
+    class PartPickler(LambdaPickler):
+        def persistent_id(self, thing):
+            return "outer" if any(thing is other for other in outer) else None
+
+    try:
+        PartPickler(io.BytesIO(), 4).dump(part)
+    except SAVING_ERRORS:
+        return False
+    return True
+
+
+def is_data(name, value):
+    return not name.startswith("__") and not callable(value) and not isinstance(value, types.ModuleType)
+
+
+class Globals:
+    """The globals and class attributes of the program's modules, as they were after loading."""
+
+    def __init__(self, modules):
+        self.modules = [module.__name__ for module in modules]
+        self.namespaces = []
+        self.contents = []
+        for module in modules:
+            self.watch_names("the global ", vars(module))
+
+    def watch_names(self, prefix, namespace):
+        self.namespaces.append((prefix, namespace, dict(namespace)))
+        for name, value in list(namespace.items()):
+            if is_data(name, value):
+                self.watch_content(prefix + name, value)
+            elif getattr(value, "__module__", None) in self.modules:
+                self.watch_definition(name, value)
+
+    def watch_definition(self, name, value):
+        if isinstance(value, type) and not issubclass(value, enum.Enum):
+            prefix = f"the class attribute {value.__qualname__}."
+            if all(prefix != known for known, _, _ in self.namespaces):
+                self.watch_names(prefix, vars(value))
+        elif hasattr(value, "cache_clear"):
+            CALL.resets.append(value.cache_clear)
+        elif isinstance(value, types.FunctionType):
+            for default in value.__defaults__ or ():
+                self.watch_content(f"a default argument of {name}", default)
+
+    def watch_content(self, label, value):
+        if type(value) is object:
+            SENTINELS.append(value)
+        elif isinstance(value, (*CONTAINERS, itertools.count, Cycle)) or type(value).__module__ in self.modules:
+            saved = pickled(value)
+            if saved and len(saved) <= MAX_WATCHED_BYTES:
+                self.contents.append((label, value, saved))
+
+    def changed(self):
+        """Returns the name of one that has changed, or None."""
+        for prefix, namespace, before in self.namespaces:
+            if namespace != before:
+                for name, value in namespace.items():
+                    if is_data(name, value) and value is not before.get(name):
+                        return prefix + name
+                # Python itself adds names, such as __slotnames__.
+                before.update(namespace)
+        for label, value, saved in self.contents:
+            if pickled(value) != saved:
+                return label
+        return None
