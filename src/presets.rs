@@ -97,12 +97,6 @@ pub const LAB_PARTS: [(&str, &[&str]); 2] = {
     [("lab", first), ("lab-part2", second)]
 };
 
-/// Returns the index in [`LAB_STAGES`] of the stage that has this title.
-pub fn lab_stage_titled(wanted: &str) -> Option<usize> {
-    let has_title = |name: &&str| builtin_text(name).is_some_and(|text| title(text) == wanted);
-    LAB_STAGES.iter().position(has_title)
-}
-
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";
 

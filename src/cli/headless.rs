@@ -7,6 +7,7 @@ use laggard_explain::{
     cause::loss_summary,
     diagnosis::DiagnosisSubject,
     sentences::{outdated_entry_text, short_duration, stranded_text},
+    stage::{self, Requirement, StageResult, is_stage},
 };
 use laggard_export::json_document;
 use laggard_practice::ProblemError;
@@ -56,6 +57,27 @@ pub struct RunText {
     pub summary: Vec<String>,
     /// The run that the lines describe.
     pub report: RunReport,
+    /// The result of the program, if the run is a stage.
+    stage: Option<StageResult>,
+}
+
+impl RunText {
+    fn outcome(&self) -> Outcome {
+        match self.stage {
+            Some(StageResult::Passed) => Outcome::Holds,
+            Some(StageResult::Failed(_)) => Outcome::Violated,
+            Some(StageResult::NotGraded(_)) => Outcome::Unknown,
+            None => self.report.outcome(),
+        }
+    }
+
+    /// Returns true if `laggard why` has something to explain.
+    fn has_problem(&self) -> bool {
+        match &self.stage {
+            Some(result) => result.failure().is_some(),
+            None => DiagnosisSubject::worst(&self.report.timeline).is_some(),
+        }
+    }
 }
 
 /// Runs a preset, prints its events and a verdict, and returns the exit status. If something
@@ -71,20 +93,20 @@ pub(super) fn run(
     });
     if verbosity == Verbosity::Quiet {
         print(&format!("{}\n", text.summary.join("\n")));
-        return exit_code(text.report.outcome());
+        return exit_code(text.outcome());
     }
     for line in text.heading.iter().chain(&text.events) {
         print(&format!("{line}\n"));
     }
     print(&format!("\n{}\n", text.summary.join("\n")));
-    if DiagnosisSubject::worst(&text.report.timeline).is_some() {
+    if text.has_problem() {
         let answer = match scenario.settings.program() {
             Some(_) => "the cause",
             None => "the cause and the fixes",
         };
         print(&format!("\nFor {answer}: {why_command}\n"));
     }
-    exit_code(text.report.outcome())
+    exit_code(text.outcome())
 }
 
 /// Runs a preset, and returns what `laggard run` prints.
@@ -98,15 +120,45 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
         Verbosity::Verbose => laggard_explain::trace(scenario, seed, observe),
         Verbosity::Quiet | Verbosity::Story => laggard_explain::run(scenario, seed, observe),
     };
+    let stage = is_stage(scenario).then(|| StageResult::of_report(&report));
+    let mut summary = summary_lines(&report, story.dropped_client_messages);
+    summary.extend(match &stage {
+        Some(result) => stage_lines(result, &report.timeline),
+        None => check_lines(&report),
+    });
+    // The hint of a stage follows only a failure.
+    let hint = stage::hint(scenario).filter(|_| stage.is_some() || scenario.stage.is_some());
+    let mut said = report.said.clone();
+    said.pop_if(|(_, prompt)| Some(prompt.text()) == hint);
     RunText {
         heading,
-        summary: summary_lines(&report, story.dropped_client_messages),
-        events: story.finish(&report.said),
+        summary,
+        events: story.finish(&said),
         report,
+        stage,
     }
 }
 
-/// Returns the totals of a run, its lost writes, the checks that did not hold, and the verdict.
+/// Returns the result of a stage, and what to do next.
+fn stage_lines(result: &StageResult, run: &Timeline) -> Vec<String> {
+    let simulation = run.simulation();
+    let mut lines = vec![result.to_string()];
+    if let Some(failure) = result.failure() {
+        lines.extend(failure.details().map(|sentence| format!("  {sentence}")));
+        let place = match failure
+            .node
+            .filter(|_| failure.kind == Requirement::NoError)
+        {
+            Some(node) => format!(", in the program at {}", simulation.names().replica(node)),
+            None => String::new(),
+        };
+        lines.push(format!("  This was at {}{place}.", failure.position.time));
+    }
+    lines.extend(result.advice(simulation.scenario()));
+    lines
+}
+
+/// Returns the totals of a run and its lost writes.
 fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String> {
     let simulation = report.timeline.simulation();
     let ledger = report.timeline.ledger();
@@ -170,6 +222,12 @@ fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String
     }
     lines.extend(laggard_explain::broken_guarantees_text(&report.timeline));
     lines.extend(laggard_explain::simplification_lines(&report.timeline));
+    lines
+}
+
+/// Returns the checks that did not hold, and the verdict.
+fn check_lines(report: &RunReport) -> Vec<String> {
+    let mut lines = Vec::new();
 
     lines.extend(
         report

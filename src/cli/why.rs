@@ -5,7 +5,10 @@
 
 mod json;
 
-use std::fmt::{Display, Write as _};
+use std::{
+    fmt::{Display, Write as _},
+    sync::Arc,
+};
 
 use laggard_explain::{
     Explanation, Narrator, ReportedRead,
@@ -13,6 +16,7 @@ use laggard_explain::{
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject},
     kept_conflict_text,
     sentences::{list_text, split_version_name},
+    stage::{self, StageResult, is_stage},
     undecided_verdicts,
 };
 use laggard_export::{find_key, json_line};
@@ -21,7 +25,9 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
-use laggard_sim::{KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName};
+use laggard_sim::{
+    KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName, scenario::Scenario,
+};
 use laggard_support::text::pluralize;
 use laggard_term::{
     paint::{wrap, wrap_indented},
@@ -133,17 +139,26 @@ impl WhyArgs {
         self.what.as_deref().unwrap_or_default()
     }
 
-    /// Plays the preset, and returns its run at the moment of the question.
-    pub(super) fn play(&self) -> CliResult<Timeline> {
+    fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
         let scenario = self.code.apply(&load(&self.preset)?, &self.set.values)?;
         let seed = self.seed.value.map_or(scenario.seed, Seed);
+        Ok((scenario, seed))
+    }
+
+    /// Plays the preset, and returns its run at the moment of the question.
+    pub(super) fn play(&self) -> CliResult<Timeline> {
+        let (scenario, seed) = self.load()?;
+        self.play_loaded(&scenario, seed)
+    }
+
+    fn play_loaded(&self, scenario: &Arc<Scenario>, seed: Seed) -> CliResult<Timeline> {
         let at = self
             .at
             .as_deref()
             .map(|at| parse_time(at, "--at"))
             .transpose()?;
-        let report = with_progress_message(&scenario.title, &scenario, || {
-            laggard_explain::run(&scenario, seed, |_, _| {})
+        let report = with_progress_message(&scenario.title, scenario, || {
+            laggard_explain::run(scenario, seed, |_, _| {})
         });
         if report.failed_steps > 0 {
             let steps = pluralize(report.failed_steps, "step");
@@ -171,17 +186,27 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
     if args.all && format == ReportFormat::Json {
         return Err(OnlyForText("--all").into());
     }
-    let mut timeline = args.play()?;
+    let (scenario, seed) = args.load()?;
     let what = args.what();
     let scope = if args.all {
         FixScope::All
     } else {
         FixScope::Named
     };
-    let answer = WhyAnswer::of(&mut timeline, what, scope)?;
+    let mut timeline = Timeline::new(Arc::clone(&scenario), seed);
+    let is_about_stage = what.is_empty() && args.at.is_none() && is_stage(&scenario);
+    let result = is_about_stage.then(|| stage::play_on(&mut timeline));
+    let answer = if let Some(answer) =
+        result.and_then(|result| WhyAnswer::of_stage(&result, &mut timeline))
+    {
+        answer
+    } else {
+        timeline = args.play_loaded(&scenario, seed)?;
+        WhyAnswer::of(&mut timeline, what, scope)?
+    };
     if format == ReportFormat::Json {
         let cause = answer.explanation.cause;
-        let sentences = [answer.sentences, answer.explanation.lines].concat();
+        let sentences = [answer.opening, answer.sentences, answer.explanation.lines].concat();
         let json =
             WhyJson::new(what, &timeline, &answer.findings, &sentences).with_cause(cause.as_ref());
         return print_result(&json_line(&json));
@@ -205,6 +230,8 @@ pub fn why_text(timeline: &mut Timeline, what: &str) -> Result<String, impl Disp
 
 /// The answer to a question, with the results of its experiments.
 pub(super) struct WhyAnswer {
+    /// The result of a stage, which precedes the cause.
+    opening: Vec<String>,
     /// See [`WhyQuestion::sentences`].
     sentences: Vec<String>,
     /// True if the question named no subject, so that the answer leaves the details out.
@@ -236,6 +263,7 @@ impl WhyAnswer {
             explanation = Narrator { timeline }.explanation(subject, question.read, &findings);
         }
         Ok(Self {
+            opening: Vec::new(),
             sentences: question.sentences,
             is_brief: what.is_empty(),
             scope,
@@ -244,15 +272,43 @@ impl WhyAnswer {
         })
     }
 
+    /// Explains the result of a stage, and rewinds `timeline` to its failure. Returns `None` if a call
+    /// of the program has failed.
+    fn of_stage(result: &StageResult, timeline: &mut Timeline) -> Option<Self> {
+        if timeline.simulation().program_failure().is_some() {
+            return None;
+        }
+        let Some(failure) = result.failure() else {
+            // A stage may allow an anomaly, which is still worth explaining.
+            let answer = Self::of(timeline, "", FixScope::Named).ok()?;
+            return Some(Self {
+                opening: vec![result.to_string()],
+                ..answer
+            });
+        };
+        timeline.seek(failure.position);
+        Some(Self {
+            opening: vec![format!("{result} {}", failure.finding)],
+            sentences: Vec::new(),
+            is_brief: true,
+            scope: FixScope::Named,
+            findings: DiagnosisResult::default(),
+            explanation: failure.explanation(timeline),
+        })
+    }
+
     /// Returns true if the question was about the worst problem, and the run has none.
     pub(super) fn finds_nothing(&self) -> bool {
-        self.is_brief && self.explanation.subject.is_none()
+        self.is_brief && self.explanation.subject.is_none() && self.opening.is_empty()
     }
 
     /// `options` are printed before those of each fix.
     pub(super) fn text(&self, timeline: &Timeline, options: &[String]) -> String {
         let simulation = timeline.simulation();
         let mut text = String::new();
+        for paragraph in &self.opening {
+            let _ = writeln!(text, "{}\n", wrap(paragraph, WIDTH).join("\n"));
+        }
         let mut details: Vec<&String> = self
             .sentences
             .iter()

@@ -201,6 +201,9 @@ impl Repl {
             say(&format!("the key is {}", snapshot.key_name(key)));
         }
         self.run_effects(effects, say);
+        if action == Action::TellOn && snapshot.stage_hint().is_some() {
+            self.print_prompt(snapshot, say);
+        }
         self.print_summary(say);
         if self.ui.side_panel == SidePanel::Explanation {
             self.explain(say);

@@ -59,6 +59,7 @@ mod settings;
 mod sizes;
 mod sql;
 pub(crate) mod stage;
+mod stage_laws;
 mod timeline_laws;
 mod topics;
 mod tour;

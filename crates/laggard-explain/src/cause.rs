@@ -50,6 +50,7 @@ pub use loss::loss_summary;
 pub use observation::Observation;
 pub(crate) use past::{is_long, run_at};
 pub use promotion::{Promotion, promotions};
+pub(crate) use rule::define_model;
 use story::Story;
 pub use symptom::Relief;
 use symptom::Symptom;
@@ -68,6 +69,8 @@ pub struct Cause {
     pub question: String,
     /// A few events and decisive steps, in the order of time.
     pub lines: Vec<CauseLine>,
+    /// What was observed about a user's program, where no single event shows it.
+    pub notes: Vec<String>,
     /// A general rule that connects the lines. It says nothing about this run.
     pub rule: Option<&'static str>,
     /// True if no line has a decisive step, and not every step was tried.
@@ -170,10 +173,12 @@ impl Cause {
     }
 
     /// Returns the sentences that follow the dated lines.
-    pub fn closing_sentences(&self) -> impl Iterator<Item = &'static str> {
+    pub fn closing_sentences(&self) -> impl Iterator<Item = &str> {
         let untried = "Not every fault and command could be tested for its effect.";
-        self.rule
-            .into_iter()
+        self.notes
+            .iter()
+            .map(String::as_str)
+            .chain(self.rule)
             .chain(self.has_untried_steps.then_some(untried))
     }
 
@@ -190,6 +195,7 @@ impl Cause {
             has_untried_steps: reruns.is_incomplete,
             lines: story.lines(reruns),
             question: story.question,
+            notes: Vec::new(),
             rule: story.rule,
             kinds: story.kinds,
         }

@@ -9,6 +9,7 @@
 //! | find out what repairs a replica now | [`diagnosis`] |
 //! | see what a fix or a repair has changed | [`rerun`] |
 //! | repeat a run with other settings | [`replay`] |
+//! | see whether a user's program passes a stage | [`stage`] |
 //! | compute figures over many runs | [`statistics`] |
 //!
 //! # Example
@@ -64,6 +65,7 @@ pub mod rerun;
 pub mod sentences;
 mod shown_problem;
 mod simplifications;
+pub mod stage;
 pub mod statistics;
 mod subject;
 mod violation;

@@ -59,8 +59,8 @@ pub(crate) use partitions::{client_list, whole_zone};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, sql_event_text, standby_lines};
 pub use text::{
-    Detail, guarantee_text, list_text, short_duration, short_duration_range, split_version_name,
-    values_text,
+    Detail, OWN_NUMBERS, guarantee_text, list_text, short_duration, short_duration_range,
+    split_version_name, values_text,
 };
 pub(crate) use text::{literal, prose_list, spaced_duration};
 pub(crate) use write_order::rollback_source_text;

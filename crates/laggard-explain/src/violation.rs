@@ -3,9 +3,15 @@
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{
     Timeline,
-    check::{AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject},
+    check::{
+        AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject,
+        run_history::RunHistory,
+    },
 };
-use laggard_sim::{KeyId, OperationId, RunPosition, action::SessionGuarantee};
+use laggard_sim::{
+    KeyId, OperationId, RunPosition,
+    action::{HistoryModel, SessionGuarantee},
+};
 use laggard_support::{distinct, text::pluralize};
 
 /// A violated verdict for which the checker has logged no anomaly.
@@ -128,6 +134,37 @@ pub fn undecided_verdicts(run: &Timeline) -> Vec<&'static str> {
     let mut all = verdicts(run);
     all.retain(|verdict| matches!(verdict.verdict, Verdict::Unknown(_)));
     distinct(all.iter().map(|verdict| guarantee_name(verdict.subject)))
+}
+
+/// Returns the operations with which the checker proves that the history of `keys` violates `model`,
+/// in the order in which they began.
+pub(crate) fn model_witness(
+    run: &Timeline,
+    model: HistoryModel,
+    keys: Option<&[KeyId]>,
+) -> Vec<OperationId> {
+    let mut history = RunHistory::clone(run.history());
+    if let Some(keys) = keys {
+        let all = run.history().operations.iter();
+        history.operations = all.filter(|it| keys.contains(&it.key)).cloned().collect();
+    }
+    let verdicts = ConsistencyChecker::default().follow(&history, 0, run.simulation());
+    let verdict = verdicts
+        .into_iter()
+        .find(|verdict| verdict.subject == model_subject(model));
+    let mut witness = verdict.map_or_else(Vec::new, |verdict| verdict.witness);
+    witness.sort();
+    witness.dedup();
+    witness
+}
+
+pub(crate) fn model_subject(model: HistoryModel) -> VerdictSubject {
+    match model {
+        HistoryModel::Linearizable => VerdictSubject::Linearizable,
+        HistoryModel::Sequential => VerdictSubject::Model(ConsistencyModel::Sequential),
+        HistoryModel::Causal => VerdictSubject::Model(ConsistencyModel::Causal),
+        HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
+    }
 }
 
 fn verdicts(run: &Timeline) -> Vec<PropertyVerdict> {

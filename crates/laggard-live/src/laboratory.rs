@@ -25,6 +25,7 @@ mod replay;
 mod reported_read;
 pub(crate) mod request;
 mod restart;
+mod stage;
 mod state;
 mod travel;
 
@@ -169,7 +170,7 @@ impl Laboratory {
     /// Returns a snapshot of the current instant, with a copy of the run and the state of the
     /// script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
-        self.diagnoses.reported_read = self.reported_read();
+        self.update_question();
         self.end_comparison_if_pruned();
         // Allow several slices, because a fast run performs that many steps between two snapshots.
         self.advance_comparison(self.steps_per_slice().saturating_mul(3));
@@ -263,10 +264,16 @@ impl Laboratory {
         self.step_result.take()
     }
 
+    /// Tells the diagnoses what the picture shows.
+    fn update_question(&mut self) {
+        self.diagnoses.reported_read = self.reported_read();
+        self.diagnoses.stage_failure = self.stage_failure();
+    }
+
     /// Works on the diagnoses for one slice.
     pub(crate) fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
-            self.diagnoses.reported_read = self.reported_read();
+            self.update_question();
             self.diagnoses.advance(&self.timeline, self.clock);
         }
     }
@@ -278,7 +285,7 @@ impl Laboratory {
 
     /// Completes the diagnosis that the user asked for.
     pub fn finish_diagnosis(&mut self) {
-        self.diagnoses.reported_read = self.reported_read();
+        self.update_question();
         loop {
             self.diagnoses.advance_subject(&self.timeline, self.clock);
             if self.diagnoses.is_answered() {

@@ -110,8 +110,8 @@ pub use sentences::{CallError, StatusMessage};
 pub use setting_changes::is_replaced_by;
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
-    DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, ProgramResult, RestartsView,
-    ScriptView, Snapshot,
+    DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView,
+    Snapshot, StageEnding,
     availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     cure::{Cure, CureKind},

@@ -68,6 +68,7 @@ use laggard_explain::{
     EventLine, Explanation, ReportedRead, ShownProblem,
     diagnosis::{DeliveryPreviews, DiagnosisSubject, RepairPlan},
     find_conflicts, preview_deliveries,
+    stage::{StageFailure, StageResult},
 };
 
 /// The state of a laboratory at one instant.
@@ -341,17 +342,30 @@ pub struct ScriptView {
     pub changed_by_user: bool,
     /// What phones may change at this moment.
     pub phones: PhoneAccess,
-    /// How a user's program has done, while the last step of the script shows its prompt.
-    pub program_result: Option<ProgramResult>,
+    /// How a stage has ended, while the playhead is at the moment that shows it. The script then
+    /// counts as finished.
+    pub stage_ending: Option<StageEnding>,
 }
 
-/// Whether a user's program has met all steps, claims and expectations of a preset.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ProgramResult {
-    /// It has met them all.
-    Passed,
-    /// What went wrong first.
-    Failed(String),
+/// How the script of a stage has ended.
+#[derive(Debug, Clone, PartialEq)]
+pub enum StageEnding {
+    /// The program has this result.
+    Judged(StageResult),
+    /// The user has changed the run, so this result does not count.
+    Changed(StageResult),
+    /// A built-in protocol has played the stage.
+    BuiltIn,
+}
+
+impl StageEnding {
+    /// Returns the failure, whether it counts or not.
+    pub fn failure(&self) -> Option<&Arc<StageFailure>> {
+        match self {
+            Self::Judged(result) | Self::Changed(result) => result.failure(),
+            Self::BuiltIn => None,
+        }
+    }
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);

@@ -72,5 +72,5 @@ pub use change::{
 pub use problem::{
     DocumentError, DocumentErrors, RenderStyle, ReportLine, SourceFile, SourceRange,
 };
-pub use resolve::{load, load_with_latencies, parse};
+pub use resolve::{load, load_with_latencies, parse, script::HINT_PREFIX};
 pub use script_encoder::{ScriptEncoder, as_step};

@@ -26,7 +26,7 @@ mod play;
 mod preset;
 mod question;
 mod resolver;
-mod script;
+pub(crate) mod script;
 mod settings;
 mod stage;
 

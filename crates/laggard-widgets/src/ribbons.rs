@@ -61,7 +61,7 @@ use lag::LagBars;
 use rows::{Lane, Rows};
 pub use ruler::Bookmark;
 pub use scene::RibbonsLayout;
-use scene::Scene;
+use scene::{Scene, shown_failure};
 use stems::Stem;
 use story::Story;
 pub use time_row::{TimeRow, TimeRowLayout};
@@ -149,10 +149,13 @@ impl<'a> Ribbons<'a> {
     }
 
     /// Returns the last position that may be shown. During a question this is the playhead, because
-    /// the future would give away the answer.
+    /// the future would give away the answer. The failure of a stage needs no future.
     fn end(&self) -> RunPosition {
         let playhead = self.snapshot.run.position();
-        if self.snapshot.has_question() || !self.snapshot.is_in_past() {
+        if self.snapshot.has_question()
+            || shown_failure(self.snapshot).is_some()
+            || !self.snapshot.is_in_past()
+        {
             playhead
         } else {
             self.snapshot.end
@@ -250,6 +253,11 @@ impl<'a> Ribbons<'a> {
                 busy.retain(|period| period.start > to && !has_workload);
                 busy.push(from..to);
             }
+            if shown_failure(self.snapshot).is_some() {
+                busy.clear();
+                let first = story.operations().map(|it| it.invoked.time()).min();
+                busy.extend(first.map(|first| first..last));
+            }
             for operation in story.operations() {
                 let points = operation.returned.into_iter().chain([operation.invoked]);
                 busy.extend(points.map(|point| point.time()..point.time()));
@@ -310,7 +318,9 @@ impl<'a> Ribbons<'a> {
                 .any(|operation| operation.write() == Some(wire.version.id))
         };
         let since = self.recent_traffic().unwrap_or(SimTime::ZERO);
-        if !wires::draw_wires(scene, grid, |wire| wire.sent.time >= since || has_bar(wire)) {
+        if shown_failure(self.snapshot).is_some()
+            || !wires::draw_wires(scene, grid, |wire| wire.sent.time >= since || has_bar(wire))
+        {
             wires::draw_wires(scene, grid, has_bar);
         }
         let is_extra = |mark: &OperationMark| {

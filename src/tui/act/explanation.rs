@@ -18,6 +18,13 @@ impl Ui {
             return Vec::new();
         }
         self.side_panel = SidePanel::Explanation;
+        if let Some(failure) = snapshot.stage_failure() {
+            self.explanation.follows_latest = true;
+            self.selection.replica = failure.node.unwrap_or(self.selection.replica);
+            self.selection
+                .choose_key(failure.key.unwrap_or(snapshot.focus), snapshot);
+            return Vec::new();
+        }
         let problem = snapshot.shown_problem();
         // A run until a condition holds may reach an anomaly once the user lets it go on.
         self.explanation.follows_latest = problem.is_some() || snapshot.run_until.is_some();

@@ -32,13 +32,15 @@ impl Ui {
 
     /// Selects the replica whose program has just failed, so that Enter shows its data.
     fn follow_failure(&mut self, snapshot: &Snapshot) {
-        let failure = snapshot.program_failure();
-        if let Some(failure) = failure
-            && !self.program.has_failed
+        let error = snapshot.program_failure().map(|failure| failure.node);
+        let failed_at = error.or_else(|| snapshot.stage_failure()?.node);
+        if let Some(node) = failed_at
+            && self.program.failed_at != failed_at
         {
-            self.select_replica(failure.node.index());
+            self.select_replica(node.index());
         }
-        self.program.has_failed = failure.is_some();
+        self.program.failed_at = failed_at;
+        self.program.shows_hint &= snapshot.stage_failure().is_some();
     }
 
     /// Rebuilds the entries of an open list that depend on the run.

@@ -1,5 +1,6 @@
 //! Actions that control the clock and the script, and that go to branches and marks.
 
+use laggard_explain::stage::is_stage;
 use laggard_live::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
 use laggard_sim::{RunPosition, SharedSort, action::Condition};
 
@@ -36,7 +37,13 @@ impl Ui {
             Action::ToLatest => LaboratoryRequest::ToEnd,
             Action::Undo => LaboratoryRequest::Undo,
             Action::Redo => LaboratoryRequest::Redo,
-            Action::NextStep | Action::TellOn | Action::TellBack if snapshot.script.steps == 0 => {
+            Action::TellOn if snapshot.stage_hint().is_some() => {
+                self.program.shows_hint = !self.program.shows_hint;
+                return Ok(Vec::new());
+            }
+            Action::NextStep | Action::TellOn | Action::TellBack
+                if snapshot.script.steps == 0 && !is_stage(&snapshot.scenario) =>
+            {
                 return Err(Refusal::NoScript);
             }
             Action::NextStep | Action::TellOn if self.question.is_open() => {

@@ -9,6 +9,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     sync::Arc,
+    thread::{self, JoinHandle},
     time::{Duration, SystemTime},
 };
 
@@ -60,6 +61,8 @@ struct WatchedProgram {
     path: PathBuf,
     load: ProgramLoader,
     saves: SaveDetector,
+    /// Checks that the saved program starts. That may hang, so it must not hold up the keys.
+    starting: Option<JoinHandle<Result<Arc<dyn Program>, Mistake>>>,
     /// The program of the last good save.
     latest: Option<Arc<dyn Program>>,
 }
@@ -221,6 +224,7 @@ impl PresetWatcher {
                 judged: version,
                 ..SaveDetector::default()
             },
+            starting: None,
             latest: None,
         };
         Self {
@@ -245,15 +249,27 @@ impl PresetWatcher {
             path,
             load,
             saves,
+            starting,
             latest,
         } = self.program.as_mut()?;
-        let loaded = saves.poll(path, || {
-            let program = load(path)?;
+        let prepare = |program: Arc<dyn Program>| {
             let scenario = with_program(Scenario::clone(&snapshot.scenario), &program)?;
-            let scenario = Arc::new(scenario);
-            check_start(&scenario, snapshot.seed)?;
-            Ok((program, scenario))
-        })?;
+            Ok((program, Arc::new(scenario)))
+        };
+        if starting.is_none() {
+            let (program, scenario) = match saves.poll(path, || load(path).and_then(prepare))? {
+                Ok(loaded) => loaded,
+                Err(mistake) => return Some(show_mistake(mistake, ui)),
+            };
+            let seed = snapshot.seed;
+            *starting = Some(thread::spawn(move || {
+                check_start(&scenario, seed).map(|()| program)
+            }));
+        }
+
+        let check = starting.take_if(|check| check.is_finished())?;
+        let loaded = check.join().ok()?.and_then(prepare);
+        saves.mistake = loaded.as_ref().err().cloned();
         match loaded {
             Ok((program, scenario)) => {
                 *latest = Some(program);
@@ -329,6 +345,7 @@ impl PresetWatcher {
         if matches!(ui.watch_notice, Some(WatchNotice::Mistake(_))) {
             ui.watch_notice = None;
         }
+        ui.program.shows_hint = false;
         self.key = snapshot
             .view
             .keys
@@ -377,6 +394,7 @@ impl PresetWatcher {
         // Show the same key as before, unless a sentence of the script decides which key is shown.
         if let Some(name) = self.key.take()
             && snapshot.script.said.is_none()
+            && snapshot.stage_failure().is_none()
             && let Some(index) = snapshot.view.keys.iter().position(|key| *key == name)
         {
             ui.selection.choose_key(KeyId::at(index), snapshot);

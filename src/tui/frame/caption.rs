@@ -7,7 +7,7 @@
 use std::slice::from_ref;
 
 use laggard_live::{
-    GoalAttempt, GoalProgress, PauseKind, Snapshot,
+    GoalAttempt, GoalProgress, PauseKind, Snapshot, StageEnding,
     caption::CaptionKind,
     sentences::{self, Headline, split_first_sentence},
 };
@@ -122,15 +122,25 @@ impl<'a> Caption<'a> {
             let rest = "A call that does not return is stopped and reported as an error.";
             return Some(Self::plain(ui.styles(), lead, rest));
         }
-        let replica = snapshot.replica_name(snapshot.program_failure()?.node);
+        let failure = snapshot.program_failure()?;
+        let replica = snapshot.replica_name(failure.node);
+        let remedy = if failure.is_inconclusive() {
+            "Try again".to_owned()
+        } else {
+            format!("Fix {program}")
+        };
         // A refusal takes the row of the advice.
         let has_free_row = !matches!(Notice::of(ui, snapshot), Some(Notice::Trouble(_)));
+        let mut headline: Headline = snapshot.caption().into();
+        if let Some(StageEnding::Judged(result)) = &snapshot.script.stage_ending {
+            headline.lead = format!("{}: {}", result.word(), headline.lead);
+        }
         Some(Self {
             quotes_code: true,
             advice: has_free_row.then(|| {
-                format!("The run has stopped at {replica}. Fix {program}, or press , to step back.")
+                format!("The run has stopped at {replica}. {remedy}, or press , to step back.")
             }),
-            ..Self::of_headline(ui.styles(), snapshot.caption().into())
+            ..Self::of_headline(ui.styles(), headline)
         })
     }
 
@@ -162,6 +172,9 @@ impl<'a> Caption<'a> {
     /// Returns the sentence of the script, or else the latest event of the run. It mentions no
     /// keys.
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
+        if let Some(result) = lab_stage::result(snapshot, None) {
+            return Self::of_headline(styles, result);
+        }
         let headline = match &snapshot.script.said {
             Some(said) => split_first_sentence(said.text()),
             None => snapshot.caption().into(),
@@ -286,7 +299,9 @@ pub(crate) fn min_height(width: u16) -> u16 {
 
 /// Returns true if the caption shows a text of the preset, and not the latest event of the run.
 pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
-    snapshot.goal_attempt.is_some() || snapshot.script.said.is_some()
+    snapshot.goal_attempt.is_some()
+        || snapshot.script.said.is_some()
+        || snapshot.script.stage_ending.is_some()
 }
 
 /// Returns the score of the last faults, if Metrics shows a workload and the user's last action began
@@ -342,7 +357,10 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     if let Some(attempt) = &snapshot.goal_attempt {
         return Some(goal_headline(attempt, ui));
     }
-    if let Some(ending) = lab_stage::ending(snapshot) {
+    if let Some(mut ending) = lab_stage::ending(ui, snapshot) {
+        if let Some(way) = lab_stage::way_to_proof(ui, snapshot) {
+            ending.rest = format!("{} {way}", ending.rest);
+        }
         return Some(ending);
     }
     let script = &snapshot.script;

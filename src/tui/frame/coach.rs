@@ -15,7 +15,7 @@ mod replication;
 mod sql;
 
 use laggard_explain::sentences::{mid_sentence, possessive};
-use laggard_explain::{EventCategory, diagnosis::RepairPlan};
+use laggard_explain::{EventCategory, diagnosis::RepairPlan, stage::is_stage};
 use laggard_live::{Snapshot, caption::CaptionKind};
 use laggard_run::{CommandSource, check::Loss};
 use laggard_sim::{NodeId, action::KeyOperation, client_name, data::CrdtUpdate};
@@ -26,12 +26,9 @@ use laggard_widgets::{
 };
 
 use self::advice::{Advice, AdviceKind, NAME_WIDTH, clip_name, name, repair, run_until_converged};
-use crate::{
-    presets::lab_stage_titled,
-    tui::{
-        keys::{Action, main_key},
-        state::{SidePanel, Ui, View, key_source, next_write},
-    },
+use crate::tui::{
+    keys::{Action, main_key},
+    state::{SidePanel, Ui, View, key_source, next_write},
 };
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
@@ -144,8 +141,18 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         let purpose = format!("begin the lesson, which takes {length}");
         return Some(Advice::new(Action::TellOn, purpose).remedy());
     }
-    if is_before_script(snapshot) && lab_stage_titled(&snapshot.scenario.title).is_some() {
-        return Some(Advice::new(Action::TellOn, "read your task"));
+    let scenario = &snapshot.scenario;
+    if is_before_script(snapshot) && (scenario.stage.is_some() || is_stage(scenario)) {
+        let has_task = scenario
+            .script
+            .first()
+            .is_some_and(|step| step.prompt().is_some());
+        let purpose = if has_task {
+            "read your task"
+        } else {
+            "run the stage"
+        };
+        return Some(Advice::new(Action::TellOn, purpose));
     }
     if snapshot.is_in_past() {
         return Some(Advice::new(

@@ -354,6 +354,12 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add(Action::Inspect, "its data");
             hints.add_all(&[Action::StepBack, Action::Undo, Action::Quit], snapshot);
         }
+        SidePanel::Closed
+            if matches!(ui.view, View::Replicas | View::Timeline)
+                && snapshot.stage_failure().is_some() =>
+        {
+            add_failure_keys(hints, ui, snapshot);
+        }
         SidePanel::Closed => {
             if snapshot.chosen_drawing.is_some() {
                 hints.add(Action::Close, "close the picture");
@@ -362,6 +368,23 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             add_tab_keys(hints, ui, snapshot);
         }
     }
+}
+
+/// Adds the keys that help with the failure of a stage.
+fn add_failure_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    hints.add_usual(Action::Explain, snapshot);
+    if snapshot.stage_hint().is_some() {
+        let label = if ui.program.shows_hint {
+            "the failure"
+        } else {
+            "a hint"
+        };
+        hints.add(Action::TellOn, label);
+    }
+    if ui.view == View::Replicas {
+        hints.add(Action::Inspect, "its data");
+    }
+    hints.add_all(&[Action::StepBack, Action::Quit], snapshot);
 }
 
 fn add_link_keys(hints: &mut Hints, link: PickedLink, snapshot: &Snapshot) {

@@ -1,38 +1,65 @@
-//! What the screen says at the end of a stage of the lab.
+//! What the screen says at the end of a stage.
 
-use laggard_live::{ProgramResult, Snapshot, sentences::Headline};
+use laggard_explain::stage::{self, StageResult};
+use laggard_live::{Snapshot, StageEnding, sentences::Headline};
+use laggard_term::shell::shell_quote;
 
-use crate::presets::{LAB_STAGES, lab_stage_titled};
+use crate::tui::{
+    keys::{self, Action, View},
+    state::{SidePanel, Ui},
+};
 
-/// Returns the text that replaces the last sentence of a stage, which is its hint. Returns `None`
-/// at any other moment, and for any other preset.
-pub(crate) fn ending(snapshot: &Snapshot) -> Option<Headline> {
-    let script = &snapshot.script;
-    if script.upcoming.is_some() {
-        return None;
+/// Returns the result of the stage, with its hint if the user has asked for that. Returns `None` at
+/// any other moment.
+pub(crate) fn ending(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
+    let mut headline = result(snapshot, ui.preset.as_deref())?;
+    if ui.program.shows_hint
+        && let Some(hint) = snapshot.stage_hint()
+    {
+        headline.rest = hint;
     }
-    let hint = script.said.as_ref()?;
-    let index = lab_stage_titled(&snapshot.scenario.title)?;
-    let stage = LAB_STAGES[index];
-    if !snapshot.runs_program() {
-        return Some(Headline::new(
-            "A built-in protocol ran this stage.",
-            format!("To test your own code, run: laggard {stage} --program replica.py --watch"),
-        ));
-    }
+    Some(headline)
+}
 
-    Some(match script.program_result.as_ref()? {
-        _ if script.changed_by_user => Headline::new(
-            "You changed this run, so it does not count.",
-            "Restart the stage to see whether your program passes it.",
+/// Returns the result of the stage that is opened as `preset`. It mentions no keys.
+pub(crate) fn result(snapshot: &Snapshot, preset: Option<&str>) -> Option<Headline> {
+    let scenario = &snapshot.scenario;
+    let (lead, rest) = match snapshot.script.stage_ending.as_ref()? {
+        StageEnding::Judged(result @ StageResult::Failed(failure)) => {
+            return Some(Headline::new(result.to_string(), &failure.finding));
+        }
+        StageEnding::Changed(result) => {
+            let rest = match result.failure() {
+                Some(failure) => format!("{} {}", failure.headline, failure.finding),
+                None => "Open the stage again to see whether your program passes it.".to_owned(),
+            };
+            return Some(Headline::new(
+                "You changed this run, so it does not count.",
+                rest,
+            ));
+        }
+        StageEnding::Judged(result) => (result.to_string(), result.advice(scenario).join(" ")),
+        StageEnding::BuiltIn => (
+            "A built-in protocol ran this stage.".to_owned(),
+            format!(
+                "To test your own code, run: laggard {} --program replica.py --watch",
+                shell_quote(preset.unwrap_or("STAGE"))
+            ),
         ),
-        ProgramResult::Failed(why) => Headline::new(format!("NOT PASSED: {why}"), hint.text()),
-        ProgramResult::Passed => Headline::new(
-            format!("PASSED: your program passed every check of {stage} in this run."),
-            match LAB_STAGES.get(index + 1) {
-                Some(next) => format!("The next stage is {next}."),
-                None => "This is the last stage. `laggard grade lab` tries more timings.".into(),
-            },
-        ),
+    };
+    Some(match &snapshot.script.said {
+        Some(closing) if stage::hint(scenario).is_none() => {
+            Headline::new(lead, format!("{} {rest}", closing.text()))
+        }
+        _ => Headline::new(lead, rest),
     })
+}
+
+/// Names the key that leads to the operations which prove a failure, unless they are in view.
+pub(crate) fn way_to_proof(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let has_proof = !snapshot.stage_failure()?.proof.is_empty();
+    let is_next = ui.view == View::Replicas && ui.side_panel == SidePanel::Closed;
+    let key = keys::main_key(Action::NextView);
+    (has_proof && is_next && !ui.program.shows_hint)
+        .then(|| format!("Press {key} to see these operations on the Timeline."))
 }

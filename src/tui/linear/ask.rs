@@ -180,7 +180,11 @@ impl Repl {
         let Some(step) = self.laboratory.take_step_result() else {
             return;
         };
-        let is_lesson = self.snapshot().scenario.lesson.is_some();
+        let snapshot = self.snapshot();
+        if snapshot.stage_failure().is_some() {
+            return;
+        }
+        let is_lesson = snapshot.scenario.lesson.is_some();
         for (what, verdict) in step.verdicts {
             say(&match verdict {
                 // The claims of a lesson are its author's tests.
@@ -199,7 +203,8 @@ impl Repl {
     fn print_script(&mut self, say: LineOutput<'_>) {
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
-        if self.reported_script_step == snapshot.script.next {
+        let is_only_ending = snapshot.script.steps == 0 && snapshot.script.stage_ending.is_some();
+        if self.reported_script_step == snapshot.script.next && !is_only_ending {
             return;
         }
         self.reported_script_step = snapshot.script.next;

@@ -53,9 +53,19 @@ impl Repl {
 
     /// Prints the script's present sentence or question.
     pub(super) fn print_prompt(&self, snapshot: &Snapshot, say: LineOutput<'_>) {
-        if let Some(ending) = crate::tui::frame::lab_stage::ending(snapshot) {
+        if let Some(ending) =
+            crate::tui::frame::lab_stage::result(snapshot, self.ui.preset.as_deref())
+        {
             say(&ending.lead);
-            return say(&ending.rest);
+            say(&ending.rest);
+            let proof = snapshot
+                .stage_failure()
+                .into_iter()
+                .flat_map(|it| &it.proof);
+            for sentence in proof.chain(&snapshot.stage_hint()) {
+                say(sentence);
+            }
+            return;
         }
         let (question, choices) = match &snapshot.script.said {
             None => return,

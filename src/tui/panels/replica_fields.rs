@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::sentences::{guarantee_text, short_duration, values_text};
+use laggard_explain::sentences::{OWN_NUMBERS, guarantee_text, short_duration, values_text};
 use laggard_live::{ReplicaFreshness, Snapshot};
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
@@ -141,6 +141,12 @@ fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         Some(state) => state,
     };
     fields.add_lines("self", state);
+    if snapshot
+        .stage_failure()
+        .is_some_and(|failure| failure.key.is_some())
+    {
+        fields.add("", OWN_NUMBERS);
+    }
     fields.add_lines("printed", program.printed.as_deref().unwrap_or("nothing"));
 }
 

@@ -1,7 +1,7 @@
 //! What the screen remembers about a user's program, and the actions that do not apply to one.
 
 use laggard_live::Snapshot;
-use laggard_sim::protocol::program::NotForPrograms;
+use laggard_sim::{NodeId, protocol::program::NotForPrograms};
 
 use crate::tui::keys::Action;
 
@@ -10,7 +10,10 @@ use crate::tui::keys::Action;
 pub(crate) struct ProgramState {
     /// True while the laboratory does not answer, because it waits for the program.
     pub(crate) is_awaited: bool,
-    pub(crate) has_failed: bool,
+    /// The replica at which the program or its stage has failed.
+    pub(crate) failed_at: Option<NodeId>,
+    /// True while the hint takes the place of the failure of a stage.
+    pub(crate) shows_hint: bool,
 }
 
 /// Returns the reason why `action` does not apply, if the run has a program.

@@ -67,7 +67,7 @@ fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
             continue;
         };
         // The result of a stage of the lab takes the place of its last sentence.
-        let mut expected = vec![match lab_stage::ending(&stage.snapshot()) {
+        let mut expected = vec![match lab_stage::ending(&stage.ui, &stage.snapshot()) {
             Some(ending) => ending.to_string(),
             None => said.text().to_owned(),
         }];

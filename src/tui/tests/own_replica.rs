@@ -90,10 +90,16 @@ fn played_to_end(scenario: Scenario) -> Stage {
 #[ignore = "needs Python"]
 fn a_stage_ends_with_its_result() {
     let mut failed = played_to_end(before_solving("lab-2"));
-    failed.assert_shows(&["NOT PASSED: waited in vain", "Hint:"]);
+    failed.assert_shows(&["NOT PASSED: The replicas must agree"]);
+    failed.keys("n");
+    failed.assert_shows(&["Hint:", "conflicts"]);
 
     let mut passed = played_to_end(with_source("lab-2", &solution(2)));
-    passed.assert_shows(&["PASSED: your program", "The next stage is lab-3."]);
+    passed.assert_shows(&[
+        "PASSED: Your program",
+        "laggard grade",
+        "The next stage is lab-3.",
+    ]);
     assert!(!passed.text(80, 24).contains("Hint"));
 
     // Only the end of the run shows that the write times out.

@@ -115,3 +115,10 @@ fn a_run_that_lacks_the_program_says_so() {
     ));
     stage.assert_shows(&["a built-in protocol, not replica.py"]);
 }
+
+#[test]
+fn a_grid_shows_the_printed_line_of_the_selected_replica() {
+    let preset = scenario("{title: Nine, cluster: {replicas: 9}}");
+    let scenario = preset.with_program(Arc::new(Gossip::default()));
+    Stage::played(scenario.expect("it suits a program"), "w·").assert_shows(&["> writing"]);
+}

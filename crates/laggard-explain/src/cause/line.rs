@@ -52,7 +52,7 @@ pub enum Role {
 }
 
 impl CauseLine {
-    pub(super) fn new(timeline: &Timeline, basis: LineBasis) -> Self {
+    pub(crate) fn new(timeline: &Timeline, basis: LineBasis) -> Self {
         let sentence = match &basis {
             LineBasis::Event(event) => event.sentence(timeline),
             LineBasis::Step(step, event) => {

@@ -110,7 +110,7 @@ pub(super) fn define_order(guarantee: SessionGuarantee) -> &'static str {
 }
 
 /// Returns what a consistency model demands (`docs/verdicts.md`).
-pub(super) fn define_model(subject: VerdictSubject) -> Option<&'static str> {
+pub(crate) fn define_model(subject: VerdictSubject) -> Option<&'static str> {
     Some(match subject {
         VerdictSubject::Linearizable => {
             "Linearizability requires that once a write is acknowledged or read, no later read returns an older value."

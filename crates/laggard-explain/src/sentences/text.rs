@@ -14,6 +14,9 @@ const SECOND: u64 = 1_000 * MILLISECOND;
 const MINUTE: u64 = 60 * SECOND;
 const HOUR: u64 = 60 * MINUTE;
 
+/// Keeps a student from taking laggard's version numbers for the program's own.
+pub const OWN_NUMBERS: &str = "Numbers such as v1 are laggard's. Your program does not see them.";
+
 /// How much a line of the event list says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Detail {

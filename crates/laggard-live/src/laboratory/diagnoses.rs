@@ -1,5 +1,7 @@
 //! The diagnoses in progress. They advance in slices, so that requests never wait for them.
 
+use std::sync::Arc;
+
 use laggard_run::Timeline;
 use laggard_sim::{OperationId, RunPosition};
 
@@ -8,6 +10,7 @@ use laggard_explain::{
     Explanation, Narrator, ReportedRead, ShownProblem,
     cause::{Cause, Effort},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+    stage::StageFailure,
 };
 
 /// The steps that a diagnosis may try before requests are handled again.
@@ -89,6 +92,8 @@ pub(super) struct ActiveDiagnoses {
     pub(super) reported_read: Option<ReportedRead>,
     /// The problem that the screen showed when the user asked. Later anomalies do not replace it.
     pub(super) kept_problem: Option<ShownProblem>,
+    /// The failure of a stage that the screen shows. It comes before any other problem.
+    pub(super) stage_failure: Option<Arc<StageFailure>>,
     cause: Option<KnownCause>,
     subject: Option<SubjectDiagnosis>,
     convergence: Option<ConvergenceDiagnosis>,
@@ -106,7 +111,17 @@ impl ActiveDiagnoses {
         self.explains_latest = true;
     }
 
+    /// Returns the failure of a stage if the user has asked about it. It needs no experiments.
+    fn asked_failure(&self) -> Option<&StageFailure> {
+        self.stage_failure
+            .as_deref()
+            .filter(|_| self.explains_latest)
+    }
+
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
+        if self.asked_failure().is_some() {
+            return None;
+        }
         self.question(timeline).map(|question| question.subject)
     }
 
@@ -266,6 +281,9 @@ impl ActiveDiagnoses {
     }
 
     pub(super) fn explanation(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
+        if let Some(failure) = self.asked_failure() {
+            return failure.explanation(timeline);
+        }
         let Some(Question { subject, read }) = self.question(timeline) else {
             return Explanation::default();
         };

@@ -17,17 +17,14 @@ use laggard_sim::{
     scenario::{PhoneAccess, ScriptStep, StepAction, StepTiming},
 };
 
-use super::{
-    program::objection,
-    state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction},
-};
+use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
     class::participants::NAME_PREFIX,
     comparison::CompareWith,
     sentences::StatusMessage,
     snapshot::{ClaimResult, ClockState, PlayheadCount, ScriptView, step_focus::StepFocus},
 };
-use laggard_explain::{describe_failure, sentences::step_text};
+use laggard_explain::{describe_failure, sentences::step_text, stage::is_stage};
 
 /// If the script would wait longer than this in wall time, the run fast-forwards instead.
 const LONG_WAIT: Duration = Duration::from_secs(20);
@@ -279,7 +276,8 @@ impl Laboratory {
         let clock_before = self
             .awaited_by_script()
             .map(|run_until| run_until.clock_after);
-        if self.repeat_steps() {
+        let has_repeated = self.repeat_steps();
+        if self.conclude_stage() || has_repeated {
             return false;
         }
 
@@ -308,7 +306,8 @@ impl Laboratory {
                 if was_in_past && !self.timeline.is_in_past() {
                     self.notify(StatusMessage::NewBranch);
                 }
-                self.finish_step(result)
+                let goes_on = self.finish_step(result);
+                !self.conclude_stage() && goes_on
             }
             RunnerPoll::Finished => {
                 self.notify(StatusMessage::ScriptOver);
@@ -378,7 +377,12 @@ impl Laboratory {
         if is_changed {
             self.notify(StatusMessage::ClaimChanged { step: result.step });
         }
-        let failure = describe_failure(&result, &self.timeline);
+        // The ending of a stage describes its failure.
+        let failure = if is_stage(&self.scenario) {
+            None
+        } else {
+            describe_failure(&result, &self.timeline)
+        };
         if let Some(why) = &failure {
             self.notify(StatusMessage::StepFailed {
                 step: result.step,
@@ -388,8 +392,7 @@ impl Laboratory {
         let is_silent = said.is_none() && failing.is_none() && failure.is_none();
 
         self.performed_steps.truncate(self.steps_before_playhead);
-        let is_last_prompt = said.is_some() && result.step + 1 == self.scenario.script.len();
-        self.script.program_result = is_last_prompt.then(|| self.judge_program()).flatten();
+        let is_passed = self.judge_stage_step(&result);
         let view = ScriptView {
             said,
             ..self.script.clone()
@@ -397,8 +400,8 @@ impl Laboratory {
         self.performed_steps.push(PerformedStep {
             step: result.step,
             began: result.began,
-            has_failed: failure.is_some(),
-            problem: failure.or_else(|| objection(&failing.filter(|_| !is_changed)?.1)),
+            has_failed: failure.is_some() || result.failed.is_some(),
+            is_passed,
             position: self.timeline.position(),
             generation: self.timeline.generation(),
             view,
@@ -481,8 +484,13 @@ impl Laboratory {
             ..self.script.clone()
         };
         view.said = view.said.filter(|said| self.still_says(said));
-        if view.said.is_none() {
-            view.program_result = None;
+        view.stage_ending = self.stage_ending();
+        if view.stage_ending.is_some() {
+            view.next = view.steps;
+            view.upcoming = None;
+        } else if view.upcoming.is_none() && self.known_ending().is_some() {
+            // The last prompt may be a hint, which only the ending gives away.
+            view.said = None;
         }
         view.waits_for = self
             .awaited_by_script()

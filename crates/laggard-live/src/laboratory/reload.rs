@@ -25,7 +25,7 @@ use crate::{
     sentences::{ReloadProblem, StatusMessage},
     snapshot::{ClockState, ScriptView},
 };
-use laggard_explain::describe_failure;
+use laggard_explain::{describe_failure, stage::is_stage};
 
 impl Laboratory {
     /// Starts to replay the current run with a changed preset.
@@ -45,6 +45,7 @@ impl Laboratory {
         if self.timeline.pruned().is_none() {
             plan.waypoints = self
                 .interrupted_waypoints(scenario)
+                .or_else(|| self.stage_waypoints(scenario))
                 .unwrap_or_else(|| self.all_waypoints(scenario));
         }
 
@@ -61,6 +62,22 @@ impl Laboratory {
             plan.lost_commands = loss;
         }
         plan
+    }
+
+    /// Returns the waypoints of the whole script if a stage shows its result, so that the new run
+    /// shows a result too.
+    fn stage_waypoints(&self, new: &Scenario) -> Option<Vec<Waypoint>> {
+        use WaypointAction::{BeginStep, FinishStep, Playhead};
+        if !is_stage(new) || self.stage_ending().is_none() || self.has_own_commands() {
+            return None;
+        }
+        let end = Some(new.script.len()).filter(|steps| *steps > 0);
+        let actions = [BeginStep(end), FinishStep, Playhead];
+        Some(
+            actions
+                .map(|action| Waypoint::new(RunPosition::default(), action))
+                .into(),
+        )
     }
 
     /// Returns the waypoints of the script and of the user's own commands, in order.
@@ -168,9 +185,9 @@ impl Laboratory {
     }
 
     /// Performs one step of the reload. Returns false if all waypoints have been passed, or if the
-    /// program has failed.
+    /// program has failed a call or its stage.
     pub(super) fn reload_step(&mut self, plan: &mut ReloadPlan) -> bool {
-        if self.timeline.simulation().program_failure().is_some() {
+        if self.has_program_failed() || self.known_ending().is_some() {
             return false;
         }
         let has_waypoint = plan.passed < plan.waypoints.len();
@@ -190,7 +207,9 @@ impl Laboratory {
         };
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
-                plan.problems.extend(problems_of(&result, &self.timeline));
+                if !is_stage(&self.scenario) {
+                    plan.problems.extend(problems_of(&result, &self.timeline));
+                }
                 self.finish_repeated_step(result);
                 return true;
             }
@@ -272,13 +291,16 @@ impl Laboratory {
             self.script = ScriptView::default();
         }
         self.continue_script_at(self.runner.position);
-        let has_failed = self.timeline.simulation().program_failure().is_some();
+        let has_failed = self.has_program_failed() || self.known_ending().is_some();
         // A failure comes into view even if it lies beyond the playhead.
         if !has_failed {
             self.return_to(
                 plan.playhead,
                 plan.steps_before_playhead.min(self.performed_steps.len()),
             );
+        }
+        if self.known_ending().is_some() || old.stage_ending().is_some() {
+            self.conclude_stage();
         }
         let now = self.timeline.position().time;
         self.notify(match self.scenario.settings.program() {

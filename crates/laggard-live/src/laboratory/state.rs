@@ -25,7 +25,8 @@ use crate::{
     reload_report::ReloadReport,
     sentences::StatusMessage,
     snapshot::{
-        BreakpointTarget, ClockState, ScriptView, cache::SnapshotCache, incident::IncidentKind,
+        BreakpointTarget, ClockState, ScriptView, StageEnding, cache::SnapshotCache,
+        incident::IncidentKind,
     },
     speed::Speed,
 };
@@ -103,13 +104,25 @@ pub(super) struct PerformedStep {
     /// See [`StepResult::began`].
     pub(super) began: RunPosition,
     pub(super) has_failed: bool,
-    /// Why the step has failed, or else why one of its claims does not hold.
-    pub(super) problem: Option<String>,
+    /// True if a user's program has passed this step of a stage, in a run that nobody had changed.
+    pub(super) is_passed: bool,
     /// The playhead after the step.
     pub(super) position: RunPosition,
     /// The generation of the timeline to which `position` refers.
     pub(super) generation: u64,
     pub(super) view: ScriptView,
+}
+
+/// The ending of a stage, and where it is shown.
+#[derive(Debug, Clone)]
+pub(super) struct KnownEnding {
+    pub(super) ending: StageEnding,
+    pub(super) position: RunPosition,
+    /// The number of performed steps before the playhead. Several steps may share one position.
+    pub(super) steps_before: usize,
+    /// The ending is valid while the timeline has this generation, and the script this next step.
+    pub(super) generation: u64,
+    pub(super) next_step: usize,
 }
 
 #[derive(Debug)]
@@ -199,6 +212,8 @@ pub struct Laboratory {
     pub(super) said_at: RunPosition,
     /// The result of the last step, until [`Self::take_step_result`] takes it.
     pub(super) step_result: Option<StepResult>,
+    /// See [`Self::known_ending`].
+    pub(super) ending: Option<KnownEnding>,
     /// The comparison that the script asked for.
     pub(super) lesson_comparison: Option<PresetChange>,
 
@@ -307,6 +322,7 @@ impl Laboratory {
             steps_before_playhead: 0,
             said_at: RunPosition::default(),
             step_result: None,
+            ending: None,
             run_until: None,
             forecaster: Forecaster::default(),
             goal_attempt: None,

@@ -1,8 +1,9 @@
 //! The user's program, if that is the protocol of the run.
 
+use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_sim::protocol::program::ProgramFailure;
 
-use super::Snapshot;
+use super::{Snapshot, StageEnding};
 
 impl Snapshot {
     /// Returns the name of the program, or `None` under a built-in protocol.
@@ -13,6 +14,24 @@ impl Snapshot {
     /// Returns true if a user's program is the protocol.
     pub fn runs_program(&self) -> bool {
         self.program_name().is_some()
+    }
+
+    /// Returns the failure of a stage, while the playhead is at the moment that shows it.
+    pub fn stage_failure(&self) -> Option<&StageFailure> {
+        self.script
+            .stage_ending
+            .as_ref()?
+            .failure()
+            .map(AsRef::as_ref)
+    }
+
+    /// Returns the hint and the lesson for that failure, if the stage has any.
+    pub fn stage_hint(&self) -> Option<String> {
+        let Some(StageEnding::Judged(result @ StageResult::Failed(_))) = &self.script.stage_ending
+        else {
+            return None;
+        };
+        Some(result.advice(&self.scenario).join(" ")).filter(|hint| !hint.is_empty())
     }
 
     /// Returns the failure at which the run has stopped.

@@ -21,6 +21,8 @@ use crate::{
     problem::{quoted, suggestion},
 };
 
+/// The sentence of a `hint` step begins with these words.
+pub const HINT_PREFIX: &str = "Hint: ";
 /// The length of a pause whose step gives no length.
 const DEFAULT_PAUSE: SimDuration = SimDuration::secs(1);
 
@@ -257,7 +259,7 @@ impl PresetResolver<'_> {
         } else if let Some(text) = &step.goal {
             self.say("Goal: ", text, &at.key("goal"))
         } else if let Some(text) = &step.hint {
-            self.say("Hint: ", text, &at.key("hint"))
+            self.say(HINT_PREFIX, text, &at.key("hint"))
         } else if let Some(question) = &step.predict {
             self.check_text(question, &at.key("predict"), LineMode::Many);
             let choices = step.choices.clone().unwrap_or_default();

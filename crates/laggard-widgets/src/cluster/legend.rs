@@ -28,6 +28,7 @@ use super::{
     cuts,
     ink::without_fills,
     marks,
+    printed::last_line,
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
     sides::Sides,
@@ -62,6 +63,8 @@ enum Topic {
     /// The operations that make the latest one an anomaly.
     EarlierSteps,
     Counts,
+    /// The output of the selected replica's program.
+    Printed,
     Quorums,
     Transfer,
     /// This topic and the following ones give their rows to a fork.
@@ -79,7 +82,7 @@ impl Topic {
             Self::Quorums => 1,
             Self::Cuts | Self::PickedLink | Self::Sides => 2,
             Self::Counts | Self::MoreCounts | Self::Outages => 3,
-            Self::Primary | Self::Transfer | Self::Selection => 4,
+            Self::Primary | Self::Transfer | Self::Selection | Self::Printed => 4,
         }
     }
 }
@@ -241,6 +244,7 @@ impl<'a> Legend<'a> {
         self.add_links(&mut entries);
         self.add_sides(&mut entries, is_column);
         self.add_quorums(&mut entries);
+        self.add_printed_line(&mut entries);
         if let Some(GridCounts { census, members }) = self.counts {
             self.add_counts(census, members, is_column, &mut entries);
             self.add_replicas(census, &mut entries);
@@ -291,6 +295,25 @@ impl<'a> Legend<'a> {
                 forms.extend_from_slice(&client.forms[1..]);
             }
             entries.add(topic, forms);
+        }
+    }
+
+    /// Adds the last line that the program has printed at the selected replica.
+    fn add_printed_line(&self, entries: &mut Entries) {
+        let scene = self.scene;
+        if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node))
+            && let Some(program) = &scene.snapshot.replica(node).program
+            && let Some(printed) = program.printed.as_deref().and_then(last_line)
+        {
+            let text = clip(
+                &format!("{}> {printed}", self.name(node)),
+                entries.width.into(),
+                "…",
+            );
+            entries.add(
+                Topic::Printed,
+                vec![self.span(text, ColourRole::Text).into()],
+            );
         }
     }
 

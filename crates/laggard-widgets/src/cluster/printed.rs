@@ -33,10 +33,14 @@ pub(super) fn draw_printed_lines(
     cards
 }
 
+/// Returns the last line of `printed` that is not blank.
+pub(super) fn last_line(printed: &str) -> Option<&str> {
+    printed.lines().rfind(|line| !line.trim().is_empty())
+}
+
 fn draw_strip(printed: &str, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
-    let last_line = printed.lines().rfind(|line| !line.trim().is_empty());
     let room = usize::from(area.width).saturating_sub(2);
-    let text = clip(last_line.unwrap_or_default(), room, "…");
+    let text = clip(last_line(printed).unwrap_or_default(), room, "…");
     let line = Line::from(vec![
         styles.span("> ", ColourRole::Dim),
         styles.span(text, ColourRole::Text),

@@ -6,7 +6,10 @@ use std::{
     ops::Range,
 };
 
-use laggard_explain::sentences::{guarantee_text, possessive};
+use laggard_explain::{
+    sentences::{guarantee_text, possessive},
+    stage::Requirement,
+};
 use laggard_live::{
     CureKind, Incident, Snapshot,
     chart::{Cut, KeyChart},
@@ -28,7 +31,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     grid::{Content, Grid},
     rows::Rows,
-    scene::Scene,
+    scene::{Scene, shown_failure},
     story::{Room, Story},
     walls,
 };
@@ -88,6 +91,16 @@ impl<'a> Clients<'a> {
             rows,
             max_rows,
         };
+        if let Some(failure) = shown_failure(snapshot) {
+            return Some(Self {
+                source,
+                story: Story::of_failure(source, failure, room),
+                incident: None,
+                acting: None,
+                hidden: 0,
+                rows: Vec::new(),
+            });
+        }
         let incident = snapshot
             .latest_incident()
             .filter(|_| !snapshot.has_question());
@@ -248,7 +261,9 @@ impl<'a> Clients<'a> {
                 );
             }
         }
-        self.draw_letters(scene, &first_rows, grid);
+        if shown_failure(scene.snapshot).is_none() {
+            self.draw_letters(scene, &first_rows, grid);
+        }
         for (client, y) in first_rows {
             walls::draw_client_cuts(scene, client, y, grid);
         }
@@ -331,6 +346,32 @@ impl<'a> Clients<'a> {
     /// Returns the guarantee that the latest anomaly breaks, and the number of its operations that
     /// have no bar.
     fn heading(&self, scene: Scene<'_>) -> Option<String> {
+        let first_fitting = |forms: [String; 2]| {
+            forms
+                .into_iter()
+                .find(|text| cells(text.width()) <= scene.layout.area.width)
+        };
+        if let Some(failure) = shown_failure(scene.snapshot) {
+            let forms = match (
+                failure.operations.len() - self.story.bars.len(),
+                failure.kind,
+            ) {
+                (0, Requirement::History(model)) => [
+                    format!(
+                        "These {} operations are not {}",
+                        self.story.bars.len(),
+                        model.name()
+                    ),
+                    format!("not {}", model.name()),
+                ],
+                (0, _) => return None,
+                (missing, _) => [
+                    format!("No room for {missing} of the operations"),
+                    format!("{missing} not shown"),
+                ],
+            };
+            return first_fitting(forms);
+        }
         let incident = self.incident.as_ref()?;
         let word = incident.kind.word();
         let missing = incident
@@ -352,14 +393,15 @@ impl<'a> Clients<'a> {
                 format!("breaks {guarantee}"),
             ]
         };
-        forms
-            .into_iter()
-            .find(|text| cells(text.width()) <= scene.layout.area.width)
+        first_fitting(forms)
     }
 
     /// Returns the notes on what has no bar or no lane, the most complete first.
     pub(super) fn notes(&self) -> Vec<String> {
-        let legend = "r read · w write · ! went wrong";
+        let legend = match shown_failure(self.source) {
+            Some(_) => "other operations hidden",
+            None => "r read · w write · ! went wrong",
+        };
         if self.hidden > 0 {
             let hidden = format!("{} not shown", pluralize(self.hidden as u64, "client"));
             vec![format!("{legend} · {hidden}"), hidden]

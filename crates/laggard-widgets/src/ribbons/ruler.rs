@@ -10,7 +10,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     axis::{Pace, Tick},
-    scene::Scene,
+    scene::{Scene, shown_failure},
     walls::walls,
 };
 use crate::lanes::columns::instant_mark;
@@ -51,6 +51,16 @@ pub(super) fn draw(
         put(layout.area.x + column, symbol, ColourRole::Border);
     }
     let mut ticks = layout.axis.ticks();
+    if shown_failure(scene.snapshot).is_some() && !instants.is_empty() {
+        // The intervals of the operations matter more than round times.
+        let ends = instants.iter().map(|(time, columns)| Tick {
+            column: cells(columns.start),
+            label: short_duration(time.since(SimTime::ZERO)),
+        });
+        ticks = ends
+            .filter(|tick| tick.column < layout.axis.width())
+            .collect();
+    }
     for tick in &ticks {
         put(layout.area.x + tick.column, "┬", ColourRole::Border);
     }

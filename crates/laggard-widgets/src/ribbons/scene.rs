@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use laggard_explain::stage::StageFailure;
 use laggard_live::{
     Snapshot,
     chart::{CausalPast, KeyChart},
@@ -102,4 +103,11 @@ impl Scene<'_> {
             None => at.step > self.playhead().step,
         }
     }
+}
+
+/// Returns the failure of a stage if some operations show it. The timeline then has no others.
+pub(super) fn shown_failure(snapshot: &Snapshot) -> Option<&StageFailure> {
+    snapshot
+        .stage_failure()
+        .filter(|failure| !failure.operations.is_empty())
 }

@@ -1,6 +1,7 @@
 //! Chooses the operations that get a bar on the timeline. Those of the latest anomaly and the user's
 //! latest one come first, and then the user's others while they fit.
 
+use laggard_explain::stage::StageFailure;
 use laggard_live::{Incident, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{KeyId, OperationOutcome, RunPosition, SharedSort, SimTime};
@@ -25,6 +26,8 @@ const TAIL_COLUMNS: usize = 6;
 /// The axis gives way to the bars in at most this many steps, so that it rarely changes.
 const SHRINK_STEPS: u16 = 8;
 const MAX_BARS: usize = 16;
+/// The verdict on a read that fails a stage, if no anomaly has a word for it.
+const WRONG: &str = "WRONG";
 
 /// The room for the lanes of the clients.
 #[derive(Clone, Copy)]
@@ -138,6 +141,44 @@ impl<'a> Story<'a> {
             }
         }
         story
+    }
+
+    /// Returns the story of only the operations that show the failure of a stage. If they do not all
+    /// fit, the earliest give way.
+    pub(super) fn of_failure(snapshot: &'a Snapshot, failure: &StageFailure, room: Room) -> Self {
+        let mut chosen = Vec::new();
+        for operation in failure
+            .operations
+            .iter()
+            .filter_map(|op| snapshot.operations.operation(*op))
+        {
+            let is_witness = failure.witness == Some(operation.op);
+            let verdict = match Verdict::of(snapshot, operation) {
+                None if is_witness => Some(Verdict::alarm(WRONG)),
+                verdict
+                    if is_witness
+                        || operation
+                            .answer
+                            .as_ref()
+                            .is_some_and(|answer| !answer.is_ok()) =>
+                {
+                    verdict
+                }
+                _ => None,
+            };
+            chosen.push(Judged { operation, verdict });
+        }
+        chosen.shared_sort_by_key(|judged| failure.witness == Some(judged.operation.op));
+
+        let mut stories = (0..chosen.len()).flat_map(|first| {
+            [Form::Inline, Form::Brief, Form::Flat]
+                .map(|form| Self::new(snapshot, &chosen[first..], form))
+        });
+        stories
+            .find(|story| {
+                story.rows() <= room.max_rows && story.width() + MIN_TIME_COLUMNS <= room.width
+            })
+            .unwrap_or_else(|| Self::new(snapshot, &[], Form::Inline))
     }
 
     fn new(source: &Snapshot, chosen: &[Judged<'a>], form: Form) -> Self {

@@ -7,14 +7,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard_explain::describe_failure;
-use laggard_run::{RunDetail, RunOptions, check::Verdict, run_with};
+use laggard_explain::stage::{StageResult, play};
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
     scenario::Scenario,
 };
-use laggard_support::text::join;
 use laggard_term::shell::{shell_quote, with_program_option};
 
 use crate::{
@@ -160,39 +158,24 @@ impl Stage {
         for (run, StageRun { scenario, seed }) in self.runs.iter().enumerate() {
             let scenario = Scenario::clone(scenario).with_program(program.clone());
             let scenario = scenario.expect("the runs of a suitable stage suit a program");
-            let failure = first_failure(&Arc::new(scenario), *seed);
+            let result = play(&Arc::new(scenario), *seed);
             if let Some(reason) = program.obstacle.get().cloned() {
                 return StageGrade::NotGraded { run, reason };
             }
-            if let Some(reason) = failure {
-                return StageGrade::Failed { run, reason };
+            match result {
+                StageResult::Passed => {}
+                StageResult::Failed(failure) => {
+                    let reason = failure.to_string();
+                    return StageGrade::Failed { run, reason };
+                }
+                StageResult::NotGraded(why) => {
+                    let reason = with_advice(&why, ADVICE_ON_TIME);
+                    return StageGrade::NotGraded { run, reason };
+                }
             }
         }
         StageGrade::Passed
     }
-}
-
-/// Plays one run, and returns why it does not pass.
-fn first_failure(scenario: &Arc<Scenario>, seed: Seed) -> Option<String> {
-    let options = RunOptions {
-        detail: RunDetail::Figures,
-        describe_failure,
-        ..RunOptions::default()
-    };
-    let report = run_with(scenario, seed, options, |_, _| ());
-    if let Some(failure) = report.timeline.simulation().program_failure() {
-        return Some(failure.to_string());
-    }
-    report
-        .findings
-        .iter()
-        .find_map(|finding| match &finding.verdict {
-            Verdict::Holds => None,
-            Verdict::Unknown(why) => Some(why.clone()),
-            Verdict::Violated(evidence) => {
-                Some(join(evidence.iter().map(|piece| &piece.text), "; "))
-            }
-        })
 }
 
 fn with_advice(problem: &str, advice: &str) -> String {

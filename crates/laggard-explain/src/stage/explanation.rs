@@ -1,0 +1,344 @@
+//! Selects the facts that led to the failure of a stage. A program follows no known rule, so this
+//! says only what was observed.
+
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    EventKind, Fact, NodeId, OperationOutcome, RunPosition, SharedSort, WriteId, action::NodeFault,
+    data::Version,
+};
+use laggard_support::text::pluralize;
+
+use super::{
+    failure::{Lead, Requirement, StageFailure},
+    words::{replica_list, state_text, value_text, writer},
+};
+use crate::{
+    cause::{Cause, CauseLine, Effort, Event, LineBasis, Observation, Role, define_model},
+    explanation::Explanation,
+    sentences::OWN_NUMBERS,
+    subject::DiagnosisSubject,
+    violation::model_subject,
+};
+
+const ONLY_REPLY: &str = "Only node.reply answers a client. Returning a value does not.";
+const ALL_MESSAGES: &str = "Every message to a peer counts, even if the network drops it.";
+
+impl StageFailure {
+    /// Explains the failure. The playhead of `run` must be at its [position](Self::position).
+    pub fn explanation(&self, run: &Timeline) -> Explanation {
+        let cause = self.cause(run);
+        Explanation {
+            lines: cause.sentences(),
+            question: cause.question.clone(),
+            cause: Some(cause),
+            ..Explanation::default()
+        }
+    }
+
+    fn cause(&self, run: &Timeline) -> Cause {
+        let mut trace = Trace {
+            run,
+            cause: Cause::default(),
+        };
+        let witness = self.witness.and_then(|op| run.history().operation(op));
+        let missed = match &self.lead {
+            Some(Lead::Anomaly(anomaly)) => {
+                let subject = DiagnosisSubject::Anomaly(anomaly.clone());
+                return Cause::find(run, &subject, Effort::Events).unwrap_or_default();
+            }
+            Some(Lead::MissedWrite(write)) => self.node.map(|node| (node, write)),
+            None => None,
+        };
+        match (self.kind, missed, witness.zip(self.node)) {
+            (Requirement::History(model), ..) => {
+                trace.cause.question = format!("Why is the history not {}?", model.name());
+                trace.cause.notes.clone_from(&self.proof);
+                trace.cause.rule = define_model(model_subject(model));
+                if let Some((node, write)) = missed {
+                    trace.note_whereabouts(node, write);
+                }
+            }
+            (_, Some((node, write)), _) => trace.follow_write(node, write, witness),
+            (Requirement::Answer, _, Some((request, node))) => trace.follow_request(request, node),
+            _ => {
+                trace.cause.question = "Why did the program not pass?".into();
+                trace.cause.notes.push(self.to_string());
+                trace.cause.rule = (self.kind == Requirement::MessageRate).then_some(ALL_MESSAGES);
+            }
+        }
+        trace.cause.lines.shared_sort_by_key(CauseLine::position);
+        trace.cause
+    }
+}
+
+/// A cause while its facts are being selected.
+struct Trace<'a> {
+    run: &'a Timeline,
+    cause: Cause,
+}
+
+impl<'a> Trace<'a> {
+    /// Returns the facts from `since` on, the newest first.
+    fn facts(&self, since: RunPosition) -> impl Iterator<Item = &'a Fact> + use<'a> {
+        let newest_first = self.run.fact_log().facts().rev();
+        newest_first.take_while(move |fact| fact.position >= since)
+    }
+
+    /// Counts the wanted facts from `since` on. Returns `None` if the run has forgotten some facts.
+    fn count(&self, since: RunPosition, is_wanted: impl Fn(&EventKind) -> bool) -> Option<u64> {
+        let wanted = self.facts(since).filter(|fact| is_wanted(&fact.kind));
+        (self.run.fact_log().complete_since() <= since).then(|| wanted.count() as u64)
+    }
+
+    /// Shows the last wanted fact from `since` on, and returns its position.
+    fn show(
+        &mut self,
+        role: Role,
+        since: RunPosition,
+        is_wanted: impl Fn(&EventKind) -> bool,
+    ) -> Option<RunPosition> {
+        let fact = self.facts(since).find(|fact| is_wanted(&fact.kind))?;
+        let mut shown = self.cause.lines.iter().filter_map(CauseLine::event);
+        if shown.all(|event| event.fact != *fact) {
+            let event = Event {
+                fact: fact.clone(),
+                observations: self.wrong_clock(&fact.kind).into_iter().collect(),
+                role,
+            };
+            self.cause
+                .lines
+                .push(CauseLine::new(self.run, LineBasis::Event(event)));
+        }
+        Some(fact.position)
+    }
+
+    /// Returns the error of the clock with which a write was accepted in `event`, if it had one.
+    fn wrong_clock(&self, event: &EventKind) -> Option<Observation> {
+        let EventKind::Accepted { node, version, .. } = event else {
+            return None;
+        };
+        let skew = self.run.ledger().find(version.id)?.stamping.skew;
+        (skew != 0).then_some(Observation::ClockOffset(*node, skew))
+    }
+
+    /// Shows why `node` does not show `write`, or has not returned it to `read`.
+    fn follow_write(&mut self, node: NodeId, write: &Version, read: Option<&RunOperation>) {
+        let simulation = self.run.simulation();
+        let names = simulation.names();
+        let value = format!("{} = {}", names.key(write.key), value_text(&write.value));
+        self.cause.question = match read {
+            Some(_) => format!("Why did {} not return {value}?", names.replica(node)),
+            None => format!("Why does {} not show {value}?", names.replica(node)),
+        };
+        self.cause.rule = Some(OWN_NUMBERS);
+
+        let written = self.show_acceptance(write.id);
+        let origin = self.origin(write.id);
+        let is_received = simulation.program_has_received(node, write);
+        let is_abandoned = origin.is_some_and(|origin| !simulation.program_keeps(origin, write));
+        if is_received || is_abandoned {
+            self.show_choices(node, write, written);
+        }
+        self.note_whereabouts(node, write);
+        if !is_received {
+            self.show_deliveries(node, write, written);
+        }
+        if let Some(read) = read {
+            self.show_answer(read);
+        }
+    }
+
+    /// Returns the replica at which a client made `write`.
+    fn origin(&self, write: WriteId) -> Option<NodeId> {
+        writer(self.run, write)?.contacts.last().copied()
+    }
+
+    /// Returns the position of the write, or the beginning of the run if it is forgotten.
+    fn show_acceptance(&mut self, write: WriteId) -> RunPosition {
+        let start = RunPosition::default();
+        let accepted = self.show(
+            Role::Essential,
+            start,
+            |event| matches!(event, EventKind::Accepted { version, .. } if version.id == write),
+        );
+        accepted.unwrap_or(start)
+    }
+
+    fn show_answer(&mut self, operation: &RunOperation) {
+        self.show(
+            Role::Trouble,
+            operation.invoked.position,
+            |event| matches!(event, EventKind::Answered { op, .. } if *op == operation.op),
+        );
+    }
+
+    fn show_crash(&mut self, crashed: NodeId, since: RunPosition) -> Option<RunPosition> {
+        self.show(Role::Context, since, |event| {
+            is_fault(event, crashed, NodeFault::Crash)
+        })
+    }
+
+    /// Shows how replicas have chosen between `write` and the value that `node` shows, and a
+    /// crash at the replica that accepted `write`.
+    fn show_choices(&mut self, node: NodeId, write: &Version, written: RunPosition) {
+        let simulation = self.run.simulation();
+        let origin = self.origin(write.id);
+        for replica in origin.into_iter().chain([node]) {
+            if !simulation.held(replica, write.key).contains(write) {
+                self.show(Role::Trouble, written, |event| {
+                    dropped(event) == Some((replica, write.id))
+                });
+            }
+        }
+        let shown = simulation.held(node, write.key).newest();
+        let Some(rival) = shown.filter(|rival| *rival != write.id) else {
+            return;
+        };
+        let rival_written = self.show_acceptance(rival);
+        self.show(Role::Context, written, |event| {
+            dropped(event).is_some_and(|(other, loser)| {
+                loser == rival && simulation.held(other, write.key).contains(write)
+            })
+        });
+        if let Some(origin) = origin {
+            self.show_crash(origin, rival_written);
+        }
+    }
+
+    /// Says whether `write` is at `node`, or else where it is.
+    fn note_whereabouts(&mut self, node: NodeId, write: &Version) {
+        let simulation = self.run.simulation();
+        let name = simulation.names().replica(node);
+        let value = value_text(&write.value);
+        let held = simulation.held(node, write.key);
+        let text = if held.contains(write) {
+            format!("The program at {name} shows {value}, but did not pass it to node.reply.")
+        } else if simulation.program_keeps(node, write) {
+            format!(
+                "The program at {name} has {value} in self, but shows {}.",
+                state_text(held)
+            )
+        } else if simulation.program_has_received(node, write) {
+            format!("The program at {name} received {value}, but did not keep it.")
+        } else {
+            let mut holders: Vec<NodeId> = simulation.node_ids().collect();
+            holders.retain(|other| simulation.program_keeps(*other, write));
+            match holders[..] {
+                [] => format!("No replica has {value} in self."),
+                _ => format!(
+                    "The value {value} is at {}, but not at {name}.",
+                    replica_list(self.run, &holders)
+                ),
+            }
+        };
+        self.cause.notes.push(text);
+    }
+
+    /// Shows what became of the messages that could have brought `write` to `node`.
+    fn show_deliveries(
+        &mut self,
+        node: NodeId,
+        write: &Version,
+        written: RunPosition,
+    ) -> Option<()> {
+        self.show(Role::Trouble, written, |event| {
+            matches!(*event, EventKind::Dropped { to, carries, .. } if to == node && carries == Some(write.id))
+        });
+        self.show_crash(node, written);
+        self.show_partition(node);
+        let recovered = self.show(Role::Context, written, |event| {
+            matches!(event, EventKind::PartitionHealed { .. })
+                || is_fault(event, node, NodeFault::Restart)
+        });
+        let since = recovered.unwrap_or(written);
+        if since.time == self.run.position().time {
+            return None;
+        }
+
+        // A fact names only the newest write of its message, so a newer one may hide this write.
+        let candidates = self.count(since, |event| {
+            matches!(*event, EventKind::Sent { to, carries, .. } if to == node && carries >= Some(write.id))
+        })?;
+        let crashes = self.count(since, |event| is_fault(event, node, NodeFault::Crash))?;
+        let name = self.run.simulation().names().replica(node);
+        let (value, time) = (value_text(&write.value), since.time);
+        let text = match (candidates, crashes) {
+            (0, _) => format!("Since {time}, no replica has sent {value} to {name}."),
+            (_, 0) => {
+                format!("Since {time}, no message has brought {value} to the program at {name}.")
+            }
+            _ => return None,
+        };
+        self.cause.notes.push(text);
+        Some(())
+    }
+
+    /// Shows the beginning of a partition that keeps messages from `node` now.
+    fn show_partition(&mut self, node: NodeId) {
+        let simulation = self.run.simulation();
+        let mut peers = simulation.node_ids().filter(|peer| *peer != node);
+        let standing = peers.find_map(|peer| simulation.partitions().first_partition(peer, node));
+        self.show(
+            Role::Context,
+            RunPosition::default(),
+            |event| matches!(*event, EventKind::PartitionStarted { id } if Some(id) == standing),
+        );
+    }
+
+    /// Shows what happened at `node` while the client of `request` waited in vain.
+    fn follow_request(&mut self, request: &RunOperation, node: NodeId) {
+        let name = self.run.simulation().names().replica(node);
+        let asked = request.invoked.position;
+        self.cause.question = format!("Why did the {} at {name} fail?", request.act.verb());
+        self.show(
+            Role::Essential,
+            asked,
+            |event| matches!(event, EventKind::Asked { op, .. } if *op == request.op),
+        );
+        self.show_answer(request);
+        if !matches!(
+            request.answer,
+            Some(OperationOutcome::TimedOut { lost: None, .. })
+        ) {
+            return;
+        }
+
+        self.show_partition(node);
+        self.show(Role::Context, asked, |event| {
+            matches!(*event, EventKind::Dropped { from, to, .. } if from == node || to == node)
+        });
+        self.cause.rule = Some(ONLY_REPLY);
+        let sent = self.count(
+            asked,
+            |event| matches!(*event, EventKind::Sent { from, .. } if from == node),
+        );
+        let received = self.count(
+            asked,
+            |event| matches!(*event, EventKind::Delivered { to, .. } if to == node),
+        );
+        if let Some((sent, received)) = sent.zip(received) {
+            let sent = pluralize(sent, "message");
+            self.cause.notes.push(format!(
+                "While the client waited, {name} sent {sent} to its peers and received {received}."
+            ));
+        }
+    }
+}
+
+fn is_fault(event: &EventKind, replica: NodeId, wanted: NodeFault) -> bool {
+    matches!(*event, EventKind::NodeFault { node, fault, .. } if node == replica && fault == wanted)
+}
+
+/// Returns the replica that stops showing a write in `event` or refuses it, and that write.
+fn dropped(event: &EventKind) -> Option<(NodeId, WriteId)> {
+    match *event {
+        EventKind::Rejected { node, write, .. }
+        | EventKind::Discarded { node, write, .. }
+        | EventKind::Stored {
+            node,
+            over: Some((write, _)),
+            ..
+        } => Some((node, write)),
+        _ => None,
+    }
+}

@@ -1,0 +1,312 @@
+//! Any preset with checks is a stage, and its result is the same with and without the screen.
+
+use std::sync::Arc;
+
+use laggard_explain::stage::{self, Requirement, StageFailure, StageResult};
+use laggard_live::{LaboratoryRequest, StageEnding};
+use laggard_run::{Outcome, Timeline};
+use laggard_sim::{
+    protocol::program::{CallEvent, CallResult, Program, ProgramCall},
+    scenario::Scenario,
+};
+use laggard_testkit::{
+    built_in, expect_at_least, for_draws,
+    programs::{Faulty, Gossip, Ranking, Sending, Tampered, Template, with_program},
+    runs, scenario,
+};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use super::stage::Stage;
+use crate::cli::{Verbosity, run_text};
+
+const CONDITIONS: &[&str] = &[
+    "converged",
+    "{replica: b, key: x, holds: 0}",
+    "{any: [{replica: b, key: y, holds: 1}, {replica: b, key: y, holds: 2}]}",
+    "{all: [converged, {replica: a, key: x, lacks: 0}]}",
+    "{read: last, returns: 0}",
+    "{write: last, outcome: ok}",
+    "{timed_out: 0}",
+    "{stale_reads: 0}",
+    "{lost_writes: 0}",
+    "{available: 90%}",
+    "{message_rate: {at_most: 2}}",
+    "{history: linearizable}",
+    "{history: linearizable}",
+    "{history: sequential}",
+];
+/// The number of the step takes the place of `N`, and a condition that of `C`.
+const STEPS: &[&str] = &[
+    "write: {by: ann, key: x, value: N}",
+    "write: {by: ben, key: x, value: N}",
+    "write: {by: ann, key: y, value: N}",
+    "read: {by: ben, key: x}",
+    "read: {by: ann, key: x}",
+    "pause: 300ms",
+    "pause: 2s",
+    "isolate: b",
+    "say: Look.",
+    "{until: C, within: 2s}",
+    "{pause: 1s, claim: C}",
+];
+const SENDS_ONCE: Gossip = Gossip {
+    ranking: Ranking::Timestamps,
+    sending: Sending::Once,
+};
+const COUNTS: Gossip = Gossip {
+    ranking: Ranking::Counters,
+    sending: Sending::Always,
+};
+const NEVER_REPLIES: Tampered = Tampered(|_, result| result.reply.clear());
+
+/// Replaces all data by that of the latest message.
+fn keep_latest(call: &ProgramCall<'_>, result: &mut CallResult) {
+    if matches!(call.event, CallEvent::Message { .. }) {
+        *result = Gossip::default().call(&ProgramCall {
+            state: "",
+            ..call.clone()
+        });
+    }
+}
+
+fn any_program() -> impl Strategy<Value = Arc<dyn Program>> {
+    let programs: Vec<Arc<dyn Program>> = vec![
+        Arc::new(Gossip::default()),
+        Arc::new(SENDS_ONCE),
+        Arc::new(COUNTS),
+        Arc::new(Template),
+        Arc::new(NEVER_REPLIES),
+        Arc::new(Faulty),
+    ];
+    select(programs)
+}
+
+prop_compose! {
+    fn any_preset()(
+        replicas in 2..=9,
+        seed in 0..1_000,
+        steps in vec((select(STEPS), select(CONDITIONS)), 0..8),
+        expected in select(CONDITIONS),
+        has_hint: bool,
+        has_workload: bool,
+    ) -> String {
+        let mut script = vec![
+            "write: {by: ann, key: x, value: 0}".to_owned(),
+            "read: {by: ben, key: y}".to_owned(),
+        ];
+        for (number, (step, condition)) in (1..).zip(steps) {
+            script.push(step.replace('N', &number.to_string()).replace('C', condition));
+        }
+        script.extend(has_hint.then(|| "hint: think.".to_owned()));
+        let workload = has_workload.then_some("workload: {rate: 3/s, keys: [x], stop: 4s}");
+        format!(
+            "title: Mine\nkeys: [x, y]\nseed: {seed}\ncluster: {{replicas: {replicas}}}\n\
+             network: {{latency: {{uniform: {{min: 100ms, max: 900ms}}}}}}\n\
+             clients: [{{name: ann, at: a}}, {{name: ben, at: b}}]\n\
+             expect: [{expected}]\n{}\nscript:\n  - {}",
+            workload.unwrap_or_default(),
+            script.join("\n  - ")
+        )
+    }
+}
+
+/// Presses `n` until the screen shows how the stage has ended.
+fn go_to_ending(screen: &mut Stage) -> StageEnding {
+    for _ in 0..2 * screen.snapshot().script.steps + 3 {
+        if let Some(ending) = &screen.snapshot().script.stage_ending {
+            return ending.clone();
+        }
+        screen.keys("n");
+        screen.wait_for_script();
+    }
+    panic!("the stage does not end:\n{}", screen.text(80, 24));
+}
+
+fn ended(stage: &Scenario) -> Stage {
+    let mut screen = Stage::for_newcomer(stage.clone());
+    go_to_ending(&mut screen);
+    screen
+}
+
+/// Checks that the run at the moment of `failure` bears out whom it names.
+fn check_culprit(failure: &StageFailure, run: &Timeline) {
+    let simulation = run.simulation();
+    if failure.kind == Requirement::Agreement {
+        let (node, key) = failure.node.zip(failure.key).expect("a replica and a key");
+        let mut others = simulation.node_ids();
+        assert!(others.any(|other| simulation.held(other, key) != simulation.held(node, key)));
+    }
+    let Some(witness) = failure.witness else {
+        return;
+    };
+    let witness = run.history().operation(witness).expect("an operation");
+    assert_eq!(
+        witness.returned.map(|end| end.position),
+        Some(failure.position)
+    );
+    assert_eq!(
+        (Some(witness.key), witness.contacts.last().copied()),
+        (failure.key, failure.node)
+    );
+    match failure.kind {
+        Requirement::Answer => assert!(witness.answer.as_ref().is_some_and(|it| !it.is_ok())),
+        Requirement::Freshness => assert!(witness.staleness.is_some()),
+        _ => assert!(witness.found().is_some()),
+    }
+}
+
+/// Checks that the cards, `e` and the Timeline are all about `failure`.
+fn check_picture(failure: &StageFailure, screen: &mut Stage) {
+    let snapshot = screen.snapshot();
+    assert_eq!(snapshot.run.position(), failure.position);
+    assert!(failure.key.is_none_or(|key| key == snapshot.focus));
+    assert!(
+        failure
+            .node
+            .is_none_or(|node| node == screen.ui.selection.replica)
+    );
+    check_culprit(failure, &snapshot.run);
+
+    screen.keys("e");
+    assert_eq!(
+        screen.snapshot().explanation.cause,
+        failure.explanation(&snapshot.run).cause
+    );
+    screen.keys("⎋⇥");
+    screen.buffer(40, 28);
+    screen.buffer(60, 18);
+    let text = screen.text(80, 24);
+    if (1..=5).contains(&failure.operations.len()) {
+        let bars = &screen.ui.frame.ribbons.as_ref().expect("a timeline").bars;
+        assert!(bars.keys().eq(&failure.operations), "{text}");
+    }
+}
+
+#[test]
+fn the_screen_shows_the_result_of_the_run_without_a_screen() {
+    let (mut passes, mut proofs) = (0, 0);
+    for_draws(
+        runs(16, 600),
+        &(any_preset(), any_program()),
+        |(preset, program)| {
+            let stage = Arc::new(scenario(&preset).with_program(program).expect("suitable"));
+            let result = stage::play(&stage, stage.seed);
+            let all_hold = laggard_run::run(&stage, stage.seed).outcome() == Outcome::Holds;
+            prop_assert_eq!(result == StageResult::Passed, all_hold, "{:?}", result);
+            passes += u32::from(all_hold);
+
+            let judged = StageEnding::Judged(result.clone());
+            let mut screen = Stage::for_newcomer(Scenario::clone(&stage));
+            prop_assert_eq!(&go_to_ending(&mut screen), &judged);
+            screen.assert_shows(&[result.word()]);
+            if let Some(failure) = result.failure() {
+                proofs += u32::from(!failure.proof.is_empty());
+                check_picture(failure, &mut screen);
+            }
+            if screen.snapshot().program_failure().is_none() {
+                screen.keys("N");
+                prop_assert_eq!(&go_to_ending(&mut screen), &judged, "after a rewind");
+            }
+            Ok(())
+        },
+    );
+    expect_at_least(passes, 30, "passes");
+    expect_at_least(proofs, 20, "violated consistency models");
+}
+
+#[test]
+fn a_saved_program_gets_its_own_result() {
+    for_draws(
+        runs(6, 200),
+        &(any_preset(), any_program(), any_program()),
+        |(preset, old, new)| {
+            let [old, new] = [old, new]
+                .map(|it| Arc::new(scenario(&preset).with_program(it).expect("suitable")));
+            let mut screen = ended(&old);
+            screen.request(LaboratoryRequest::Reload(Arc::clone(&new), new.seed));
+            screen.wait(1_000);
+            let judged = StageEnding::Judged(stage::play(&new, new.seed));
+            prop_assert_eq!(screen.snapshot().script.stage_ending.clone(), Some(judged));
+            Ok(())
+        },
+    );
+}
+
+#[test]
+fn a_failure_and_its_explanation_name_the_client_the_replica_and_the_key() {
+    let mut lines = Vec::new();
+    for stage in [
+        with_program(built_in("lab-1"), NEVER_REPLIES),
+        with_program(built_in("lab-3"), SENDS_ONCE),
+        with_program(built_in("lab-4"), COUNTS),
+        with_program(built_in("lab-7"), Gossip::default()),
+        with_program(built_in("lab-8"), Gossip::default()),
+        with_program(built_in("lab-9"), Gossip::default()),
+    ] {
+        let mut run = Timeline::new(Arc::clone(&stage), stage.seed);
+        let result = stage::play_on(&mut run);
+        let failure = result.failure().expect("a failure");
+        run.seek(failure.position);
+        lines.push(format!("\n{}\n{failure}", stage.title));
+        lines.extend(failure.explanation(&run).lines);
+    }
+    insta::assert_snapshot!(lines.join("\n"));
+}
+
+#[test]
+fn a_stage_needs_no_script() {
+    let preset = "{title: Mine, workload: {rate: 3/s, stop: 3s}, expect: [converged]}";
+    ended(&with_program(scenario(preset), Gossip::default())).assert_shows(&["PASSED: Your"]);
+}
+
+#[test]
+fn a_call_that_the_machine_stops_is_not_graded() {
+    let stopped = Tampered(|call, result| {
+        if matches!(call.event, CallEvent::Tick) {
+            *result = CallResult::inconclusive("no answer");
+        }
+    });
+    let stage = with_program(built_in("lab-2"), stopped);
+    assert!(matches!(
+        stage::play(&stage, stage.seed),
+        StageResult::NotGraded(_)
+    ));
+    ended(&stage).assert_shows(&["NOT GRADED"]);
+}
+
+#[test]
+fn a_changed_run_does_not_count() {
+    let stage = with_program(built_in("lab-1"), Gossip::default());
+    let mut screen = Stage::played(Scenario::clone(&stage), "np");
+    assert!(matches!(go_to_ending(&mut screen), StageEnding::Changed(_)));
+}
+
+#[test]
+fn run_prints_the_hint_only_after_a_failure() {
+    let prints_hint = |stage: Arc<Scenario>| {
+        let text = run_text(&stage, stage.seed, Verbosity::Story);
+        let hint = stage::hint(&stage).expect("a hint");
+        text.events
+            .iter()
+            .chain(&text.summary)
+            .any(|line| line.contains(hint))
+    };
+    assert!(prints_hint(with_program(built_in("lab-1"), Template)));
+    assert!(!prints_hint(with_program(
+        built_in("lab-1"),
+        Gossip::default()
+    )));
+}
+
+#[test]
+fn run_says_how_long_it_has_waited_for_replicas_that_keep_changing() {
+    let preset = "title: Swaps
+cluster: {replicas: 2}
+network: {latency: 7s}
+script: [{write: {at: a, key: x, value: 1}}, {write: {at: b, key: x, value: 2}}]";
+    let swapping = with_program(scenario(preset), Tampered(keep_latest));
+    let summary = run_text(&swapping, swapping.seed, Verbosity::Quiet)
+        .summary
+        .join("\n");
+    assert!(summary.contains("no agreement after 40 s"), "{summary}");
+}
