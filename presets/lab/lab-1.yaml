@@ -13,7 +13,7 @@ stage:
   next: lab-2
   stories:
     episodes: [new_key, new_key, new_key]
-    replicas: [2, 3, 4, 5]
+    replicas: [3, 4, 5]
 
 key: color
 cluster:

@@ -13,7 +13,7 @@ stage:
   next: lab-3
   stories:
     episodes: [concurrent_writes, concurrent_writes, overwrite]
-    replicas: [2, 3, 4, 5]
+    replicas: [3, 4, 5]
     # With a fixed latency, two values without a tie-break chase each other for ever.
     networks: [{latency: {uniform: {min: 100ms, max: 900ms}}}, {latency: 1500ms}]
 
@@ -26,7 +26,7 @@ network: {latency: {uniform: {min: 400ms, max: 900ms}}}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: all replicas must agree on the winner of two concurrent writes. Ben and Cleo will write at the same instant, and either may win."
+  - say: "Your task: agree on any one of several concurrent writes, and let a later write replace them. Ben and Cleo will write at the same instant."
   - write: {by: ben, key: color, value: green}
   - write: {by: cleo, key: color, value: red}
   # Replicas may agree for a moment while the first messages are in flight.

@@ -13,7 +13,7 @@ stage:
   next: lab-4
   stories:
     episodes: [partition, partition]
-    replicas: [2, 3, 4, 5]
+    replicas: [3, 4, 5]
 
 key: color
 cluster:

@@ -13,7 +13,7 @@ stage:
   next: lab-5
   stories:
     episodes: [write_after_restart, write_after_restart]
-    replicas: [2, 3, 4, 5]
+    replicas: [3, 4, 5]
 
 key: color
 cluster:

@@ -13,7 +13,7 @@ stage:
   next: lab-6
   stories:
     episodes: [overwrite, concurrent_writes, partition, cut_link, crashed_writer, recovery, write_after_restart]
-    replicas: [2, 3, 4, 5]
+    replicas: [3, 4, 5]
 
 key: color
 cluster:

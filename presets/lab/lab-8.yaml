@@ -13,9 +13,9 @@ stage:
   lesson: quorum
   next: lab-9
   stories:
-    episodes: [fresh_reads, fresh_reads]
+    episodes: [fresh_reads, fresh_reads, isolated_writer, minority_write]
     replicas: [3, 4, 5]
-    expect: [{stale_reads: 0}]
+    expect: [{stale_reads: 0}, {lost_writes: 0}]
 
 key: color
 cluster:
@@ -33,21 +33,20 @@ script:
   - say: "Ann has written green while tokyo is cut off. Cleo will now read at tokyo. She may get no answer, but she must not get a stale one."
   - read: {by: cleo, key: color, background: true}
   - pause: 3s
-    claim: {stale_reads: 0}
+    claim: {all: [{stale_reads: 0}, {lost_writes: 0}]}
   - say: "Next, tokyo comes back and oslo is cut off instead. Dan will read at tokyo at once, and must get green."
   - heal: all
   - isolate: oslo
   - read: {by: dan, key: color}
-    claim: {all: [{read: last, by: dan, outcome: ok}, {stale_reads: 0}]}
-  - say: "Dan will write red at tokyo. Then Ben reads at lima and must get red. Ann reads at oslo, and must not get green."
+    claim: {all: [{read: last, by: dan, outcome: ok}, {stale_reads: 0}, {lost_writes: 0}]}
+  - say: "Dan will write red at tokyo. As soon as he has his answer, tokyo is cut off again in place of oslo. Ann then reads at oslo, and must get red."
   - write: {by: dan, key: color, value: red}
   - {pause: 0s, after_answer_to: [dan], claim: {write: last, by: dan, outcome: ok}}
-  - read: {by: ben, key: color}
-    claim: {all: [{read: last, by: ben, outcome: ok}, {stale_reads: 0}]}
-  - read: {by: ann, key: color, background: true}
-  - pause: 3s
-    claim: {stale_reads: 0}
+  - heal: all
+  - isolate: tokyo
+  - read: {by: ann, key: color}
+    claim: {all: [{read: last, by: ann, outcome: ok}, {stale_reads: 0}, {lost_writes: 0}]}
   - heal: all
   - hint: any two majorities share a replica. Whom must a read ask, and whom must a write ask for the latest version and then wait for?
 
-expect: [{stale_reads: 0}]
+expect: [{stale_reads: 0}, {lost_writes: 0}]

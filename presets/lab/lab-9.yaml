@@ -12,7 +12,7 @@ stage:
   weight: 2
   lesson: histories
   stories:
-    episodes: [interrupted_write, interrupted_write, fresh_reads, overlapping_requests]
+    episodes: [fresh_reads, isolated_writer, minority_write, interrupted_write, racing_read, bridge, overlapping_requests]
     replicas: [3, 4, 5]
     networks:
       - {latency: {uniform: {min: 20ms, max: 300ms}}}
@@ -24,8 +24,15 @@ cluster:
   replicas: [oslo, lima, tokyo, rome, cairo]
   replication:
     leaderless: {n: 5, write: quorum, read: quorum, read_repair: blocking, timeout: 50s}
-network: {latency: {uniform: {min: 100ms, max: 300ms}}}
-clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}, {name: dan, at: rome}, {name: eve, at: cairo}]
+# Fast links leave gossip little time to spread red during a read.
+network: {latency: {uniform: {min: 40ms, max: 120ms}}}
+clients:
+  - {name: ann, at: oslo}
+  - {name: ben, at: lima}
+  - {name: cleo, at: tokyo}
+  - {name: dan, at: rome}
+  - {name: eve, at: cairo}
+  - {name: zoe, at: tokyo}
 
 script:
   - say: "Your task: every history must be linearizable, and the majority must answer, despite partitions and lost, duplicated or reordered messages."
@@ -45,7 +52,7 @@ script:
   - pause: 2s
   - say: "Ben will read while lima is with the majority. Then lima is cut off again, and Cleo reads. If Ben gets red, Cleo must get red too."
   - heal: all
-  - partition: [[oslo, cairo], [lima, tokyo, rome]]
+  - partition: [[oslo], [cairo], [lima, tokyo, rome]]
   - read: {by: ben, key: color}
     claim: {all: [{read: last, by: ben, outcome: ok}, {history: linearizable}]}
   - heal: all
@@ -57,8 +64,8 @@ script:
   - say: "Finally, each replica spends some time in the minority, while the majority accepts a write. The minority must not answer with an older value."
   - heal: all
   - partition: [[tokyo, rome], [oslo, lima, cairo]]
-  - write: {by: ben, key: color, value: blue}
-  - {pause: 0s, after_answer_to: [ben], claim: {write: last, by: ben, outcome: ok}}
+  - write: {by: eve, key: color, value: blue}
+  - {pause: 0s, after_answer_to: [eve], claim: {write: last, by: eve, outcome: ok}}
   - read: {by: cleo, key: color, background: true}
   - read: {by: dan, key: color, background: true}
   - pause: 2s
@@ -73,8 +80,8 @@ script:
     claim: {history: linearizable}
   - heal: all
   - partition: [[cairo], [oslo, lima, tokyo, rome]]
-  - write: {by: cleo, key: color, value: gold}
-  - {pause: 0s, after_answer_to: [cleo], claim: {write: last, by: cleo, outcome: ok}}
+  - write: {by: zoe, key: color, value: gold}
+  - {pause: 0s, after_answer_to: [zoe], claim: {write: last, by: zoe, outcome: ok}}
   - read: {by: eve, key: color, background: true}
   - pause: 2s
     claim: {history: linearizable}

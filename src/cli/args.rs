@@ -42,6 +42,9 @@ pub(super) struct ScreenArgs {
     pub(super) code: ProgramArgs,
 
     #[command(flatten)]
+    pub(super) story: StoryArg,
+
+    #[command(flatten)]
     pub(super) presentation: PresentationArgs,
 
     /// Use plain lines instead of a screen, for screen readers and pipes
@@ -117,6 +120,14 @@ pub(super) struct ProgramArgs {
     pub(super) program: Option<PathBuf>,
 }
 
+/// The option that replaces the script of a stage with one of its random stories.
+#[derive(Debug, Default, Clone, Copy, clap::Args)]
+pub(super) struct StoryArg {
+    /// Play this random story of the stage, shrunk if the program fails it
+    #[arg(id = "story", long, value_name = "N", requires = "program", conflicts_with_all = ["seed", "set"])]
+    pub(super) number: Option<u64>,
+}
+
 /// The option that sets which web page links open.
 #[derive(Debug, clap::Args)]
 pub(super) struct PageArgs {
@@ -162,6 +173,8 @@ pub(super) struct RunArgs {
     pub(super) preset: String,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
+    #[command(flatten)]
+    pub(super) story: StoryArg,
     /// Also print each message, and each operation of a workload
     #[arg(short, long, conflicts_with = "quiet")]
     verbose: bool,
@@ -209,6 +222,8 @@ pub(super) struct WhyArgs {
     pub(super) output: OutputArgs,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
+    #[command(flatten)]
+    pub(super) story: StoryArg,
 }
 
 #[derive(Debug, clap::Args)]

@@ -41,6 +41,7 @@ pub(super) fn run(args: &RunArgs) -> CliResult {
 
 fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
     let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let scenario = args.story.apply(scenario)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     if format == ReportFormat::Json {
         if args.verbosity() != Verbosity::Story {

@@ -32,6 +32,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let scenario = args
         .code
         .apply(&load_preset(args.preset())?, &args.set.values)?;
+    let scenario = args.story.apply(scenario)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     let mut linear = Repl::new(scenario, seed);
     if let Some(file) = args.code.path() {

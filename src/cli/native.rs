@@ -26,13 +26,23 @@ mod varied_delays;
 mod watch;
 mod why_seeds;
 
-use std::{env, ffi::OsString, path::Path, sync::Arc};
+use std::{
+    env,
+    ffi::OsString,
+    io::{self, IsTerminal as _},
+    path::Path,
+    sync::Arc,
+};
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
 use laggard_preset::schema::schema;
 use laggard_program::ChildProgram;
-use laggard_sim::protocol::program::{NotForPrograms, Program};
+use laggard_search::story::Stories;
+use laggard_sim::{
+    protocol::program::{NotForPrograms, Program},
+    scenario::Scenario,
+};
 use laggard_support::log_file;
 
 pub(super) use self::{
@@ -159,4 +169,13 @@ fn check_link(args: &mut Args) -> CliResult<()> {
 
 pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
     Ok(Arc::new(ChildProgram::load(path)?))
+}
+
+/// Returns a random story of `stage`, which is shrunk if the stage's program fails it.
+pub(super) fn shrink_story(stage: &Arc<Scenario>, number: u64) -> CliResult<Arc<Scenario>> {
+    let stories = Stories::new(stage)?;
+    if io::stderr().is_terminal() {
+        super::output::print_error(&format!("Looking for a short form of story {number}..."));
+    }
+    Ok(stories.shrink(number)?)
 }

@@ -9,7 +9,12 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::{args::ProgramArgs, edition, error::CliResult, given::apply_overrides};
+use super::{
+    args::{ProgramArgs, StoryArg},
+    edition,
+    error::CliResult,
+    given::apply_overrides,
+};
 use crate::presets::UnsuitablePreset;
 
 impl ProgramArgs {
@@ -41,6 +46,16 @@ impl ProgramArgs {
         match self.load()? {
             Some(program) => with_program_after_changes(preset, &changed, &program, "--set"),
             None => Ok(changed),
+        }
+    }
+}
+
+impl StoryArg {
+    /// Returns the chosen story of `stage`, or else `stage` itself.
+    pub(super) fn apply(self, stage: Arc<Scenario>) -> CliResult<Arc<Scenario>> {
+        match self.number {
+            Some(number) => edition::shrink_story(&stage, number),
+            None => Ok(stage),
         }
     }
 }

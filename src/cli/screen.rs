@@ -17,7 +17,9 @@ use laggard_term::{
 
 use super::{
     admin_code::startup_text,
-    args::{AppearanceArgs, ColorArg, PresentationArgs, ProgramArgs, ScreenArgs, ThemeArg},
+    args::{
+        AppearanceArgs, ColorArg, PresentationArgs, ProgramArgs, ScreenArgs, StoryArg, ThemeArg,
+    },
     config,
     edition::{self, Server},
     error::{CliError, CliResult},
@@ -55,6 +57,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let options = LaunchOptions {
         preset,
         program: args.code.path(),
+        story: args.story,
         set: &args.set.values,
         seed: args.seed.value.map(Seed),
         course,
@@ -76,6 +79,7 @@ pub(super) fn run_preset_list(error: &CliError, presentation: &PresentationArgs)
     let options = LaunchOptions {
         preset: DEFAULT_PRESET,
         program: None,
+        story: StoryArg::default(),
         set: &[],
         seed: None,
         course: lesson_names().collect(),
@@ -99,6 +103,7 @@ struct LaunchOptions<'a> {
     preset: &'a str,
     /// The file that `--program` names.
     program: Option<&'a Path>,
+    story: StoryArg,
     /// The values of `--set`.
     set: &'a [String],
     seed: Option<Seed>,
@@ -120,6 +125,7 @@ pub(super) fn run_lessons(
         let options = LaunchOptions {
             preset: DEFAULT_PRESET,
             program: None,
+            story: StoryArg::default(),
             set: &[],
             seed: None,
             course: bookmark.course.clone(),
@@ -134,6 +140,7 @@ pub(super) fn run_lessons(
         LaunchOptions {
             preset: &first,
             program: None,
+            story: StoryArg::default(),
             set: &[],
             seed: None,
             course,
@@ -183,6 +190,7 @@ pub(super) fn run_homework(
     let options = LaunchOptions {
         preset: DEFAULT_PRESET,
         program: None,
+        story: StoryArg::default(),
         set: &[],
         seed: None,
         course: lesson_names().collect(),
@@ -196,6 +204,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let LaunchOptions {
         preset,
         program,
+        story,
         set,
         seed,
         course,
@@ -207,7 +216,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let code = ProgramArgs {
         program: program.map(Path::to_owned),
     };
-    let scenario = code.apply(&load(preset)?, set)?;
+    let scenario = story.apply(code.apply(&load(preset)?, set)?)?;
     let watcher = if args.watch {
         let overrides = edition::expand_changes("--set", set)?;
         Some(edition::watcher(preset, &course, seed, program)?.with_overrides(overrides))
@@ -240,9 +249,11 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         program: code.program,
         ..appearance.options
     };
-    let mut ui = Ui::new(appearance.theme, appearance.glyphs)
-        .with_options(modes)
-        .with_preset(preset);
+    let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes);
+    // The stage's name would open its script, and not the story.
+    if story.number.is_none() {
+        ui = ui.with_preset(preset);
+    }
     let mut first_effects = Vec::new();
     match opening {
         Some(Opening::Homework(assignment)) => first_effects = ui.start_homework(assignment),

@@ -131,6 +131,10 @@ pub(super) fn load_program(_: &Path) -> CliResult<Arc<dyn Program>> {
     Err(NeedsInstalledProgram("--program".into()).into())
 }
 
+pub(super) fn shrink_story(_: &Arc<Scenario>, _: u64) -> CliResult<Arc<Scenario>> {
+    Err(NeedsInstalledProgram("--story".into()).into())
+}
+
 pub(super) fn watcher(
     _: &str,
     _: &[String],

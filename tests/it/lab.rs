@@ -1,5 +1,6 @@
 //! The stages of the lab tell right programs from wrong ones. The first comment of each program in
-//! `tests/programs` begins with `Passes:`, or with the first stage that it fails: `Fails lab-3:`.
+//! `tests/programs` begins with `Passes:` or `Passes lab-part2:`, or with the first stage of its part
+//! whose script it fails: `Fails lab-3:`.
 
 use std::{
     fs,
@@ -7,6 +8,7 @@ use std::{
     sync::{Arc, Mutex},
 };
 
+use laggard::presets::{LAB_PARTS, LAB_STAGES};
 use laggard_program::{ChildProgram, TEMPLATE};
 use laggard_run::Outcome;
 use laggard_sim::{
@@ -14,34 +16,59 @@ use laggard_sim::{
     protocol::program::{CallResult, Program, ProgramCall},
 };
 use laggard_testkit::{built_in, repository};
+use serde::Deserialize;
 
-const STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
+use crate::binary::{RunToEnd as _, laggard};
+
 const SEEDS: [Seed; 3] = [Seed(1), Seed(2), Seed(3)];
 
-/// Asserts that the program fails `failing_stage` with every seed, and passes the stages before it.
-/// Without such a stage, it must pass all.
-fn check(path: &Path, failing_stage: Option<&str>) {
+/// A row of the report.
+#[derive(Debug, Deserialize)]
+struct Grade {
+    result: String,
+    command: Option<String>,
+}
+
+/// Grades a program with the scripts and the stories of `stages`.
+fn grade(stages: &str, path: &Path) -> Grade {
+    let output = laggard(["grade", stages, "--format", "json"])
+        .arg(path)
+        .finish();
+    let [grade] = serde_json::from_slice(&output.stdout).expect("one row");
+    grade
+}
+
+fn assert_passes(stages: &str, path: &Path) {
+    let grade = grade(stages, path);
+    assert_eq!(grade.result, "pass", "{grade:?}");
+}
+
+fn stages_before(stage: &str) -> &'static [&'static str] {
+    let before = |(_, stages): (_, &'static [&str])| {
+        Some(&stages[..stages.iter().position(|name| *name == stage)?])
+    };
+    LAB_PARTS.into_iter().find_map(before).expect("a stage")
+}
+
+/// Asserts that the program fails the script of `failing_stage` with every seed, and passes the
+/// scripts before it.
+fn assert_fails(failing_stage: &str, path: &Path) {
     let program = ChildProgram::load(path).unwrap_or_else(|error| panic!("{error}"));
     let program = Arc::new(program);
-    for stage in STAGES {
+    for &stage in stages_before(failing_stage).iter().chain([&failing_stage]) {
         let preset = built_in(stage);
         let scenario = Arc::new(preset.with_program(program.clone()).expect("suitable"));
-        let must_fail = failing_stage == Some(stage);
         for seed in SEEDS {
             let report = laggard_explain::run(&scenario, seed, |_, _| {});
             assert_eq!(
                 report.outcome() != Outcome::Holds,
-                must_fail,
+                stage == failing_stage,
                 "laggard run {stage} --seed {} --program {}",
                 seed.0,
                 path.display()
             );
         }
-        if must_fail {
-            return;
-        }
     }
-    assert_eq!(failing_stage, None, "{}", path.display());
 }
 
 /// Checks each program of `folder` against its first comment, and returns their number.
@@ -57,9 +84,11 @@ fn check_folder(folder: &str) -> usize {
         let (verdict, _) = comment
             .and_then(|line| line.trim_start_matches(['#', '/', ' ']).split_once(':'))
             .expect("a first comment");
-        let failing_stage = verdict.strip_prefix("Fails ");
-        assert!(failing_stage.is_some() || verdict == "Passes", "{verdict}");
-        check(path, failing_stage);
+        match verdict.split_once(' ').unwrap_or((verdict, "lab")) {
+            ("Passes", part) => assert_passes(part, path),
+            ("Fails", stage) => assert_fails(stage, path),
+            _ => panic!("{verdict}"),
+        }
     }
     paths.len()
 }
@@ -69,8 +98,67 @@ fn check_folder(folder: &str) -> usize {
 fn each_solution_passes_its_stages_and_fails_the_next() {
     let template = Path::new(env!("CARGO_TARGET_TMPDIR")).join("lab-template.py");
     fs::write(&template, TEMPLATE).expect("a file");
-    check(&template, Some("lab-1"));
-    assert_eq!(check_folder("stages"), STAGES.len());
+    assert_fails("lab-1", &template);
+    assert_eq!(check_folder("stages"), LAB_STAGES.len());
+    assert_fails("lab-6", &solution(5));
+    for (number, stage) in (1..).zip(LAB_STAGES) {
+        assert_passes(stage, &solution(number));
+    }
+}
+
+fn solution(number: u8) -> PathBuf {
+    repository().join(format!("tests/programs/stages/{number}.py"))
+}
+
+/// A small change of a right program, from `tests/programs/mutations.yaml`.
+#[derive(Debug, Deserialize)]
+struct Mutation {
+    mistake: String,
+    program: String,
+    fails: String,
+    old: String,
+    new: String,
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn each_mutation_fails_its_stage_and_the_printed_command_shows_a_failure() {
+    let mutations = include_str!("../programs/mutations.yaml");
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("mutant.py");
+    for mutation in serde_yaml::from_str::<Vec<Mutation>>(mutations).expect("mutations") {
+        let Mutation {
+            mistake,
+            program,
+            fails,
+            old,
+            new,
+        } = mutation;
+        let source = fs::read_to_string(repository().join("tests/programs").join(program))
+            .expect("a program");
+        assert_eq!(source.matches(&old).count(), 1, "{mistake}");
+        fs::write(&path, source.replace(&old, &new)).expect("a file");
+        let grade = grade(&fails, &path);
+        assert_eq!(grade.result, "fail", "{mistake}");
+
+        let command = grade.command.expect("a command");
+        let words: Vec<&str> = command.split(' ').collect();
+        let output = laggard(["run", &fails, "--program"])
+            .arg(&path)
+            .args(&words[words.len() - 2..])
+            .finish();
+        assert_eq!(output.status.code(), Some(1), "{mistake}: {command}");
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_failing_story_is_shrunk_to_a_few_steps() {
+    let output = laggard(["run", "lab-5", "--story", "2", "--program"])
+        .arg("3.py")
+        .current_dir(repository().join("tests/programs/stages"))
+        .finish();
+    insta::assert_snapshot!(String::from_utf8_lossy(&output.stdout));
 }
 
 #[test]
@@ -90,7 +178,7 @@ fn each_wrong_program_fails_the_stage_that_it_names() {
 #[ignore = "needs Node.js"]
 fn in_javascript_the_template_fails_and_the_solution_passes() {
     let template = repository().join("examples/javascript/replica.cjs");
-    check(&template, Some("lab-1"));
+    assert_fails("lab-1", &template);
     assert_eq!(check_folder("javascript"), 1);
 }
 

@@ -16,6 +16,7 @@ mod schedule;
 mod shrink;
 
 pub use cluster::without_script;
+pub(crate) use cluster::{PresetSections, parse_like, yaml_section};
 pub use error::{GoalProblem, SearchError};
 pub use fault_kind::FaultKind;
 pub use finder::{FoundPreset, ScriptSearch, SearchOptions, SearchOutcome};

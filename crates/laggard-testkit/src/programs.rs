@@ -1,6 +1,8 @@
 //! Programs for `--program` that run inside the test's own process, so that no test of the protocol
 //! needs Python.
 
+mod register;
+
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_sim::{
@@ -10,6 +12,7 @@ use laggard_sim::{
     },
     scenario::Scenario,
 };
+pub use register::Register;
 
 /// Returns `scenario` with `program` as its protocol.
 ///

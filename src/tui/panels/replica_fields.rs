@@ -246,7 +246,7 @@ fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
         ReplicaFreshness::Fresh if !snapshot.replica(node).owns[snapshot.focus.index()] => {
             Field::plain(name, "not judged, because it does not own this key")
         }
-        ReplicaFreshness::Fresh => Field::plain(name, "fresh: no acknowledged write is newer"),
+        ReplicaFreshness::Fresh => Field::plain(name, "fresh: no newer acknowledged write is left"),
         ReplicaFreshness::Hidden => Field::plain(name, "hidden for the question"),
         ReplicaFreshness::InConflict => Field::trouble(
             name,

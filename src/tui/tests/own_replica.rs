@@ -72,6 +72,14 @@ fn the_pictures_of_the_lab_show_what_the_program_draws() {
 
     let agreed = with_source("lab-2", &solution(2));
     check_picture("agreed", "all replicas choose one write", agreed, "nn");
+
+    let inverted = before_solving("lab-9");
+    check_picture(
+        "not-linearizable",
+        "a later read returns an older value",
+        inverted,
+        "nnnn⇥",
+    );
 }
 
 /// Plays the script of `scenario` to its end.

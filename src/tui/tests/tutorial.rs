@@ -13,8 +13,8 @@ use crate::tui::state::Effect;
 /// The seconds that a reader takes for each key.
 const PACES: [u64; 3] = [0, 1, 5];
 
-/// The tutorial whose runs need Python.
-const WITH_PYTHON: &str = "own-replica.md";
+/// The tutorials whose runs need Python.
+const WITH_PYTHON: [&str; 2] = ["own-replica.md", "consistent-replica.md"];
 
 fn launched() -> Stage {
     Stage::launched("favorite-color")
@@ -39,7 +39,7 @@ fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
     for entry in fs::read_dir(folder).expect("a folder") {
         let path = entry.expect("an entry").path();
         let page = fs::read_to_string(&path).expect("a page");
-        if path.ends_with(WITH_PYTHON) {
+        if WITH_PYTHON.iter().any(|name| path.ends_with(name)) {
             continue;
         }
         let has_keys = page.to_lowercase().contains("press `");
@@ -54,9 +54,11 @@ fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
 #[ignore = "needs Python"]
 fn the_keys_of_the_tutorial_on_an_own_replica_lead_to_what_it_quotes() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/tutorials");
-    let page = fs::read_to_string(folder.join(WITH_PYTHON)).expect("a page");
-    for pace in PACES {
-        assert!(reader::follow(&page, pace) > 0);
+    for name in WITH_PYTHON {
+        let page = fs::read_to_string(folder.join(name)).expect("a page");
+        for pace in PACES {
+            assert!(reader::follow(&page, pace) > 0, "{name}");
+        }
     }
 }
 

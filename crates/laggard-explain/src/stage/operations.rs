@@ -144,11 +144,20 @@ pub(super) fn with_anomaly(
     let mut anomalies = run.ledger().anomalies().iter();
     let anomaly = anomalies
         .rfind(|anomaly| anomaly.kind == kind && (client.is_none() || anomaly.client == client))?;
+    let write = anomaly.write.and_then(|write| written(writer(run, write)?));
+    let finding = match write {
+        Some(write) if kind == AnomalyKind::LostWrite => format!(
+            "{} was acknowledged, but now no replica keeps it, or any later value of {}.",
+            capitalize(&write_text(run, write)),
+            run.simulation().names().key(anomaly.key)
+        ),
+        _ => format!("{}.", capitalize(&anomaly.told())),
+    };
     Some(StageFailure {
         position: anomaly.position,
         key: Some(anomaly.key),
         node: Some(anomaly.node),
-        finding: format!("{}.", capitalize(&anomaly.told())),
+        finding,
         lead: Some(Lead::Anomaly(Arc::clone(anomaly))),
         ..failure
     })

@@ -4,7 +4,7 @@ use std::{cmp::Reverse, sync::Arc};
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, KeyId, NodeId, SharedSort,
+    EventKind, KeyId, NodeId, SharedSort, SimTime,
     data::{KeyState, Value},
 };
 use laggard_support::text::{join, pluralize};
@@ -13,6 +13,7 @@ use super::{
     failure::{Lead, Requirement, StageFailure},
     words::{choice_text, latest_write, replica_list, state_text, write_text},
 };
+use crate::sentences::short_duration;
 
 /// A finding names at most this many of the values that replicas show.
 const MAX_VALUES: usize = 3;
@@ -146,11 +147,12 @@ pub(super) fn with_senders(run: &Timeline, mut failure: StageFailure) -> StageFa
     {
         failure.node = Some(node);
         failure.finding = format!(
-            "{} Replica {} sent {} of the {}.",
-            failure.finding,
+            "In {}, {} sent {}. Replica {} sent {} of them.",
+            short_duration(run.position().time.since(SimTime::ZERO)),
+            pluralize(sent.len() as u64, "replica"),
+            pluralize(total, "message"),
             simulation.names().node(node),
-            sent[node.index()],
-            pluralize(total, "message")
+            sent[node.index()]
         );
     }
     failure

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_sim::scenario::{Stage, StoryRules};
+use laggard_sim::scenario::{EpisodeKind, Stage, StoryRules};
 
 use super::{LineMode, PresetResolver};
 use crate::{
@@ -53,6 +53,17 @@ impl PresetResolver<'_> {
                 let message = format!("this list has {length} entries");
                 self.add_error(&at.key(key), message, format!("give it from 1 to {limit}"));
             }
+        }
+
+        let has = |kind| stories.episodes.contains(&kind);
+        if has(EpisodeKind::Partition)
+            && (has(EpisodeKind::FreshReads) || has(EpisodeKind::MinorityWrite))
+        {
+            self.add_error(
+                &at.key("episodes"),
+                "no program can answer on both sides of a partition and never be stale",
+                "replace `partition` with `catch_up`, in which only the majority must answer",
+            );
         }
 
         let needs = stories.episodes.iter().map(|kind| kind.min_replicas());

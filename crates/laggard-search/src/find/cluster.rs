@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use laggard_preset::{WithChanges as _, file::to_inline_yaml};
 use laggard_sim::scenario::Scenario;
+use serde::Serialize;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::error::SearchError;
@@ -31,7 +32,7 @@ pub fn without_script(scenario: &Scenario) -> Result<Scenario, SearchError> {
 }
 
 /// Reads a preset that the search has generated from `original`, and gives it the same program.
-pub(super) fn parse_like(original: &Scenario, text: &str) -> Result<Scenario, SearchError> {
+pub(crate) fn parse_like(original: &Scenario, text: &str) -> Result<Scenario, SearchError> {
     parse(text)?
         .with_program_of(original)
         .map_err(|reason| SearchError::invalid_preset(&reason))
@@ -50,12 +51,12 @@ pub(super) fn parse(text: &str) -> Result<Scenario, SearchError> {
     })
 }
 
-/// The [`KEPT_SECTIONS`] of a preset, as its author wrote them.
+/// The sections of a preset, as its author wrote them.
 #[derive(Debug, Clone)]
-pub(super) struct PresetSections(Mapping);
+pub(crate) struct PresetSections(Mapping);
 
 impl PresetSections {
-    pub(super) fn of(scenario: &Scenario) -> Result<Self, SearchError> {
+    pub(crate) fn of(scenario: &Scenario) -> Result<Self, SearchError> {
         // Rewriting the preset resolves its anchors, and quotes strings that another YAML parser
         // would mistake for numbers.
         let plain = scenario
@@ -64,6 +65,11 @@ impl PresetSections {
         serde_yaml::from_str(&plain.text)
             .map(Self)
             .map_err(|error| SearchError::invalid_preset(&error))
+    }
+
+    /// Returns a section, which is null if the preset lacks it.
+    pub(crate) fn get(&self, name: &str) -> &Yaml {
+        self.0.get(name).unwrap_or(&Yaml::Null)
     }
 
     /// Adds a second client if there is only one. The new client has the same levels, guarantees
@@ -94,13 +100,9 @@ impl PresetSections {
     }
 
     pub(super) fn text(&self, keys: &[Arc<str>]) -> String {
-        let sections = KEPT_SECTIONS
-            .iter()
-            .filter_map(|name| Some((name, self.0.get(name)?)));
-        let sections = sections.filter(|(_, value)| !value.is_null());
-        let text: String = sections
-            .map(|(name, value)| block(&format!("{name}:"), value, ""))
-            .collect();
+        let text = KEPT_SECTIONS
+            .map(|name| yaml_section(name, self.get(name)))
+            .concat();
         format!("{text}keys: {}\n", to_inline_yaml(&keys))
     }
 }
@@ -120,6 +122,14 @@ fn unused_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
         name.push('2');
     }
     name
+}
+
+/// Returns the lines of a preset's section, or an empty text if `value` is null.
+pub(crate) fn yaml_section(name: &str, value: &impl Serialize) -> String {
+    match serde_yaml::to_value(value).unwrap_or_default() {
+        Yaml::Null => String::new(),
+        value => block(&format!("{name}:"), &value, ""),
+    }
 }
 
 /// Writes `value` as YAML, on one line if it fits. `head` is a key with its colon, or the dash of a

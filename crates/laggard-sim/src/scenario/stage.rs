@@ -67,6 +67,17 @@ pub enum EpisodeKind {
     CatchUp,
     /// While partitions change, the majority answers and no read is stale. Needs three replicas.
     FreshReads,
+    /// No read misses a write whose replica is cut off as soon as it has acknowledged it. Needs three
+    /// replicas.
+    IsolatedWriter,
+    /// A write that reaches no majority is not acknowledged, or else no read misses it. Needs three
+    /// replicas.
+    MinorityWrite,
+    /// The history stays linearizable if a read overlaps a write, and their replica is then cut off.
+    /// Needs three replicas.
+    RacingRead,
+    /// The history stays linearizable if two majorities share only one replica. Needs three replicas.
+    Bridge,
     /// The history stays linearizable if a partition interrupts a write. Needs three replicas.
     InterruptedWrite,
     /// The history stays linearizable if many clients read and write at once, during a partition or
@@ -89,6 +100,10 @@ impl EpisodeKind {
             | Self::CrashedWriter
             | Self::CatchUp
             | Self::FreshReads
+            | Self::IsolatedWriter
+            | Self::MinorityWrite
+            | Self::RacingRead
+            | Self::Bridge
             | Self::InterruptedWrite
             | Self::OverlappingRequests => 3,
         }

@@ -8,6 +8,7 @@ use std::{
 };
 
 use laggard_explain::stage::{StageResult, play};
+use laggard_search::story::{Stories, StoryError};
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
@@ -23,6 +24,7 @@ use crate::{
     presets::{LAB_PARTS, problems_of},
 };
 
+/// The number of runs of a stage's script, and also the number of its random stories.
 const SEEDS_PER_STAGE: u64 = 10;
 /// The wall time after which a stage is left ungraded. Without a limit, a program whose calls each
 /// end just in time would hold up the report for hours.
@@ -44,6 +46,8 @@ pub(super) struct Stage {
 pub(super) struct StageRun {
     scenario: Arc<Scenario>,
     seed: Seed,
+    /// The number of a random story, or `None` for the stage's own script.
+    story: Option<u64>,
 }
 
 /// The result of a program in a stage. `run` is the index of the first run that it has not passed.
@@ -68,6 +72,8 @@ enum StageError {
         "`{0}` has neither checks nor practice problems, so there is nothing to grade\nhelp: to grade programs, add a `claim` or an `expect` to it; for homework, add `lesson.problems`"
     )]
     NoChecks(String),
+    #[error("in `{stage}`, {reason}")]
+    InvalidStories { stage: String, reason: StoryError },
     #[error("`{stage}` has no practice problems, and cannot run a program either: {reason}")]
     Unsuitable {
         stage: String,
@@ -119,12 +125,29 @@ fn lab_part(name: &str) -> Option<Vec<String>> {
 }
 
 /// Returns the runs of the stage `preset`, in the order in which they are played.
-fn runs_of(preset: &Arc<Scenario>, first_seed: Seed) -> Vec<StageRun> {
-    let run = |offset| StageRun {
-        scenario: Arc::clone(preset),
-        seed: Seed(first_seed.0.wrapping_add(offset)),
+fn runs_of(preset: &Arc<Scenario>, first_seed: Seed) -> Result<Vec<StageRun>, StoryError> {
+    let numbers = || (0..SEEDS_PER_STAGE).map(|offset| first_seed.0.wrapping_add(offset));
+    let mut runs = Vec::new();
+    for number in numbers() {
+        runs.push(StageRun {
+            scenario: Arc::clone(preset),
+            seed: Seed(number),
+            story: None,
+        });
+    }
+    let stories = match Stories::new(preset) {
+        Err(StoryError::NoStories) => return Ok(runs),
+        result => result?,
     };
-    (0..SEEDS_PER_STAGE).map(run).collect()
+    for number in numbers() {
+        let scenario = stories.draw(number)?;
+        runs.push(StageRun {
+            seed: scenario.seed,
+            scenario,
+            story: Some(number),
+        });
+    }
+    Ok(runs)
 }
 
 impl Stage {
@@ -139,23 +162,31 @@ impl Stage {
             }
             .into());
         }
+        let runs = runs_of(preset, first_seed).map_err(|reason| StageError::InvalidStories {
+            stage: name.clone(),
+            reason,
+        })?;
         Ok(Self {
             name,
             weight: preset.weight().into(),
-            runs: runs_of(preset, first_seed),
+            runs,
         })
     }
 
     /// Returns the command that shows one of the runs on the screen.
     pub(super) fn command(&self, run: usize, program: &Path) -> String {
         let arguments = with_program_option(&shell_quote(&self.name), Some(program));
-        format!("laggard {arguments} --seed {}", self.runs[run].seed.0)
+        let run = &self.runs[run];
+        match run.story {
+            Some(number) => format!("laggard {arguments} --story {number}"),
+            None => format!("laggard {arguments} --seed {}", run.seed.0),
+        }
     }
 
     /// Plays the runs until one does not pass, or until they have taken `limit` in wall time.
     pub(super) fn grade(&self, program: impl Program + 'static, limit: Duration) -> StageGrade {
         let program = Arc::new(SupervisedProgram::starting_now(program, limit));
-        for (run, StageRun { scenario, seed }) in self.runs.iter().enumerate() {
+        for (run, StageRun { scenario, seed, .. }) in self.runs.iter().enumerate() {
             let scenario = Scenario::clone(scenario).with_program(program.clone());
             let scenario = scenario.expect("the runs of a suitable stage suit a program");
             let result = play(&Arc::new(scenario), *seed);

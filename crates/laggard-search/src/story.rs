@@ -1,0 +1,174 @@
+//! The random stories with which a program is graded (`docs/stories.md`).
+//!
+//! A story is a cluster and a list of episodes, each of which tests one requirement. An episode
+//! ends its own faults and assumes nothing about the others. A right program therefore passes any
+//! part of a story too, so that shrinking cannot invent a failure.
+//!
+//! ```text
+//! stage, seed ─► plan ─► episodes ─► script ─► preset ─► run
+//!                 ▲                                       │
+//!                 └──────── a smaller plan ◄── failure ◄──┘
+//! ```
+
+mod episodes;
+mod plan;
+mod script;
+
+use std::sync::Arc;
+
+use laggard_explain::stage::{StageFailure, StageResult, play};
+use laggard_sim::{
+    Seed,
+    scenario::{Scenario, StoryRules},
+};
+use serde_json::json;
+use serde_yaml::Value as Yaml;
+use thiserror::Error;
+
+use self::{plan::StoryPlan, script::ScriptWriter};
+use crate::find::{PresetSections, SearchError, parse_like, yaml_section};
+
+/// The number of seeds with which a smaller story is tried, because any change alters its delays.
+const SHRINKING_SEEDS: u64 = 3;
+
+/// Draws the stories of one stage.
+#[derive(Debug)]
+pub struct Stories {
+    stage: Arc<Scenario>,
+    rules: StoryRules,
+    sections: PresetSections,
+    /// The `network` sections that the stories take in turn.
+    networks: Vec<Yaml>,
+}
+
+/// Why a stage cannot give a story.
+#[derive(Debug, Error)]
+pub enum StoryError {
+    /// The preset does not ask for stories.
+    #[error("this preset has no random stories\nhelp: list their episodes under `stage.stories`")]
+    NoStories,
+    /// Something under `stage.stories` does not fit the cluster of a story.
+    #[error("`stage.stories` does not fit every story: {0}")]
+    Invalid(#[from] SearchError),
+}
+
+/// A story that the program fails.
+struct FailedStory {
+    plan: StoryPlan,
+    preset: Arc<Scenario>,
+    failure: Arc<StageFailure>,
+}
+
+impl Stories {
+    /// Prepares the stories of `stage`. If it has a program, they get that too.
+    ///
+    /// # Errors
+    /// Fails if the stage has no stories.
+    pub fn new(stage: &Arc<Scenario>) -> Result<Self, StoryError> {
+        let rules = stage.stage.as_ref().and_then(|stage| stage.stories.clone());
+        let rules = rules.ok_or(StoryError::NoStories)?;
+        let sections = PresetSections::of(stage)?;
+        let mut networks = match sections.get("stage")["stories"]["networks"].as_sequence() {
+            Some(networks) if !networks.is_empty() => networks.clone(),
+            _ => vec![sections.get("network").clone()],
+        };
+        for network in networks.iter_mut().filter_map(Yaml::as_mapping_mut) {
+            network.remove("links");
+        }
+        Ok(Self {
+            stage: Arc::clone(stage),
+            rules,
+            sections,
+            networks,
+        })
+    }
+
+    /// Returns story `number` as a preset, which is to be played with its own seed. Consecutive
+    /// numbers take each combination of a size and a network in turn.
+    ///
+    /// # Errors
+    /// Fails if the stage's networks or expectations name something that the story lacks.
+    pub fn draw(&self, number: u64) -> Result<Arc<Scenario>, StoryError> {
+        self.preset(&self.plan(number), None)
+    }
+
+    /// Returns a short form of story `number` in which the stage's program breaks the same
+    /// requirement. If the program does not fail the story, returns all of it.
+    ///
+    /// # Errors
+    /// Fails as [`Self::draw`] does.
+    pub fn shrink(&self, number: u64) -> Result<Arc<Scenario>, StoryError> {
+        let Some(mut failed) = self.try_plan(self.plan(number))? else {
+            return self.draw(number);
+        };
+        while let Some(smaller) = self.find_smaller(&failed)? {
+            failed = smaller;
+        }
+        let key = failed
+            .failure
+            .key
+            .map(|key| &*failed.preset.keys[key.index()]);
+        self.preset(&failed.plan, key)
+    }
+
+    fn plan(&self, number: u64) -> StoryPlan {
+        StoryPlan::draw(&self.rules, self.networks.len(), number)
+    }
+
+    fn find_smaller(&self, failed: &FailedStory) -> Result<Option<FailedStory>, StoryError> {
+        for offset in 0..SHRINKING_SEEDS {
+            for mut plan in failed.plan.smaller_plans(&self.rules) {
+                plan.seed = Seed(plan.seed.0 ^ offset);
+                if let Some(smaller) = self.try_plan(plan)?
+                    && smaller.failure.kind == failed.failure.kind
+                {
+                    return Ok(Some(smaller));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    fn try_plan(&self, plan: StoryPlan) -> Result<Option<FailedStory>, StoryError> {
+        let preset = self.preset(&plan, None)?;
+        Ok(match play(&preset, preset.seed) {
+            StageResult::Failed(failure) => Some(FailedStory {
+                plan,
+                preset,
+                failure,
+            }),
+            StageResult::Passed | StageResult::NotGraded(_) => None,
+        })
+    }
+
+    /// Writes `plan` as a preset whose cards show `key` first. A story needs a text, because the
+    /// screen can save it and change its settings.
+    fn preset(&self, plan: &StoryPlan, key: Option<&str>) -> Result<Arc<Scenario>, StoryError> {
+        let mut script = ScriptWriter::new(plan.replicas, plan.colors.clone());
+        for episode in &plan.episodes {
+            episode.write(&mut script);
+        }
+        let stage = self.sections.get("stage");
+        let leaderless = json!({"n": plan.replicas, "timeout": self.stage.settings.timeout});
+        let cluster =
+            json!({"replicas": script.replica_names(), "replication": {"leaderless": leaderless}});
+        let text = [
+            yaml_section(
+                "title",
+                &format!("{}, story {}", self.stage.title, plan.number),
+            ),
+            yaml_section("seed", &plan.seed.0),
+            yaml_section("key", &key),
+            yaml_section("keys", &script.keys()),
+            yaml_section("cluster", &cluster),
+            yaml_section("network", &self.networks[plan.network]),
+            yaml_section("clients", &script.clients()),
+            yaml_section("script", &script.steps()),
+            yaml_section("expect", &stage["stories"]["expect"]),
+        ];
+        Ok(Arc::new(parse_like(&self.stage, &text.concat())?))
+    }
+}
+
+#[cfg(test)]
+mod tests;

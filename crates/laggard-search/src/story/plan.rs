@@ -1,0 +1,162 @@
+//! The random choices of a story, and the ways in which they can be made smaller.
+
+use laggard_sim::{
+    RandomPurpose, RandomStream, Seed, SimDuration,
+    scenario::{EpisodeKind, StoryRules},
+};
+
+/// The values of all writes, which the screen paints in their own colours.
+const COLORS: [&str; 24] = [
+    "green", "red", "blue", "pink", "gold", "teal", "gray", "lime", "navy", "yellow", "orange",
+    "purple", "black", "white", "brown", "cyan", "magenta", "maroon", "olive", "silver", "violet",
+    "indigo", "coral", "salmon",
+];
+/// The last count takes a counter from one digit to two.
+const COUNTS: [usize; 4] = [1, 2, 3, 12];
+const WAITS: [SimDuration; 5] = [
+    SimDuration::secs(3),
+    SimDuration::secs(12),
+    SimDuration::secs(40),
+    SimDuration::secs(90),
+    SimDuration::secs(400),
+];
+
+#[derive(Debug, Clone)]
+pub(super) struct StoryPlan {
+    pub(super) number: u64,
+    /// The seed of the run.
+    pub(super) seed: Seed,
+    pub(super) replicas: usize,
+    /// The index among the stage's networks.
+    pub(super) network: usize,
+    /// The values in the order of their use, which no comparison of values can predict.
+    pub(super) colors: Vec<&'static str>,
+    pub(super) episodes: Vec<Episode>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Episode {
+    pub(super) kind: EpisodeKind,
+    /// How much happens, such as the number of writes or of rounds. It is at least 1.
+    pub(super) count: usize,
+    /// How long a partition or a quiet period lasts.
+    pub(super) wait: SimDuration,
+    /// False if the reads that only confirm what the cards show are left out.
+    pub(super) has_reads: bool,
+    /// The source of all other choices.
+    pub(super) random: RandomStream,
+}
+
+impl StoryPlan {
+    pub(super) fn draw(rules: &StoryRules, networks: usize, number: u64) -> Self {
+        let stream =
+            |index: usize| Seed(number).stream(RandomPurpose::Prediction, [0, index as u64]);
+        let mut random = stream(0);
+        let sizes = rules.replicas.len();
+        let turn = usize::try_from(number % (sizes * networks) as u64).unwrap_or_default();
+        let replicas = rules.replicas[turn % sizes];
+        // A long wait costs many calls, so only every second story of a small cluster has the longest.
+        let waits = match replicas {
+            ..=3 if (number / sizes as u64).is_multiple_of(2) => &WAITS[4..],
+            ..=3 => &WAITS[..4],
+            _ => &WAITS[..3],
+        };
+
+        let mut episodes = Vec::new();
+        for (index, &kind) in rules.episodes.iter().enumerate() {
+            if kind.min_replicas() <= replicas {
+                episodes.push(Episode {
+                    kind,
+                    count: COUNTS[random.index(COUNTS.len())],
+                    wait: waits[random.index(waits.len())],
+                    has_reads: true,
+                    random: stream(index + 1),
+                });
+            }
+        }
+        Self {
+            number,
+            seed: Seed(random.below(1_000_000)),
+            replicas,
+            network: turn / sizes,
+            colors: shuffled(COLORS, &mut random),
+            episodes: shuffled(episodes, &mut random),
+        }
+    }
+
+    /// Returns the plans that are smaller in one respect, with the largest savings first.
+    pub(super) fn smaller_plans(&self, rules: &StoryRules) -> Vec<Self> {
+        let with_episodes = |episodes| Self {
+            episodes,
+            ..self.clone()
+        };
+        let mut plans = Vec::new();
+        if self.episodes.len() > 1 {
+            for episode in &self.episodes {
+                plans.push(with_episodes(vec![episode.clone()]));
+            }
+        }
+        if self.episodes.len() > 2 {
+            for index in (0..self.episodes.len()).rev() {
+                let mut episodes = self.episodes.clone();
+                episodes.remove(index);
+                plans.push(with_episodes(episodes));
+            }
+        }
+        for &replicas in &rules.replicas {
+            let fits = |episode: &Episode| episode.kind.min_replicas() <= replicas;
+            if replicas < self.replicas && self.episodes.iter().all(fits) {
+                plans.push(Self {
+                    replicas,
+                    ..self.clone()
+                });
+            }
+        }
+        plans.extend((0..self.network).map(|network| Self {
+            network,
+            ..self.clone()
+        }));
+        for (index, episode) in self.episodes.iter().enumerate() {
+            for smaller in episode.smaller_episodes() {
+                let mut episodes = self.episodes.clone();
+                episodes[index] = smaller;
+                plans.push(with_episodes(episodes));
+            }
+        }
+        plans
+    }
+}
+
+impl Episode {
+    fn smaller_episodes(&self) -> Vec<Self> {
+        let mut episodes = Vec::new();
+        for wait in WAITS.into_iter().filter(|wait| *wait < self.wait) {
+            episodes.push(Self {
+                wait,
+                ..self.clone()
+            });
+        }
+        for count in COUNTS.into_iter().filter(|count| *count < self.count) {
+            episodes.push(Self {
+                count,
+                ..self.clone()
+            });
+        }
+        if self.has_reads {
+            episodes.push(Self {
+                has_reads: false,
+                ..self.clone()
+            });
+        }
+        episodes
+    }
+}
+
+/// Returns `items` in a random order, which no update of a library can change.
+pub(super) fn shuffled<T>(items: impl IntoIterator<Item = T>, random: &mut RandomStream) -> Vec<T> {
+    let mut result = Vec::new();
+    for item in items {
+        result.insert(random.index(result.len() + 1), item);
+    }
+    result
+}
