@@ -42,6 +42,7 @@ pub(crate) fn conflicts_in(
 
     let conflict = |a: NodeId, b: NodeId| {
         conflicting_versions(ledger, simulation.held(a, key), simulation.held(b, key))
+            .filter(|(here, there)| !are_ordered_by_time(simulation, ledger, here, there))
     };
 
     let owners: Vec<NodeId> = simulation.owners(key).collect();
@@ -118,7 +119,31 @@ pub fn conflicting_write(timeline: &Timeline, version: &Version) -> Option<Write
     let earlier = timeline.ledger().records(version.key);
     let earlier = earlier.filter(|record| record.accepted < accepted && !is_resolved(record));
     let last = earlier.max_by_key(|record| record.accepted)?;
-    (version.relation(&last.version) == CausalOrder::Concurrent).then_some(last.version.id)
+    let is_concurrent = version.relation(&last.version) == CausalOrder::Concurrent
+        && !are_ordered_by_time(
+            timeline.simulation(),
+            timeline.ledger(),
+            version,
+            &last.version,
+        );
+    is_concurrent.then_some(last.version.id)
+}
+
+/// Returns true if a program acknowledged one of two writes before it accepted the other. It may
+/// have asked its peers for the first, so the ancestry of the second proves no conflict.
+fn are_ordered_by_time(simulation: &Simulation, ledger: &Ledger, a: &Version, b: &Version) -> bool {
+    if simulation.settings().program().is_none() {
+        return false;
+    }
+    let (Some(a), Some(b)) = (ledger.find(a.id), ledger.find(b.id)) else {
+        return false;
+    };
+    let precedes = |first: &WriteRecord, second: &WriteRecord| {
+        first
+            .acknowledged_at()
+            .is_some_and(|time| time < second.accepted.time)
+    };
+    precedes(a, b) || precedes(b, a)
 }
 
 fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{
     built_in, expect_at_least, for_draws,
-    programs::{Faulty, Gossip, Ranking, Sending, Tampered, Template, with_program},
+    programs::{Faulty, Gossip, Ranking, Register, Sending, Tampered, Template, with_program},
     runs, scenario,
 };
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -251,6 +251,28 @@ fn a_failure_and_its_explanation_name_the_client_the_replica_and_the_key() {
         lines.extend(failure.explanation(&run).lines);
     }
     insta::assert_snapshot!(lines.join("\n"));
+}
+
+#[test]
+fn writes_of_a_quorum_that_follow_each_other_do_not_conflict() {
+    let preset = "title: One after the other
+cluster: {replication: {leaderless: {timeout: 50s}}}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - isolate: b
+  - write: {by: ann, key: x, value: 1}
+  - {heal: all, after: 20s}
+  - isolate: a
+  - write: {by: ben, key: x, value: 2}
+  - pause: 20s";
+    let stage = with_program(scenario(preset), Register::Atomic);
+    let run = laggard_run::run(&stage, stage.seed).timeline;
+    assert_eq!(run.ledger().tally.writes, 2);
+    assert!(
+        laggard_explain::find_conflicts(&run, stage.focus)
+            .iter()
+            .all(Option::is_none)
+    );
 }
 
 #[test]

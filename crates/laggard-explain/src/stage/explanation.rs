@@ -1,10 +1,12 @@
 //! Selects the facts that led to the failure of a stage. A program follows no known rule, so this
 //! says only what was observed.
 
+use std::collections::BTreeSet;
+
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    EventKind, Fact, NodeId, OperationOutcome, RunPosition, SharedSort, WriteId, action::NodeFault,
-    data::Version,
+    DropReason, EventKind, Fact, NodeId, OperationOutcome, RunPosition, SharedSort, WriteId,
+    action::NodeFault, data::Version,
 };
 use laggard_support::text::pluralize;
 
@@ -55,6 +57,7 @@ impl StageFailure {
                 trace.cause.notes.clone_from(&self.proof);
                 trace.cause.rule = define_model(model_subject(model));
                 if let Some((node, write)) = missed {
+                    trace.show_partition(node);
                     trace.note_whereabouts(node, write);
                 }
             }
@@ -140,12 +143,72 @@ impl<'a> Trace<'a> {
             self.show_choices(node, write, written);
         }
         self.note_whereabouts(node, write);
-        if !is_received {
-            self.show_deliveries(node, write, written);
+        match read {
+            Some(read) if read.invoked.time() < self.run.position().time => {
+                self.show_partition(node);
+                self.note_copies_at_answer(write);
+                self.note_senders(node, read);
+            }
+            _ if !is_received => {
+                self.show_deliveries(node, write, written);
+            }
+            _ => {}
         }
         if let Some(read) = read {
             self.show_answer(read);
         }
+    }
+
+    /// Returns the replicas that `pick` finds in the facts during `operation`, unless some are forgotten.
+    fn replicas_during(
+        &self,
+        operation: &RunOperation,
+        pick: impl Fn(&EventKind) -> Option<NodeId>,
+    ) -> Option<Vec<NodeId>> {
+        let (start, end) = (operation.invoked.position, operation.returned?.position);
+        let facts = self.facts(start).filter(|fact| fact.position <= end);
+        let nodes: BTreeSet<NodeId> = facts.filter_map(|fact| pick(&fact.kind)).collect();
+        (self.run.fact_log().complete_since() <= start).then(|| nodes.into_iter().collect())
+    }
+
+    /// Says which replicas had shown `write` when it was acknowledged.
+    fn note_copies_at_answer(&mut self, write: &Version) -> Option<()> {
+        let operation = writer(self.run, write.id)?;
+        if !operation.answer.as_ref()?.is_ok() {
+            return None;
+        }
+        let nodes = self.replicas_during(operation, |event| match *event {
+            EventKind::Stored {
+                node,
+                write: stored,
+                ..
+            } if stored == write.id => Some(node),
+            _ => None,
+        })?;
+        let all = pluralize(self.run.simulation().replicas().len() as u64, "replica");
+        self.cause.notes.push(format!(
+            "When {} was acknowledged, {} of {all} had shown it.",
+            value_text(&write.value),
+            nodes.len()
+        ));
+        Some(())
+    }
+
+    /// Says whose messages `node` received before it answered `read`.
+    fn note_senders(&mut self, node: NodeId, read: &RunOperation) -> Option<()> {
+        let senders = self.replicas_during(read, |event| match *event {
+            EventKind::Delivered { from, to, .. } if to == node => Some(from),
+            _ => None,
+        })?;
+        let name = self.run.simulation().names().replica(node);
+        self.cause.notes.push(match senders[..] {
+            [] => format!("During the read, {name} received no message."),
+            _ => format!(
+                "During the read, {name} received messages from {}.",
+                replica_list(self.run, &senders)
+            ),
+        });
+        Some(())
     }
 
     /// Returns the replica at which a client made `write`.
@@ -224,7 +287,7 @@ impl<'a> Trace<'a> {
             let mut holders: Vec<NodeId> = simulation.node_ids().collect();
             holders.retain(|other| simulation.program_keeps(*other, write));
             match holders[..] {
-                [] => format!("No replica has {value} in self."),
+                [] => format!("No replica keeps {value}."),
                 _ => format!(
                     "The value {value} is at {}, but not at {name}.",
                     replica_list(self.run, &holders)
@@ -304,10 +367,15 @@ impl<'a> Trace<'a> {
         }
 
         self.show_partition(node);
-        self.show(Role::Context, asked, |event| {
-            matches!(*event, EventKind::Dropped { from, to, .. } if from == node || to == node)
+        // A program that sends a question only once is stuck after the first loss.
+        let is_lost = |event: &EventKind| matches!(*event, EventKind::Dropped { from, to, reason: DropReason::Lost, .. } if from == node || to == node);
+        if let Some(first) = self.facts(asked).filter(|fact| is_lost(&fact.kind)).last() {
+            self.show(Role::Trouble, asked, |event| *event == first.kind);
+        }
+        let has_ever_replied = self.run.history().operations.iter().any(|other| {
+            other.act.kind() == request.act.kind()
+                && other.answer.as_ref().is_some_and(OperationOutcome::is_ok)
         });
-        self.cause.rule = Some(ONLY_REPLY);
         let sent = self.count(
             asked,
             |event| matches!(*event, EventKind::Sent { from, .. } if from == node),
@@ -316,6 +384,10 @@ impl<'a> Trace<'a> {
             asked,
             |event| matches!(*event, EventKind::Delivered { to, .. } if to == node),
         );
+        let drops = self.count(asked, |event| matches!(event, EventKind::Dropped { .. }));
+        if !has_ever_replied && drops == Some(0) {
+            self.cause.rule = Some(ONLY_REPLY);
+        }
         if let Some((sent, received)) = sent.zip(received) {
             let sent = pluralize(sent, "message");
             self.cause.notes.push(format!(

@@ -146,11 +146,16 @@ pub(super) fn with_senders(run: &Timeline, mut failure: StageFailure) -> StageFa
             .min_by_key(|node| Reverse(sent[node.index()]))
     {
         failure.node = Some(node);
+        let elapsed = run.position().time.since(SimTime::ZERO);
+        // Like the checker, this counts the first second in full and rounds up.
+        let milliseconds = (elapsed.as_nanos() / 1_000_000).max(1_000);
+        let tenths = (total * 10_000).div_ceil(milliseconds * sent.len() as u64);
         failure.finding = format!(
-            "In {}, {} sent {}. Replica {} sent {} of them.",
-            short_duration(run.position().time.since(SimTime::ZERO)),
-            pluralize(sent.len() as u64, "replica"),
+            "The average is {}.{}, from {} in {}. Replica {} sent {} of them.",
+            tenths / 10,
+            tenths % 10,
             pluralize(total, "message"),
+            short_duration(elapsed),
             simulation.names().node(node),
             sent[node.index()]
         );

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// A sentence names at most this many replicas, and counts the rest.
-const MAX_NAMES: usize = 3;
+const MAX_NAMES: usize = 4;
 
 pub(super) fn value_text(value: &Value) -> String {
     literal(value, &short_value(&value.to_string()))
