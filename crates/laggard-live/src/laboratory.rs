@@ -203,6 +203,9 @@ impl Laboratory {
                 .goal_attempt
                 .as_mut()
                 .map(|attempt| attempt.at_playhead(&self.timeline)),
+            script_target: self
+                .awaited_by_script()
+                .map(|until| Box::new(until.target.clone())),
             run_until: self
                 .run_until
                 .as_ref()

@@ -37,7 +37,7 @@ use laggard_run::{
         AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
         Staleness, Tally, WriteOutcome, run_history::RunHistory,
     },
-    script::{JudgedChoice, LessonPrompt, StepPart},
+    script::{JudgedChoice, LessonPrompt, RunTarget, StepPart},
 };
 use laggard_sim::{
     ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
@@ -153,6 +153,8 @@ pub struct Snapshot {
     pub goal_attempt: Option<GoalAttempt>,
     /// The awaited event or condition, in words.
     pub run_until: Option<String>,
+    /// The target that the script waits for.
+    pub(crate) script_target: Option<Box<RunTarget>>,
     /// What will happen if nobody gives a command.
     pub(crate) forecast: Arc<Forecast>,
     /// A description of the replay in progress, with its percentage.
@@ -471,6 +473,7 @@ impl Snapshot {
             script: ScriptView::default(),
             goal_attempt: None,
             run_until: None,
+            script_target: None,
             forecast: Arc::default(),
             replay_status: None,
             reload_report: None,

@@ -3,6 +3,9 @@
 use laggard_live::Snapshot;
 use laggard_sim::{OperationOutcome, action::quorum};
 
+/// The verdict on a read that fails a stage, if no anomaly has a word for it.
+pub(crate) const WRONG: &str = "WRONG";
+
 /// How an operation has failed, as its client sees it.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Failure {

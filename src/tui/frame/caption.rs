@@ -97,7 +97,8 @@ impl<'a> Caption<'a> {
         let advice = advice(ui, snapshot, latest.kind);
         // An anomaly that has happened since the last key needs the second row for its cause.
         let is_new_anomaly = latest.kind.is_anomaly() && ui.status.has_newer_event(snapshot);
-        let mut status = notice::response_sentence(ui, snapshot);
+        let mut status =
+            notice::response_sentence(ui, snapshot).or_else(|| snapshot.stage_wait_text());
         if status.is_none() && !is_new_anomaly {
             status = wait_text(ui, snapshot);
         }

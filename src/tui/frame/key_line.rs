@@ -434,6 +434,10 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add(Action::Undo, "take one back");
             hints.add(Action::TellOn, "a hint");
         }
+        None if snapshot.stage_wait_text().is_some() => {
+            hints.add(Action::TellOn, "skip the wait");
+            hints.add_usual(Action::TellBack, snapshot);
+        }
         None if coach::is_within_script(snapshot) => {
             hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
         }

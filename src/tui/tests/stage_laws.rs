@@ -6,6 +6,7 @@ use laggard_explain::stage::{self, Requirement, StageFailure, StageResult};
 use laggard_live::{LaboratoryRequest, StageEnding};
 use laggard_run::{Outcome, Timeline};
 use laggard_sim::{
+    EventKind,
     protocol::program::{CallEvent, CallResult, Program, ProgramCall},
     scenario::Scenario,
 };
@@ -166,6 +167,14 @@ fn check_picture(failure: &StageFailure, screen: &mut Stage) {
             .is_none_or(|node| node == screen.ui.selection.replica)
     );
     check_culprit(failure, &snapshot.run);
+    if let Some(witness) = snapshot.stage_witness() {
+        let text = screen.text(80, 24);
+        let (picture, _) = text.split_once("NOT PASSED").expect("a caption");
+        for name in ["Ann", "Ben"] {
+            let is_witness = snapshot.client_name(witness.client) == name;
+            assert_eq!(picture.contains(name), is_witness, "{text}");
+        }
+    }
 
     screen.keys("e");
     assert_eq!(
@@ -273,6 +282,68 @@ script:
             .iter()
             .all(Option::is_none)
     );
+}
+
+#[test]
+fn a_wire_of_a_program_shows_only_a_write_that_its_message_carries() {
+    for_draws(runs(6, 200), &any_preset(), |preset| {
+        let snapshot = ended(&with_program(scenario(&preset), Register::Atomic)).snapshot();
+        // A failure may have moved the playhead back, but the chart goes to the end.
+        let mut run = snapshot.run.copy(None);
+        run.seek(snapshot.run.end());
+        for wire in snapshot.chart().wires.iter().flatten() {
+            let is_sent = run.fact_log().facts().any(|fact| {
+                fact.position == wire.sent
+                    && matches!(fact.kind, EventKind::Sent { carries, .. } if carries == Some(wire.version.id))
+            });
+            prop_assert!(is_sent, "{:?}", wire);
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn a_message_with_several_keys_has_a_wire_for_its_older_write() {
+    let preset = "title: Mine
+keys: [x, y]
+cluster: {replicas: 2}
+script:
+  - isolate: b
+  - write: {at: a, key: x, value: 1}
+  - write: {at: a, key: y, value: 2}
+  - pause: 3s
+  - heal: all
+  - until: converged
+  - {pause: 0s, claim: {replica: b, key: x, holds: 3}}";
+    let chart = ended(&with_program(scenario(preset), Gossip::default()))
+        .snapshot()
+        .chart();
+    let mut ends = chart.wires.iter().flatten().filter_map(|wire| wire.end);
+    assert!(ends.any(|end| end.has_effect));
+}
+
+#[test]
+fn the_cards_show_their_rates_if_the_messages_are_too_many() {
+    let preset = "title: Mine
+script:
+  - write: {at: a, key: x, value: 1}
+  - {pause: 4s, claim: {message_rate: {at_most: 0}}}";
+    ended(&with_program(scenario(preset), SENDS_ONCE)).assert_shows(&["a sent", "0.5 messages/s"]);
+}
+
+#[test]
+fn a_wait_shows_its_time_and_the_key_that_skips_it() {
+    let preset = "title: Mine
+script:
+  - write: {at: a, key: x, value: 1}
+  - {until: converged, within: 20s}";
+    let stage = with_program(scenario(preset), Template);
+    let mut screen = Stage::for_newcomer(Scenario::clone(&stage));
+    screen.keys("n");
+    screen.assert_shows(&["up to 20 s until all replicas agree.", "n skip the wait"]);
+    screen.keys("n");
+    screen.wait(1_000);
+    screen.assert_shows(&["NOT PASSED"]);
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Says what a wait is for, and how long it will take.
 
-use laggard_sim::{OperationId, SimDuration, SimTime};
+use laggard_explain::{sentences::condition_text, stage::is_stage};
+use laggard_run::script::RunTarget;
+use laggard_sim::{OperationId, SimDuration, SimTime, action::Condition};
 
 use super::words::{first_fitting, join_sentences};
 use crate::{
@@ -15,6 +17,9 @@ impl Snapshot {
     pub fn running_text(&self) -> Option<String> {
         if !self.is_running() {
             return None;
+        }
+        if let Some(text) = self.stage_wait_text() {
+            return Some(text);
         }
         let awaited = self.run_until.as_ref()?;
         let endless = format!("Running until {awaited}.");
@@ -32,6 +37,54 @@ impl Snapshot {
         };
         let next = self.failover_text().unwrap_or_default();
         Some(first_fitting(join_sentences(&running, &next), running))
+    }
+
+    /// Says what a running stage waits for, and how much time the program has left for it.
+    pub fn stage_wait_text(&self) -> Option<String> {
+        let target = self.script_target.as_deref()?;
+        if !self.is_running() || !is_stage(&self.scenario) {
+            return None;
+        }
+        let left = |end: SimTime| countdown_text(end.since(self.run.position().time));
+        let operation = match target {
+            RunTarget::Time(end) => return Some(format!("The stage goes on in {}.", left(*end))),
+            RunTarget::Condition {
+                condition,
+                deadline,
+            } => {
+                let waiting = format!("Waiting up to {}", left(*deadline));
+                return Some(first_fitting(
+                    format!("{waiting} until {}.", self.awaited_text(condition)),
+                    format!("{waiting} for the replicas."),
+                ));
+            }
+            RunTarget::Operation { op, .. } => self.operations.operation(*op)?,
+            RunTarget::Answer { client, .. } => {
+                let mut operations = self.operations.operations.iter();
+                operations.rfind(|operation| operation.client == *client)?
+            }
+            RunTarget::Moment(_) | RunTarget::Anomaly { .. } | RunTarget::Event { .. } => {
+                return None;
+            }
+        };
+        let timeout = operation.invoked.time() + self.timeout_of(operation)?;
+        Some(format!(
+            "Waiting up to {} for {} to answer.",
+            left(timeout.min(target.limit())),
+            self.short_replica_name(*operation.contacts.last()?)
+        ))
+    }
+
+    /// Returns `condition` as the clause that follows "until".
+    fn awaited_text(&self, condition: &Condition) -> String {
+        match condition {
+            Condition::Converged { within: None } => "all replicas agree".to_owned(),
+            Condition::All(parts) => {
+                let clauses: Vec<_> = parts.iter().map(|part| self.awaited_text(part)).collect();
+                clauses.join(" and ")
+            }
+            _ => condition_text(condition, self.focus, &self.run.simulation().names()),
+        }
     }
 
     /// Names the next step of a failover with its countdown, if one will happen by itself.

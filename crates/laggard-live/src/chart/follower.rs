@@ -33,6 +33,8 @@ const INVISIBLE_SKIP_RATIO: u64 = 256;
 /// The number of recent versions that the follower keeps, so that it can look up the version in a
 /// message.
 const MAX_VERSIONS: usize = 1_024;
+/// The number of versions that are looked for in a program's message, apart from its newest write.
+const MAX_SEARCHED_VERSIONS: usize = 8;
 
 /// How closely the chart follows the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -117,6 +119,8 @@ struct Flight {
     due: SimTime,
     /// The version that the message carries, if it belongs to the chart's key.
     version: Option<Arc<Version>>,
+    /// The writes that a program's message is known to carry. `None` under a built-in protocol.
+    known_writes: Option<Vec<WriteId>>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -501,6 +505,8 @@ impl Follower {
                     sent: fact.position,
                     due: arrives,
                     version: carries.and_then(|write| self.versions.get(&write).cloned()),
+                    known_writes: (kind == MessageKind::Program)
+                        .then(|| self.writes_in(message, carries)),
                 };
                 self.flights.insert(message, flight);
             }
@@ -526,6 +532,20 @@ impl Follower {
         }
     }
 
+    /// Returns the `newest` write of a message in flight, and the recent versions that it also has.
+    fn writes_in(&self, message: MessageId, newest: Option<WriteId>) -> Vec<WriteId> {
+        let Some(newest) = newest else {
+            return Vec::new();
+        };
+        let older = self.versions.range(..newest).rev();
+        older
+            .take(MAX_SEARCHED_VERSIONS)
+            .filter(|(_, version)| self.simulation.message_carries(message, version))
+            .map(|(write, _)| *write)
+            .chain([newest])
+            .collect()
+    }
+
     /// Records a message that has changed `receiver`. Its wire shows the carried version if the
     /// receiver holds it, and otherwise the receiver's newest version.
     fn record_stored(
@@ -540,7 +560,12 @@ impl Follower {
             .iter()
             .find(|version| Some(*version) == flight.version.as_ref());
         let newest = versions.iter().max_by_key(|version| version.id);
-        if let Some(version) = carried.or(newest) {
+        // A mere answer can make a program show a write that it has had all along.
+        let was_brought = |version: &&Arc<Version>| {
+            let known = flight.known_writes.as_ref();
+            known.is_none_or(|writes| writes.contains(&version.id))
+        };
+        if let Some(version) = carried.or(newest).filter(was_brought) {
             let end = WireEnd {
                 position,
                 dropped: None,

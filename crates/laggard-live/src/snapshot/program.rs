@@ -1,6 +1,7 @@
 //! The user's program, if that is the protocol of the run.
 
 use laggard_explain::stage::{StageFailure, StageResult};
+use laggard_run::check::run_history::RunOperation;
 use laggard_sim::protocol::program::ProgramFailure;
 
 use super::{Snapshot, StageEnding};
@@ -23,6 +24,11 @@ impl Snapshot {
             .as_ref()?
             .failure()
             .map(AsRef::as_ref)
+    }
+
+    /// Returns the operation that went wrong in that failure.
+    pub fn stage_witness(&self) -> Option<&RunOperation> {
+        self.operations.operation(self.stage_failure()?.witness?)
     }
 
     /// Returns the hint and the lesson for that failure, if the stage has any.

@@ -157,7 +157,7 @@ impl Snapshot {
 
     /// Returns the time that the client of an operation waits in all. Returns `None` if more than
     /// the client's timeout decides it.
-    fn timeout_of(&self, operation: &RunOperation) -> Option<SimDuration> {
+    pub(crate) fn timeout_of(&self, operation: &RunOperation) -> Option<SimDuration> {
         let settings = &self.view.settings;
         let client = self
             .run

@@ -184,6 +184,13 @@ pub(super) fn recent_operations(
         .filter(move |(_, operation)| !is_busy || !operation.by_workload)
 }
 
+/// Returns the operation that fails a stage at this moment, if its key is shown.
+pub(super) fn stage_witness(views: &[KeyView]) -> Option<(&KeyView, &RunOperation)> {
+    let witness = views[0].snapshot.stage_witness()?;
+    let view = views.iter().find(|view| view.key() == witness.key)?;
+    Some((view, witness))
+}
+
 /// Returns the user's last operation, while a running workload must not push it out of view.
 pub(super) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
     if !snapshot.run.simulation().workload_running() {
@@ -205,12 +212,23 @@ pub(super) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
 /// A client appears only with its last read and its last write, because an older operation would
 /// look like the present answer. Only its write stays behind a partition. An
 /// older operation that still waits shares the longest form of its replica's line.
+///
+/// An operation that fails a stage has the only line.
 pub(super) fn client_lines(
     views: &[KeyView],
     acting: Option<&ActingClient>,
     styles: Styles<'_>,
 ) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
+    if let Some((view, witness)) = stage_witness(views)
+        && let Some(mut line) = operation_line(view, witness, styles)
+    {
+        if let Some(acting) = acting.filter(|acting| acting.node == line.node) {
+            line.mark_if_of(acting, styles);
+        }
+        return vec![line];
+    }
+
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut readers = Vec::new();
     let mut writers = Vec::new();
@@ -874,7 +892,10 @@ pub(super) fn is_outdated(view: &KeyView, operation: &RunOperation, node: NodeId
     }
     let is_own =
         !operation.by_workload && own_operation(snapshot).is_some_and(|own| own.op == operation.op);
-    if is_lost || is_own || has_just_read(snapshot, operation) {
+    let is_witness = snapshot
+        .stage_witness()
+        .is_some_and(|witness| witness.op == operation.op);
+    if is_lost || is_own || is_witness || has_just_read(snapshot, operation) {
         return false;
     }
     if let (Some(_), Some(OperationOutcome::Found(found))) = (operation.cached, &operation.answer) {

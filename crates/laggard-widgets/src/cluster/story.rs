@@ -55,12 +55,13 @@ enum Places {
 }
 
 impl Story {
-    /// Returns the story of the newest verdict that the latest operation is a part of.
+    /// Returns the story of the newest verdict that the latest operation is a part of. The failure
+    /// of a stage has its story on the Timeline instead.
     pub(super) fn of(scene: &Scene<'_>) -> Option<Self> {
         let snapshot = scene.snapshot;
         let (_, latest) = recent_operations(&scene.views)
             .next()
-            .filter(|(_, latest)| !latest.by_workload)?;
+            .filter(|(_, latest)| !latest.by_workload && snapshot.stage_witness().is_none())?;
         let mut incidents = scene
             .verdicts
             .iter()

@@ -1,16 +1,21 @@
 //! Decides which cards get the banner of an anomaly or of a cure.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeMap};
 
-use crate::failure::Failure;
-use laggard_explain::sentences::{guarantee_text, possessive, times_label};
+use crate::failure::{Failure, WRONG};
+use laggard_explain::{
+    sentences::{guarantee_text, possessive, times_label},
+    stage::Requirement,
+};
 use laggard_live::{CureKind, Incident, IncidentKind, Snapshot};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
+};
 
 use super::{
     banner::{Banner, Tone},
-    clients::{is_outdated, own_operation, recent_operations},
+    clients::{is_outdated, own_operation, recent_operations, stage_witness},
     key_view::KeyView,
 };
 
@@ -54,9 +59,22 @@ pub(super) enum VerdictPlace {
 /// operation hides those on others. Two primaries come last, because they are a state and not an event.
 ///
 /// The verdict on an operation stands until the next operation begins or its answer is outdated. That
-/// on a lost write of the chosen key stands until the next write of that key.
+/// on a lost write of the chosen key stands until the next write of that key. The failure of a
+/// stage hides all others.
 pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
     let snapshot = &focus.snapshot;
+    if let Some(verdict) =
+        stage_witness(views).and_then(|(view, witness)| of_witness(view, witness))
+    {
+        return vec![verdict];
+    }
+    if snapshot
+        .stage_failure()
+        .is_some_and(|failure| failure.kind == Requirement::MessageRate)
+    {
+        return of_message_rates(focus);
+    }
+
     let own = own_operation(snapshot).map(|own| own.op);
     // In a busy run, banners would flash faster than anybody can read them.
     let is_busy = snapshot.is_running() && snapshot.has_fast_workload();
@@ -105,6 +123,54 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
         }
     }
     verdicts
+}
+
+/// Returns the verdict on the operation that fails a stage. It names the operation, so that its word
+/// is not taken to describe the replica.
+fn of_witness(view: &KeyView, witness: &RunOperation) -> Option<Verdict> {
+    let snapshot = &view.snapshot;
+    let word = outcome_word(snapshot, witness)
+        .or_else(|| Some(standing_incident(snapshot, witness)?.kind.word()))
+        .or(witness.act.is_read().then_some(WRONG))?;
+    let banner = Banner {
+        subject: owned_by(
+            snapshot,
+            Some(witness.client),
+            witness.act.verb().to_owned(),
+        ),
+        ..Banner::new(Tone::Alarm, [word])
+    };
+    let place = VerdictPlace::Replica(snapshot.replica_of_operation(witness)?);
+    Some(Verdict::new(view, place, banner))
+}
+
+/// Returns the messages that each sender has sent a second, the busiest first. They are counted for
+/// as long as the run remembers its facts.
+fn of_message_rates(view: &KeyView) -> Vec<Verdict> {
+    let snapshot = &view.snapshot;
+    let log = snapshot.run.fact_log();
+    let since = log.complete_since();
+    let mut sent = BTreeMap::<NodeId, u32>::new();
+    for fact in log.facts().filter(|fact| fact.position >= since) {
+        if let EventKind::Sent { from, .. } = fact.kind {
+            *sent.entry(from).or_default() += 1;
+        }
+    }
+    let mut senders = Vec::from_iter(sent);
+    senders.shared_sort_by_key(|(_, count)| Reverse(*count));
+
+    let elapsed = snapshot.run.position().time.since(since.time);
+    let seconds = elapsed.max(SimDuration::secs(1)).as_secs_f64();
+    let verdict = |(node, count)| {
+        let rate = f64::from(count) / seconds;
+        let forms = [" messages/s", " msg/s", "/s"].map(|unit| format!("{rate:.1}{unit}"));
+        let banner = Banner {
+            subject: vec![format!("{} sent", snapshot.replica_name(node))],
+            ..Banner::new(Tone::Alarm, forms)
+        };
+        Verdict::new(view, VerdictPlace::Replica(node), banner)
+    };
+    senders.into_iter().map(verdict).collect()
 }
 
 fn of_program_failure(view: &KeyView) -> Option<Verdict> {

@@ -8,6 +8,7 @@ use laggard_sim::{KeyId, OperationOutcome, RunPosition, SharedSort, SimTime};
 use laggard_term::paint::cells;
 
 use super::axis::TimeAxis;
+use crate::failure::WRONG;
 use crate::lanes::{
     bar::{Bar, Form},
     columns::Columns,
@@ -26,8 +27,6 @@ const TAIL_COLUMNS: usize = 6;
 /// The axis gives way to the bars in at most this many steps, so that it rarely changes.
 const SHRINK_STEPS: u16 = 8;
 const MAX_BARS: usize = 16;
-/// The verdict on a read that fails a stage, if no anomaly has a word for it.
-const WRONG: &str = "WRONG";
 
 /// The room for the lanes of the clients.
 #[derive(Clone, Copy)]
