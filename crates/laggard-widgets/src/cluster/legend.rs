@@ -378,7 +378,9 @@ impl<'a> Legend<'a> {
     /// Adds the band of one side. A column rather takes a second row than a shorter form.
     fn add_side(&self, name: &str, banner: &Banner, entries: &mut Entries, is_column: bool) {
         let width = usize::from(entries.width);
-        let fits = |text: &String| text.width() <= width;
+        // In a column, a band keeps a blank at each end.
+        let padding = if is_column { 2 } else { 0 };
+        let fits = |text: &String| text.width() + padding <= width;
         let tried = if is_column { 1 } else { banner.forms.len() };
         let mut named = banner
             .forms
