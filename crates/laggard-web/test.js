@@ -221,7 +221,7 @@ test("a lesson has its problems, and the native program grades a homework that o
   const file = `${await saved.path()}.${saved.suggestedFilename()}`;
   await saved.saveAs(file);
   // The file would be refused if the page had made other questions.
-  assert.throws(() => native("grade", "lag", file, "--seed", "7"), ({ stdout }) => /ann-lee +fail +\d +6 +wrong: [\d ]+\n/.test(stdout));
+  assert.throws(() => native("grade", "lag", file, "--seed", "7"), ({ stdout }) => /ann-lee +fail +\d +6\n +reason: wrong: [\d ]+\n/.test(stdout));
 });
 
 test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {
