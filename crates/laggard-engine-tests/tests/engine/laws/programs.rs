@@ -409,6 +409,29 @@ fn a_failure_of_the_machine_is_inconclusive_at_any_call() {
 }
 
 #[test]
+fn the_values_of_a_workload_do_not_reveal_the_order_of_its_writes() {
+    let workload = "{rate: 50/s, reads: 0%, stop: 2s}";
+    for seed in seeds(runs(1, 20)) {
+        let run = play_with(
+            &format!("{{title: Writes, seed: {seed}, workload: {workload}}}"),
+            Template,
+        );
+        let mut numbers = Vec::new();
+        for fact in run.fact_log().facts() {
+            if let EventKind::Accepted { version, .. } = &fact.kind
+                && let Value::Number(number) = version.value
+            {
+                numbers.push(number);
+            }
+        }
+        assert!(
+            !numbers.is_sorted() && !numbers.iter().rev().is_sorted(),
+            "{numbers:?}"
+        );
+    }
+}
+
+#[test]
 fn only_the_clock_reveals_the_order_of_the_writes_of_one_instant() {
     let printing = Tampered(|call, result| {
         if let CallEvent::Write { request } = &call.event {

@@ -12,6 +12,9 @@ use crate::{
     scenario::{Scenario, WorkloadSpec},
 };
 
+/// For a user's program, the workload writes random numbers below this one.
+const RANDOM_VALUES: u64 = 10_000;
+
 #[derive(Debug, Clone)]
 pub(in crate::sim) struct WorkloadGenerator {
     seed: Seed,
@@ -125,6 +128,12 @@ impl WorkloadGenerator {
         value: ValueKind,
         scenario: &Scenario,
     ) -> ClientOperation {
+        // A program could use increasing numbers as a perfect clock.
+        let random = scenario
+            .settings
+            .program()
+            .map(|_| self.stream.below(RANDOM_VALUES));
+        let number = |count| number(random.unwrap_or(count));
         let (Some(traffic), OperationKind::Write) = (&self.traffic, drawn.kind) else {
             return drawn.request(value, self.submitted, number);
         };
