@@ -30,23 +30,16 @@ struct Grade {
 }
 
 /// Grades a program with the scripts and the stories of `stages`.
-fn grade(stages: &str, path: &Path, seed: u64) -> Grade {
-    let output = laggard([
-        "grade",
-        stages,
-        "--format",
-        "json",
-        "--seed",
-        &seed.to_string(),
-    ])
-    .arg(path)
-    .finish();
+fn grade(stages: &str, path: &Path) -> Grade {
+    let output = laggard(["grade", stages, "--format", "json", "--seed", "0"])
+        .arg(path)
+        .finish();
     let [grade] = serde_json::from_slice(&output.stdout).expect("one row");
     grade
 }
 
 fn assert_passes(stages: &str, path: &Path) {
-    let grade = grade(stages, path, 0);
+    let grade = grade(stages, path);
     assert_eq!(grade.result, "pass", "{grade:?}");
 }
 
@@ -125,9 +118,6 @@ struct Mutation {
     fails: String,
     old: String,
     new: String,
-    /// A seed that finds the mistake, if only some seeds do.
-    #[serde(default)]
-    seed: u64,
 }
 
 #[test]
@@ -143,13 +133,12 @@ fn each_mutation_fails_its_stage_and_the_printed_command_shows_a_failure() {
             fails,
             old,
             new,
-            seed,
         } = mutation;
         let source = fs::read_to_string(repository().join("tests/programs").join(program))
             .expect("a program");
         assert_eq!(source.matches(&old).count(), 1, "{mistake}");
         fs::write(&path, source.replace(&old, &new)).expect("a file");
-        let grade = grade(&fails, &path, seed);
+        let grade = grade(&fails, &path);
         assert_eq!(grade.result, "fail", "{mistake}");
 
         let command = grade.command.expect("a command");

@@ -289,14 +289,12 @@
   new: 'self.commit(node, end)'
 
 - mistake: a repeated command is applied again
-  seed: 10
   program: right/raft.py
   fails: lab-9
   old: ' and command not in [known for _, known in self.log]'
   new: ''
 
 - mistake: a replica votes twice in a term
-  seed: 20
   program: right/raft.py
   fails: lab-9
   old: 'self.vote in (None, sender) and '

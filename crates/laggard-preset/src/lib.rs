@@ -72,5 +72,7 @@ pub use change::{
 pub use problem::{
     DocumentError, DocumentErrors, RenderStyle, ReportLine, SourceFile, SourceRange,
 };
-pub use resolve::{load, load_with_latencies, parse, script::HINT_PREFIX};
+pub use resolve::{
+    load, load_with_latencies, network::DEFAULT_LATENCY, parse, script::HINT_PREFIX,
+};
 pub use script_encoder::{ScriptEncoder, as_step};

@@ -20,7 +20,7 @@ mod data;
 mod keys;
 mod lesson;
 mod members;
-mod network;
+pub(crate) mod network;
 mod partition;
 mod play;
 mod preset;

@@ -17,6 +17,7 @@ mod script;
 use std::sync::Arc;
 
 use laggard_explain::stage::{StageFailure, StageResult, play};
+use laggard_preset::DEFAULT_LATENCY;
 use laggard_sim::{
     Seed,
     scenario::{Scenario, StoryRules},
@@ -144,7 +145,12 @@ impl Stories {
     /// Writes `plan` as a preset whose cards show `key` first. A story needs a text, because the
     /// screen can save it and change its settings.
     fn preset(&self, plan: &StoryPlan, key: Option<&str>) -> Result<Arc<Scenario>, StoryError> {
-        let mut script = ScriptWriter::new(plan.replicas, plan.colors.clone());
+        let network = &self.networks[plan.network];
+        let latency = match &network["latency"] {
+            Yaml::Null => json!(DEFAULT_LATENCY),
+            latency => json!(latency),
+        };
+        let mut script = ScriptWriter::new(plan.replicas, plan.colors.clone(), latency);
         for episode in &plan.episodes {
             episode.write(&mut script);
         }
@@ -161,7 +167,7 @@ impl Stories {
             yaml_section("key", &key),
             yaml_section("keys", &script.keys()),
             yaml_section("cluster", &cluster),
-            yaml_section("network", &self.networks[plan.network]),
+            yaml_section("network", network),
             yaml_section("clients", &script.clients()),
             yaml_section("script", &script.steps()),
             yaml_section("expect", &stage["stories"]["expect"]),

@@ -24,7 +24,7 @@ use crate::{
 /// The distribution that replaces an invalid one.
 const NO_DELAY: LatencyDistribution = LatencyDistribution::Fixed(SimDuration::ZERO);
 /// The latency of links where the preset states none.
-const DEFAULT_LATENCY: SimDuration = SimDuration::millis(80);
+pub const DEFAULT_LATENCY: SimDuration = SimDuration::millis(80);
 
 /// One end of a link, as a preset names it.
 pub(super) struct LinkEnd<'a> {

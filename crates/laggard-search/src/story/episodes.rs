@@ -64,6 +64,7 @@ impl Episode {
             EpisodeKind::MinorityWrite => scene.minority_write(),
             EpisodeKind::RacingRead => scene.racing_read(),
             EpisodeKind::Bridge => scene.bridge(),
+            EpisodeKind::LateMessages => scene.late_messages(),
             EpisodeKind::InterruptedWrite => scene.interrupted_write(),
             EpisodeKind::OverlappingRequests => scene.overlapping_requests(),
         }
@@ -404,32 +405,57 @@ impl Scene<'_> {
         }
     }
 
-    /// If the program holds elections, both sides have a candidate when the bridge appears.
+    /// If the program holds elections, the bridge tends to become the leader. While it is frozen,
+    /// both sides put up candidates, whose requests for its vote then arrive together.
     fn bridge(&mut self) {
         let (left, right) = self.sites[1..].split_at(self.minority());
         for _ in 0..self.episode.count.min(3) {
-            self.script.say(&format!("The cluster will split in three, and then only {} will connect the other two parts. Clients may wait, but no answer may be wrong.", self.first.replica));
-            self.script.split(&[left, &[self.first], right]);
-            self.script.pause(WHILE * 2);
-            for site in [left[0], right[0]] {
-                self.script.begin_write(site, FLAG);
-            }
-            self.script.heal();
+            self.script.say(&format!("Only {} will connect two parts of the cluster, and it will freeze for a while. Clients may wait, but no answer may be wrong.", self.first.replica));
             for one in left {
                 for other in right {
                     self.script.cut_link(*one, *other);
                 }
             }
-            self.script.pause(WHILE * 2);
+            self.script.pause(WHILE * 3);
+            self.script.freeze_for(
+                self.first,
+                WHILE + SimDuration::millis(self.random.below(2_000)),
+            );
+            for site in [left[0], right[0]] {
+                self.script.begin_write(site, FLAG);
+            }
+            self.script.pause(SECOND * 3);
             for site in [left[0], right[0]] {
                 self.script.begin_read(site, FLAG);
             }
-            self.script.pause(WHILE);
+            self.script.pause(SECOND * 3);
             self.script.heal();
             for site in [left[0], right[0]] {
                 self.script.read_and_claim(site, FLAG, &is_linearizable());
             }
         }
+    }
+
+    /// A program that repeats its messages finishes both writes before the first copies arrive.
+    fn late_messages(&mut self) {
+        const DELAY: SimDuration = SimDuration::secs(10);
+
+        self.script.say(&format!("A client will write at {} while messages take {}. When they arrive, they must not undo a later write at {}.", self.first.replica, short_duration(DELAY), self.second.replica));
+        // This waits for the client's earlier request, and for a leader if the program needs one.
+        self.script
+            .read_and_claim(self.first, FLAG, &is_linearizable());
+        self.script.set_latency(DELAY);
+        let write = self.script.begin_write(self.first, FLAG);
+        self.script.pause(SECOND);
+        self.script.restore_latency();
+        self.script.await_answer(write);
+        // At the same instant, the next write would count as concurrent.
+        self.script.pause(MOMENT);
+        let write = self.script.begin_write(self.second, FLAG);
+        self.script.await_answer(write);
+        self.script.pause(DELAY);
+        self.script
+            .read_and_claim(self.last, FLAG, &is_linearizable());
     }
 
     fn overlapping_requests(&mut self) {

@@ -65,12 +65,15 @@ pub(super) struct ScriptWriter {
     keys: Vec<String>,
     values: BTreeMap<String, KeyValues>,
     is_partitioned: bool,
+    /// The latency of the story's network, as a preset writes it.
+    latency: Value,
     steps: Vec<Value>,
 }
 
 impl ScriptWriter {
-    pub(super) fn new(replicas: usize, colors: Vec<&'static str>) -> Self {
+    pub(super) fn new(replicas: usize, colors: Vec<&'static str>, latency: Value) -> Self {
         Self {
+            latency,
             sites: &SITES[..replicas],
             colors,
             ..Self::default()
@@ -121,6 +124,21 @@ impl ScriptWriter {
         self.steps.push(json!({"restart": site.replica}));
     }
 
+    pub(super) fn freeze_for(&mut self, site: Site, span: SimDuration) {
+        self.steps.push(json!({"freeze": site.replica}));
+        self.pause(span);
+        self.steps.push(json!({"thaw": site.replica}));
+    }
+
+    /// Sets the latency of the messages that are sent from now on.
+    pub(super) fn set_latency(&mut self, latency: SimDuration) {
+        self.steps.push(json!({"set": {"latency": latency}}));
+    }
+
+    pub(super) fn restore_latency(&mut self) {
+        self.steps.push(json!({"set": {"latency": self.latency}}));
+    }
+
     pub(super) fn shift_clock(&mut self, site: Site, seconds: i64) {
         let by = SignedDuration(seconds * 1_000_000_000);
         self.steps
@@ -131,13 +149,8 @@ impl ScriptWriter {
     pub(super) fn cut_off(&mut self, side: &[Site]) {
         let (inside, outside): (Vec<Site>, Vec<Site>) =
             self.sites.iter().partition(|site| side.contains(site));
-        self.split(&[&inside, &outside]);
-    }
-
-    /// Separates `groups` from each other, in place of any earlier partition.
-    pub(super) fn split(&mut self, groups: &[&[Site]]) {
         self.heal();
-        let groups: Vec<_> = groups.iter().map(|group| replica_names(group)).collect();
+        let groups = [replica_names(&inside), replica_names(&outside)];
         self.steps.push(json!({"partition": groups}));
         self.is_partitioned = true;
     }

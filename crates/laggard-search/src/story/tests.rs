@@ -2,7 +2,10 @@ use std::collections::BTreeSet;
 
 use laggard_run::script::step_command;
 use laggard_sim::{
-    RandomPurpose, action::Command, protocol::program::Program, scenario::EpisodeKind,
+    RandomPurpose,
+    action::{Command, NodeFault},
+    protocol::program::Program,
+    scenario::EpisodeKind,
 };
 use laggard_testkit::{
     built_in,
@@ -101,7 +104,7 @@ fn stories_have_only_the_faults_that_their_task_names() {
         "skew",
         "partition",
         "partition",
-        "loss partition",
+        "delay freeze loss partition",
     ];
     for (stage, named) in (1..).zip(tasks) {
         let stories = Stories::new(&Arc::new(built_in(&format!("lab-{stage}")))).expect("stories");
@@ -119,6 +122,8 @@ fn stories_have_only_the_faults_that_their_task_names() {
                 faults.insert(match command {
                     Command::Submit(_) => continue,
                     Command::Partition { .. } | Command::Heal(_) => "partition",
+                    Command::SetLink { .. } => "delay",
+                    Command::Fault(NodeFault::Freeze | NodeFault::Thaw, _) => "freeze",
                     Command::Fault(..) => "crash",
                     Command::Skew { .. } => "skew",
                     other => panic!("{other:?}"),

@@ -76,8 +76,12 @@ pub enum EpisodeKind {
     /// The history stays linearizable if a read overlaps a write, and their replica is then cut off.
     /// Needs three replicas.
     RacingRead,
-    /// The history stays linearizable if two majorities share only one replica. Needs three replicas.
+    /// The history stays linearizable if two majorities share only one replica, which freezes for a
+    /// while. Needs three replicas.
     Bridge,
+    /// The history stays linearizable if the first messages about a write are 10 s late. Needs three
+    /// replicas.
+    LateMessages,
     /// The history stays linearizable if a partition interrupts a write. Needs three replicas.
     InterruptedWrite,
     /// The history stays linearizable if many clients read and write at once, during a partition or
@@ -104,6 +108,7 @@ impl EpisodeKind {
             | Self::MinorityWrite
             | Self::RacingRead
             | Self::Bridge
+            | Self::LateMessages
             | Self::InterruptedWrite
             | Self::OverlappingRequests => 3,
         }
