@@ -7,8 +7,11 @@ use laggard_sim::{
     Simulation,
     action::{Command, HealTarget, KeyOperation, NodeFault},
     cache::CacheCommand,
-    scenario::{Scenario, ScriptStep, StepAction},
+    scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
+
+use super::given::{find_lesson, is_name};
+use crate::course::parts::Part;
 
 /// At most one in this many sentences of a lesson should lack a claim.
 const SENTENCES_PER_ASIDE: usize = 5;
@@ -17,8 +20,30 @@ const SENTENCES_PER_ASIDE: usize = 5;
 pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
     let mut warnings = instant_faults(&scenario.script, report);
     warnings.extend(short_timeout(report.timeline.restarted().simulation()));
+    warnings.extend(scenario.stage.iter().flat_map(|stage| broken_links(stage)));
     if scenario.lesson.is_some() {
         warnings.extend(missing_claims(&scenario.script));
+    }
+    warnings
+}
+
+/// Returns a warning for each name that a stage recommends, but that opens nothing.
+fn broken_links(stage: &Stage) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if let Some(lesson) = &stage.lesson
+        && Part::named(lesson).is_none()
+        && find_lesson(lesson).is_err()
+    {
+        warnings.push(format!(
+            "`stage.lesson`: there is no lesson `{lesson}`; name a built-in lesson or a file"
+        ));
+    }
+    if let Some(next) = &stage.next
+        && is_name(next)
+    {
+        warnings.push(format!(
+            "`stage.next`: there is no preset `{next}`; name a built-in preset or a file"
+        ));
     }
     warnings
 }
@@ -202,6 +227,18 @@ mod tests {
         assert_eq!(warnings(preset), "");
         let lesson = format!("{preset}lesson: {{minutes: 1, predict: P, rule: R}}\n");
         assert!(warnings(&lesson).contains("(line 2): it has no claim"));
+    }
+
+    #[test]
+    fn a_stage_that_recommends_an_unknown_name_gets_a_warning() {
+        for (stage, count) in [
+            ("lesson: quorum, next: lab-2", 0),
+            ("lesson: part1, next: mine.yaml", 0),
+            ("lesson: qourum, next: lab2", 2),
+        ] {
+            let found = warnings(&format!("title: T\nstage: {{{stage}}}"));
+            assert_eq!(found.lines().count(), count, "{found}");
+        }
     }
 
     #[test]
