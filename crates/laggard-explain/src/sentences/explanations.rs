@@ -102,7 +102,7 @@ impl ReplicaFinding<'_> {
                 names.version(there.name())
             ),
             Self::Undecided(VersionConflict { here, with, there }) => format!(
-                "Replica {node} holds {}, but {} holds {}. The program has not chosen the same write at both replicas.",
+                "Replica {node} holds {}, but {} holds {}.",
                 quoted(here),
                 names.node(*with),
                 quoted(there)
