@@ -32,7 +32,8 @@ pub enum StageResult {
     Passed,
     /// The first check that does not hold, or the error of the program.
     Failed(Arc<StageFailure>),
-    /// The machine has stopped the program for this reason, which says nothing about its code.
+    /// The machine has stopped the program, or a check could not be decided. The text says why and
+    /// what to do.
     NotGraded(String),
 }
 
@@ -92,7 +93,11 @@ impl StageResult {
     pub fn of_error(timeline: &Timeline, step: Option<usize>) -> Option<Self> {
         let error = timeline.simulation().program_failure()?;
         if error.is_inconclusive() {
-            return Some(Self::NotGraded(error.to_string()));
+            let why = error.to_string();
+            return Some(Self::NotGraded(format!(
+                "{}. Try again when the machine is less busy.",
+                why.trim_end_matches('.')
+            )));
         }
         Some(StageFailure::of_error(timeline, error).in_step(step).into())
     }
@@ -145,7 +150,7 @@ impl StageResult {
                 let lesson = stage.and_then(|stage| stage.lesson.as_ref());
                 sentences.extend(lesson.map(|name| format!("See also: laggard lesson {name}")));
             }
-            Self::NotGraded(_) => sentences.push("Run the stage again.".to_owned()),
+            Self::NotGraded(_) => {}
         }
         sentences
     }
@@ -153,6 +158,12 @@ impl StageResult {
 
 impl From<StageFailure> for StageResult {
     fn from(failure: StageFailure) -> Self {
+        if failure.is_undecided {
+            return Self::NotGraded(format!(
+                "The history could not be judged. {} Change the stage's script or workload.",
+                failure.finding
+            ));
+        }
         Self::Failed(Arc::new(failure))
     }
 }

@@ -149,6 +149,11 @@ fn check_culprit(failure: &StageFailure, run: &Timeline) {
         (Some(witness.key), witness.contacts.last().copied()),
         (failure.key, failure.node)
     );
+    if let Some(earlier) = failure.contradicted {
+        assert!(failure.operations.contains(&earlier));
+        let earlier = run.history().operation(earlier).expect("an operation");
+        assert!(earlier.returned.expect("an end") < witness.invoked);
+    }
     match failure.kind {
         Requirement::Answer => assert!(witness.answer.as_ref().is_some_and(|it| !it.is_ok())),
         Requirement::Freshness => assert!(witness.staleness.is_some()),
@@ -170,9 +175,13 @@ fn check_picture(failure: &StageFailure, screen: &mut Stage) {
     if let Some(witness) = snapshot.stage_witness() {
         let text = screen.text(80, 24);
         let (picture, _) = text.split_once("NOT PASSED").expect("a caption");
+        let earlier = failure
+            .contradicted
+            .and_then(|op| snapshot.operations.operation(op));
         for name in ["Ann", "Ben"] {
-            let is_witness = snapshot.client_name(witness.client) == name;
-            assert_eq!(picture.contains(name), is_witness, "{text}");
+            let mut drawn = earlier.into_iter().chain([witness]);
+            let is_drawn = drawn.any(|operation| snapshot.client_name(operation.client) == name);
+            assert_eq!(picture.contains(name), is_drawn, "{text}");
         }
     }
 
@@ -365,6 +374,33 @@ fn a_call_that_the_machine_stops_is_not_graded() {
         StageResult::NotGraded(_)
     ));
     ended(&stage).assert_shows(&["NOT GRADED"]);
+}
+
+#[test]
+fn a_history_that_is_too_long_for_the_checker_is_not_graded() {
+    let preset = "title: Mine
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script: [{write: {by: ann, key: x, value: 1}}, READS]
+expect: [{history: causal}]";
+    let reads = ["{read: {by: ben, key: x}}"; 300].join(", ");
+    let stage = with_program(
+        scenario(&preset.replace("READS", &reads)),
+        Gossip::default(),
+    );
+    let result = stage::play(&stage, stage.seed);
+    assert!(matches!(result, StageResult::NotGraded(_)), "{result}");
+}
+
+#[test]
+fn a_stale_read_is_drawn_after_the_write_that_it_has_missed() {
+    ended(&with_program(built_in("lab-8"), Gossip::default()))
+        .assert_shows(&["Ann wrote", "at oslo then Cleo read"]);
+}
+
+#[test]
+fn a_partition_that_began_between_two_reads_is_drawn_between_them() {
+    ended(&with_program(built_in("lab-9"), Register::Regular))
+        .assert_shows(&["Ben read", "at lima · new partition · then Cleo read"]);
 }
 
 #[test]

@@ -146,8 +146,6 @@ impl<'a> Trace<'a> {
         match read {
             Some(read) if read.invoked.time() < self.run.position().time => {
                 self.show_partition(node);
-                self.note_copies_at_answer(write);
-                self.note_senders(node, read);
             }
             _ if !is_received => {
                 self.show_deliveries(node, write, written);
@@ -155,6 +153,8 @@ impl<'a> Trace<'a> {
             _ => {}
         }
         if let Some(read) = read {
+            self.note_copies_at_answer(write);
+            self.note_senders(node, read);
             self.show_answer(read);
         }
     }

@@ -52,6 +52,9 @@ pub struct StageFailure {
     pub node: Option<NodeId>,
     /// The operation that went wrong.
     pub witness: Option<OperationId>,
+    /// The latest of [`Self::operations`] that wrote or returned another value of the key, and
+    /// was answered before the witness began.
+    pub contradicted: Option<OperationId>,
     /// The witness and the operations that prove it wrong, in the order in which they began.
     pub operations: Vec<OperationId>,
     /// The requirement as a sentence, or the error of the program.
@@ -61,6 +64,8 @@ pub struct StageFailure {
     /// A sentence for each of the operations, if they violate a consistency model.
     pub proof: Vec<String>,
     pub(super) lead: Option<Lead>,
+    /// True if the checker has reached its limits, so that the program may be right.
+    pub(super) is_undecided: bool,
 }
 
 /// What the explanation of a failure follows.
@@ -86,11 +91,13 @@ impl StageFailure {
             key: None,
             node: None,
             witness: None,
+            contradicted: None,
             operations: Vec::new(),
             headline: headline.into(),
             finding,
             proof: Vec::new(),
             lead: None,
+            is_undecided: false,
         }
     }
 

@@ -8,7 +8,7 @@ use laggard_run::{
     check::{AnomalyKind, run_history::RunOperation},
 };
 use laggard_sim::{
-    ClientId, KeyId, OperationOutcome, SharedSort,
+    ClientId, KeyId, OperationId, OperationOutcome, SharedSort,
     action::{HistoryModel, KeyOperation, OperationKind},
     data::{Value, Version},
 };
@@ -86,7 +86,7 @@ pub(super) fn wrong_read(run: &Timeline, allowed: &[Option<&Value>]) -> Option<S
     let finding = format!("{} {}.", author(run, read), deed(run, read));
     let failure =
         StageFailure::new(run, Requirement::ReadValue, headline, finding).shown_by(read)?;
-    Some(failure.missing(run, latest_write(run, read.key, allowed).as_ref()))
+    Some(failure.missing(run, read, latest_write(run, read.key, allowed).as_ref()))
 }
 
 /// Describes a read that has missed an acknowledged write.
@@ -101,7 +101,7 @@ pub(super) fn stale_read(run: &Timeline, read: &RunOperation) -> Option<StageFai
     let headline = "The read must not be stale.";
     let failure =
         StageFailure::new(run, Requirement::Freshness, headline, finding).shown_by(read)?;
-    Some(failure.missing(run, Some(missed)))
+    Some(failure.missing(run, read, Some(missed)))
 }
 
 /// Describes the operations with which the checker proves that `model` is violated.
@@ -129,9 +129,27 @@ pub(super) fn violated_model(
     Some(StageFailure {
         proof: operations().map(|it| interval_text(run, it)).collect(),
         lead: missed.cloned().map(Lead::MissedWrite),
+        contradicted: contradicted_by(read, operations()),
         operations: ids.clone(),
         ..failure.shown_by(read)?
     })
+}
+
+/// Selects [`StageFailure::contradicted`] for `read` among `operations`.
+fn contradicted_by<'a>(
+    read: &RunOperation,
+    operations: impl IntoIterator<Item = &'a RunOperation>,
+) -> Option<OperationId> {
+    let found = read.found()?;
+    let earlier = operations.into_iter().filter(|other| {
+        let is_answered = other.answer.as_ref().is_some_and(OperationOutcome::is_ok);
+        let write = other.write().or_else(|| other.found()?.newest());
+        is_answered
+            && other.returned < Some(read.invoked)
+            && other.key == read.key
+            && write != found.newest()
+    });
+    Some(earlier.max_by_key(|other| other.returned)?.op)
 }
 
 /// Adds the latest anomaly of this kind to `failure`.
@@ -208,11 +226,17 @@ impl StageFailure {
     }
 
     /// Adds the write that the witness should have returned, unless that began too late.
-    fn missing(mut self, run: &Timeline, version: Option<&Arc<Version>>) -> Self {
+    fn missing(
+        mut self,
+        run: &Timeline,
+        witness: &RunOperation,
+        version: Option<&Arc<Version>>,
+    ) -> Self {
         if let Some(version) = version
             && let Some(write) = writer(run, version.id)
             && write.invoked.position <= self.position
         {
+            self.contradicted = contradicted_by(witness, [write]);
             self.operations.push(write.op);
             self.operations.sort();
             self.lead = Some(Lead::MissedWrite(Arc::clone(version)));

@@ -38,7 +38,7 @@ pub(super) fn after_step(result: &StepResult, run: &Timeline) -> Option<StageFai
         .filter(|condition| is_broken_for_good(condition, run, result.began))
         .map(|condition| describe(condition, run, ""));
     let failures = of_step(result, run).into_iter().chain(broken);
-    let first = failures.min_by_key(|failure| failure.position)?;
+    let first = failures.min_by_key(|failure| (failure.is_undecided, failure.position))?;
     Some(first.in_step(Some(result.step)))
 }
 
@@ -47,7 +47,7 @@ pub(super) fn at_end(run: &Timeline) -> Option<StageFailure> {
     expectations(run)
         .filter(|condition| !run.meets(condition))
         .map(|condition| describe(condition, run, " at the end"))
-        .min_by_key(|failure| failure.position)
+        .min_by_key(|failure| (failure.is_undecided, failure.position))
 }
 
 fn expectations(run: &Timeline) -> impl Iterator<Item = &Condition> {
@@ -131,13 +131,32 @@ fn describe(condition: &Condition, run: &Timeline, deadline: &str) -> StageFailu
     let unmet = conjuncts(condition)
         .into_iter()
         .filter(|part| !run.meets(part));
-    let part = unmet.min_by_key(|part| matches!(part, Condition::Converged { .. }));
+    let part = unmet.min_by_key(|part| {
+        (
+            is_undecided(part, run),
+            matches!(part, Condition::Converged { .. }),
+        )
+    });
     let condition = part.unwrap_or(condition);
 
     let (kind, requirement) = requirement(condition, run, deadline);
     let finding = evidence(&run.judge(condition));
     let general = StageFailure::new(run, kind, format!("{requirement}."), finding);
+    if is_undecided(condition, run) {
+        return StageFailure {
+            is_undecided: true,
+            ..general
+        };
+    }
     with_culprit(condition, run, deadline, general.clone()).unwrap_or(general)
+}
+
+/// Returns true if `condition` is a consistency model that the checker cannot decide, although the
+/// program has answered reads.
+fn is_undecided(condition: &Condition, run: &Timeline) -> bool {
+    matches!(condition, Condition::History { .. })
+        && run.ledger().tally.reads > 0
+        && matches!(run.judge(condition), Verdict::Unknown(_))
 }
 
 /// Returns the kind of `condition`, and a sentence that demands it, without the full stop.
@@ -271,7 +290,8 @@ fn with_culprit(
         Condition::StaleReads(allowed) => {
             stale_read(run, first_beyond(allowed, |it| it.staleness.is_some())?).map(under_headline)
         }
-        Condition::History { model, keys } => violated_model(run, *model, keys.as_deref()),
+        Condition::History { model, keys } => violated_model(run, *model, keys.as_deref())
+            .or_else(|| unanswered(run, last_ended(run, OperationKind::Read, None)?)),
         Condition::Upholds { guarantee, client } => {
             with_anomaly(run, general, AnomalyKind::Broken(*guarantee), *client)
         }

@@ -5,7 +5,7 @@
 //! ```
 
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{ClientId, NodeId, OperationId};
+use laggard_sim::{ClientId, EventKind, NodeId, OperationId};
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
@@ -15,9 +15,10 @@ use ratatui::{
 
 use super::{
     acting_client::MAX_NAME_WIDTH,
-    clients::{deed, recent_operations},
+    clients::{deed, recent_operations, stage_witness},
     key_view::KeyView,
     scene::Scene,
+    verdict::witness_word,
 };
 
 /// Stands between the steps of two clients within a row.
@@ -32,6 +33,8 @@ pub(super) struct Story {
     guarantee: Option<String>,
     /// The mark of the acting client, unless a step has it.
     mark: Option<Span<'static>>,
+    /// True if the story is that each step had ended before the next began.
+    is_sequence: bool,
 }
 
 /// One operation of a [`Story`].
@@ -56,9 +59,12 @@ enum Places {
 
 impl Story {
     /// Returns the story of the newest verdict that the latest operation is a part of. The failure
-    /// of a stage has its story on the Timeline instead.
+    /// of a stage hides all other stories.
     pub(super) fn of(scene: &Scene<'_>) -> Option<Self> {
         let snapshot = scene.snapshot;
+        if let Some((_, witness)) = stage_witness(&scene.views) {
+            return Self::from_stage_witness(scene, witness);
+        }
         let (_, latest) = recent_operations(&scene.views)
             .next()
             .filter(|(_, latest)| !latest.by_workload && snapshot.stage_witness().is_none())?;
@@ -107,12 +113,47 @@ impl Story {
             node: incident.node,
             guarantee: incident.kind.guarantee(),
             mark,
+            is_sequence: false,
+        })
+    }
+
+    /// Returns the read that fails a stage, after the operation that it contradicts.
+    fn from_stage_witness(scene: &Scene<'_>, witness: &RunOperation) -> Option<Self> {
+        let snapshot = scene.snapshot;
+        let failure = snapshot.stage_failure()?;
+        let earlier = snapshot.operations.operation(failure.contradicted?)?;
+        let names_keys = scene.views.len() > 1;
+        let mut first = Step::new(scene, earlier, names_keys)?;
+        // Otherwise the earlier operation would seem to have happened behind the wall in the picture.
+        let between = earlier.returned?.position..=witness.invoked.position;
+        let mut facts = snapshot
+            .run
+            .fact_log()
+            .facts()
+            .rev()
+            .take_while(|fact| fact.position >= *between.start());
+        if facts.any(|fact| {
+            between.contains(&fact.position)
+                && matches!(fact.kind, EventKind::PartitionStarted { .. })
+        }) {
+            first.place.content += " · new partition ·";
+        }
+        let mut last = Step::new(scene, witness, names_keys)?;
+        let word = witness_word(snapshot, witness)?;
+        last.deed += scene.styles.span(format!(" {word}"), ColourRole::Trouble);
+        last.place = Span::default();
+        Some(Self {
+            steps: vec![first, last],
+            node: failure.node?,
+            guarantee: None,
+            mark: None,
+            is_sequence: true,
         })
     }
 
     /// Returns true if the lines above the cards would not tell the order of the steps.
     pub(super) fn is_long(&self) -> bool {
-        self.steps.len() > 2
+        self.is_sequence || self.steps.len() > 2
     }
 
     /// Returns the longest form that fits into `room`, or nothing. If none has all steps, the first
@@ -154,7 +195,9 @@ impl Story {
         for step in &self.steps[skipped..] {
             let (joint, mut piece) = match previous.replace(step) {
                 Some(previous) if previous.client == step.client => ("then ", step.deed.clone()),
-                Some(previous) if previous.is_read && step.is_read => ("then ", step.line()),
+                Some(previous) if self.is_sequence || (previous.is_read && step.is_read) => {
+                    ("then ", step.line())
+                }
                 _ => (SEPARATOR, step.line()),
             };
             if !pieces.is_empty() {

@@ -129,9 +129,7 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
 /// is not taken to describe the replica.
 fn of_witness(view: &KeyView, witness: &RunOperation) -> Option<Verdict> {
     let snapshot = &view.snapshot;
-    let word = outcome_word(snapshot, witness)
-        .or_else(|| Some(standing_incident(snapshot, witness)?.kind.word()))
-        .or(witness.act.is_read().then_some(WRONG))?;
+    let word = witness_word(snapshot, witness)?;
     let banner = Banner {
         subject: owned_by(
             snapshot,
@@ -142,6 +140,13 @@ fn of_witness(view: &KeyView, witness: &RunOperation) -> Option<Verdict> {
     };
     let place = VerdictPlace::Replica(snapshot.replica_of_operation(witness)?);
     Some(Verdict::new(view, place, banner))
+}
+
+/// Returns the word for what is wrong with the operation that fails a stage.
+pub(super) fn witness_word(snapshot: &Snapshot, witness: &RunOperation) -> Option<&'static str> {
+    outcome_word(snapshot, witness)
+        .or_else(|| Some(standing_incident(snapshot, witness)?.kind.word()))
+        .or(witness.act.is_read().then_some(WRONG))
 }
 
 /// Returns the messages that each sender has sent a second, the busiest first. They are counted for

@@ -199,10 +199,7 @@ impl Stage {
                     let reason = failure.to_string();
                     return StageGrade::Failed { run, reason };
                 }
-                StageResult::NotGraded(why) => {
-                    let reason = with_advice(&why, ADVICE_ON_TIME);
-                    return StageGrade::NotGraded { run, reason };
-                }
+                StageResult::NotGraded(reason) => return StageGrade::NotGraded { run, reason },
             }
         }
         StageGrade::Passed
