@@ -192,10 +192,13 @@ fn each_failure_names_its_cause() {
 #[ignore = "needs Python"]
 fn what_cannot_work_is_named_with_its_replacement() {
     let folder = Folder::new();
-    folder.write("helper.py", "def fail():\n    return 1 + None\n");
+    folder.write(
+        "helper.py",
+        "def fail():\n    return 1 + None\nlater = lambda: 1\n",
+    );
     let mut transcript = String::new();
     for statement in [
-        "self.later = [lambda: node.name]",
+        "import helper; self.later = [helper.later]",
         "self.ids = (n for n in range(9))",
         "self.me = self; self.lock = threading.Lock()",
         "node.send(node.name, self.entries.items())",

@@ -10,6 +10,7 @@ import logging
 import os
 import random
 import secrets
+import sys
 import time
 import typing
 import uuid
@@ -22,6 +23,8 @@ log = logging.getLogger(__name__)
 dice = random.Random()
 MISSING = object()
 DELAYS = [1, 2]
+Renamed = collections.namedtuple("entry", "value")
+sys.stdout.reconfigure(line_buffering=True)
 
 
 class Role(enum.Enum):
@@ -54,14 +57,24 @@ class Replica(gossip.Replica):
         super().__init__(node)
         log.addHandler(logging.StreamHandler())
         self.clock = time.time
-        self.generators = [random.Random(), random.Random(1), random.SystemRandom(), dice]
+        self.calendars = [datetime.now, date.today]
+        self.generators = [random.Random(), random.Random(1), random.SystemRandom(), dice, random]
         self.objects = {Plain(number) for number in range(9)}
-        self.others = [Role.LEADER, Pair(1), collections.deque([1]), datetime.min, log, MISSING]
+        self.others = [Role.LEADER, Pair(1), Renamed(1), collections.deque([1]), datetime.min, log, MISSING]
         self.defaults = collections.defaultdict(lambda: DELAYS[0])
         self.counter = itertools.count(1)
         self.turns = itertools.cycle(node.peers)
         self.heap = []
         self.echoes = 0
+        self.vectors = collections.defaultdict(lambda: dict.fromkeys(node.peers, self.ticks))
+        total = 0
+
+        def count_down(steps, *, by=1):
+            nonlocal total
+            total += 1
+            return steps and count_down(steps - by)
+
+        self.count_down, self.total = count_down, lambda: total
 
     def on_message(self, node, sender, message):
         if sender == node.name:
@@ -76,6 +89,10 @@ class Replica(gossip.Replica):
         self.ticks += 1
         assert next(self.counter) == self.ticks and next(self.turns) in node.peers
         assert self.others[-1] is MISSING and self.defaults[self.ticks] == majority(1)
+        assert self.vectors[self.ticks] == dict.fromkeys(node.peers, self.ticks)
+        assert self.count_down(1) == 0 and self.total() == 2 * self.ticks
+        assert [read() for read in self.calendars] == [datetime.now(), date.today()]
+        assert isinstance(self.others[2], Renamed)
         assert len({Stamp(), Stamp()}) == 1
         assert self.clock() == node.now() == datetime.now(timezone.utc).timestamp()
         assert date.today() == datetime.now().date() == date.fromisoformat(time.strftime("%Y-%m-%d"))

@@ -44,8 +44,13 @@ from_json = json.JSONDecoder().raw_decode
 class Printed(io.TextIOBase):
     """Keeps the beginning of what one call prints. A logger may hold on to it between calls."""
 
+    encoding = "utf-8"
+
     def __init__(self):
         self.text = ""
+
+    def reconfigure(self, **_options):
+        """Accepts the options of a real stream, none of which matters here."""
 
     def write(self, text):
         self.text += text[: MAX_PRINTED - len(self.text)]

@@ -70,6 +70,8 @@ class TimeFunction:
 
 def adapt_datetime(datetime):
     def replace(kind, name, method):
+        # A bound method is saved by its name.
+        method.__name__ = name
         # A subclass would not do, because datetime.min and others would not be its instances.
         gc.get_referents(vars(kind))[0][name] = classmethod(method)
 

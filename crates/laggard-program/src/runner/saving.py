@@ -2,9 +2,11 @@
 import collections
 import copyreg
 import enum
+import importlib
 import io
 import itertools
 import pickle
+import sys
 import types
 
 from laggard_call import CALL, Unsupported
@@ -18,7 +20,7 @@ SAVING_ERRORS = (pickle.PicklingError, AttributeError, TypeError, ValueError)
 MAX_WATCHED_BYTES = 10_000
 # What to write instead, by a part of the name of a type that cannot be saved.
 REPLACEMENTS = {
-    "function": "a lambda or an inner function. Use a method, or a def at the top of the file.",
+    "function": "a lambda or an inner function of another module. Use a method, or a def at the top of a file.",
     "generator": "a generator. Use a list, or a number that you increase.",
     "lock": "a lock. Remove it, because a replica handles one call at a time.",
     "queue": "a queue for threads. Use collections.deque or heapq.",
@@ -40,8 +42,26 @@ def register_functions(code, namespace):
             register_functions(inner, namespace)
 
 
-def function_at(index, defaults):
-    return types.FunctionType(*FUNCTIONS[index], argdefs=defaults)
+def function_at(index, defaults, keyword_defaults, closure):
+    function = types.FunctionType(*FUNCTIONS[index], argdefs=defaults, closure=closure)
+    function.__kwdefaults__ = keyword_defaults
+    return function
+
+
+def empty_cell():
+    return types.CellType()
+
+
+def fill_cell(cell, contents):
+    (cell.cell_contents,) = contents
+
+
+def reduce_cell(cell):
+    """A cell is filled after it is created, because its content may lead back to it."""
+    try:
+        return empty_cell, (), (cell.cell_contents,), None, None, fill_cell
+    except ValueError:
+        return empty_cell, ()
 
 
 def sentinel_at(index):
@@ -72,18 +92,27 @@ class Cycle:
 
 
 itertools.cycle = Cycle
+copyreg.pickle(types.CellType, reduce_cell)
+copyreg.pickle(types.ModuleType, lambda module: (importlib.import_module, (module.__name__,)))
 copyreg.pickle(itertools.count, lambda count: (count_from, (repr(count),)))
 copyreg.pickle(object, lambda it: (sentinel_at, (SENTINELS.index(it),)) if it in SENTINELS else (object, ()))
 
 
-class LambdaPickler(pickle.Pickler):
-    """A slower pickler, which also saves a lambda that uses no variable of the function around it."""
+class ThoroughPickler(pickle.Pickler):
+    """A slower pickler, which also saves the functions and classes that their own name does not find."""
 
     def reducer_override(self, thing):
-        if isinstance(thing, types.FunctionType) and not thing.__closure__ and not thing.__kwdefaults__:
+        if isinstance(thing, types.FunctionType):
             for index, (code, _) in enumerate(FUNCTIONS):
                 if code is thing.__code__:
-                    return function_at, (index, thing.__defaults__)
+                    return function_at, (index, thing.__defaults__, thing.__kwdefaults__, thing.__closure__)
+        elif isinstance(thing, type) and thing.__module__ in sys.modules:
+            # Such a class comes from `Entry = namedtuple("entry", ...)`.
+            module = sys.modules[thing.__module__]
+            if vars(module).get(thing.__name__) is not thing:
+                for name, value in vars(module).items():
+                    if value is thing:
+                        return getattr, (module, name)
         return NotImplemented
 
 
@@ -94,7 +123,7 @@ def pickled(data):
     except SAVING_ERRORS:
         file = io.BytesIO()
     try:
-        LambdaPickler(file, 4).dump(data)
+        ThoroughPickler(file, 4).dump(data)
     except SAVING_ERRORS:
         return None
     return file.getvalue()
@@ -140,7 +169,7 @@ def why_unsaved(data, name, outer):
 def is_saved_apart(part, outer):
     """Returns true if `part` can be saved when its references to `outer` are left out."""
 
-    class PartPickler(LambdaPickler):
+    class PartPickler(ThoroughPickler):
         def persistent_id(self, thing):
             return "outer" if any(thing is other for other in outer) else None
 

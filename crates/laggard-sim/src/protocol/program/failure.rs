@@ -84,10 +84,10 @@ pub enum FailureCause {
         /// The value.
         value: String,
     },
-    /// A shown or answered value comes from outside the replica's state.
+    /// A shown or answered value comes from outside the replica's state, or its mark was hidden.
     #[error(
-        "it returned {value} for {key}, but does not keep that value in self. Replicas cannot \
-         share a global or a class attribute, so create all data in __init__."
+        "it returned {value} for {key}, but laggard cannot trace that value. Keep values in self, \
+         not in a global, and do not compress or encode them."
     )]
     SharedValue {
         /// The key.
