@@ -3,10 +3,7 @@
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{
     Timeline,
-    check::{
-        AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject,
-        run_history::RunHistory,
-    },
+    check::{AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject},
 };
 use laggard_sim::{
     KeyId, OperationId, RunPosition,
@@ -143,28 +140,16 @@ pub(crate) fn model_witness(
     model: HistoryModel,
     keys: Option<&[KeyId]>,
 ) -> Vec<OperationId> {
-    let mut history = RunHistory::clone(run.history());
-    if let Some(keys) = keys {
-        let all = run.history().operations.iter();
-        history.operations = all.filter(|it| keys.contains(&it.key)).cloned().collect();
-    }
-    let verdicts = ConsistencyChecker::default().follow(&history, 0, run.simulation());
+    let of_keys = keys.map(|keys| run.history().restricted_to(keys));
+    let history = of_keys.as_ref().unwrap_or(run.history());
+    let verdicts = ConsistencyChecker::default().follow(history, 0, run.simulation());
     let verdict = verdicts
         .into_iter()
-        .find(|verdict| verdict.subject == model_subject(model));
+        .find(|verdict| verdict.subject == model.into());
     let mut witness = verdict.map_or_else(Vec::new, |verdict| verdict.witness);
     witness.sort();
     witness.dedup();
     witness
-}
-
-pub(crate) fn model_subject(model: HistoryModel) -> VerdictSubject {
-    match model {
-        HistoryModel::Linearizable => VerdictSubject::Linearizable,
-        HistoryModel::Sequential => VerdictSubject::Model(ConsistencyModel::Sequential),
-        HistoryModel::Causal => VerdictSubject::Model(ConsistencyModel::Causal),
-        HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
-    }
 }
 
 fn verdicts(run: &Timeline) -> Vec<PropertyVerdict> {

@@ -19,7 +19,6 @@ use crate::{
     explanation::Explanation,
     sentences::OWN_NUMBERS,
     subject::DiagnosisSubject,
-    violation::model_subject,
 };
 
 const ONLY_REPLY: &str = "Only node.reply answers a client. Returning a value does not.";
@@ -55,7 +54,7 @@ impl StageFailure {
             (Requirement::History(model), ..) => {
                 trace.cause.question = format!("Why is the history not {}?", model.name());
                 trace.cause.notes.clone_from(&self.proof);
-                trace.cause.rule = define_model(model_subject(model));
+                trace.cause.rule = define_model(model.into());
                 if let Some((node, write)) = missed {
                     trace.show_partition(node);
                     trace.note_whereabouts(node, write);

@@ -1,10 +1,10 @@
 //! The failures that concern what replicas show or send.
 
-use std::{cmp::Reverse, sync::Arc};
+use std::sync::Arc;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, KeyId, NodeId, SharedSort, SimTime,
+    KeyId, NodeId, SharedSort, SimTime,
     data::{KeyState, Value},
 };
 use laggard_support::text::{join, pluralize};
@@ -132,32 +132,25 @@ fn groups<'a>(run: &'a Timeline, nodes: &[NodeId], key: KeyId) -> Vec<(&'a KeySt
 /// Adds the number of messages and their main sender to a failure about their rate.
 pub(super) fn with_senders(run: &Timeline, mut failure: StageFailure) -> StageFailure {
     let simulation = run.simulation();
-    let mut sent = vec![0; simulation.replicas().len()];
-    for fact in run.fact_log().facts() {
-        if let EventKind::Sent { from, .. } = fact.kind {
-            sent[from.index()] += 1;
-        }
-    }
+    let senders = run.fact_log().messages_by_sender();
+    let remembered: u64 = senders.iter().map(|&(_, count)| u64::from(count)).sum();
     let total = run.ledger().tally.sent;
     // The run may have forgotten its oldest messages.
-    if sent.iter().sum::<u64>() == total
-        && let Some(node) = simulation
-            .node_ids()
-            .min_by_key(|node| Reverse(sent[node.index()]))
+    if remembered == total
+        && let Some(&(node, count)) = senders.first()
     {
         failure.node = Some(node);
         let elapsed = run.position().time.since(SimTime::ZERO);
         // Like the checker, this counts the first second in full and rounds up.
         let milliseconds = (elapsed.as_nanos() / 1_000_000).max(1_000);
-        let tenths = (total * 10_000).div_ceil(milliseconds * sent.len() as u64);
+        let tenths = (total * 10_000).div_ceil(milliseconds * simulation.replicas().len() as u64);
         failure.finding = format!(
-            "The average is {}.{}, from {} in {}. Replica {} sent {} of them.",
+            "The average is {}.{}, from {} in {}. Replica {} sent {count} of them.",
             tenths / 10,
             tenths % 10,
             pluralize(total, "message"),
             short_duration(elapsed),
             simulation.names().node(node),
-            sent[node.index()]
         );
     }
     failure

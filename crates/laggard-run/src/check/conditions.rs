@@ -2,7 +2,6 @@
 
 use std::{fmt, sync::Arc};
 
-use laggard_history::models::ConsistencyModel;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, RunPosition, SharedSort, SimDuration, Simulation,
     action::{
@@ -381,23 +380,11 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn judge_history(&self, model: HistoryModel, keys: Option<&[KeyId]>) -> Verdict {
-        let subject = match model {
-            HistoryModel::Linearizable => VerdictSubject::Linearizable,
-            HistoryModel::Sequential => VerdictSubject::Model(ConsistencyModel::Sequential),
-            HistoryModel::Causal => VerdictSubject::Model(ConsistencyModel::Causal),
-            HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
-        };
+        let subject = VerdictSubject::from(model);
         if keys.is_some() && self.history.operations.forgotten() > 0 {
             return Verdict::Unknown("the oldest operations are no longer recorded".into());
         }
-        let of_keys = keys.map(|keys| {
-            let all = self.history.operations.iter();
-            let chosen = all.filter(|operation| keys.contains(&operation.key));
-            RunHistory {
-                operations: chosen.cloned().collect(),
-                ..self.history.clone()
-            }
-        });
+        let of_keys = keys.map(|keys| self.history.restricted_to(keys));
         let history = of_keys.as_ref().unwrap_or(self.history);
         let verdicts =
             ConsistencyChecker::default().verdicts(history, 0, self.ledger, self.simulation);

@@ -6,7 +6,7 @@ use std::{fmt::Write as _, sync::Arc};
 use laggard_history::models::ConsistencyModel;
 use laggard_sim::{
     ClientId, ConvergenceBlocker, KeyId, NodeId, OperationId, RunPosition, SharedSort, Simulation,
-    action::SessionGuarantee,
+    action::{HistoryModel, SessionGuarantee},
 };
 use laggard_support::text::pluralize;
 use strum::VariantArray;
@@ -44,6 +44,17 @@ pub enum VerdictSubject {
     Convergence,
     /// Whether every operation was answered without error.
     Availability,
+}
+
+impl From<HistoryModel> for VerdictSubject {
+    fn from(model: HistoryModel) -> Self {
+        match model {
+            HistoryModel::Linearizable => Self::Linearizable,
+            HistoryModel::Sequential => Self::Model(ConsistencyModel::Sequential),
+            HistoryModel::Causal => Self::Model(ConsistencyModel::Causal),
+            HistoryModel::Pram => Self::Model(ConsistencyModel::Pram),
+        }
+    }
 }
 
 impl VerdictSubject {

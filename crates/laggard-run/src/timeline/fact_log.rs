@@ -1,7 +1,9 @@
 //! The fact log holds the newest facts of a run, up to the playhead. A keyframe keeps only the most
 //! recent facts, and after a seek the timeline recomputes the rest.
 
-use laggard_sim::{ChunkedList, Fact, RunPosition};
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use laggard_sim::{ChunkedList, EventKind, Fact, NodeId, RunPosition, SharedSort};
 
 /// The fact log keeps at least this many facts before those of the last step.
 const KEPT_FACTS: usize = 49_152;
@@ -40,6 +42,22 @@ impl FactLog {
     /// Returns the position from which on no fact is missing.
     pub fn complete_since(&self) -> RunPosition {
         self.complete_since
+    }
+
+    /// Returns each sender with the number of its messages since [`Self::complete_since`], the
+    /// busiest first.
+    pub fn messages_by_sender(&self) -> Vec<(NodeId, u32)> {
+        let mut sent = BTreeMap::new();
+        for fact in self.facts() {
+            if let EventKind::Sent { from, .. } = fact.kind
+                && fact.position >= self.complete_since
+            {
+                *sent.entry(from).or_default() += 1;
+            }
+        }
+        let mut senders = Vec::from_iter(sent);
+        senders.shared_sort_by_key(|(_, count)| Reverse(*count));
+        senders
     }
 
     /// Returns an empty fact log whose facts come after `from`.
@@ -105,7 +123,7 @@ impl FactLog {
 
 #[cfg(test)]
 mod tests {
-    use laggard_sim::{EventKind, PartitionId, SimTime};
+    use laggard_sim::{PartitionId, SimTime};
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Decides which cards get the banner of an anomaly or of a cure.
 
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::cmp::Reverse;
 
 use crate::failure::{Failure, WRONG};
 use laggard_explain::{
@@ -10,7 +10,7 @@ use laggard_explain::{
 use laggard_live::{CureKind, Incident, IncidentKind, Snapshot};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
 };
 
 use super::{
@@ -155,15 +155,6 @@ fn of_message_rates(view: &KeyView) -> Vec<Verdict> {
     let snapshot = &view.snapshot;
     let log = snapshot.run.fact_log();
     let since = log.complete_since();
-    let mut sent = BTreeMap::<NodeId, u32>::new();
-    for fact in log.facts().filter(|fact| fact.position >= since) {
-        if let EventKind::Sent { from, .. } = fact.kind {
-            *sent.entry(from).or_default() += 1;
-        }
-    }
-    let mut senders = Vec::from_iter(sent);
-    senders.shared_sort_by_key(|(_, count)| Reverse(*count));
-
     let elapsed = snapshot.run.position().time.since(since.time);
     let seconds = elapsed.max(SimDuration::secs(1)).as_secs_f64();
     let verdict = |(node, count)| {
@@ -175,7 +166,7 @@ fn of_message_rates(view: &KeyView) -> Vec<Verdict> {
         };
         Verdict::new(view, VerdictPlace::Replica(node), banner)
     };
-    senders.into_iter().map(verdict).collect()
+    log.messages_by_sender().into_iter().map(verdict).collect()
 }
 
 fn of_program_failure(view: &KeyView) -> Option<Verdict> {

@@ -152,6 +152,17 @@ pub struct RunHistory {
 }
 
 impl RunHistory {
+    /// Returns a copy that has only the operations on `keys`.
+    #[must_use]
+    pub fn restricted_to(&self, keys: &[KeyId]) -> Self {
+        let all = self.operations.iter();
+        let chosen = all.filter(|operation| keys.contains(&operation.key));
+        Self {
+            operations: chosen.cloned().collect(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the operation with this id, unless it is forgotten.
     pub fn operation(&self, op: OperationId) -> Option<&RunOperation> {
         self.operations.get(self.place_of(op)?)
