@@ -71,23 +71,29 @@ pub(crate) enum MatchRank {
 struct Word {
     spelling: String,
     stem: String,
+    /// What follows each symbol within the word, such as `lon` in `ams→lon`.
+    later_parts: Vec<String>,
 }
 
 impl Word {
     fn new(text: &str) -> Self {
         let spelling = text.to_lowercase();
         let stem = stem(&spelling);
-        Self { spelling, stem }
+        let parts = spelling.split(|c: char| !c.is_alphanumeric());
+        let later_parts = parts.skip(1).map(str::to_owned).collect();
+        Self {
+            spelling,
+            stem,
+            later_parts,
+        }
     }
 
-    /// Returns true if this typed word is a form of `other`, or its beginning. A symbol within
-    /// `other` begins a new word, as in `ams→lon`.
+    /// Returns true if this typed word is a form of `other`, or the beginning of one of its parts.
     fn matches(&self, other: &Self) -> bool {
         let begins = |text: &str| text.starts_with(&self.spelling);
-        let mut parts = other.spelling.split(|c: char| !c.is_alphanumeric());
         self.stem == other.stem
             || begins(&other.spelling)
-            || (!other.spelling.is_ascii() && parts.any(begins))
+            || other.later_parts.iter().any(|part| begins(part))
     }
 
     fn resembles(&self, other: &Self) -> bool {
@@ -187,6 +193,8 @@ pub(crate) struct Query {
     whole: Phrase,
     /// The words other than fillers, or all words if there are no others.
     essence: Phrase,
+    /// False if the ranks after [`MatchRank::Words`] are not wanted.
+    is_forgiving: bool,
 }
 
 impl Query {
@@ -201,7 +209,11 @@ impl Query {
             essence.clone_from(&whole.words);
         }
         let essence = Phrase::of_words(text, essence);
-        Self { whole, essence }
+        Self {
+            whole,
+            essence,
+            is_forgiving: true,
+        }
     }
 
     pub(crate) fn text(&self) -> &str {
@@ -255,12 +267,16 @@ impl SearchWords {
         if query.whole.words.is_empty() {
             return None;
         }
-        self.rank_by_names(query)
-            .or_else(|| self.rank_by_text(&query.whole))
-            .or_else(|| self.rank_loosely(query))
+        let strict = self
+            .rank_by_names(query)
+            .or_else(|| self.rank_by_text(&query.whole));
+        if strict.is_some() || !query.is_forgiving {
+            return strict;
+        }
+        self.rank_loosely(query)
     }
 
-    fn rank_by_names(&self, Query { whole, essence }: &Query) -> Option<MatchRank> {
+    fn rank_by_names(&self, Query { whole, essence, .. }: &Query) -> Option<MatchRank> {
         let is_among = |typed: &Phrase, all: &[Phrase]| all.iter().any(|one| typed.equals(one));
         let is_part = |all: &[Phrase]| all.iter().any(|one| whole.is_part_of(one));
         Some(if is_among(whole, &self.names) {
@@ -297,7 +313,7 @@ impl SearchWords {
         typed.words.iter().all(is_there).then_some(MatchRank::Words)
     }
 
-    fn rank_loosely(&self, Query { whole, essence }: &Query) -> Option<MatchRank> {
+    fn rank_loosely(&self, Query { whole, essence, .. }: &Query) -> Option<MatchRank> {
         let mut names = self.names.iter().chain(&self.synonyms);
         if names
             .clone()
@@ -324,21 +340,27 @@ impl SearchWords {
     }
 }
 
-/// Returns the items that match, the best first. Items of the same rank keep their order.
+/// Returns the items that match `text`, the best first. Items of the same rank keep their order.
 pub(crate) fn ranked_matches<T>(
-    items: impl Iterator<Item = T>,
-    rank: impl Fn(&T) -> Option<MatchRank>,
+    items: impl IntoIterator<Item = T, IntoIter: Clone>,
+    text: &str,
+    rank: impl Fn(&T, &Query) -> Option<MatchRank>,
 ) -> Vec<T> {
-    let mut found: Vec<(MatchRank, T)> = items
-        .filter_map(|item| Some((rank(&item)?, item)))
-        .collect();
+    let items = items.into_iter();
+    let mut query = Query::new(text);
+    let mut found: Vec<(MatchRank, T)> = Vec::new();
+    for is_forgiving in [false, true] {
+        query.is_forgiving = is_forgiving;
+        let all = items.clone();
+        found.extend(all.filter_map(|item| Some((rank(&item, &query)?, item))));
+        if !found.is_empty() {
+            break;
+        }
+    }
     // Weak matches would only distract from strong ones.
-    let weakest = match found.iter().map(|(rank, _)| *rank).min() {
-        Some(best) if best <= MatchRank::Keyword => MatchRank::Details,
-        Some(best) if best <= MatchRank::Words => MatchRank::Words,
-        _ => MatchRank::MisspeltWords,
-    };
-    found.retain(|(rank, _)| *rank <= weakest);
+    if found.iter().any(|(rank, _)| *rank <= MatchRank::Keyword) {
+        found.retain(|(rank, _)| *rank <= MatchRank::Details);
+    }
     found.shared_sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, item)| item).collect()
 }

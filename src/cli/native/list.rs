@@ -53,8 +53,9 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
 
 /// Returns the presets that match `query`, the best first.
 fn search(query: &str) -> Result<Vec<&'static SearchablePreset>, NoMatch> {
-    let typed = Query::new(query);
-    let found = ranked_matches(PRESETS.iter(), |preset| preset.match_rank(&typed));
+    let found = ranked_matches(PRESETS.iter(), query, |preset, typed| {
+        preset.match_rank(typed)
+    });
     if found.is_empty() {
         return Err(explain_no_match(query));
     }

@@ -180,8 +180,9 @@ impl ListEntry {
 
 /// Returns the indices of the entries that match `text`, the best first.
 pub(crate) fn search(entries: &[ListEntry], text: &str) -> Vec<usize> {
-    let query = Query::new(text);
-    let mut found = ranked_matches(0..entries.len(), |at| entries[*at].match_rank(&query));
+    let mut found = ranked_matches(0..entries.len(), text, |at, query| {
+        entries[*at].match_rank(query)
+    });
     // A term stands for the setting or the preset that has its name, if it leads there.
     let terms: Vec<&ListEntry> = found
         .iter()
