@@ -380,8 +380,7 @@ fn a_call_that_the_machine_stops_is_not_graded() {
 fn a_history_that_is_too_long_for_the_checker_is_not_graded() {
     let preset = "title: Mine
 clients: [{name: ann, at: a}, {name: ben, at: b}]
-script: [{write: {by: ann, key: x, value: 1}}, READS]
-expect: [{history: causal}]";
+script: [{write: {by: ann, key: x, value: 1}}, READS, {pause: 0s, claim: {history: causal}}]";
     let reads = ["{read: {by: ben, key: x}}"; 300].join(", ");
     let stage = with_program(
         scenario(&preset.replace("READS", &reads)),

@@ -148,6 +148,12 @@ fn every_documented_command_parses() {
         .flat_map(|pattern| glob::glob(pattern).unwrap().flatten())
     {
         let text = fs::read_to_string(&path).unwrap().replace("\\\n", " ");
+        // Without optimisation, the patterns would take seconds for all the other lines.
+        let relevant: Vec<&str> = text
+            .lines()
+            .filter(|line| line.contains("laggard "))
+            .collect();
+        let text = relevant.join("\n");
         let mentions = quoted.captures_iter(&text).map(|found| (found, false));
         let lines = whole_line.captures_iter(&text).map(|found| (found, true));
         let is_code = path.extension().is_some_and(|extension| extension == "rs");
