@@ -188,6 +188,31 @@ fn a_write_that_was_called_lost_is_never_shown_again() {
     expect_at_least(losses, 1, "lost writes");
 }
 
+/// Ranks by counters, under which an older write can win, and keeps every value that it has shown.
+fn keep_losers(call: &ProgramCall<'_>, result: &mut CallResult) {
+    *result = gossip(Ranking::Counters, Sending::Always).call(call);
+    let before = call.state.lines().filter(|line| !line.contains(' '));
+    let shown = result.shows.values().flatten().map(String::as_str);
+    let log: BTreeSet<&str> = before.chain(shown).collect();
+    result.state = format!("{}\n{}", result.state, Vec::from_iter(log).join("\n"));
+}
+
+#[test]
+fn a_read_that_misses_a_write_which_a_program_only_keeps_is_stale() {
+    let text = "title: The older write wins
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - isolate: b
+  - write: {by: ann, key: x, value: green}
+  - {write: {by: ann, key: x, value: blue}, after: 1s}
+  - {write: {by: ben, key: x, value: red}, after: 1s}
+  - heal: all
+  - {read: {by: ben, key: x}, after: 5s}";
+    let run = play_with(text, Tampered(keep_losers));
+    assert_eq!(run.ledger().lost_writes(run.simulation()), 0);
+    assert_eq!(run.ledger().tally.stale_reads, 1);
+}
+
 fn state_text(run: &Timeline) -> String {
     let view = run.simulation().view();
     format!("{view:?}\n{:?}\n{:?}", run.history(), verdicts(run))

@@ -164,7 +164,8 @@ impl KeyHistory {
     fn can_still_arrive(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
         // A program that has given the write up once may well refuse every copy in flight.
         if self.conflicts.is_opaque() && record.dropped_for.is_some() {
-            return self.is_held(&record.version, simulation);
+            let mut nodes = simulation.node_ids();
+            return nodes.any(|node| simulation.program_keeps(node, &record.version));
         }
         self.is_kept(&record.version, simulation) || self.is_finished_delete(record, simulation)
     }
