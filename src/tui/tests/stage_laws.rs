@@ -7,7 +7,7 @@ use laggard_live::{LaboratoryRequest, StageEnding};
 use laggard_run::{Outcome, Timeline};
 use laggard_sim::{
     EventKind,
-    protocol::program::{CallEvent, CallResult, Program, ProgramCall},
+    protocol::program::{CallEvent, CallResult, Program, ProgramCall, ProgramReply},
     scenario::Scenario,
 };
 use laggard_testkit::{
@@ -66,6 +66,20 @@ fn keep_latest(call: &ProgramCall<'_>, result: &mut CallResult) {
         *result = Gossip::default().call(&ProgramCall {
             state: "",
             ..call.clone()
+        });
+    }
+}
+
+/// Sends nothing, and answers a read of x only at the next tick.
+fn answer_alone_at_tick(call: &ProgramCall<'_>, result: &mut CallResult) {
+    result.send.clear();
+    if let CallEvent::Read { request } = &call.event {
+        result.reply.clear();
+        result.state = format!("{}\nwaiting:{}", result.state, request.id);
+    } else if let Some((_, id)) = call.state.split_once("waiting:") {
+        result.reply.push(ProgramReply {
+            id: id.parse().expect("a number"),
+            value: result.shows["x"].clone(),
         });
     }
 }
@@ -152,7 +166,8 @@ fn check_culprit(failure: &StageFailure, run: &Timeline) {
     if let Some(earlier) = failure.contradicted {
         assert!(failure.operations.contains(&earlier));
         let earlier = run.history().operation(earlier).expect("an operation");
-        assert!(earlier.returned.expect("an end") < witness.invoked);
+        assert!(earlier.found().is_some() || earlier.returned.expect("an end") < witness.invoked);
+        assert_ne!(earlier.found(), witness.found());
     }
     match failure.kind {
         Requirement::Answer => assert!(witness.answer.as_ref().is_some_and(|it| !it.is_ok())),
@@ -400,6 +415,24 @@ fn a_stale_read_is_drawn_after_the_write_that_it_has_missed() {
 fn a_partition_that_began_between_two_reads_is_drawn_between_them() {
     ended(&with_program(built_in("lab-9"), Register::Regular))
         .assert_shows(&["Ben read", "at lima · new partition · then Cleo read"]);
+}
+
+#[test]
+fn overlapping_reads_that_disagree_are_drawn_together() {
+    let preset = "title: Mine
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - write: {by: ann, key: x, value: 1}
+  - write: {by: ben, key: x, value: 2}
+  - pause: 2s
+  - read: {by: ann, key: x, background: true}
+  - read: {by: ben, key: x}
+  - {pause: 2s, claim: {history: linearizable}}";
+    ended(&with_program(
+        scenario(preset),
+        Tampered(answer_alone_at_tick),
+    ))
+    .assert_shows(&["at a but Ben read", "After two writes had ended, Ann"]);
 }
 
 #[test]

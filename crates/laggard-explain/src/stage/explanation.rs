@@ -6,22 +6,24 @@ use std::collections::BTreeSet;
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     DropReason, EventKind, Fact, NodeId, OperationOutcome, RunPosition, SharedSort, WriteId,
-    action::NodeFault, data::Version,
+    action::{HistoryModel, NodeFault},
+    data::Version,
 };
 use laggard_support::text::pluralize;
 
 use super::{
     failure::{Lead, Requirement, StageFailure},
-    words::{replica_list, state_text, value_text, writer},
+    words::{author, replica_list, state_text, value_text, writer, written},
 };
 use crate::{
     cause::{Cause, CauseLine, Effort, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
-    sentences::OWN_NUMBERS,
+    sentences::{OWN_NUMBERS, mid_sentence, possessive},
     subject::DiagnosisSubject,
 };
 
 const ONLY_REPLY: &str = "Only node.reply answers a client. Returning a value does not.";
+const ONE_ORDER: &str = "In a linearizable history, all clients see the writes in one order, which agrees with real time.";
 const ALL_MESSAGES: &str = "Every message to a peer counts, even if the network drops it.";
 
 impl StageFailure {
@@ -54,10 +56,16 @@ impl StageFailure {
             (Requirement::History(model), ..) => {
                 trace.cause.question = format!("Why is the history not {}?", model.name());
                 trace.cause.notes.clone_from(&self.proof);
-                trace.cause.rule = define_model(model.into());
-                if let Some((node, write)) = missed {
-                    trace.show_partition(node);
-                    trace.note_whereabouts(node, write);
+                trace.cause.rule = match model {
+                    HistoryModel::Linearizable => Some(ONE_ORDER),
+                    _ => define_model(model.into()),
+                };
+                let earlier = self.contradicted.and_then(|op| run.history().operation(op));
+                if let Some(earlier) = earlier {
+                    trace.note_copies_at_answer(earlier);
+                }
+                if let Some((read, node)) = witness.zip(self.node) {
+                    trace.note_senders(node, read);
                 }
             }
             (_, Some((node, write)), _) => trace.follow_write(node, write, witness),
@@ -152,31 +160,36 @@ impl<'a> Trace<'a> {
             _ => {}
         }
         if let Some(read) = read {
-            self.note_copies_at_answer(write);
+            if let Some(operation) = writer(self.run, write.id) {
+                self.note_copies_at_answer(operation);
+            }
             self.note_senders(node, read);
             self.show_answer(read);
         }
     }
 
-    /// Returns the replicas that `pick` finds in the facts during `operation`, unless some are forgotten.
-    fn replicas_during(
+    /// Returns the replicas that `pick` finds in the facts from `start` to the end of `operation`,
+    /// unless some are forgotten.
+    fn replicas_until_answer(
         &self,
+        start: RunPosition,
         operation: &RunOperation,
         pick: impl Fn(&EventKind) -> Option<NodeId>,
     ) -> Option<Vec<NodeId>> {
-        let (start, end) = (operation.invoked.position, operation.returned?.position);
+        let end = operation.returned?.position;
         let facts = self.facts(start).filter(|fact| fact.position <= end);
         let nodes: BTreeSet<NodeId> = facts.filter_map(|fact| pick(&fact.kind)).collect();
         (self.run.fact_log().complete_since() <= start).then(|| nodes.into_iter().collect())
     }
 
-    /// Says which replicas had shown `write` when it was acknowledged.
-    fn note_copies_at_answer(&mut self, write: &Version) -> Option<()> {
-        let operation = writer(self.run, write.id)?;
+    /// Says how many replicas had shown the value that `operation` wrote or read, when it succeeded.
+    fn note_copies_at_answer(&mut self, operation: &RunOperation) -> Option<()> {
         if !operation.answer.as_ref()?.is_ok() {
             return None;
         }
-        let nodes = self.replicas_during(operation, |event| match *event {
+        let write = written(operation).or_else(|| operation.found()?.versions().first())?;
+        let start = writer(self.run, write.id)?.invoked.position;
+        let nodes = self.replicas_until_answer(start, operation, |event| match *event {
             EventKind::Stored {
                 node,
                 write: stored,
@@ -184,26 +197,34 @@ impl<'a> Trace<'a> {
             } if stored == write.id => Some(node),
             _ => None,
         })?;
+        let value = value_text(&write.value);
+        let moment = if operation.act.is_read() {
+            format!("{} got {value}", mid_sentence(&author(self.run, operation)))
+        } else {
+            format!("{value} was acknowledged")
+        };
         let all = pluralize(self.run.simulation().replicas().len() as u64, "replica");
         self.cause.notes.push(format!(
-            "When {} was acknowledged, {} of {all} had shown it.",
-            value_text(&write.value),
+            "When {moment}, {} of {all} had shown it.",
             nodes.len()
         ));
         Some(())
     }
 
-    /// Says whose messages `node` received before it answered `read`.
-    fn note_senders(&mut self, node: NodeId, read: &RunOperation) -> Option<()> {
-        let senders = self.replicas_during(read, |event| match *event {
+    /// Says whose messages `node` received while the client of `request` waited.
+    fn note_senders(&mut self, node: NodeId, request: &RunOperation) -> Option<()> {
+        let start = request.invoked.position;
+        let senders = self.replicas_until_answer(start, request, |event| match *event {
             EventKind::Delivered { from, to, .. } if to == node => Some(from),
             _ => None,
         })?;
         let name = self.run.simulation().names().replica(node);
+        let whose = possessive(mid_sentence(&author(self.run, request)));
+        let during = format!("During {whose} {}", request.act.verb());
         self.cause.notes.push(match senders[..] {
-            [] => format!("During the read, {name} received no message."),
+            [] => format!("{during}, {name} received no message."),
             _ => format!(
-                "During the read, {name} received messages from {}.",
+                "{during}, {name} received messages from {}.",
                 replica_list(self.run, &senders)
             ),
         });
@@ -379,20 +400,17 @@ impl<'a> Trace<'a> {
             asked,
             |event| matches!(*event, EventKind::Sent { from, .. } if from == node),
         );
-        let received = self.count(
-            asked,
-            |event| matches!(*event, EventKind::Delivered { to, .. } if to == node),
-        );
         let drops = self.count(asked, |event| matches!(event, EventKind::Dropped { .. }));
         if !has_ever_replied && drops == Some(0) {
             self.cause.rule = Some(ONLY_REPLY);
         }
-        if let Some((sent, received)) = sent.zip(received) {
+        if let Some(sent) = sent {
             let sent = pluralize(sent, "message");
             self.cause.notes.push(format!(
-                "While the client waited, {name} sent {sent} to its peers and received {received}."
+                "While the client waited, {name} sent {sent} to its peers."
             ));
         }
+        self.note_senders(node, request);
     }
 }
 

@@ -52,8 +52,8 @@ pub struct StageFailure {
     pub node: Option<NodeId>,
     /// The operation that went wrong.
     pub witness: Option<OperationId>,
-    /// The latest of [`Self::operations`] that wrote or returned another value of the key, and
-    /// was answered before the witness began.
+    /// The latest of [`Self::operations`] that wrote or returned another value of the key.
+    /// A write was acknowledged before the witness began, but a read may overlap the witness.
     pub contradicted: Option<OperationId>,
     /// The witness and the operations that prove it wrong, in the order in which they began.
     pub operations: Vec<OperationId>,

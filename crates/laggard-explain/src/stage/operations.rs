@@ -115,24 +115,51 @@ pub(super) fn violated_model(
     let reads = operations().filter(|operation| operation.found().is_some());
     let read = reads.max_by_key(|read| read.returned)?;
     let headline = format!("The history is not {}.", model.name());
-    let finding = format!(
-        "No valid order of {} explains why {} {}.",
-        pluralize(ids.len() as u64, "operation"),
-        mid_sentence(&author(run, read)),
-        deed(run, read)
-    );
-    let found = read.found()?;
-    let missed = operations()
-        .filter_map(written)
-        .rfind(|write| write.key == read.key && !found.contains_id(write.id));
+    let finding = disagreeing_reads(run, &operations().collect::<Vec<_>>()).unwrap_or_else(|| {
+        format!(
+            "No valid order of {} explains why {} {}.",
+            pluralize(ids.len() as u64, "operation"),
+            mid_sentence(&author(run, read)),
+            deed(run, read)
+        )
+    });
     let failure = StageFailure::new(run, Requirement::History(model), headline, finding);
     Some(StageFailure {
         proof: operations().map(|it| interval_text(run, it)).collect(),
-        lead: missed.cloned().map(Lead::MissedWrite),
         contradicted: contradicted_by(read, operations()),
         operations: ids.clone(),
         ..failure.shown_by(read)?
     })
+}
+
+/// Describes a proof in which two reads disagree about which of two finished writes has won. Either
+/// read alone would be right.
+fn disagreeing_reads(run: &Timeline, proof: &[&RunOperation]) -> Option<String> {
+    let [one_write, other_write, first, second] = *proof else {
+        return None;
+    };
+    let has_ended = |write: &RunOperation| write.write().is_some() && precedes(write, first);
+    let is_one_key = proof.iter().all(|operation| operation.key == first.key);
+    let differ = first.found()?.newest() != second.found()?.newest();
+    if !(is_one_key && differ && has_ended(one_write) && has_ended(other_write)) {
+        return None;
+    }
+    let mut reads = [first, second];
+    reads.shared_sort_by_key(|read| read.returned);
+    let [first, second] = reads;
+    Some(format!(
+        "After two writes had ended, {} {}, but {} {}.",
+        mid_sentence(&author(run, first)),
+        deed(run, first),
+        mid_sentence(&author(run, second)),
+        deed(run, second)
+    ))
+}
+
+/// Returns true if `operation` had succeeded when `other` began.
+fn precedes(operation: &RunOperation, other: &RunOperation) -> bool {
+    let answer = operation.answer.as_ref();
+    answer.is_some_and(OperationOutcome::is_ok) && operation.returned < Some(other.invoked)
 }
 
 /// Selects [`StageFailure::contradicted`] for `read` among `operations`.
@@ -142,10 +169,8 @@ fn contradicted_by<'a>(
 ) -> Option<OperationId> {
     let found = read.found()?;
     let earlier = operations.into_iter().filter(|other| {
-        let is_answered = other.answer.as_ref().is_some_and(OperationOutcome::is_ok);
         let write = other.write().or_else(|| other.found()?.newest());
-        is_answered
-            && other.returned < Some(read.invoked)
+        (other.found().is_some() || precedes(other, read))
             && other.key == read.key
             && write != found.newest()
     });

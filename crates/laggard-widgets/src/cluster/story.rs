@@ -33,8 +33,8 @@ pub(super) struct Story {
     guarantee: Option<String>,
     /// The mark of the acting client, unless a step has it.
     mark: Option<Span<'static>>,
-    /// True if the story is that each step had ended before the next began.
-    is_sequence: bool,
+    /// The word between the two operations that fail a stage, which says if the first had ended.
+    conjunction: Option<&'static str>,
 }
 
 /// One operation of a [`Story`].
@@ -113,7 +113,7 @@ impl Story {
             node: incident.node,
             guarantee: incident.kind.guarantee(),
             mark,
-            is_sequence: false,
+            conjunction: None,
         })
     }
 
@@ -147,13 +147,13 @@ impl Story {
             node: failure.node?,
             guarantee: None,
             mark: None,
-            is_sequence: true,
+            conjunction: Some(if between.is_empty() { "but " } else { "then " }),
         })
     }
 
     /// Returns true if the lines above the cards would not tell the order of the steps.
     pub(super) fn is_long(&self) -> bool {
-        self.is_sequence || self.steps.len() > 2
+        self.conjunction.is_some() || self.steps.len() > 2
     }
 
     /// Returns the longest form that fits into `room`, or nothing. If none has all steps, the first
@@ -195,10 +195,10 @@ impl Story {
         for step in &self.steps[skipped..] {
             let (joint, mut piece) = match previous.replace(step) {
                 Some(previous) if previous.client == step.client => ("then ", step.deed.clone()),
-                Some(previous) if self.is_sequence || (previous.is_read && step.is_read) => {
-                    ("then ", step.line())
+                Some(previous) if previous.is_read && step.is_read => {
+                    (self.conjunction.unwrap_or("then "), step.line())
                 }
-                _ => (SEPARATOR, step.line()),
+                _ => (self.conjunction.unwrap_or(SEPARATOR), step.line()),
             };
             if !pieces.is_empty() {
                 piece.spans.insert(0, styles.span(joint, ColourRole::Text));
