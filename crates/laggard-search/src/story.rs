@@ -18,10 +18,7 @@ use std::sync::Arc;
 
 use laggard_explain::stage::{StageFailure, StageResult, play};
 use laggard_preset::DEFAULT_LATENCY;
-use laggard_sim::{
-    Seed,
-    scenario::{Scenario, StoryRules},
-};
+use laggard_sim::scenario::{Scenario, StoryRules};
 use serde_json::json;
 use serde_yaml::Value as Yaml;
 use thiserror::Error;
@@ -31,6 +28,12 @@ use crate::find::{PresetSections, SearchError, parse_like, yaml_section};
 
 /// The number of seeds with which a smaller story is tried, because any change alters its delays.
 const SHRINKING_SEEDS: u64 = 3;
+/// The number of seeds with which the failing episode is tried alone. Such a run is cheap, and a
+/// race may need many.
+const EPISODE_SEEDS: u64 = 40;
+/// Shrinking ends after it has played this many times the steps of the whole story. A limit in time
+/// would give different stories on different machines.
+const SHRINKING_EFFORT: usize = 30;
 
 /// Draws the stories of one stage.
 #[derive(Debug)]
@@ -94,15 +97,17 @@ impl Stories {
     }
 
     /// Returns a short form of story `number` in which the stage's program breaks the same
-    /// requirement. If the program does not fail the story, returns all of it.
+    /// requirement. The search has a limit, so a rare failure may stay long. If the program does not fail the story, returns all of it.
     ///
     /// # Errors
     /// Fails as [`Self::draw`] does.
     pub fn shrink(&self, number: u64) -> Result<Arc<Scenario>, StoryError> {
-        let Some(mut failed) = self.try_plan(self.plan(number))? else {
-            return self.draw(number);
+        let whole = self.draw(number)?;
+        let mut steps_left = SHRINKING_EFFORT * whole.script.len();
+        let Some(mut failed) = self.try_plan(self.plan(number), &mut steps_left)? else {
+            return Ok(whole);
         };
-        while let Some(smaller) = self.find_smaller(&failed)? {
+        while let Some(smaller) = self.find_smaller(&failed, &mut steps_left)? {
             failed = smaller;
         }
         let key = failed
@@ -116,22 +121,50 @@ impl Stories {
         StoryPlan::draw(&self.rules, self.networks.len(), number)
     }
 
-    fn find_smaller(&self, failed: &FailedStory) -> Result<Option<FailedStory>, StoryError> {
-        for offset in 0..SHRINKING_SEEDS {
-            for mut plan in failed.plan.smaller_plans(&self.rules) {
-                plan.seed = Seed(plan.seed.0 ^ offset);
-                if let Some(smaller) = self.try_plan(plan)?
-                    && smaller.failure.kind == failed.failure.kind
-                {
-                    return Ok(Some(smaller));
-                }
+    fn find_smaller(
+        &self,
+        failed: &FailedStory,
+        steps_left: &mut usize,
+    ) -> Result<Option<FailedStory>, StoryError> {
+        for plan in self.candidates(failed) {
+            if *steps_left == 0 {
+                break;
+            }
+            if let Some(smaller) = self.try_plan(plan, steps_left)?
+                && smaller.failure.kind == failed.failure.kind
+            {
+                return Ok(Some(smaller));
             }
         }
         Ok(None)
     }
 
-    fn try_plan(&self, plan: StoryPlan) -> Result<Option<FailedStory>, StoryError> {
+    /// Returns plans that are smaller than that of `failed`, the most promising first.
+    fn candidates(&self, failed: &FailedStory) -> Vec<StoryPlan> {
+        let plan = &failed.plan;
+        let mut candidates = Vec::new();
+        if plan.episodes.len() > 1 {
+            let last = plan.episode_of_step(failed.failure.step);
+            if last + 1 < plan.episodes.len() {
+                candidates.push(plan.with_episodes(&plan.episodes[..=last]));
+            }
+            let alone = plan.with_episodes(&plan.episodes[last..=last]);
+            candidates.extend((0..EPISODE_SEEDS).map(|variant| alone.reseeded(variant)));
+        }
+        let smaller = plan.smaller_plans(&self.rules);
+        for variant in 0..SHRINKING_SEEDS {
+            candidates.extend(smaller.iter().map(|plan| plan.reseeded(variant)));
+        }
+        candidates
+    }
+
+    fn try_plan(
+        &self,
+        plan: StoryPlan,
+        steps_left: &mut usize,
+    ) -> Result<Option<FailedStory>, StoryError> {
         let preset = self.preset(&plan, None)?;
+        *steps_left = steps_left.saturating_sub(preset.script.len());
         Ok(match play(&preset, preset.seed) {
             StageResult::Failed(failure) => Some(FailedStory {
                 plan,

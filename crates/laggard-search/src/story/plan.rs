@@ -1,9 +1,14 @@
 //! The random choices of a story, and the ways in which they can be made smaller.
 
+use std::slice;
+
 use laggard_sim::{
     RandomPurpose, RandomStream, Seed, SimDuration,
     scenario::{EpisodeKind, StoryRules},
 };
+use serde_json::Value;
+
+use super::script::ScriptWriter;
 
 /// The values of all writes, which the screen paints in their own colours.
 const COLORS: [&str; 24] = [
@@ -84,23 +89,46 @@ impl StoryPlan {
         }
     }
 
+    pub(super) fn with_episodes(&self, episodes: &[Episode]) -> Self {
+        Self {
+            episodes: episodes.to_vec(),
+            ..self.clone()
+        }
+    }
+
+    /// Returns the same story with other delays. Variant 0 is the story itself.
+    pub(super) fn reseeded(&self, variant: u64) -> Self {
+        Self {
+            seed: Seed(self.seed.0 ^ variant),
+            ..self.clone()
+        }
+    }
+
+    /// Returns the index of the episode that has this step of the script. `None` is the end of the run.
+    pub(super) fn episode_of_step(&self, step: Option<usize>) -> usize {
+        let mut script = ScriptWriter::new(self.replicas, self.colors.clone(), Value::Null);
+        for (index, episode) in self.episodes.iter().enumerate() {
+            episode.write(&mut script);
+            if step.is_some_and(|step| step < script.steps().len()) {
+                return index;
+            }
+        }
+        self.episodes.len() - 1
+    }
+
     /// Returns the plans that are smaller in one respect, with the largest savings first.
     pub(super) fn smaller_plans(&self, rules: &StoryRules) -> Vec<Self> {
-        let with_episodes = |episodes| Self {
-            episodes,
-            ..self.clone()
-        };
         let mut plans = Vec::new();
         if self.episodes.len() > 1 {
             for episode in &self.episodes {
-                plans.push(with_episodes(vec![episode.clone()]));
+                plans.push(self.with_episodes(slice::from_ref(episode)));
             }
         }
         if self.episodes.len() > 2 {
             for index in (0..self.episodes.len()).rev() {
                 let mut episodes = self.episodes.clone();
                 episodes.remove(index);
-                plans.push(with_episodes(episodes));
+                plans.push(self.with_episodes(&episodes));
             }
         }
         for &replicas in &rules.replicas {
@@ -120,7 +148,7 @@ impl StoryPlan {
             for smaller in episode.smaller_episodes() {
                 let mut episodes = self.episodes.clone();
                 episodes[index] = smaller;
-                plans.push(with_episodes(episodes));
+                plans.push(self.with_episodes(&episodes));
             }
         }
         plans

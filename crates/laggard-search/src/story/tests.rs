@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use laggard_run::script::step_command;
 use laggard_sim::{
-    RandomPurpose,
+    RandomPurpose, Seed,
     action::{Command, NodeFault},
     protocol::program::Program,
     scenario::EpisodeKind,
