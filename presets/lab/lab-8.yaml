@@ -13,7 +13,7 @@ stage:
   lesson: quorum
   next: lab-9
   stories:
-    episodes: [fresh_reads, fresh_reads, isolated_writer, minority_write]
+    episodes: [fresh_reads, fresh_reads, isolated_writer, minority_write, fast_clock]
     replicas: [3, 4, 5]
     expect: [{stale_reads: 0}, {lost_writes: 0}]
 
@@ -26,7 +26,7 @@ network: {latency: {uniform: {min: 100ms, max: 300ms}}}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}, {name: dan, at: tokyo}]
 
 script:
-  - say: "Your task: no read may miss an acknowledged write. During a partition the majority must answer, but a minority may leave its clients waiting."
+  - say: "Your task: never miss or lose an acknowledged write, even if a clock is ahead. During a partition the majority must answer, but a minority need not."
   - isolate: tokyo
   - write: {by: ann, key: color, value: green}
   - {pause: 0s, after_answer_to: [ann], claim: {write: last, by: ann, outcome: ok}}

@@ -12,7 +12,7 @@ stage:
   weight: 2
   lesson: histories
   stories:
-    episodes: [fresh_reads, isolated_writer, minority_write, interrupted_write, racing_read, bridge, bridge, late_messages, overlapping_requests]
+    episodes: [fresh_reads, isolated_writer, minority_write, fast_clock, interrupted_write, racing_read, bridge, bridge, late_messages, overlapping_requests]
     replicas: [3, 4, 5]
     networks:
       - {latency: {uniform: {min: 20ms, max: 300ms}}}
@@ -35,7 +35,7 @@ clients:
   - {name: zoe, at: tokyo}
 
 script:
-  - say: "Your task: every history must be linearizable, and the majority must answer, despite partitions, freezes and lost, duplicated or late messages."
+  - say: "Your task: stay linearizable and let the majority answer, despite partitions, freezes, fast clocks and lost, duplicated or late messages."
   - write: {by: ann, key: color, value: green}
   - {pause: 0s, after_answer_to: [ann], claim: {write: last, by: ann, outcome: ok}}
   - pause: 1s

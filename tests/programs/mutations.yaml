@@ -192,6 +192,12 @@
   old: "self.start(node, Round(request, None, False))\n\n    def on_read"
   new: "self.finish(node, Round(request, None, False))\n\n    def on_read"
 
+- mistake: a write takes its version from a hybrid clock, without asking
+  program: stages/9.py
+  fails: lab-8
+  old: "self.start(node, Round(request, None, False))\n\n    def on_read"
+  new: "self.merge({request.key: ((max(node.now(), self.entry(request.key)[0][0] + 1e-6), node.name), request.value)})\n        self.start(node, Round(request, self.entry(request.key), True))\n\n    def on_read"
+
 - mistake: a read does not ask for the latest version
   program: stages/9.py
   fails: lab-8

@@ -2,6 +2,7 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{RandomStream, SimDuration, scenario::EpisodeKind};
+use laggard_support::text::capitalize;
 use serde_json::{Value, json};
 
 use super::{
@@ -62,6 +63,7 @@ impl Episode {
             EpisodeKind::FreshReads => scene.fresh_reads(),
             EpisodeKind::IsolatedWriter => scene.isolated_writer(),
             EpisodeKind::MinorityWrite => scene.minority_write(),
+            EpisodeKind::FastClock => scene.fast_clock(),
             EpisodeKind::RacingRead => scene.racing_read(),
             EpisodeKind::Bridge => scene.bridge(),
             EpisodeKind::LateMessages => scene.late_messages(),
@@ -308,6 +310,12 @@ impl Scene<'_> {
 /// The episodes in which only a majority must answer, and no answer may be outdated. Each has a
 /// read that must be answered, because a history without one gets no verdict.
 impl Scene<'_> {
+    /// A write that every replica has given up counts as lost only when its last copy has arrived.
+    fn read_fresh(&mut self, site: Site) {
+        self.script.read_and_claim(site, FLAG, &is_fresh());
+        self.script.claim_after(SECOND, &is_fresh());
+    }
+
     /// Each round cuts off other replicas, so that a leader cannot stay with the majority.
     fn fresh_reads(&mut self) {
         let size = self.minority();
@@ -323,7 +331,7 @@ impl Scene<'_> {
             }
             let write = self.script.begin_write(writer, FLAG);
             self.script.await_answer(write);
-            self.script.read_and_claim(majority[0], FLAG, &is_fresh());
+            self.read_fresh(majority[0]);
             // A waiting client would delay its request of the next round, and so hide a mistake.
             if self.random.index(2) == 0 {
                 for site in minority {
@@ -344,7 +352,7 @@ impl Scene<'_> {
             let write = self.script.begin_write(self.first, FLAG);
             self.script.await_answer(write);
             self.script.cut_off(&self.sites[..size]);
-            self.script.read_and_claim(self.last, FLAG, &is_fresh());
+            self.read_fresh(self.last);
         }
     }
 
@@ -357,7 +365,31 @@ impl Scene<'_> {
         self.script.begin_read(rest[0], FLAG);
         self.script.claim_after(WHILE, &is_fresh());
         self.script.heal();
-        self.script.read_and_claim(self.last, FLAG, &is_fresh());
+        self.read_fresh(self.last);
+    }
+
+    /// With right clocks, a write could take its version from the time without asking anybody.
+    fn fast_clock(&mut self) {
+        const LEAD_SECONDS: i64 = 600;
+
+        let size = self.minority();
+        self.script.say(&format!("The clock of {} will jump ahead, and a client will write there. {} misses that write, but its own later write must win.", self.first.replica, capitalize(self.last.replica)));
+        // This waits for the client's earlier request, so that its write begins on time.
+        self.read_fresh(self.last);
+        self.script.shift_clock(self.first, LEAD_SECONDS);
+        self.script.cut_off(&self.sites[self.sites.len() - size..]);
+        let write = self.script.begin_write(self.first, FLAG);
+        self.script.await_answer(write);
+        // At the same instant, the next write would count as concurrent.
+        self.script.pause(MOMENT);
+        self.script.cut_off(&self.sites[..size]);
+        let write = self.script.begin_write(self.last, FLAG);
+        self.script.await_answer(write);
+        self.read_fresh(self.last);
+        // A clock that jumped back would stall a program that keeps deadlines, such as Raft.
+        for site in &self.sites[1..] {
+            self.script.shift_clock(*site, LEAD_SECONDS);
+        }
     }
 
     fn interrupted_write(&mut self) {

@@ -103,8 +103,8 @@ fn stories_have_only_the_faults_that_their_task_names() {
         "crash loss partition",
         "skew",
         "partition",
-        "partition",
-        "delay freeze loss partition",
+        "partition skew",
+        "delay freeze loss partition skew",
     ];
     for (stage, named) in (1..).zip(tasks) {
         let stories = Stories::new(&Arc::new(built_in(&format!("lab-{stage}")))).expect("stories");

@@ -73,6 +73,9 @@ pub enum EpisodeKind {
     /// A write that reaches no majority is not acknowledged, or else no read misses it. Needs three
     /// replicas.
     MinorityWrite,
+    /// A write replaces an acknowledged write that its replica has missed, although the clock of the
+    /// earlier writer is ahead. Needs three replicas.
+    FastClock,
     /// The history stays linearizable if a read overlaps a write, and their replica is then cut off.
     /// Needs three replicas.
     RacingRead,
@@ -106,6 +109,7 @@ impl EpisodeKind {
             | Self::FreshReads
             | Self::IsolatedWriter
             | Self::MinorityWrite
+            | Self::FastClock
             | Self::RacingRead
             | Self::Bridge
             | Self::LateMessages
