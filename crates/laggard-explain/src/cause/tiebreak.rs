@@ -174,7 +174,7 @@ impl<'a> Rivals<'a> {
         }
     }
 
-    /// Says why the loser was dropped, as a clause.
+    /// Says why the loser was dropped, as a clause that must fit one row of a caption.
     pub(super) fn summary(self) -> String {
         if self.run.has_program() {
             return "the program kept another write instead".into();
@@ -194,9 +194,19 @@ impl<'a> Rivals<'a> {
             }
             Tiebreak::EqualStamps => format!("{rival} with the same timestamp won the tie"),
             Tiebreak::Revision(_) | Tiebreak::Retry(_) | Tiebreak::SameClient => self.reason(),
-            Tiebreak::ClientStamp(_)
-            | Tiebreak::WrongClock { .. }
-            | Tiebreak::InheritedStamp(_) => {
+            Tiebreak::ClientStamp(side) => {
+                let client = mid_sentence(&self.side(side).words.client);
+                let fate = match side {
+                    Side::Winner => "won",
+                    Side::Loser => "lost",
+                };
+                format!("it lost to an earlier write, and {client} chose the timestamp that {fate}")
+            }
+            Tiebreak::InheritedStamp(error) => format!(
+                "it lost to an earlier write, whose timestamp was {} ahead",
+                short_duration(error)
+            ),
+            Tiebreak::WrongClock { .. } => {
                 format!("it lost to an earlier write, and {}", self.reason())
             }
         }
