@@ -3,7 +3,7 @@
 mod majority_reads;
 mod mongodb;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_run::check::Ledger;
 use laggard_sim::{
@@ -15,7 +15,9 @@ use laggard_sim::{
     },
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
-    protocol::primary::{DiscardReason, MemberRole, ReplicationId},
+    protocol::primary::{
+        DiscardReason, MemberRole, PromotionCause, ReplicationEvent, ReplicationId,
+    },
     scenario::Scenario,
 };
 use laggard_testkit::{
@@ -67,6 +69,10 @@ struct LogObserver {
     /// All acknowledged writes, in order.
     acknowledged: Vec<AcknowledgedWrite>,
     asked: BTreeMap<OperationId, Request>,
+    /// The members that a failover has promoted in each term.
+    promoted: BTreeMap<u64, BTreeSet<NodeId>>,
+    /// The monitor that has won the vote of each term.
+    authorised: BTreeMap<u64, NodeId>,
 }
 
 #[derive(Clone, Copy)]
@@ -78,6 +84,33 @@ struct Request {
 struct AcknowledgedWrite {
     id: WriteId,
     request: Request,
+}
+
+impl LogObserver {
+    fn note_failover(&mut self, node: NodeId, news: &ReplicationEvent, mistakes: &mut Vec<String>) {
+        match *news {
+            ReplicationEvent::BecamePrimary {
+                term,
+                how: PromotionCause::FailedOver,
+                ..
+            } => {
+                self.promoted.entry(term).or_default().insert(node);
+            }
+            ReplicationEvent::Authorised { term, .. }
+                if *self.authorised.entry(term).or_insert(node) != node =>
+            {
+                mistakes.push(format!("two monitors have won the vote of term {term}"));
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns true if the last term has two failovers. A forced failover needs no vote, so it can
+    /// cause this, and real Sentinels then never agree either (`docs/rules.md`).
+    fn has_tied_failovers(&self) -> bool {
+        let last = self.promoted.values().next_back();
+        last.is_some_and(|members| members.len() > 1)
+    }
 }
 
 impl Observer for LogObserver {
@@ -121,6 +154,7 @@ impl Observer for LogObserver {
                 } => {
                     self.offsets.retain(|(known, _), _| known != node);
                 }
+                EventKind::Replication { node, news } => self.note_failover(*node, news, mistakes),
                 _ => {}
             }
         }
@@ -184,6 +218,9 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
     let mut checked = CheckedRun::played(plan);
     checked.quiesce();
     checked.check_no_mistakes()?;
+    if checked.observer.has_tied_failovers() {
+        return Ok(());
+    }
     let simulation = &checked.simulation;
     let roles: Vec<_> = simulation
         .view()
