@@ -97,7 +97,8 @@ impl Stories {
     }
 
     /// Returns a short form of story `number` in which the stage's program breaks the same
-    /// requirement. The search has a limit, so a rare failure may stay long. If the program does not fail the story, returns all of it.
+    /// requirement. The search has a limit, so a rare failure may stay long. If the program does not
+    /// fail the story, returns all of it.
     ///
     /// # Errors
     /// Fails as [`Self::draw`] does.
