@@ -56,7 +56,9 @@ impl ColourAssignment {
         let mut held = Vec::new();
         let mut recent = Vec::new();
         for run in runs {
-            for key in keys {
+            // The other run lacks a new key until it has caught up.
+            let key_count = run.run.simulation().keys().len();
+            for key in keys.iter().filter(|key| key.index() < key_count) {
                 held.extend(held_values(run, *key));
                 recent.extend(recent_values(run, *key).into_iter().enumerate());
             }

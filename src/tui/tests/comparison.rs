@@ -228,3 +228,15 @@ fn the_result_names_what_a_change_makes_worse() {
     stage.wait_secs(40);
     stage.assert_shows(&["The change prevents 1 stale read, but leads to 1 failed request."]);
 }
+
+#[test]
+fn a_key_may_be_added_before_and_during_a_comparison() {
+    for keys in ["w|2rW1 key=x⏎e|⏎", "w|2re|⏎W1 key=x⏎"] {
+        let mut stage = Stage::launched("favorite-color");
+        stage.keys(keys);
+        stage.text(80, 24);
+        let snapshot = stage.snapshot();
+        assert!(snapshot.comparison.is_some(), "{keys}");
+        assert_eq!(snapshot.view.keys.len(), 2, "{keys}");
+    }
+}
