@@ -34,13 +34,13 @@ impl BackgroundPattern {
     /// other event.
     pub(super) fn of(event: &EventKind) -> Option<Self> {
         match event {
-            EventKind::Replication { node, news } => Self::of_replication(*node, news),
+            EventKind::Replication { node, event } => Self::of_replication(*node, event),
             _ => None,
         }
     }
 
-    fn of_replication(node: NodeId, news: &ReplicationEvent) -> Option<Self> {
-        Some(match news {
+    fn of_replication(node: NodeId, event: &ReplicationEvent) -> Option<Self> {
+        Some(match event {
             ReplicationEvent::AgreedDown { node: down, .. } => Self::AgreedDown {
                 monitor: node,
                 down: *down,

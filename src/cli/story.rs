@@ -155,7 +155,7 @@ impl Story {
                 ..
             }
             | EventKind::Replication {
-                news:
+                event:
                     ReplicationEvent::Sql(
                         SqlEvent::Received { write } | SqlEvent::CommitCancelled { write },
                     ),

@@ -263,9 +263,9 @@ impl Narrator<'_> {
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
             EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
-            CoordinatorActed { effort, .. } => {
+            CoordinatorActed { action, .. } => {
                 // The line of the read itself names the replica that answered.
-                if let CoordinatorAction::Relayed { .. } = effort {
+                if let CoordinatorAction::Relayed { .. } = action {
                     return None;
                 }
                 EventCategory::Effort
@@ -279,7 +279,7 @@ impl Narrator<'_> {
                 belief: Liveness::Down,
                 ..
             } => EventCategory::Stands(NodeStatus::Crashed),
-            Replication { news, .. } => match news {
+            Replication { event, .. } => match event {
                 ReplicationEvent::Resynced { .. }
                 | ReplicationEvent::RegionResynced { .. }
                 | ReplicationEvent::Saved { .. } => EventCategory::Stored,

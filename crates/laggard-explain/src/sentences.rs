@@ -48,7 +48,7 @@ pub(crate) use explanations::{OutlivedBy, outlived_text};
 pub use laggard_run::number_words::count_word;
 pub use laggard_sim::client_name;
 pub(crate) use laggard_sim::in_prose;
-pub(crate) use members::member_news_text;
+pub(crate) use members::membership_event_text;
 pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcome_parts::{OutcomeText, unknown_outcome_advice};

@@ -56,7 +56,7 @@ pub(crate) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
         ),
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),
-        FaultKind::Membership { node, news } => (news.name(), names.node(*node).to_owned()),
+        FaultKind::Membership { node, event } => (event.name(), names.node(*node).to_owned()),
         FaultKind::Turned(command) => {
             let kind = if matches!(**command, Command::Skew { .. }) {
                 "skew"

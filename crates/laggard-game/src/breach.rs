@@ -132,7 +132,7 @@ impl Breach<'_> {
         let (at, fault) = self.facts().rev().find_map(|fact| match fact.kind {
             EventKind::Replication {
                 node: standby,
-                news: ReplicationEvent::Sql(SqlEvent::Failed(fault)),
+                event: ReplicationEvent::Sql(SqlEvent::Failed(fault)),
             } if standby == node => Some((fact.position.time, fault)),
             _ => None,
         })?;
@@ -183,7 +183,7 @@ impl Breach<'_> {
         let (promoted, node) = self.facts().rev().find_map(|fact| match fact.kind {
             EventKind::Replication {
                 node,
-                news: ReplicationEvent::BecamePrimary { .. },
+                event: ReplicationEvent::BecamePrimary { .. },
             } => Some((fact.position, node)),
             _ => None,
         })?;

@@ -126,8 +126,8 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
             matches!(&other.kind, EventKind::Discarded { node: at, key: of, write: newer, .. }
                 if other.position == fact.position && (at, of) == (node, key) && newer > write)
         }),
-        EventKind::Replication { news, .. } => matches!(
-            news,
+        EventKind::Replication { event, .. } => matches!(
+            event,
             ReplicationEvent::Resynced {
                 how: Resync::Partial { .. },
                 ..

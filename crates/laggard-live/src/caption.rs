@@ -40,7 +40,7 @@ use laggard_explain::sentences::CopyState;
 use laggard_sim::{
     KeyId, NodeId, OperationId,
     action::{NodeFault, SessionGuarantee},
-    protocol::MemberNews,
+    protocol::MembershipEvent,
 };
 
 use crate::sentences::Headline;
@@ -160,7 +160,7 @@ pub enum CaptionKind {
     /// A replica failed or recovered.
     Fault(NodeId, NodeFault),
     /// A replica joins or leaves the cluster.
-    Membership(NodeId, MemberNews),
+    Membership(NodeId, MembershipEvent),
     /// The link between two replicas was picked, slowed, cut or restored.
     Link([NodeId; 2], LinkTopic),
     /// A command has changed a setting or a clock, or has not had its effect yet.

@@ -76,8 +76,8 @@ impl Forecast {
                 self.answers.push((*op, position.time));
             }
             EventKind::Answered { op, .. } => self.failures.push(*op),
-            EventKind::Replication { node, news } => {
-                let step = match news {
+            EventKind::Replication { node, event } => {
+                let step = match event {
                     ReplicationEvent::BecamePrimary { .. } => FailoverStep::BecomesPrimary,
                     ReplicationEvent::BecameReplica { .. } => FailoverStep::BecomesReplica,
                     ReplicationEvent::Resynced { .. } => FailoverStep::Resyncs,

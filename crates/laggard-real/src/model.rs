@@ -68,8 +68,8 @@ pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
         EventKind::ClientMessageDropped {
             partition: Some(_), ..
         } => record.cuts_off_client = true,
-        EventKind::Replication { node, news } if fact.position.step > 0 => {
-            if let Some(kind) = event_kind(news) {
+        EventKind::Replication { node, event } if fact.position.step > 0 => {
+            if let Some(kind) = event_kind(event) {
                 events.push((fact.position, *node, kind));
             }
         }
@@ -130,7 +130,7 @@ pub(crate) fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
     run(&Arc::new(scenario.clone()), scenario.seed, |_, fact| {
         if let EventKind::Replication {
             node,
-            news: ReplicationEvent::Sql(SqlEvent::Promoted { .. }),
+            event: ReplicationEvent::Sql(SqlEvent::Promoted { .. }),
         } = &fact.kind
         {
             promoted.push(*node);

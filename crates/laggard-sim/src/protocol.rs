@@ -34,7 +34,7 @@ mod in_order;
 mod inputs;
 pub mod leaderless;
 mod log_view;
-mod member_news;
+mod membership_event;
 mod message;
 mod message_info;
 mod output;
@@ -59,7 +59,7 @@ pub use leaderless::{is_met, minimal_quorum, needs_replica_coordinator};
 pub use log_view::{
     DiscardedBranch, Divergence, LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView,
 };
-pub use member_news::MemberNews;
+pub use membership_event::MembershipEvent;
 pub use message::{Heartbeat, ProtocolMessage};
 pub use message_info::{MessageHeader, MessageInfo, MessageKind};
 pub use output::{ReplicaOutput, Timer};

@@ -16,7 +16,7 @@ use laggard_sim::{
     EventKind, KeyId, NodeId, OperationId, OperationOutcome, SimDuration,
     action::NodeStatus,
     data::KeyState,
-    protocol::{MemberNews, ReplicaRole},
+    protocol::{MembershipEvent, ReplicaRole},
 };
 use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 use unicode_width::UnicodeWidthStr;
@@ -688,7 +688,7 @@ impl Judge<'_> {
             }
             CaptionKind::Membership(node, change) => {
                 let has_left = snapshot.run.simulation().topology().has_left(node);
-                has_left == matches!(change, MemberNews::Left | MemberNews::Detached)
+                has_left == matches!(change, MembershipEvent::Left | MembershipEvent::Detached)
             }
             CaptionKind::Link(ends, _) => self.is_true_of_link(ends),
             CaptionKind::Partitioned => self.is_true_of_sides(),

@@ -134,7 +134,7 @@ impl Story<'_> {
             .flatten()
         {
             let stand_in = self.first(.., |event| {
-                matches!(event, EventKind::CoordinatorActed { op, effort: CoordinatorAction::StoodIn { node, .. }, .. }
+                matches!(event, EventKind::CoordinatorActed { op, action: CoordinatorAction::StoodIn { node, .. }, .. }
                     if *op == operation.op && operation.answered.contains(node))
             });
             if self.show(Role::Essential, stand_in).is_some() {
@@ -176,10 +176,10 @@ impl Story<'_> {
             changes_copies(event, key) && node_of(event) == Some(node)
         });
         let any = || self.in_step(gap.position, |event| changes_copies(event, key));
-        let news = self.in_step(gap.position, |event| {
+        let membership = self.in_step(gap.position, |event| {
             matches!(event, EventKind::Membership { .. })
         });
-        self.show(Role::Essential, news.or(own).or_else(any));
+        self.show(Role::Essential, membership.or(own).or_else(any));
         match gap.kind {
             GapKind::RolledBack => return None,
             GapKind::DiskLost | GapKind::MemoryLost if simulation.is_primary(node) => {
@@ -319,15 +319,15 @@ impl Story<'_> {
             }
             _ => node_of(event) == Some(node) && removes(event, write.version),
         });
-        let news = latest.as_ref().map(|fact| &fact.kind);
+        let last_event = latest.as_ref().map(|fact| &fact.kind);
         let pause = self.last(
             ..=at,
             |event| matches!(event, EventKind::JobWaits { between, .. } if between.contains(&node)),
         );
         let pause = pause.filter(|fact| matches!(fact.kind, EventKind::JobWaits { wait, .. } if fact.position.time + wait > write.accepted.time));
         let is_interrupted = self.show(Role::Context, pause).is_some();
-        let is_hinted = matches!(news, Some(EventKind::HintStored { .. }));
-        if matches!(news, Some(EventKind::HintExpired { .. })) {
+        let is_hinted = matches!(last_event, Some(EventKind::HintStored { .. }));
+        if matches!(last_event, Some(EventKind::HintExpired { .. })) {
             self.suggest(CauseKind::HintExpired);
         } else if !is_hinted && let Some(window) = self.outlasted_hint_window(absence) {
             self.show_with(
@@ -366,14 +366,14 @@ impl Story<'_> {
         let window = self.observe(write.accepted, |then| {
             Some(then.settings().protocol.hints()?.window)
         })?;
-        let news = self.last(..write.accepted, |event| match event {
+        let last_change = self.last(..write.accepted, |event| match event {
             EventKind::LivenessChanged { by, about, .. } => {
                 Some(*by) == write.coordinator && *about == node
             }
             _ => matches!(event, EventKind::NodeFault { node: same, .. } if *same == node),
         })?;
         let is_away = matches!(
-            news.kind,
+            last_change.kind,
             EventKind::LivenessChanged {
                 belief: Liveness::Down,
                 ..
@@ -381,7 +381,7 @@ impl Story<'_> {
         ) || !self.observe(write.accepted, |then| {
             Some(then.can_reach(write.coordinator?, node))
         })?;
-        (is_away && news.position.time + window < write.accepted.time).then_some(window)
+        (is_away && last_change.position.time + window < write.accepted.time).then_some(window)
     }
 }
 
@@ -390,7 +390,7 @@ fn stoppage(event: &EventKind) -> Option<CauseKind> {
     if matches!(
         event,
         EventKind::Replication {
-            news: ReplicationEvent::TooStale { .. },
+            event: ReplicationEvent::TooStale { .. },
             ..
         }
     ) {
@@ -412,7 +412,7 @@ fn resumes_replication(event: &EventKind) -> bool {
         event,
         EventKind::Stored { .. }
             | EventKind::Replication {
-                news: ReplicationEvent::Resynced { .. },
+                event: ReplicationEvent::Resynced { .. },
                 ..
             }
     ) || matches!(

@@ -149,7 +149,7 @@ impl Story<'_> {
             matches!(
                 event,
                 EventKind::Replication {
-                    news: ReplicationEvent::NoCandidate { .. }
+                    event: ReplicationEvent::NoCandidate { .. }
                         | ReplicationEvent::BecameReplica { of: None, .. },
                     ..
                 }

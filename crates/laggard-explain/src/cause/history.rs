@@ -94,7 +94,7 @@ impl WriteHistory {
                 }
                 (
                     EventKind::Replication {
-                        news: ReplicationEvent::Expired { key },
+                        event: ReplicationEvent::Expired { key },
                         ..
                     },
                     Some(node),

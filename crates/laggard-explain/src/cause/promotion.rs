@@ -46,7 +46,7 @@ pub(super) fn is_promotion(event: &EventKind) -> bool {
     matches!(
         event,
         EventKind::Replication {
-            news: ReplicationEvent::BecamePrimary { .. }
+            event: ReplicationEvent::BecamePrimary { .. }
                 | ReplicationEvent::Sql(SqlEvent::Promoted { .. }),
             ..
         }

@@ -265,7 +265,7 @@ impl<'a> Story<'a> {
             let EventKind::Accepted { version, .. } = &event.fact.kind else {
                 return true;
             };
-            let later = all.iter().filter(|other| other.fact.position >= event.fact.position && *other != event && !matches!(other.fact.kind, EventKind::CoordinatorActed { effort: CoordinatorAction::StoodIn { .. }, .. }));
+            let later = all.iter().filter(|other| other.fact.position >= event.fact.position && *other != event && !matches!(other.fact.kind, EventKind::CoordinatorActed { action: CoordinatorAction::StoodIn { .. }, .. }));
             let next = later.min_by_key(|other| other.fact.position).map(|other| &other.fact.kind);
             let is_repeated = matches!(next, Some(EventKind::Answered { outcome: OperationOutcome::Written(write), .. }) if *write == version.id);
             !is_repeated || !event.observations.is_empty() || event.role == Role::Trouble
@@ -302,7 +302,7 @@ fn reports(event: &EventKind, command: &Command) -> bool {
         (
             Command::Admin(..),
             EventKind::Replication {
-                news: ReplicationEvent::Sql(SqlEvent::Ordered(_)),
+                event: ReplicationEvent::Sql(SqlEvent::Ordered(_)),
                 ..
             },
         )

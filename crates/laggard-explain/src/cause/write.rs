@@ -42,7 +42,7 @@ impl Story<'_> {
             only_copy = self.observe_only_copy(answer.position, write);
         }
         let recognition = self.last(.., |event| {
-            matches!(event, EventKind::CoordinatorActed { op, effort: CoordinatorAction::Recognised { .. }, .. } if *op == operation.op)
+            matches!(event, EventKind::CoordinatorActed { op, action: CoordinatorAction::Recognised { .. }, .. } if *op == operation.op)
         });
         if only_copy.is_some() && self.show(Role::Essential, recognition).is_some() {
             self.cite(rule::IDLE_RETRY);
@@ -205,7 +205,7 @@ impl Story<'_> {
 pub(super) fn sql_event(event: &EventKind) -> Option<SqlEvent> {
     match event {
         EventKind::Replication {
-            news: ReplicationEvent::Sql(event),
+            event: ReplicationEvent::Sql(event),
             ..
         } => Some(*event),
         _ => None,

@@ -9,7 +9,7 @@ use super::{
     cache::message_noun, network::fault_predicate, replicas::node_fault_predicate, words::FactWords,
 };
 use crate::sentences::{
-    config_phrase, guarantee_text, member_news_text, short_duration, sql_event_text,
+    config_phrase, guarantee_text, membership_event_text, short_duration, sql_event_text,
 };
 
 impl FactWords<'_> {
@@ -162,8 +162,8 @@ impl FactWords<'_> {
             }
 
             EventKind::CoordinatorActed {
-                node, key, effort, ..
-            } => self.replica_did(node, self.coordination(node, key, effort)),
+                node, key, action, ..
+            } => self.replica_did(node, self.coordination(node, key, action)),
             EventKind::Stored {
                 node, write, over, ..
             } => {
@@ -268,9 +268,9 @@ impl FactWords<'_> {
             EventKind::NodeFault { node, fault, count } => {
                 self.replica_did(node, node_fault_predicate(fault, count))
             }
-            EventKind::Replication { node, news } => self.replication(node, news),
-            EventKind::Membership { node, news } => {
-                member_news_text(self.names.node(node), news).into()
+            EventKind::Replication { node, event } => self.replication(node, event),
+            EventKind::Membership { node, event } => {
+                membership_event_text(self.names.node(node), event).into()
             }
             EventKind::ProgramPrinted { node, ref text } => {
                 let lines: Vec<&str> = text.lines().collect();

@@ -1,75 +1,89 @@
 //! Describes replicas that join and leave.
 
-use laggard_sim::{in_prose, protocol::MemberNews};
+use laggard_sim::{in_prose, protocol::MembershipEvent};
 
-/// Returns the sentence for `news` about the replica called `node`.
-pub(crate) fn member_news_text(node: &str, news: MemberNews) -> String {
+/// Returns the sentence for `event` about the replica called `node`.
+pub(crate) fn membership_event_text(node: &str, event: MembershipEvent) -> String {
     let name = in_prose(node);
-    match news {
-        MemberNews::BeganJoining => format!("Replica {node} began to join the cluster"),
-        MemberNews::BeganRejoining => {
+    match event {
+        MembershipEvent::BeganJoining => format!("Replica {node} began to join the cluster"),
+        MembershipEvent::BeganRejoining => {
             format!("Replica {node} began to rejoin the cluster with data of its own")
         }
-        MemberNews::JoinedEmpty => {
+        MembershipEvent::JoinedEmpty => {
             format!("Replica {node} skipped its bootstrap and joined the cluster empty")
         }
-        MemberNews::BeganReplacing => format!("An empty machine began to replace {name}"),
-        MemberNews::BeganLeaving => format!("Replica {node} began to leave the cluster"),
-        MemberNews::BeganRemoval => format!("An operator began to remove {name} while it was down"),
-        MemberNews::CopyBegan => format!("The cluster began to copy the keys of {name}"),
-        MemberNews::Joined => format!("Replica {node} became a full member of the cluster"),
-        MemberNews::Replaced => format!("The replacement of {name} finished copying its keys"),
-        MemberNews::HandedOver => format!("Replica {node} handed its keys over to other replicas"),
-        MemberNews::Left => format!("Replica {node} left the cluster and gave up its data"),
-        MemberNews::Detached => format!("Replica {node} left the cluster but kept its data"),
-        MemberNews::ReplacementFailed => {
+        MembershipEvent::BeganReplacing => format!("An empty machine began to replace {name}"),
+        MembershipEvent::BeganLeaving => format!("Replica {node} began to leave the cluster"),
+        MembershipEvent::BeganRemoval => {
+            format!("An operator began to remove {name} while it was down")
+        }
+        MembershipEvent::CopyBegan => format!("The cluster began to copy the keys of {name}"),
+        MembershipEvent::Joined => format!("Replica {node} became a full member of the cluster"),
+        MembershipEvent::Replaced => format!("The replacement of {name} finished copying its keys"),
+        MembershipEvent::HandedOver => {
+            format!("Replica {node} handed its keys over to other replicas")
+        }
+        MembershipEvent::Left => format!("Replica {node} left the cluster and gave up its data"),
+        MembershipEvent::Detached => format!("Replica {node} left the cluster but kept its data"),
+        MembershipEvent::ReplacementFailed => {
             format!("The replacement of {name} went down before it had its copy")
         }
-        MemberNews::CleanedUp => {
+        MembershipEvent::CleanedUp => {
             format!("Replica {node} cleaned up any keys that it no longer replicated")
         }
     }
 }
 
-/// Returns the first line of the caption for `news` about the replica called `node`.
-pub fn member_headline(node: &str, news: MemberNews) -> String {
-    match news {
-        MemberNews::BeganJoining => format!("{node} is joining the cluster."),
-        MemberNews::BeganRejoining => format!("{node} is joining the cluster again."),
-        MemberNews::JoinedEmpty => format!("{node} has joined without copying any data."),
-        MemberNews::BeganReplacing => format!("An empty machine takes the place of {node}."),
-        MemberNews::BeganLeaving => format!("{node} is leaving the cluster."),
-        MemberNews::BeganRemoval => format!("{node} is down, and is being removed."),
-        MemberNews::CopyBegan => format!("The keys of {node} are being copied."),
-        MemberNews::Joined => format!("{node} has joined the cluster."),
-        MemberNews::Replaced => format!("{node} has been replaced."),
-        MemberNews::HandedOver => format!("{node} owns no keys any more."),
-        MemberNews::Left | MemberNews::Detached => format!("{node} has left the cluster."),
-        MemberNews::ReplacementFailed => format!("The replacement of {node} has failed."),
-        MemberNews::CleanedUp => format!("{node} has run a cleanup."),
+/// Returns the first line of the caption for `event` about the replica called `node`.
+pub fn member_headline(node: &str, event: MembershipEvent) -> String {
+    match event {
+        MembershipEvent::BeganJoining => format!("{node} is joining the cluster."),
+        MembershipEvent::BeganRejoining => format!("{node} is joining the cluster again."),
+        MembershipEvent::JoinedEmpty => format!("{node} has joined without copying any data."),
+        MembershipEvent::BeganReplacing => format!("An empty machine takes the place of {node}."),
+        MembershipEvent::BeganLeaving => format!("{node} is leaving the cluster."),
+        MembershipEvent::BeganRemoval => format!("{node} is down, and is being removed."),
+        MembershipEvent::CopyBegan => format!("The keys of {node} are being copied."),
+        MembershipEvent::Joined => format!("{node} has joined the cluster."),
+        MembershipEvent::Replaced => format!("{node} has been replaced."),
+        MembershipEvent::HandedOver => format!("{node} owns no keys any more."),
+        MembershipEvent::Left | MembershipEvent::Detached => {
+            format!("{node} has left the cluster.")
+        }
+        MembershipEvent::ReplacementFailed => format!("The replacement of {node} has failed."),
+        MembershipEvent::CleanedUp => format!("{node} has run a cleanup."),
     }
 }
 
 /// Returns the second line of that caption.
-pub fn member_consequence(news: MemberNews, has_ring: bool) -> &'static str {
-    match news {
-        MemberNews::BeganJoining if has_ring => {
+pub fn member_consequence(event: MembershipEvent, has_ring: bool) -> &'static str {
+    match event {
+        MembershipEvent::BeganJoining if has_ring => {
             "It gets the writes of its future keys at once, and no reads yet."
         }
-        MemberNews::BeganJoining => "It starts empty, and must copy all data.",
-        MemberNews::BeganRejoining => "It keeps its own data until a full copy replaces it.",
-        MemberNews::JoinedEmpty => "It owns its keys at once, and answers reads of them.",
-        MemberNews::BeganReplacing => "It copies its keys from the survivors before it serves.",
-        MemberNews::BeganLeaving => "It goes on serving until others have taken over its keys.",
-        MemberNews::BeganRemoval => "Its keys can be copied only from the survivors.",
-        MemberNews::CopyBegan => "Each key comes from one replica, with whatever that one holds.",
-        MemberNews::Joined if has_ring => "It answers reads of its keys from now on.",
-        MemberNews::Joined => "It has its copy, and receives new writes as the others do.",
-        MemberNews::Replaced => "It serves again, with what it could copy.",
-        MemberNews::HandedOver => "It shuts down once the requests in flight have ended.",
-        MemberNews::Left => "Its data is gone with it.",
-        MemberNews::Detached => "It keeps its data and accepts writes, which reach nobody else.",
-        MemberNews::ReplacementFailed => "It went down before it had its copy.",
-        MemberNews::CleanedUp => "It keeps only the keys that it replicates.",
+        MembershipEvent::BeganJoining => "It starts empty, and must copy all data.",
+        MembershipEvent::BeganRejoining => "It keeps its own data until a full copy replaces it.",
+        MembershipEvent::JoinedEmpty => "It owns its keys at once, and answers reads of them.",
+        MembershipEvent::BeganReplacing => {
+            "It copies its keys from the survivors before it serves."
+        }
+        MembershipEvent::BeganLeaving => {
+            "It goes on serving until others have taken over its keys."
+        }
+        MembershipEvent::BeganRemoval => "Its keys can be copied only from the survivors.",
+        MembershipEvent::CopyBegan => {
+            "Each key comes from one replica, with whatever that one holds."
+        }
+        MembershipEvent::Joined if has_ring => "It answers reads of its keys from now on.",
+        MembershipEvent::Joined => "It has its copy, and receives new writes as the others do.",
+        MembershipEvent::Replaced => "It serves again, with what it could copy.",
+        MembershipEvent::HandedOver => "It shuts down once the requests in flight have ended.",
+        MembershipEvent::Left => "Its data is gone with it.",
+        MembershipEvent::Detached => {
+            "It keeps its data and accepts writes, which reach nobody else."
+        }
+        MembershipEvent::ReplacementFailed => "It went down before it had its copy.",
+        MembershipEvent::CleanedUp => "It keeps only the keys that it replicates.",
     }
 }

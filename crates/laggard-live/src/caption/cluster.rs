@@ -107,7 +107,10 @@ impl Snapshot {
             FaultKind::Node { node, fault, .. } => self.node_fault_caption(*node, *fault),
             FaultKind::Partition { shape, .. } => self.partition_caption(shape),
             FaultKind::Healed { .. } => self.heal_caption(fault),
-            FaultKind::Membership { node, news: change } => Caption::new(
+            FaultKind::Membership {
+                node,
+                event: change,
+            } => Caption::new(
                 CaptionKind::Membership(*node, *change),
                 member_headline(&self.short_replica_name(*node), *change),
                 member_consequence(*change, self.view.settings.protocol.has_no_leader()),

@@ -81,7 +81,7 @@ pub(crate) fn recent_cures(run: &Timeline) -> BTreeMap<OperationId, Cure> {
             }
             | EventKind::CoordinatorActed {
                 op,
-                effort: CoordinatorAction::Repaired { to, .. },
+                action: CoordinatorAction::Repaired { to, .. },
                 ..
             } if changed == Some((position, to)) => (op, to, CureKind::Repaired),
             EventKind::Redirected {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::{
-    CoordinatorAction, Liveness, MemberNews, MessageKind, OperationOutcome,
+    CoordinatorAction, Liveness, MembershipEvent, MessageKind, OperationOutcome,
     primary::{DiscardReason, ReplicationEvent},
     program::ProgramFailure,
 };
@@ -64,7 +64,7 @@ pub enum EventKind {
         /// The key.
         key: KeyId,
         /// The work that it did.
-        effort: CoordinatorAction,
+        action: CoordinatorAction,
     },
     /// A message was sent.
     Sent {
@@ -268,7 +268,7 @@ pub enum EventKind {
         /// The replica.
         node: NodeId,
         /// What happened.
-        news: ReplicationEvent,
+        event: ReplicationEvent,
     },
     /// An operation ended for its client.
     Answered {
@@ -378,7 +378,7 @@ pub enum EventKind {
         /// The replica.
         node: NodeId,
         /// What happened.
-        news: MemberNews,
+        event: MembershipEvent,
     },
     /// A replica's program has printed something.
     ProgramPrinted {

@@ -61,12 +61,12 @@ impl ReplicaContext<'_, '_> {
         self.out.push(ReplicaOutput::Report(event));
     }
 
-    pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
+    pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, action: CoordinatorAction) {
         self.report(EventKind::CoordinatorActed {
             op: op.operation(),
             node: self.me,
             key,
-            effort,
+            action,
         });
     }
 

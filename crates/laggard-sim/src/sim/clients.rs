@@ -405,7 +405,7 @@ impl Simulation {
                 op,
                 node,
                 key,
-                effort: CoordinatorAction::Relayed { from: source },
+                action: CoordinatorAction::Relayed { from: source },
             });
         }
         self.finish_attempt(op, answer);

@@ -28,7 +28,7 @@ use crate::{
     action::{Command, MemberChange, Membership, NewReplica, NodeFault, NodeStatus, Protocol},
     base::{NodeId, ZoneId},
     protocol::{
-        AdminCommand, DropReason, EventKind, Liveness, MemberNews, Members, MessageKind,
+        AdminCommand, DropReason, EventKind, Liveness, Members, MembershipEvent, MessageKind,
         Reconfiguration, ReplicaEvent, primary::ReplicaSetMember, sql::SqlServer,
     },
     scenario::DatabaseSystem,
@@ -164,8 +164,8 @@ impl Simulation {
         self.members_mut().states[node.index()] = state;
     }
 
-    fn announce(&mut self, node: NodeId, news: MemberNews) {
-        self.record(EventKind::Membership { node, news });
+    fn announce(&mut self, node: NodeId, event: MembershipEvent) {
+        self.record(EventKind::Membership { node, event });
     }
 
     pub(super) fn change_members(&mut self, change: &MemberChange) {
@@ -177,7 +177,7 @@ impl Simulation {
             MemberChange::Cleanup(only) => {
                 for node in self.node_ids() {
                     if only.is_none_or(|only| only == node) && self.is_up(node) {
-                        self.announce(node, MemberNews::CleanedUp);
+                        self.announce(node, MembershipEvent::CleanedUp);
                         self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Cleanup));
                     }
                 }
@@ -211,11 +211,11 @@ impl Simulation {
             self.switch_rings();
         }
         if replica.bootstrap {
-            self.announce(node, MemberNews::BeganJoining);
+            self.announce(node, MembershipEvent::BeganJoining);
             self.begin_transfer(node, TransferKind::Join);
         } else {
             self.set_membership(node, Membership::Member);
-            self.announce(node, MemberNews::JoinedEmpty);
+            self.announce(node, MembershipEvent::JoinedEmpty);
         }
         self.run_replica(node, 0, ReplicaEvent::Join { primary });
         self.start_gossip();
@@ -230,7 +230,7 @@ impl Simulation {
         }
         self.reconfigure(None, primary);
         self.switch_rings();
-        self.announce(node, MemberNews::BeganRejoining);
+        self.announce(node, MembershipEvent::BeganRejoining);
         self.begin_transfer(node, TransferKind::Join);
         self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Attach(primary)));
     }
@@ -276,10 +276,10 @@ impl Simulation {
 
         self.set_membership(node, Membership::Leaving);
         if self.status(node) == NodeStatus::Crashed {
-            self.announce(node, MemberNews::BeganRemoval);
+            self.announce(node, MembershipEvent::BeganRemoval);
             self.begin_transfer(node, TransferKind::Removal);
         } else {
-            self.announce(node, MemberNews::BeganLeaving);
+            self.announce(node, MembershipEvent::BeganLeaving);
             self.begin_transfer(node, TransferKind::Decommission);
         }
     }
@@ -303,10 +303,10 @@ impl Simulation {
         self.reconfigure(Some(node), primary);
 
         if keeps_running {
-            self.announce(node, MemberNews::Detached);
+            self.announce(node, MembershipEvent::Detached);
             self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Detach));
         } else {
-            self.announce(node, MemberNews::Left);
+            self.announce(node, MembershipEvent::Left);
             self.update_jobs();
         }
     }
@@ -341,7 +341,7 @@ impl Simulation {
         // The process sends no heartbeats until it has its copy, so the others believe it down.
         self.nodes[node.index()].status = NodeStatus::Up;
         self.set_membership(node, Membership::Joining);
-        self.announce(node, MemberNews::BeganReplacing);
+        self.announce(node, MembershipEvent::BeganReplacing);
         self.begin_transfer(node, TransferKind::Replacement);
     }
 
@@ -432,7 +432,7 @@ impl Simulation {
             }
             self.transfer = None;
             self.set_membership(node, Membership::Member);
-            self.announce(node, MemberNews::Joined);
+            self.announce(node, MembershipEvent::Joined);
         }
     }
 }

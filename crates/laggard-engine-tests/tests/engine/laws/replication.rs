@@ -87,8 +87,13 @@ struct AcknowledgedWrite {
 }
 
 impl LogObserver {
-    fn note_failover(&mut self, node: NodeId, news: &ReplicationEvent, mistakes: &mut Vec<String>) {
-        match *news {
+    fn note_failover(
+        &mut self,
+        node: NodeId,
+        event: &ReplicationEvent,
+        mistakes: &mut Vec<String>,
+    ) {
+        match *event {
             ReplicationEvent::BecamePrimary {
                 term,
                 how: PromotionCause::FailedOver,
@@ -154,7 +159,9 @@ impl Observer for LogObserver {
                 } => {
                     self.offsets.retain(|(known, _), _| known != node);
                 }
-                EventKind::Replication { node, news } => self.note_failover(*node, news, mistakes),
+                EventKind::Replication { node, event } => {
+                    self.note_failover(*node, event, mistakes)
+                }
                 _ => {}
             }
         }

@@ -28,10 +28,10 @@ fn monitors_suspect_agree_and_vote_before_they_promote() {
     let timeline = play_case(CASE).timeline;
     let mut stages = Vec::new();
     for fact in timeline.fact_log().facts() {
-        let EventKind::Replication { news, .. } = fact.kind else {
+        let EventKind::Replication { event, .. } = fact.kind else {
             continue;
         };
-        let stage = match news {
+        let stage = match event {
             ReplicationEvent::Suspected { .. } => "suspected",
             ReplicationEvent::AgreedDown { agreeing: 2, .. } => "agreed",
             ReplicationEvent::Authorised { votes: 2, .. } => "voted",

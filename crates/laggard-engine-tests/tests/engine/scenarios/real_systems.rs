@@ -22,7 +22,7 @@ fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
     let of = |kind: &EventKind| match kind {
         EventKind::Replication {
             node: at,
-            news: ReplicationEvent::Resynced { how, .. },
+            event: ReplicationEvent::Resynced { how, .. },
         } if *at == node => Some(*how),
         _ => None,
     };
@@ -59,7 +59,7 @@ fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
                 kind,
                 EventKind::Replication {
                     node: NodeId(1),
-                    news: ReplicationEvent::BecamePrimary { .. }
+                    event: ReplicationEvent::BecamePrimary { .. }
                 }
             )
         };

@@ -31,7 +31,9 @@ fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
 fn count_events(report: &RunReport, is_meant: impl Fn(&ReplicationEvent) -> bool) -> usize {
     let facts = report.timeline.fact_log().facts();
     facts
-        .filter(|fact| matches!(&fact.kind, EventKind::Replication { news, .. } if is_meant(news)))
+        .filter(
+            |fact| matches!(&fact.kind, EventKind::Replication { event, .. } if is_meant(event)),
+        )
         .count()
 }
 

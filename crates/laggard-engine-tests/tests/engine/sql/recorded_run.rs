@@ -70,7 +70,7 @@ impl RecordedRun {
                 }
                 EventKind::Replication {
                     node,
-                    news: ReplicationEvent::Sql(event),
+                    event: ReplicationEvent::Sql(event),
                 } => {
                     self.events.push(ServerEvent {
                         at,

@@ -52,7 +52,7 @@ fn write_events() -> Vec<EventKind> {
             op: OP,
             node: AMS,
             key: X,
-            effort: CoordinatorAction::Forwarded { to: NYC },
+            action: CoordinatorAction::Forwarded { to: NYC },
         },
         discarded(DiscardReason::Resynced),
         discarded(DiscardReason::RolledBack),
@@ -102,10 +102,7 @@ fn replication_events() -> Vec<EventKind> {
         region(Resync::Partial { missed: 0 }),
         ReplicationEvent::NoCandidate { term: 3 },
     ];
-    Vec::from(events.map(|event| EventKind::Replication {
-        node: LON,
-        news: event,
-    }))
+    Vec::from(events.map(|event| EventKind::Replication { node: LON, event }))
 }
 
 pub(super) fn change_lines() -> Vec<String> {

@@ -164,7 +164,7 @@ impl KeyHistory {
             || record.loss == LossStatus::Reported
             || self.has_expired(version, simulation);
         let deletes_again = version.value.is_tombstone() && update.value.is_tombstone();
-        // Under an unknown rule, only a replica's deed shows that the update wins.
+        // Under an unknown rule, only what a replica does shows that the update wins.
         let is_undecided = self.conflicts.is_opaque() && record.dropped_for.is_none();
         !is_gone && !deletes_again && !is_undecided && !self.conflicts.prefers(version, update)
     }

@@ -3,7 +3,7 @@
 use laggard_sim::{
     NodeId, RunPosition, Simulation,
     data::KeyState,
-    protocol::{MemberNews, Placement},
+    protocol::{MembershipEvent, Placement},
 };
 
 use super::state::Ledger;
@@ -14,27 +14,27 @@ impl Ledger {
     pub(super) fn on_membership(
         &mut self,
         node: NodeId,
-        news: MemberNews,
+        event: MembershipEvent,
         position: RunPosition,
         simulation: &Simulation,
     ) {
-        match news {
-            MemberNews::BeganJoining | MemberNews::BeganRejoining => {
+        match event {
+            MembershipEvent::BeganJoining | MembershipEvent::BeganRejoining => {
                 self.add_replicas(simulation);
                 self.on_owners_changed(GapKind::Joined, position, simulation);
                 self.expect_pending_owners(simulation);
             }
-            MemberNews::JoinedEmpty => {
+            MembershipEvent::JoinedEmpty => {
                 self.add_replicas(simulation);
                 self.on_owners_changed(GapKind::JoinedEmpty, position, simulation);
             }
-            MemberNews::BeganLeaving | MemberNews::BeganRemoval => {
+            MembershipEvent::BeganLeaving | MembershipEvent::BeganRemoval => {
                 self.expect_pending_owners(simulation);
             }
-            MemberNews::Joined | MemberNews::HandedOver | MemberNews::Detached => {
+            MembershipEvent::Joined | MembershipEvent::HandedOver | MembershipEvent::Detached => {
                 self.on_owners_changed(GapKind::TookOver, position, simulation);
             }
-            MemberNews::Left => {
+            MembershipEvent::Left => {
                 self.on_owners_changed(GapKind::TookOver, position, simulation);
                 let kind = DiscardKind::Left;
                 for history in &mut self.keys {
@@ -50,7 +50,7 @@ impl Ledger {
                     history.note_dropped_data(node, LossReason::StorageLost);
                 }
             }
-            MemberNews::Replaced => {
+            MembershipEvent::Replaced => {
                 for history in self
                     .keys
                     .iter_mut()
@@ -59,10 +59,10 @@ impl Ledger {
                     history.record_gap(node, position, GapKind::Replaced);
                 }
             }
-            MemberNews::BeganReplacing
-            | MemberNews::CopyBegan
-            | MemberNews::ReplacementFailed
-            | MemberNews::CleanedUp => {}
+            MembershipEvent::BeganReplacing
+            | MembershipEvent::CopyBegan
+            | MembershipEvent::ReplacementFailed
+            | MembershipEvent::CleanedUp => {}
         }
     }
 

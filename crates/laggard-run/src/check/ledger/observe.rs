@@ -257,7 +257,7 @@ impl Ledger {
             }
             EventKind::CoordinatorActed {
                 op,
-                effort: CoordinatorAction::Relayed { from },
+                action: CoordinatorAction::Relayed { from },
                 ..
             } => {
                 if let Some(open) = self.open.get_mut(op) {
@@ -284,8 +284,10 @@ impl Ledger {
                 }
             }
             EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
-            EventKind::Membership { node, news } => self.on_membership(node, news, at, simulation),
-            EventKind::Replication { node, news: event } if TurningPoint::is_made_by(event) => {
+            EventKind::Membership { node, event } => {
+                self.on_membership(node, event, at, simulation)
+            }
+            EventKind::Replication { node, event } if TurningPoint::is_made_by(event) => {
                 self.turning_points.push(TurningPoint {
                     position: at,
                     node,

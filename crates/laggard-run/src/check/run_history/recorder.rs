@@ -121,7 +121,7 @@ impl Recorder {
             EventKind::AttemptFailed { .. }
             | EventKind::WriteRepeated { .. }
             | EventKind::CoordinatorActed {
-                effort: CoordinatorAction::Recognised { .. },
+                action: CoordinatorAction::Recognised { .. },
                 ..
             } => self.observe_attempt(fact),
             _ => self.observe_rare(fact, simulation),
@@ -192,7 +192,7 @@ impl Recorder {
             EventKind::CoordinatorActed {
                 op,
                 node,
-                effort: CoordinatorAction::StoodIn { node: stand_in, .. },
+                action: CoordinatorAction::StoodIn { node: stand_in, .. },
                 ..
             } if node == stand_in => {
                 if let Some(operation) = self.find(*op) {
@@ -231,8 +231,8 @@ impl Recorder {
                     },
                 );
             }
-            &EventKind::Membership { node, news } => {
-                self.record_fault(at, FaultKind::Membership { node, news });
+            &EventKind::Membership { node, event } => {
+                self.record_fault(at, FaultKind::Membership { node, event });
             }
             EventKind::NodeFault { node, fault, count } => {
                 self.record_fault(

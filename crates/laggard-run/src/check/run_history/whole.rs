@@ -12,7 +12,7 @@ use laggard_sim::{
     },
     data::{KeyState, Version},
     net::PartitionShape,
-    protocol::MemberNews,
+    protocol::MembershipEvent,
 };
 
 use super::{Attempts, nodes::Nodes};
@@ -124,7 +124,7 @@ pub enum FaultKind {
         /// The replica.
         node: NodeId,
         /// What happened.
-        news: MemberNews,
+        event: MembershipEvent,
     },
     /// A replica failed or recovered.
     Node {

@@ -57,7 +57,7 @@ impl MemberContext<'_, '_, '_> {
     pub(super) fn emit(&mut self, event: ReplicationEvent) {
         self.replica.report(EventKind::Replication {
             node: self.replica.me,
-            news: event,
+            event,
         });
     }
 

@@ -73,8 +73,8 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
 
     pub(super) fn emit(&mut self, event: SqlEvent) {
         let node = self.me;
-        let news = ReplicationEvent::Sql(event);
-        self.report(EventKind::Replication { node, news });
+        let event = ReplicationEvent::Sql(event);
+        self.report(EventKind::Replication { node, event });
     }
 
     /// Draws the duration of a task that begins now.

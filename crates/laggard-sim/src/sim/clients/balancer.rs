@@ -272,7 +272,7 @@ impl Simulation {
                 };
                 self.record(EventKind::Replication {
                     node,
-                    news: ReplicationEvent::Sql(event),
+                    event: ReplicationEvent::Sql(event),
                 });
             }
         }

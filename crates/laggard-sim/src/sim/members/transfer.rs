@@ -14,7 +14,7 @@ use super::transfer_state::{KeyMove, Stage, Transfer, TransferKind};
 use crate::{
     action::{Membership, NodeFault, NodeStatus},
     base::{KeyId, NodeId, SimDuration},
-    protocol::{MemberNews, MessageKind, ProtocolMessage, leaderless::LeaderlessMessage},
+    protocol::{MembershipEvent, MessageKind, ProtocolMessage, leaderless::LeaderlessMessage},
     sim::{NetworkMessage, Simulation, simulation::ScheduledEvent},
 };
 
@@ -140,7 +140,7 @@ impl Simulation {
             Stage::Waiting => {
                 transfer.stage = Stage::Copying;
                 if !transfer.moves.is_empty() {
-                    self.announce(node, MemberNews::CopyBegan);
+                    self.announce(node, MembershipEvent::CopyBegan);
                 }
             }
             Stage::Copying => {}
@@ -237,18 +237,18 @@ impl Simulation {
             TransferKind::Join => {
                 self.switch_rings();
                 self.set_membership(node, Membership::Member);
-                self.announce(node, MemberNews::Joined);
+                self.announce(node, MembershipEvent::Joined);
             }
             TransferKind::Replacement => {
                 self.set_membership(node, Membership::Member);
-                self.announce(node, MemberNews::Replaced);
+                self.announce(node, MembershipEvent::Replaced);
                 self.apply_node_fault(NodeFault::Restart, node);
                 self.update_jobs();
             }
             TransferKind::Removal => self.finish_leaving(node),
             TransferKind::Decommission => {
                 self.switch_rings();
-                self.announce(node, MemberNews::HandedOver);
+                self.announce(node, MembershipEvent::HandedOver);
                 transfer.stage = Stage::Lingering;
                 self.wake_transfer(&mut transfer, self.transfer_delay());
                 self.transfer = Some(transfer);
@@ -269,7 +269,7 @@ impl Simulation {
         let is_down = |node| self.status(node) == NodeStatus::Crashed;
         if transfer.kind == TransferKind::Replacement && is_down(node) {
             self.set_membership(node, Membership::Member);
-            self.announce(node, MemberNews::ReplacementFailed);
+            self.announce(node, MembershipEvent::ReplacementFailed);
             return self.apply_node_fault(NodeFault::Destroy, node);
         }
 

@@ -11,7 +11,7 @@ use laggard_sim::{
     Simulation, WriteId,
     action::{KeyOperation, NodeFault, SessionGuarantee},
     data::{ConflictResolution, KeyState, Version},
-    protocol::{MemberNews, primary::DiscardReason},
+    protocol::{MembershipEvent, primary::DiscardReason},
 };
 
 #[derive(Debug)]
@@ -337,7 +337,7 @@ impl Oracle {
                 }
                 | EventKind::Membership {
                     node,
-                    news: MemberNews::Left,
+                    event: MembershipEvent::Left,
                 } => {
                     for write in &mut self.writes {
                         write.reflected.retain(|reflecting| reflecting != node);

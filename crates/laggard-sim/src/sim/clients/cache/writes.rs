@@ -105,7 +105,7 @@ impl Simulation {
                 Some((key, write))
             }
             EventKind::Replication {
-                news: ReplicationEvent::Expired { key },
+                event: ReplicationEvent::Expired { key },
                 ..
             } => self.held(node, key).newest().map(|write| (key, write)),
             _ => None,

@@ -5,7 +5,7 @@ use strum::IntoStaticStr;
 /// What has happened to a replica that joins or leaves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
-pub enum MemberNews {
+pub enum MembershipEvent {
     /// The replica was added, and will copy the data before it is a full member.
     BeganJoining,
     /// The replica had left and was added again. A copy will replace the data that it has kept.
@@ -37,7 +37,7 @@ pub enum MemberNews {
     CleanedUp,
 }
 
-impl MemberNews {
+impl MembershipEvent {
     /// Returns the name in JSON.
     pub fn name(self) -> &'static str {
         self.into()
