@@ -193,7 +193,7 @@ impl Experiment<'_> {
                 skipped.push(logged);
             } else if let Some(command) = translate(original, logged, &skipped, &run)?
                 // The end of an omitted fault is refused, and so is whatever needs that fault.
-                && run.apply(command, logged.cause.clone()).is_err()
+                && run.apply_with_origin(command, logged.cause.clone(), logged.origin).is_err()
             {
                 // The later clients would get other ids.
                 if matches!(logged.command, Command::Join(_)) {

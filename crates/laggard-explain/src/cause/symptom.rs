@@ -77,7 +77,7 @@ impl<'a> Symptom<'a> {
         let is_an_answer = anomaly.kind == AnomalyKind::Unavailable
             || self.witness.is_some_and(|witness| witness.act.is_read());
         if is_an_answer {
-            self.answer_in(other, self.witness).is_some()
+            self.answer_in(other).is_some()
         } else {
             self.recurs_in(other)
         }
@@ -92,7 +92,7 @@ impl<'a> Symptom<'a> {
         }
         let mut operations = [self.witness, self.write].into_iter().flatten();
         operations.all(|own| {
-            !(has_forgotten || own.by_workload) || self.counterpart(other, own).is_some()
+            !(has_forgotten || own.by_workload) || other.history().counterpart(own).is_some()
         })
     }
 
@@ -103,7 +103,7 @@ impl<'a> Symptom<'a> {
         }
         for own in [self.witness, self.write].into_iter().flatten() {
             let has_succeeded = own.answer.as_ref().is_some_and(OperationOutcome::is_ok);
-            let fails = match self.counterpart(other, own) {
+            let fails = match other.history().counterpart(own) {
                 Some(same) => same.answer.as_ref().is_some_and(|answer| !answer.is_ok()),
                 None => true,
             };
@@ -172,7 +172,7 @@ impl<'a> Symptom<'a> {
         let is_loss = matches!(self.subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite);
         let write = self
             .write
-            .and_then(|own| self.counterpart(other, own)?.accepted.as_ref());
+            .and_then(|own| other.history().counterpart(own)?.accepted.as_ref());
         let (true, Some(Accepted { version, .. })) = (is_loss, write) else {
             return false;
         };
@@ -208,13 +208,18 @@ impl<'a> Symptom<'a> {
         }
     }
 
+    /// Returns the answer that the witness gets in `other`.
+    fn answer_in<'b>(&self, other: &'b Timeline) -> Option<&'b OperationOutcome> {
+        other.history().counterpart(self.witness?)?.answer.as_ref()
+    }
+
     fn has_anomaly(&self, other: &Timeline, anomaly: &Anomaly) -> bool {
         let anomalies = other.ledger().anomalies();
-        let same = self.witness.map(|own| self.counterpart(other, own));
+        let same = self.witness.map(|own| other.history().counterpart(own));
         match (anomaly.kind, same) {
-            (AnomalyKind::Unavailable, _) => !self
-                .answer_in(other, self.witness)
-                .is_some_and(OperationOutcome::is_ok),
+            (AnomalyKind::Unavailable, _) => {
+                !self.answer_in(other).is_some_and(OperationOutcome::is_ok)
+            }
             (AnomalyKind::SplitBrain, _) => anomalies.of(anomaly.kind).is_some(),
             (_, Some(None)) => false,
             _ => anomalies.iter().any(|found| {
@@ -222,26 +227,6 @@ impl<'a> Symptom<'a> {
                     && witness_of(other, found).map(|it| it.op) == same.flatten().map(|it| it.op)
             }),
         }
-    }
-
-    fn answer_in<'b>(
-        &self,
-        other: &'b Timeline,
-        own: Option<&RunOperation>,
-    ) -> Option<&'b OperationOutcome> {
-        self.counterpart(other, own?)?.answer.as_ref()
-    }
-
-    /// Returns the same request in `other`, where it may have another id.
-    fn counterpart<'b>(&self, other: &'b Timeline, own: &RunOperation) -> Option<&'b RunOperation> {
-        let is_alike = |operation: &&RunOperation| {
-            operation.invoked.time() == own.invoked.time()
-                && (operation.client, operation.key, &operation.act)
-                    == (own.client, own.key, &own.act)
-        };
-        let mut originals = self.timeline.history().operations.iter().filter(is_alike);
-        let rank = originals.position(|operation| operation.op == own.op)?;
-        other.history().operations.iter().filter(is_alike).nth(rank)
     }
 }
 

@@ -75,24 +75,18 @@ pub(super) fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<
     let mut log = fixed.run.log().iter();
     log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
 
-    let submitted = fixed.operations.iter().zip(&original.operations);
-    let submitted = submitted.filter_map(|(now, before)| now.as_ref().zip(before.as_ref()));
-    let drawn = fixed.run.history().operations.iter().filter_map(|now| {
-        let is_drawn = fixed.run.logged_op(now.op).is_none();
-        Some((now, is_drawn.then(|| counterpart(&original.run, now))??))
-    });
-    submitted
+    let drawn = fixed
+        .run
+        .history()
+        .operations
+        .iter()
+        .filter(|operation| operation.by_workload);
+    fixed
+        .operations
+        .values()
         .chain(drawn)
-        .find_map(|(now, before)| Crossing::of(&fixed.run, now, &before.contacts))
-}
-
-/// Returns the operation of `run` for which the workload made the same draw as for `drawn`.
-fn counterpart<'a>(run: &'a Timeline, drawn: &RunOperation) -> Option<&'a RunOperation> {
-    let operations = &run.history().operations;
-    let time = drawn.invoked.time();
-    let first = operations.partition_point(|other| other.invoked.time() < time);
-    (first..operations.len())
-        .filter_map(|index| operations.get(index))
-        .take_while(|other| other.invoked.time() == time)
-        .find(|other| (other.client, other.key) == (drawn.client, drawn.key))
+        .find_map(|operation| {
+            let before = original.counterpart(operation)?;
+            Crossing::of(&fixed.run, operation, &before.contacts)
+        })
 }

@@ -1,6 +1,9 @@
 //! Judges one run with a change: is the problem gone, and what do clients get in the end?
 
-use laggard_run::check::{Anomaly, AnomalyKind, run_history::RunOperation};
+use laggard_run::check::{
+    Anomaly, AnomalyKind,
+    run_history::{OperationOrigin, RunOperation},
+};
 use laggard_sim::{
     OperationOutcome, SimDuration, SimTime,
     action::{ClientOperation, Command, KeyOperation, NodeStatus, SessionGuarantee},
@@ -61,10 +64,10 @@ impl Judge<'_> {
         let run = &self.played.run;
         let symptom = self.problem.symptom;
         let own = match symptom {
-            Symptom::Read(_, number)
-            | Symptom::Write(_, number)
-            | Symptom::Failure(number)
-            | Symptom::Verdict(Some(number)) => self.operation(number),
+            Symptom::Read(_, origin)
+            | Symptom::Write(_, origin)
+            | Symptom::Failure(origin)
+            | Symptom::Verdict(Some(origin)) => self.operation(origin),
             _ => None,
         };
         let mut end = self.played.end();
@@ -83,8 +86,8 @@ impl Judge<'_> {
                     rerun.add_kept_write(run, write);
                 }
             }
-            (Symptom::Read(kind, number), Some(read))
-                if outcome.removes_the_problem() && returns_the_same(read, original, number) =>
+            (Symptom::Read(kind, _), Some(read))
+                if outcome.removes_the_problem() && returns_the_same(read, original) =>
             {
                 let missed = self
                     .problem
@@ -106,8 +109,8 @@ impl Judge<'_> {
         }
 
         let mut failed = Vec::new();
-        for pair in original.operations.iter().zip(&self.played.operations) {
-            if let (Some(before), Some(now)) = pair
+        for now in self.played.operations.values() {
+            if let Some(before) = original.counterpart(now)
                 && has_succeeded(before)
                 && !has_succeeded(now)
             {
@@ -135,8 +138,8 @@ impl Judge<'_> {
         )
     }
 
-    fn operation(&self, number: usize) -> Option<&RunOperation> {
-        self.played.operations.get(number)?.as_ref()
+    fn operation(&self, origin: OperationOrigin) -> Option<&RunOperation> {
+        self.played.operations.get(&origin)
     }
 
     /// Returns the wanted writes that this run has acknowledged.
@@ -144,7 +147,7 @@ impl Judge<'_> {
         self.problem
             .wanted
             .iter()
-            .filter_map(|number| self.operation(*number))
+            .filter_map(|origin| self.operation(*origin))
             .filter(|write| has_succeeded(write))
     }
 
@@ -158,17 +161,17 @@ impl Judge<'_> {
             }
         };
         match self.problem.symptom {
-            Symptom::Read(kind, number) => match self.operation(number) {
+            Symptom::Read(kind, origin) => match self.operation(origin) {
                 Some(read) if !self.has_anomaly(kind, |anomaly| anomaly.op == Some(read.op)) => {
                     self.judge_read(kind, read)
                 }
                 _ => FixOutcome::NoEffect,
             },
-            Symptom::Write(kind, number) => gone_unless(
-                self.operation(number)
+            Symptom::Write(kind, origin) => gone_unless(
+                self.operation(origin)
                     .is_none_or(|write| self.write_has_anomaly(kind, write)),
             ),
-            Symptom::Failure(number) => match self.operation(number) {
+            Symptom::Failure(origin) => match self.operation(origin) {
                 // "Unknown" is still an error, but unlike the refusal it is true.
                 Some(write) if self.problem.has_met_itself && gave_up_at_once(write) => {
                     FixOutcome::ErrorInstead
@@ -191,12 +194,12 @@ impl Judge<'_> {
                 Some((read, _)) => self.judge_read(AnomalyKind::StaleRead, &read),
                 None => FixOutcome::NoEffect,
             },
-            Symptom::Conflict(numbers) => self.judge_conflict(numbers),
+            Symptom::Conflict(origins) => self.judge_conflict(origins),
             Symptom::OutdatedEntry => FixOutcome::Prevents,
             Symptom::Verdict(read) => {
                 let holds = matches!(&self.problem.subject, DiagnosisSubject::Violation(violation)
                     if violation.is_ruled_out_in(&self.played.run));
-                match read.and_then(|number| self.operation(number)) {
+                match read.and_then(|origin| self.operation(origin)) {
                     Some(read) if holds && !has_succeeded(read) => FixOutcome::ErrorInstead,
                     _ => gone_unless(!holds),
                 }
@@ -242,8 +245,8 @@ impl Judge<'_> {
         }
     }
 
-    fn judge_conflict(&self, numbers: [usize; 2]) -> FixOutcome {
-        let [Some(first), Some(second)] = numbers.map(|number| self.operation(number)) else {
+    fn judge_conflict(&self, origins: [OperationOrigin; 2]) -> FixOutcome {
+        let [Some(first), Some(second)] = origins.map(|origin| self.operation(origin)) else {
             return FixOutcome::NoEffect;
         };
         match last_version(first).zip(last_version(second)) {
@@ -257,11 +260,11 @@ impl Judge<'_> {
     /// wanted writes are acknowledged. Also returns the fork on which the read was made.
     fn read_at_replica(
         &self,
-        after: Option<usize>,
+        after: Option<OperationOrigin>,
         wait: SimDuration,
     ) -> Option<(RunOperation, LastLook)> {
         let since = match after {
-            Some(number) => self.operation(number)?.invoked.time(),
+            Some(origin) => self.operation(origin)?.invoked.time(),
             None => SimTime::ZERO,
         };
         let answers = self.acknowledged().filter_map(|write| write.returned);
@@ -326,7 +329,7 @@ impl Judge<'_> {
         {
             return true;
         }
-        let mut operations = self.played.operations.iter().flatten();
+        let mut operations = self.played.operations.values();
         found.shows_nothing() && operations.any(may_have_emptied_it)
     }
 
@@ -382,8 +385,8 @@ impl Judge<'_> {
         let Some(mut read) = look.plain_read(client, node, key) else {
             return Vec::new();
         };
-        if let Symptom::Read(_, number) = self.problem.symptom
-            && let Some(own) = self.operation(number)
+        if let Symptom::Read(_, origin) = self.problem.symptom
+            && let Some(own) = self.operation(origin)
             && let Some(logged) = self.played.run.logged_op(own.op)
             && let Command::Submit(own) = &logged.command
         {
@@ -398,9 +401,9 @@ impl Judge<'_> {
     }
 }
 
-/// Returns true if `read` has found the values that the read with this `number` had in `original`.
-fn returns_the_same(read: &RunOperation, original: &PlayedRun, number: usize) -> bool {
-    let Some(Some(before)) = original.operations.get(number) else {
+/// Returns true if `read` has found the same values as in `original`.
+fn returns_the_same(read: &RunOperation, original: &PlayedRun) -> bool {
+    let Some(before) = original.counterpart(read) else {
         return false;
     };
     let values = read.versions().iter().map(|version| &version.value);

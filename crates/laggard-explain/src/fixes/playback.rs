@@ -8,17 +8,16 @@ use std::{collections::BTreeMap, sync::Arc, task::Poll};
 use laggard_preset::{CommandChange, Placement, steps_before_read, written_entries};
 use laggard_run::{
     Player, Progress, QuietTime, Timeline,
-    check::run_history::RunOperation,
+    check::run_history::{OperationOrigin, RunOperation},
     is_cut_off,
     script::{RunTarget, ScriptRunner, StepFailure, StepResult, has_given, step_command},
 };
 use laggard_sim::{
-    EventKind, OperationId, RunPosition, Seed, SimTime,
+    EventKind, RunPosition, Seed, SimTime,
     action::{Command, KeyOperation},
     scenario::{PresetChange, Scenario, StepAction, StepTiming},
 };
 
-use super::problem::is_submit;
 use crate::{
     replay::{CommandReplay, TimedCommand, added_waits::AddedWaits},
     rerun::RunEnd,
@@ -37,7 +36,7 @@ pub(super) struct Playback {
     observed: u64,
     latencies: LatencyRecorder,
     /// The submitted operations that have ended. The history of a busy run forgets them.
-    answered: BTreeMap<OperationId, RunOperation>,
+    answered: BTreeMap<OperationOrigin, RunOperation>,
     refused_steps: u64,
 }
 
@@ -60,8 +59,8 @@ enum Stage {
 #[derive(Debug)]
 pub(super) struct PlayedRun {
     pub(super) run: Timeline,
-    /// The submitted operations, by their numbers. An entry is `None` if the run has forgotten it.
-    pub(super) operations: Vec<Option<RunOperation>>,
+    /// The operations of the commands, including those that the history has forgotten.
+    pub(super) operations: BTreeMap<OperationOrigin, RunOperation>,
     pub(super) figures: RunFigures,
     /// The number of commands that the simulation refused, or that were never given.
     pub(super) refused_steps: u64,
@@ -71,6 +70,18 @@ pub(super) struct PlayedRun {
 }
 
 impl PlayedRun {
+    /// Returns the origins of the operations that the commands have submitted, in order.
+    pub(super) fn origins(&self) -> impl Iterator<Item = OperationOrigin> {
+        self.run.log().iter().filter_map(|logged| logged.origin)
+    }
+
+    /// Returns the same operation as `other`, which belongs to another run.
+    pub(super) fn counterpart(&self, other: &RunOperation) -> Option<&RunOperation> {
+        self.operations
+            .get(&other.origin)
+            .or_else(|| self.run.history().counterpart(other))
+    }
+
     pub(super) fn end(&self) -> RunEnd<'_> {
         RunEnd {
             slowest: self.slowest,
@@ -165,13 +176,12 @@ impl Playback {
             .filter(|command| command.failure().is_some());
         let refused_steps = self.refused_steps + refused.count() as u64;
         let run = self.replay.run;
-        let submits = run.log().iter().filter(|logged| is_submit(&logged.command));
-        let operations = submits
-            .map(|logged| {
-                let remembered = run.history().operation(logged.op).cloned();
-                remembered.or_else(|| self.answered.remove(&logged.op))
-            })
-            .collect();
+        let mut operations = self.answered;
+        for operation in run.history().operations.iter() {
+            if !operation.by_workload {
+                operations.insert(operation.origin, operation.clone());
+            }
+        }
         let slowest = self.latencies.slowest;
         let mut figures = self.latencies.finish(&run);
         figures[RunCount::FailedSteps] = refused_steps;
@@ -193,7 +203,7 @@ impl Playback {
                 && run.logged_op(op).is_some()
                 && let Some(operation) = run.history().operation(op)
             {
-                self.answered.insert(op, operation.clone());
+                self.answered.insert(operation.origin, operation.clone());
             }
         });
         self.observed = self.observed.max(run.position().step);

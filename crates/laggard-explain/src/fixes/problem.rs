@@ -1,15 +1,15 @@
 //! The problem that a fix must remove, described so that it can be found again in another run.
-//!
-//! The ids of operations differ between runs. An operation that a command submitted is therefore
-//! known by its *number*, which counts the submitted operations from 0.
 
 use laggard_run::{
     Timeline,
-    check::{Anomaly, AnomalyKind, run_history::RunOperation},
+    check::{
+        Anomaly, AnomalyKind,
+        run_history::{OperationOrigin, RunOperation},
+    },
 };
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime,
-    WriteId, action::Command,
+    WriteId,
 };
 
 use crate::{
@@ -33,8 +33,8 @@ pub(super) struct Problem {
     pub(super) op: Option<OperationId>,
     /// The write that was missed or lost, by its id in the original run.
     pub(super) write: Option<WriteId>,
-    /// The numbers of the writes that clients must get in the end.
-    pub(super) wanted: Vec<usize>,
+    /// The writes that clients must get in the end.
+    pub(super) wanted: Vec<OperationOrigin>,
     /// True if clients must get the initial value in the end, or a later write.
     pub(super) wants_initial_value: bool,
     /// True if the problem is a retry that was refused because of its own earlier attempt.
@@ -44,22 +44,22 @@ pub(super) struct Problem {
 /// What shows the problem in a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Symptom {
-    /// The read with this number has an anomaly of this kind.
-    Read(AnomalyKind, usize),
-    /// The write with this number has an anomaly of this kind.
-    Write(AnomalyKind, usize),
-    /// The operation with this number fails.
-    Failure(usize),
-    /// The run has any anomaly of this kind. The operations of a workload have no numbers.
+    /// This read has an anomaly of this kind.
+    Read(AnomalyKind, OperationOrigin),
+    /// This write has an anomaly of this kind.
+    Write(AnomalyKind, OperationOrigin),
+    /// This operation fails.
+    Failure(OperationOrigin),
+    /// The run has any anomaly of this kind. A fix must help all operations of a workload.
     Anywhere(AnomalyKind),
-    /// A read at the problem's replica is stale, this long after the operation with this number.
-    StaleReplica(Option<usize>, SimDuration),
-    /// The writes with these numbers are concurrent.
-    Conflict([usize; 2]),
+    /// A read at the problem's replica is stale, this long after this operation.
+    StaleReplica(Option<OperationOrigin>, SimDuration),
+    /// These writes are concurrent.
+    Conflict([OperationOrigin; 2]),
     /// The cache keeps an old value after the run has settled.
     OutdatedEntry,
-    /// The verdict of the subject does not hold. The number is that of its last read.
-    Verdict(Option<usize>),
+    /// The verdict of the subject does not hold. The operation is its last read.
+    Verdict(Option<OperationOrigin>),
 }
 
 impl Problem {
@@ -125,7 +125,7 @@ impl Problem {
         self.wants_initial_value = initial.is_some_and(|initial| writes.contains(&initial.id));
         self.wanted = writes
             .iter()
-            .filter_map(|write| number_of_write(timeline, *write))
+            .filter_map(|write| origin_of_write(timeline, *write))
             .collect();
         self.write = writes.last().copied();
         self
@@ -133,22 +133,22 @@ impl Problem {
 
     fn of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Self {
         let kind = anomaly.kind;
-        let own = anomaly.op.and_then(|op| number_of(timeline, op));
+        let own = anomaly.op.and_then(|op| command_origin(timeline, op));
         let written = anomaly
             .write
-            .and_then(|write| number_of_write(timeline, write));
+            .and_then(|write| origin_of_write(timeline, write));
         let symptom = match kind {
             AnomalyKind::SplitBrain => None,
             AnomalyKind::Unavailable => own.map(Symptom::Failure),
-            AnomalyKind::CountedTwice => own.map(|number| Symptom::Write(kind, number)),
+            AnomalyKind::CountedTwice => own.map(|origin| Symptom::Write(kind, origin)),
             AnomalyKind::LostWrite | AnomalyKind::LostUpdate => {
-                written.map(|number| Symptom::Write(kind, number))
+                written.map(|origin| Symptom::Write(kind, origin))
             }
             AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
-                written.map(|number| Symptom::Write(kind, number))
+                written.map(|origin| Symptom::Write(kind, origin))
             }
             AnomalyKind::StaleRead | AnomalyKind::Broken(_) => {
-                own.map(|number| Symptom::Read(kind, number))
+                own.map(|origin| Symptom::Read(kind, origin))
             }
         };
         let sources = cached_read(timeline, anomaly).map(|_| last_load_sources(timeline, anomaly));
@@ -185,7 +185,7 @@ impl Problem {
                 .filter_map(|op| timeline.history().operation(*op))
         };
         let read = newest_first().find(|operation| operation.act.is_read());
-        let symptom = Symptom::Verdict(read.and_then(|read| number_of(timeline, read.op)));
+        let symptom = Symptom::Verdict(read.and_then(|read| command_origin(timeline, read.op)));
         let node = read.and_then(|read| read.source).unwrap_or(NodeId(0));
         Self {
             client: read.map(|read| read.client),
@@ -198,8 +198,8 @@ impl Problem {
 
     fn of_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         if let Some(conflict) = find_conflicts(timeline, key).swap_remove(node.index()) {
-            let here = number_of_write(timeline, conflict.here.id);
-            let there = number_of_write(timeline, conflict.there.id);
+            let here = origin_of_write(timeline, conflict.here.id);
+            let there = origin_of_write(timeline, conflict.there.id);
             let symptom = match here.zip(there) {
                 Some((here, there)) => Symptom::Conflict([here, there]),
                 None => Symptom::Anywhere(AnomalyKind::LostWrite),
@@ -214,11 +214,10 @@ impl Problem {
         let held = simulation.held(node, key);
         let stale = timeline.ledger().staleness(key, held, simulation)?;
         let applied = &timeline.log()[..timeline.applied_commands()];
-        let submits = applied.iter().filter(|logged| is_submit(&logged.command));
-        let last = submits.enumerate().last();
-        let since = last.map_or(SimTime::ZERO, |(_, logged)| logged.position.time);
+        let last = applied.iter().rfind(|logged| logged.origin.is_some());
+        let since = last.map_or(SimTime::ZERO, |logged| logged.position.time);
         let wait = timeline.position().time.since(since);
-        let symptom = Symptom::StaleReplica(last.map(|(number, _)| number), wait);
+        let symptom = Symptom::StaleReplica(last.and_then(|logged| logged.origin), wait);
         let mut problem = Self::new(timeline, symptom, node, key).missing(timeline, &stale.missing);
         if problem.wanted.is_empty() && !problem.wants_initial_value {
             problem.symptom = Symptom::Anywhere(AnomalyKind::StaleRead);
@@ -227,22 +226,15 @@ impl Problem {
     }
 }
 
-pub(super) fn is_submit(command: &Command) -> bool {
-    matches!(command, Command::Submit(_))
+/// Returns the origin of an operation that a command submitted, or `None` for one of the workload.
+fn command_origin(timeline: &Timeline, op: OperationId) -> Option<OperationOrigin> {
+    timeline.logged_op(op)?.origin
 }
 
-pub(super) fn number_of(timeline: &Timeline, op: OperationId) -> Option<usize> {
-    let mut submits = timeline
-        .log()
-        .iter()
-        .filter(|logged| is_submit(&logged.command));
-    submits.position(|logged| logged.op == op)
-}
-
-fn number_of_write(timeline: &Timeline, write: WriteId) -> Option<usize> {
+fn origin_of_write(timeline: &Timeline, write: WriteId) -> Option<OperationOrigin> {
     let mut operations = timeline.history().operations.iter().rev();
     let operation = operations.find(|operation| has_written(operation, write))?;
-    number_of(timeline, operation.op)
+    command_origin(timeline, operation.op)
 }
 
 /// Returns true if any attempt of `operation` made `write`.

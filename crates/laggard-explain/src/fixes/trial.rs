@@ -185,8 +185,7 @@ impl Runs<'_> {
 
     fn is_same_schedule(&self, played: &PlayedRun) -> bool {
         let original = &self.baseline.played;
-        played.refused_steps <= original.refused_steps
-            && played.operations.len() == original.operations.len()
+        played.refused_steps <= original.refused_steps && played.origins().eq(original.origins())
     }
 
     fn holds_in(&self, played: &PlayedRun) -> bool {

@@ -4,10 +4,11 @@
 use laggard_preset::CommandChange;
 use laggard_run::{
     LoggedCommand, QuietTime, Timeline,
+    check::run_history::OperationOrigin,
     script::{is_open, step_command},
 };
 use laggard_sim::{
-    ClientId, MessageId, MessageView, OperationId, RunPosition, SimTime,
+    ClientId, OperationId, RunPosition, SimTime,
     action::Command,
     scenario::{PresetChange, Scenario, ScriptStep},
 };
@@ -61,8 +62,6 @@ struct PendingCommand {
 pub struct RepeatedCommand {
     /// The command, and its timing in the main run.
     pub timed: TimedCommand,
-    /// The position of the other run before the command.
-    position: RunPosition,
     /// The position of the other run after the command and the steps that are inserted after it.
     pub(crate) done: RunPosition,
     /// What became of it.
@@ -78,8 +77,8 @@ pub struct RepeatedCommand {
 /// What became of a command in the other run.
 #[derive(Debug)]
 pub enum RepeatResult {
-    /// The command was applied. If it submitted an operation, this is the operation's id.
-    Applied(OperationId),
+    /// The command was applied.
+    Applied,
     /// The command would have undone the difference between the runs.
     Skipped,
     /// The other run refused the command, for this reason.
@@ -100,7 +99,7 @@ impl RepeatedCommand {
     pub fn failure(&self) -> Option<&str> {
         match &self.result {
             RepeatResult::Refused(why) => Some(why),
-            RepeatResult::Applied(_) | RepeatResult::Skipped => self.failed_insertion.as_deref(),
+            RepeatResult::Applied | RepeatResult::Skipped => self.failed_insertion.as_deref(),
         }
     }
 
@@ -267,7 +266,6 @@ impl CommandReplay {
         PendingCommand {
             record: RepeatedCommand {
                 timed: timed.clone(),
-                position: previous,
                 done: previous,
                 result: RepeatResult::Skipped,
                 failed_insertion: None,
@@ -302,9 +300,9 @@ impl CommandReplay {
             ReplayStage::Wait(wait) => self.wait(wait, record.done.time, limit, steps),
             ReplayStage::Follow(write) => self.follow(*write, pending, limit, steps),
             ReplayStage::Give(command) => {
-                record.position = self.run.position();
                 if let Some(command) = command {
-                    record.result = self.apply(command.clone(), &record.timed);
+                    record.result =
+                        self.give(command.clone(), &record.timed, record.timed.original.origin);
                 }
                 Ok(())
             }
@@ -319,7 +317,10 @@ impl CommandReplay {
                 result
             }
             ReplayStage::InsertedCommand(command) => {
-                if let RepeatResult::Refused(why) = self.give(command.clone(), &record.timed) {
+                let origin = Some(OperationOrigin::InsertedStep);
+                if let RepeatResult::Refused(why) =
+                    self.give(command.clone(), &record.timed, origin)
+                {
                     let why = format!("the inserted {} was refused: {why}", command.name());
                     record.failed_insertion.get_or_insert(why);
                 }
@@ -444,13 +445,12 @@ impl CommandReplay {
         if !self.run.simulation().is_waiting(write.client) {
             return None;
         }
-        let submitted = self.repeated.iter().rfind(|repeated| {
-            let original = &repeated.timed.original;
-            original.op == write.op && matches!(original.command, Command::Submit(_))
-        })?;
-        let RepeatResult::Applied(op) = submitted.result else {
-            return None;
-        };
+        let submitted = self
+            .run
+            .log()
+            .iter()
+            .rfind(|logged| logged.origin == Some(write.origin))?;
+        let op = submitted.op;
         is_open(op, &self.run).then(|| (op, submitted.position.time + ScriptStep::DEFAULT_TIMEOUT))
     }
 
@@ -553,43 +553,23 @@ impl CommandReplay {
         Ok(())
     }
 
-    fn apply(&mut self, mut command: Command, timed: &TimedCommand) -> RepeatResult {
-        if let (Command::Message { id, .. }, Some(meant)) = (&mut command, &timed.message) {
-            let Some(own) = self.closest_message(meant) else {
-                return RepeatResult::Refused("that message is not in flight".into());
-            };
-            *id = own;
-        }
-        self.give(command, timed)
-    }
-
     /// Gives a command with the same source as `timed`.
-    fn give(&mut self, command: Command, timed: &TimedCommand) -> RepeatResult {
+    fn give(
+        &mut self,
+        command: Command,
+        timed: &TimedCommand,
+        origin: Option<OperationOrigin>,
+    ) -> RepeatResult {
         if self.run.is_in_past() {
             self.run.truncate_future();
         }
-        let op = self.run.simulation().next_op();
-        match self.run.apply(command, timed.original.cause.clone()) {
-            Ok(()) => RepeatResult::Applied(op),
+        match self
+            .run
+            .apply_with_origin(command, timed.original.cause.clone(), origin)
+        {
+            Ok(()) => RepeatResult::Applied,
             Err(refused) => RepeatResult::Refused(command_error_text(&refused)),
         }
-    }
-
-    /// Returns the message in flight in this run that best matches a message of the main run.
-    fn closest_message(&self, meant: &MessageView) -> Option<MessageId> {
-        let identity =
-            |message: &MessageView| (message.from, message.to, message.kind, message.carries);
-        let messages = self.run.simulation().messages();
-        let candidates = messages.filter(|message| identity(message) == identity(meant));
-        let closest = candidates.min_by_key(|message| {
-            (
-                message.sent.as_nanos().abs_diff(meant.sent.as_nanos()),
-                message.arrives != meant.arrives,
-                message.id != meant.id,
-                message.id,
-            )
-        })?;
-        Some(closest.id)
     }
 
     /// Moves to the time of `to`, which the main run reached after `count` commands. Returns true

@@ -14,10 +14,11 @@ use std::sync::Arc;
 
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
+    check::run_history::OperationOrigin,
     script::{has_given, step_command, waits_for_time},
 };
 use laggard_sim::{
-    ClientId, MessageView, OperationId, OperationOutcome, SimDuration, SimTime,
+    ClientId, OperationId, OperationOutcome, SimDuration, SimTime,
     action::{Command, Condition, KeyOperation, NodeFault},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
@@ -42,9 +43,6 @@ pub struct TimedCommand {
     pub(crate) not_before: SimTime,
     /// The index of the script step after the last step that has given a command.
     pub(crate) next_step: usize,
-    /// The message that the command refers to, if known. With another seed that message has another
-    /// id.
-    pub(crate) message: Option<MessageView>,
     /// The index of the script step that gave the command. `None` if no step did.
     pub(crate) script_step: Option<usize>,
     /// The earlier writes whose answers the command may wait for.
@@ -58,7 +56,9 @@ pub struct TimedCommand {
 /// A write that a command of the main run submitted.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct EarlierWrite {
-    pub(super) op: OperationId,
+    /// Its id in the main run.
+    op: OperationId,
+    pub(super) origin: OperationOrigin,
     pub(super) client: ClientId,
     pub(super) is_scripted: bool,
     /// True if the main run had acknowledged it before the command that lists it.
@@ -113,7 +113,6 @@ impl TimedCommand {
             gap: SimDuration::ZERO,
             not_before: logged.position.time,
             next_step: previous.map_or(0, |previous| previous.next_step),
-            message: None,
             script_step: None,
             follows: Vec::new(),
             follows_until: SimTime::MAX,
@@ -263,12 +262,14 @@ impl TimedCommand {
 
         if let Command::Submit(operation) = &self.original.command
             && operation.action != KeyOperation::Read
+            && let Some(origin) = self.original.origin
         {
             if self.latest_writes.len() == MAX_EARLIER_WRITES {
                 self.latest_writes.remove(0);
             }
             self.latest_writes.push(EarlierWrite {
                 op: self.original.op,
+                origin,
                 client: operation.client,
                 is_scripted: self.script_step.is_some(),
                 is_acknowledged: false,

@@ -1,21 +1,21 @@
 //! Finds the first operation whose client gets a different answer in the other run of a comparison.
 
-use std::ops::Range;
-
 use laggard_explain::sentences::client_name;
 use laggard_explain::sentences::possessive;
 use laggard_run::{Timeline, check::run_history::RunOperation};
-use laggard_sim::{OperationOutcome, RunPosition};
+use laggard_sim::{OperationId, OperationOutcome, RunPosition};
 
-/// Follows the answers of two runs. Operations are paired in the order of their invocation.
+/// Follows the answers of two runs.
 #[derive(Debug, Default)]
 pub(super) struct DifferenceWatch {
     last_check: Option<Check>,
-    /// The number of operations at the start of both runs that have the same answers.
-    alike: usize,
+    /// The first operation of the main run that is watched. Earlier ones are played without a stop.
+    first: OperationId,
+    /// The first operation that no check has seen.
+    unseen: OperationId,
+    /// The operations that have been seen, and still lack an answer in one of the runs.
+    pending: Vec<OperationId>,
     differs: bool,
-    /// The number of operations before the comparison began. They are played without a stop.
-    earlier: usize,
 }
 
 /// The playhead and the generation of the main run at one check.
@@ -29,7 +29,7 @@ impl DifferenceWatch {
     /// Watches the operations that follow the playhead of `main_run`.
     pub(super) fn after(main_run: &Timeline) -> Self {
         Self {
-            earlier: kept_numbers(main_run).end,
+            first: main_run.simulation().next_op(),
             ..Self::default()
         }
     }
@@ -44,8 +44,9 @@ impl DifferenceWatch {
         let has_gone_on = last
             .is_some_and(|last| last.position <= now.position && last.generation == now.generation);
         if !has_gone_on {
-            self.earlier = self.earlier.min(kept_numbers(this).end);
-            self.alike = self.earlier;
+            self.first = self.first.min(this.simulation().next_op());
+            self.unseen = self.first;
+            self.pending.clear();
             self.differs = false;
         }
         if self.differs {
@@ -57,13 +58,19 @@ impl DifferenceWatch {
     }
 
     fn first_difference(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
-        let here = kept_numbers(this);
-        let there = kept_numbers(other);
-        self.alike = self.alike.max(here.start).max(there.start);
-        for number in self.alike..here.end.min(there.end) {
-            let one = this.history().operations.get(number - here.start)?;
-            let two = other.history().operations.get(number - there.start)?;
-            if differ(one, two) {
+        let next = this.simulation().next_op();
+        self.pending
+            .extend((self.unseen.0..next.0).map(OperationId));
+        self.unseen = next;
+        for op in std::mem::take(&mut self.pending) {
+            let Some(one) = this.history().operation(op) else {
+                continue;
+            };
+            let Some(two) = other.history().find_by_origin(one.origin) else {
+                self.pending.push(op);
+                continue;
+            };
+            if one.is_same_request(two) && differ(one, two) {
                 let client = client_name(this.simulation().names().client(one.client));
                 let owner = possessive(&client);
                 return Some(format!(
@@ -73,27 +80,17 @@ impl DifferenceWatch {
                     Answer::of(two).text()
                 ));
             }
-            if number == self.alike && one.answer.is_some() && two.answer.is_some() {
-                self.alike += 1;
+            if one.answer.is_none() || two.answer.is_none() {
+                self.pending.push(op);
             }
         }
         None
     }
 }
 
-/// Returns the numbers of the operations that a run still keeps.
-fn kept_numbers(run: &Timeline) -> Range<usize> {
-    let operations = &run.history().operations;
-    let forgotten = usize::try_from(operations.forgotten()).unwrap_or(usize::MAX);
-    forgotten..forgotten.saturating_add(operations.len())
-}
-
 /// Returns true if the answers differ. An answer that has arrived in only one run counts only if it
 /// is stale or a failure.
 fn differ(one: &RunOperation, two: &RunOperation) -> bool {
-    if one.client != two.client || one.key != two.key || one.act.verb() != two.act.verb() {
-        return false;
-    }
     match (&one.answer, &two.answer) {
         (Some(_), Some(_)) => Answer::of(one) != Answer::of(two),
         (Some(answer), None) => one.staleness.is_some() || !answer.is_ok(),

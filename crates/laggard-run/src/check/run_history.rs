@@ -7,6 +7,7 @@
 //! nodes      the short lists of replicas that an operation has
 //! whole      a run as its clients saw it, with what the ledger and the log of anomalies say of each operation
 //! attempts   the attempts of a write that was sent again
+//! origin     the identity of an operation in a rerun
 //! instants   the order of operations that touch
 //! modelled   operations → what a model (a register, a set) makes of them, by processes as Jepsen numbers them
 //! ```
@@ -15,6 +16,7 @@ mod attempts;
 mod instants;
 mod modelled;
 mod nodes;
+mod origin;
 mod recorder;
 mod whole;
 
@@ -22,6 +24,7 @@ pub use attempts::Attempts;
 pub(super) use instants::{FirstReturns, writer_at};
 pub use modelled::{Event, Modelled, Unmodelled};
 pub use nodes::Nodes;
+pub use origin::OperationOrigin;
 pub use recorder::Recorder;
 pub use whole::{
     Accepted, AnomaliesByOperation, Fault, FaultKind, OperationStatus, Point, RunHistory,

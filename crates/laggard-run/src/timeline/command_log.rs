@@ -17,7 +17,8 @@ use super::{
     run_state::{LiveState, RunState},
 };
 use crate::check::{
-    Anomalies, Anomaly, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory,
+    Anomalies, Anomaly, ConditionJudge, Ledger, Meters, Verdict,
+    run_history::{OperationOrigin, RunHistory},
 };
 
 /// A command and the position at which it was given. Serialization skips the fields that a replay
@@ -31,6 +32,9 @@ pub struct LoggedCommand {
     /// operation, this is that operation's id.
     #[serde(skip)]
     pub op: OperationId,
+    /// The origin of the operation that the command submits, if it submits one.
+    #[serde(skip)]
+    pub origin: Option<OperationOrigin>,
     /// The command.
     pub command: Command,
     /// Who gave it.
@@ -50,11 +54,12 @@ pub struct LoggedCommand {
 }
 
 impl LoggedCommand {
-    /// Applies the command again. `simulation` must have reached the step of the command.
+    /// Applies the command again. `state` must have reached the step of the command.
     #[inline(never)]
-    pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
-        simulation.advance_clock(self.position.time);
-        let repeated = simulation.apply(&self.command, facts);
+    pub(super) fn repeat(&self, state: &mut RunState, facts: &mut Vec<Fact>) {
+        state.recorder.begin_command(self.origin);
+        state.simulation.advance_clock(self.position.time);
+        let repeated = state.simulation.apply(&self.command, facts);
         debug_assert!(
             repeated.is_ok(),
             "a logged command is accepted again: {self:?}"
@@ -389,6 +394,21 @@ impl Timeline {
     ///
     /// Fails if the simulation refuses the command.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
+        self.apply_with_origin(command, cause, None)
+    }
+
+    /// Like [`Self::apply`], for a rerun. If the command submits an operation, that operation gets
+    /// `origin`, or a new origin if none is given.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the simulation refuses the command.
+    pub fn apply_with_origin(
+        &mut self,
+        command: Command,
+        cause: CommandSource,
+        origin: Option<OperationOrigin>,
+    ) -> Result<(), CommandError> {
         let position = self.position();
         let op = self.live.simulation.next_op();
         let overlaps = matches!(&command, Command::Submit(request) if self.live.simulation.is_waiting(request.client));
@@ -399,9 +419,15 @@ impl Timeline {
         }
         self.undone.clear();
         self.quiet.restart(position.time);
+        let origin = match command {
+            Command::Submit(_) => Some(origin.unwrap_or(self.live.recorder.new_origin())),
+            _ => None,
+        };
+        self.live.recorder.begin_command(origin);
         self.log.push(LoggedCommand {
             position,
             op,
+            origin,
             command,
             cause,
             continues_action: false,
@@ -543,7 +569,7 @@ impl Timeline {
             return false;
         }
         if is_command {
-            self.log[self.cursor].repeat(&mut self.live.simulation, &mut self.step_facts);
+            self.log[self.cursor].repeat(&mut self.live, &mut self.step_facts);
             self.cursor += 1;
             self.quiet.restart(self.position().time);
         } else {

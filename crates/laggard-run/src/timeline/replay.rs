@@ -44,14 +44,12 @@ impl Timeline {
         if here != next.position {
             return Err(next);
         }
-        let command = next.command.clone();
-        let cause = next.cause.clone();
-        let given = if next.continues_action {
-            self.continue_action(command, cause)
-        } else {
-            self.apply(command, cause)
-        };
-        given.map(|()| true).map_err(|_| next)
+        self.apply_with_origin(next.command.clone(), next.cause.clone(), next.origin)
+            .map_err(|_| next)?;
+        if let Some(logged) = self.log.last_mut() {
+            logged.continues_action = next.continues_action;
+        }
+        Ok(true)
     }
 
     /// Repeats the run of `line` up to `to`. This timeline must have begun as [`line.restarted()`](Self::restarted).

@@ -378,6 +378,11 @@ impl Simulation {
         self.workload.era > 0
     }
 
+    /// Returns the number of operations that the workload has drawn so far.
+    pub fn workload_draws(&self) -> u64 {
+        self.workload.submitted
+    }
+
     /// Returns the traffic, if that is the running workload.
     pub fn traffic(&self) -> Option<&Traffic> {
         if !self.workload.running {

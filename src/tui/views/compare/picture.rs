@@ -11,7 +11,7 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{Comparison, ComparisonKind, Snapshot};
-use laggard_run::check::run_history::RunOperation;
+use laggard_run::check::run_history::{OperationOrigin, RunOperation};
 use laggard_sim::{OperationOutcome, SharedSort, SimDuration, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -50,8 +50,8 @@ pub(crate) struct ComparisonPicture<'a> {
     ui: &'a Ui,
     sides: [Side<'a>; 2],
     notes: Vec<String>,
-    /// The listed operations, by their numbers among those that commands have submitted.
-    listed: Vec<usize>,
+    /// The operations that are listed below both runs.
+    listed: Vec<OperationOrigin>,
 }
 
 /// One of the two runs.
@@ -95,11 +95,10 @@ impl<'a> ComparisonPicture<'a> {
     /// Draws the last of the listed operations, each with its client, its verdict and its duration.
     fn render_operations(&self, snapshot: &Snapshot, area: Rect, buffer: &mut Buffer) {
         let styles = self.ui.styles();
-        let all = commanded_operations(snapshot);
-        let numbers = &self.listed[self.listed.len() - usize::from(area.height)..];
-        let shown: Vec<_> = numbers
+        let origins = &self.listed[self.listed.len() - usize::from(area.height)..];
+        let shown: Vec<_> = origins
             .iter()
-            .filter_map(|number| all.get(*number).copied())
+            .filter_map(|origin| snapshot.operations.find_by_origin(*origin))
             .collect();
         for (operation, row) in shown.iter().zip(area.rows()) {
             let name = clip(&snapshot.client_name(operation.client), MAX_NAME_WIDTH, "…");
@@ -218,16 +217,9 @@ impl StatefulWidget for ComparisonPicture<'_> {
     }
 }
 
-fn commanded_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
-    let operations = snapshot.operations.operations.iter();
-    operations
-        .filter(|operation| !operation.by_workload)
-        .collect()
-}
-
-/// Returns the numbers of the operations of this run's latest anomaly, and of the latest others. A
+/// Returns the origins of the operations of this run's latest anomaly, and of the latest others. A
 /// lesson's own comparison lists none, because its sentences speak of the figures.
-fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<usize> {
+fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<OperationOrigin> {
     let is_scripted = this
         .script
         .focus
@@ -240,15 +232,17 @@ fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<usize> {
     {
         return Vec::new();
     }
-    let all = commanded_operations(this);
     let involved = this
         .latest_commanded_incident()
         .map_or_else(Vec::new, |incident| incident.operations);
-    let mut numbers: Vec<usize> = (0..all.len()).rev().collect();
-    numbers.shared_sort_by_key(|number| !involved.contains(&all[*number].op));
-    numbers.truncate(MAX_OPERATIONS);
-    numbers.sort_unstable();
-    numbers
+    let newest_first = this.operations.operations.iter().rev();
+    let mut listed: Vec<&RunOperation> = newest_first
+        .filter(|operation| !operation.by_workload)
+        .collect();
+    listed.shared_sort_by_key(|operation| !involved.contains(&operation.op));
+    listed.truncate(MAX_OPERATIONS);
+    listed.shared_sort_by_key(|operation| operation.op);
+    listed.iter().map(|operation| operation.origin).collect()
 }
 
 /// Returns the titles of this run and of the other one.

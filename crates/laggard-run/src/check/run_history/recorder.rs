@@ -10,7 +10,7 @@ use laggard_sim::{
     protocol::{CoordinatorAction, MessageKind},
 };
 
-use super::{Accepted, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
+use super::{Accepted, Fault, FaultKind, Nodes, OperationOrigin, Point, RunHistory, RunOperation};
 use crate::check::Ledger;
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
@@ -22,6 +22,10 @@ pub struct Recorder {
     last_accepted: Option<OperationId>,
     /// The number of operations without an answer yet.
     waiting: usize,
+    /// The number in the origin of the next new command.
+    next_command: u64,
+    /// The origin that the log has for the operation of the current step.
+    logged_origin: Option<OperationOrigin>,
 }
 
 /// How many operations [`Recorder::of_newest`] keeps.
@@ -87,8 +91,14 @@ impl Recorder {
                 by_workload,
             } => {
                 let invoked = self.point(fact.position);
+                let origin = if by_workload {
+                    OperationOrigin::WorkloadDraw(simulation.workload_draws())
+                } else {
+                    self.take_command_origin()
+                };
                 self.history.operations.push(RunOperation {
                     op,
+                    origin,
                     client,
                     key,
                     by_workload,
@@ -259,6 +269,24 @@ impl Recorder {
     /// The complete history.
     pub fn finish(self) -> RunHistory {
         self.history
+    }
+
+    /// Returns the origin for an operation whose command repeats none of another run.
+    pub(crate) fn new_origin(&self) -> OperationOrigin {
+        OperationOrigin::Command(self.next_command)
+    }
+
+    /// Notes the origin of the command whose facts come next.
+    pub(crate) fn begin_command(&mut self, origin: Option<OperationOrigin>) {
+        self.logged_origin = origin;
+    }
+
+    fn take_command_origin(&mut self) -> OperationOrigin {
+        let origin = self.logged_origin.take().unwrap_or(self.new_origin());
+        if let OperationOrigin::Command(number) = origin {
+            self.next_command = number + 1;
+        }
+        origin
     }
 
     fn point(&mut self, position: RunPosition) -> Point {

@@ -15,7 +15,7 @@ use laggard_sim::{
     protocol::MembershipEvent,
 };
 
-use super::{Attempts, nodes::Nodes};
+use super::{Attempts, OperationOrigin, nodes::Nodes};
 use crate::check::{Anomalies, Anomaly, AnomalyKind, CachedRead, Staleness};
 
 /// A point in a history. Several points can share one step of the simulation.
@@ -39,6 +39,8 @@ impl Point {
 pub struct RunOperation {
     /// The id of the operation.
     pub op: OperationId,
+    /// Its identity in a rerun, where it may have another id.
+    pub origin: OperationOrigin,
     /// The client that submitted it.
     pub client: ClientId,
     /// True if the workload submitted it, and false if a command did.

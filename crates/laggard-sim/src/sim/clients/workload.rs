@@ -23,7 +23,7 @@ pub(in crate::sim) struct WorkloadGenerator {
     stream: RandomStream,
     pub(in crate::sim) running: bool,
     /// The number of operations so far.
-    pub(super) submitted: u64,
+    pub(in crate::sim) submitted: u64,
     /// Counts how often the workload has been started, so that timers from an earlier start are
     /// ignored.
     pub(in crate::sim) era: u32,
