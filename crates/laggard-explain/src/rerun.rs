@@ -99,18 +99,36 @@ impl<'a> From<&'a Timeline> for RunEnd<'a> {
     }
 }
 
+/// Returns how often `kind` has occurred up to the playhead, as every comparison of two runs counts it.
+pub fn anomaly_count(timeline: &Timeline, kind: AnomalyKind) -> u64 {
+    RunEnd::from(timeline).anomalies(kind)
+}
+
 impl RunEnd<'_> {
-    fn count(self, count: Count) -> u64 {
+    fn anomalies(self, kind: AnomalyKind) -> u64 {
+        let ledger = self.ledger;
+        match kind {
+            AnomalyKind::StaleRead => ledger.tally.stale_reads,
+            AnomalyKind::LostWrite => ledger.lost_writes(self.simulation),
+            AnomalyKind::Unavailable => ledger.tally.refused + ledger.tally.timed_out,
+            AnomalyKind::Broken(_)
+            | AnomalyKind::LostUpdate
+            | AnomalyKind::CountedTwice
+            | AnomalyKind::SplitBrain => ledger.anomalies().count_of(kind),
+        }
+    }
+
+    pub(crate) fn count(self, count: Count) -> u64 {
         let Self {
             simulation, ledger, ..
         } = self;
-        let anomalies = |kind| ledger.anomalies().count_of(kind);
+        let anomalies = |kind| self.anomalies(kind);
         match count {
-            Count::LostWrites => ledger.lost_writes(simulation),
+            Count::LostWrites => anomalies(AnomalyKind::LostWrite),
             Count::StrandedWrites => ledger.stranded_writes(simulation).len() as u64,
             Count::LostUpdates => anomalies(AnomalyKind::LostUpdate),
             Count::DoubleCounts => anomalies(AnomalyKind::CountedTwice),
-            Count::StaleReads => ledger.tally.stale_reads,
+            Count::StaleReads => anomalies(AnomalyKind::StaleRead),
             Count::SessionViolations => SessionGuarantee::ALL
                 .into_iter()
                 .map(AnomalyKind::Broken)
@@ -118,7 +136,7 @@ impl RunEnd<'_> {
                 .sum(),
             Count::OutdatedEntries => ledger.outdated_cache_entries(simulation).len() as u64,
             Count::SplitBrains => anomalies(AnomalyKind::SplitBrain),
-            Count::Errors => ledger.tally.refused + ledger.tally.timed_out,
+            Count::Errors => anomalies(AnomalyKind::Unavailable),
         }
     }
 }

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     answers::{gave_up_at_once, has_succeeded},
-    rerun::Rerun,
+    rerun::{Rerun, anomaly_count},
     statistics::RunCount,
     subject::DiagnosisSubject,
 };
@@ -348,9 +348,9 @@ impl Judge<'_> {
                 ledger.lost_writes(simulation) > 0 || !ledger.stranded_writes(simulation).is_empty()
             }
             Symptom::Read(kind, _) | Symptom::Anywhere(kind) if is_about_reads(kind) => {
-                let before = look.count(kind);
+                let before = anomaly_count(&look.run, kind);
                 self.last_reads(look);
-                look.count(kind) > before
+                anomaly_count(&look.run, kind) > before
             }
             _ => false,
         }

@@ -3,7 +3,7 @@
 
 use laggard_run::{
     CommandSource, Timeline, approach,
-    check::{AnomalyKind, run_history::RunOperation},
+    check::run_history::RunOperation,
     script::{DEFAULT_LIMIT, RunTarget},
 };
 use laggard_sim::{
@@ -17,12 +17,22 @@ use laggard_sim::{
 };
 
 use super::readers::is_read;
-use crate::client_network::{is_blocked, was_dropped_on_order};
+use crate::{
+    client_network::{is_blocked, was_dropped_on_order},
+    rerun::{Count, RunEnd},
+};
 
 /// The most steps that a fork takes towards one target.
 const MAX_STEPS: usize = 20_000;
 /// In a larger cluster, only this many replicas are read.
 const MAX_REPLICAS: usize = 8;
+/// The counts that make up [`Damage::writes`].
+const DAMAGED_WRITES: [Count; 4] = [
+    Count::LostWrites,
+    Count::StrandedWrites,
+    Count::LostUpdates,
+    Count::DoubleCounts,
+];
 
 /// A fork of a run, on which reads can be made.
 #[derive(Debug)]
@@ -91,19 +101,12 @@ impl LastLook {
     pub(super) fn damage(&self) -> Damage {
         let ledger = self.run.ledger();
         let simulation = self.run.simulation();
+        let end = RunEnd::from(&self.run);
         let outdated = ledger.outdated_cache_entries(simulation);
         Damage {
-            writes: ledger.lost_writes(simulation)
-                + ledger.stranded_writes(simulation).len() as u64
-                + self.count(AnomalyKind::LostUpdate)
-                + self.count(AnomalyKind::CountedTwice),
+            writes: DAMAGED_WRITES.iter().map(|count| end.count(*count)).sum(),
             outdated: outdated.into_iter().map(|entry| entry.key).collect(),
         }
-    }
-
-    pub(super) fn count(&self, kind: AnomalyKind) -> u64 {
-        let anomalies = self.run.ledger().anomalies();
-        anomalies.of(kind).map_or(0, |anomalies| anomalies.count)
     }
 
     /// Returns a read of `key` by a client that is free, preferably by `client` or else by one that

@@ -2,6 +2,7 @@
 
 use laggard_explain::{
     is_quiescent,
+    rerun::anomaly_count,
     sentences::{guarantee_text, short_duration},
     why_never,
 };
@@ -43,8 +44,8 @@ impl Snapshot {
         };
         let mut differences = AnomalyKind::ALL.map(|kind| Difference {
             kind,
-            here: count(self, kind),
-            there: count(other, kind),
+            here: anomaly_count(&self.run, kind),
+            there: anomaly_count(&other.run, kind),
         });
         // A broken guarantee is mostly a stale read or a lost write as well.
         differences
@@ -114,15 +115,6 @@ fn has_ended(snapshot: &Snapshot) -> bool {
     simulation.open_operations() == 0
         && snapshot.commands.so_far == snapshot.commands.total
         && (run.meets(&converged) || is_quiescent(run) || why_never(&converged, run).is_some())
-}
-
-fn count(snapshot: &Snapshot, kind: AnomalyKind) -> u64 {
-    let ledger = snapshot.run.ledger();
-    match kind {
-        AnomalyKind::LostWrite => ledger.lost_writes(snapshot.run.simulation()),
-        AnomalyKind::Unavailable => snapshot.tally.refused + snapshot.tally.timed_out,
-        _ => ledger.anomalies().count_of(kind),
-    }
 }
 
 /// Compares the slowest successful reads and writes. It is empty if they took equally long.

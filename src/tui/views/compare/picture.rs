@@ -9,9 +9,12 @@
 //! stale reads                       1  │   stale reads                       0
 //! ```
 
-use laggard_explain::sentences::short_duration;
+use laggard_explain::{rerun::anomaly_count, sentences::short_duration};
 use laggard_live::{Comparison, ComparisonKind, Snapshot};
-use laggard_run::check::run_history::{OperationOrigin, RunOperation};
+use laggard_run::check::{
+    AnomalyKind,
+    run_history::{OperationOrigin, RunOperation},
+};
 use laggard_sim::{OperationOutcome, SharedSort, SimDuration, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -292,11 +295,13 @@ fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
 }
 
 fn figures(snapshot: &Snapshot) -> [Figure; 6] {
-    let tally = &snapshot.tally;
-    let trouble = |name, count: u64| Figure {
-        name,
-        value: count.to_string(),
-        is_trouble: count > 0,
+    let trouble = |name, kind| {
+        let count = anomaly_count(&snapshot.run, kind);
+        Figure {
+            name,
+            value: count.to_string(),
+            is_trouble: count > 0,
+        }
     };
     let plain = |name, value| Figure {
         name,
@@ -304,15 +309,12 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
         is_trouble: false,
     };
     [
-        trouble("stale reads", tally.stale_reads),
-        trouble(
-            "lost writes",
-            snapshot.lost_writes().iter().map(|(_, lost)| lost).sum(),
-        ),
-        trouble("failed requests", tally.refused + tally.timed_out),
+        trouble("stale reads", AnomalyKind::StaleRead),
+        trouble("lost writes", AnomalyKind::LostWrite),
+        trouble("failed requests", AnomalyKind::Unavailable),
         plain("slowest read", slowest(snapshot, OperationKind::Read)),
         plain("slowest write", slowest(snapshot, OperationKind::Write)),
-        plain("messages", tally.sent.to_string()),
+        plain("messages", snapshot.tally.sent.to_string()),
     ]
 }
 
