@@ -22,6 +22,7 @@
 //!
 //! ```text
 //! replay, seek, undo   replay::…
+//! origins in reruns    origins::an_operation_keeps_its_origin_in_a_rerun
 //! saved sessions       saved::…
 //! quiet time           quiet::passing_over_quiet_time_…
 //! settled clusters     settled::a_settled_cluster_stays_as_it_is
@@ -168,6 +169,7 @@ mod members;
 mod merging;
 mod narration;
 mod network;
+mod origins;
 mod overlap;
 mod plan_parts;
 mod premises;
