@@ -51,6 +51,7 @@ pub use observation::Observation;
 pub(crate) use past::{is_long, run_at};
 pub use promotion::{Promotion, promotions};
 pub(crate) use rule::define_model;
+use state::ReplicaProblem;
 use story::Story;
 pub use symptom::Relief;
 use symptom::Symptom;
@@ -108,12 +109,17 @@ impl Cause {
                 story.show_violation(violation);
             }
             DiagnosisSubject::Replica(node, key) => {
+                let problem = ReplicaProblem::find(RunWords::new(timeline, *key), *node)?;
                 story = Story::new(timeline, *key);
-                story.show_replica(*node)?;
+                story.show_replica(*node, problem);
             }
             DiagnosisSubject::CacheEntry(key) => {
+                let outdated = timeline
+                    .ledger()
+                    .outdated_cache_entries(timeline.simulation());
+                let entry = outdated.iter().find(|entry| entry.key == *key)?;
                 story = Story::new(timeline, *key);
-                story.show_cache_entry()?;
+                story.show_cache_entry(entry);
             }
         }
         // Replicas that are only in conflict have no verdict that a rerun could change.

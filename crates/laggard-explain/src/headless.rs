@@ -7,13 +7,14 @@ use laggard_run::{
     RunDetail, RunOptions, RunReport, Timeline,
     check::Verdict,
     is_cut_off, run_with,
-    script::{StepFailure, StepResult},
+    script::{StepFailure, StepResult, simple_conditions},
 };
 use laggard_sim::{
     Fact, Seed,
     action::Condition,
     scenario::{Scenario, StepAction},
 };
+use laggard_support::distinct;
 
 use crate::{
     narrate::Narrator,
@@ -117,29 +118,12 @@ fn unmet_choice(condition: &Condition, timeline: &Timeline) -> Option<String> {
             unmet_choice(unmet, timeline)
         }
         Condition::Any(_) => {
-            let mut seen = Vec::new();
-            add_observations(condition, timeline, &mut seen)?;
-            let seen = seen.join(" and ");
+            let parts = simple_conditions(condition).into_iter();
+            let observations: Option<Vec<String>> =
+                parts.map(|part| timeline.observation(part)).collect();
+            let seen = distinct(observations?).join(" and ");
             Some(format!("{seen}, which is none of the allowed outcomes"))
         }
         _ => None,
     }
-}
-
-/// Adds what each part of `condition` looks at. Returns `None` if a part has no such description.
-fn add_observations(
-    condition: &Condition,
-    timeline: &Timeline,
-    seen: &mut Vec<String>,
-) -> Option<()> {
-    if let Condition::All(parts) | Condition::Any(parts) = condition {
-        return parts
-            .iter()
-            .try_for_each(|part| add_observations(part, timeline, seen));
-    }
-    let observation = timeline.observation(condition)?;
-    if !seen.contains(&observation) {
-        seen.push(observation);
-    }
-    Some(())
 }

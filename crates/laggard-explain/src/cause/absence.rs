@@ -64,14 +64,15 @@ impl Story<'_> {
 
         self.show_origin(write);
         self.show_stand_in(absence);
-        let turning_point = self
-            .show_purge(write, at)
-            .or_else(|| self.show_former_owner(write, node))
-            .or_else(|| self.show_gap(absence))
-            .or_else(|| self.cite_withheld_write(absence))
-            .or_else(|| self.show_change_of_leader(absence))
-            .or_else(|| self.show_stopped_replication(absence));
-        if turning_point.is_none() {
+        // Each of these returns true if it has found the reason, and the first reason is enough.
+        let is_explained = self.show_purge(write, at)
+            || self.show_former_owner(write, node)
+            || self.show_departure(absence)
+            || self.show_gap(absence)
+            || self.cite_withheld_write(absence)
+            || self.show_change_of_leader(absence)
+            || self.show_stopped_replication(absence);
+        if !is_explained {
             self.show_copy(absence);
         }
     }
@@ -85,7 +86,18 @@ impl Story<'_> {
             return;
         }
         let arrival = look_ahead(self.run.timeline, |then, event| {
-            matches!(event, EventKind::Stored { node: same, key, write, .. } if (*same, *key) == (node, version.key) && *write >= version.id)
+            let EventKind::Stored {
+                node: receiver,
+                key,
+                write: stored,
+                ..
+            } = *event
+            else {
+                return false;
+            };
+            receiver == node
+                && key == version.key
+                && stored >= version.id
                 && has_write(then.simulation(), node, version)
         });
         self.show(Role::Detail, arrival);
@@ -133,9 +145,13 @@ impl Story<'_> {
             .into_iter()
             .flatten()
         {
-            let stand_in = self.first(.., |event| {
-                matches!(event, EventKind::CoordinatorActed { op, action: CoordinatorAction::StoodIn { node, .. }, .. }
-                    if *op == operation.op && operation.answered.contains(node))
+            let stand_in = self.first(.., |event| match event {
+                EventKind::CoordinatorActed {
+                    op,
+                    action: CoordinatorAction::StoodIn { node, .. },
+                    ..
+                } => *op == operation.op && operation.answered.contains(node),
+                _ => false,
             });
             if self.show(Role::Essential, stand_in).is_some() {
                 self.suggest(CauseKind::SloppyQuorum);
@@ -144,8 +160,8 @@ impl Story<'_> {
         }
     }
 
-    /// Shows how the replica lost its data, got the key or left the cluster.
-    fn show_gap(&mut self, absence: Absence<'_>) -> Option<()> {
+    /// Shows that the replica or the write's coordinator has left. Returns false if neither has.
+    fn show_departure(&mut self, absence: Absence<'_>) -> bool {
         let Absence {
             write, node, at, ..
         } = absence;
@@ -164,13 +180,24 @@ impl Story<'_> {
                 );
                 self.show(Role::Essential, departure);
                 self.suggest(kind);
-                return Some(());
+                return true;
             }
         }
+        false
+    }
+
+    /// Shows how the replica lost its data or got the key. Returns true if that explains the absence.
+    fn show_gap(&mut self, absence: Absence<'_>) -> bool {
+        let Absence {
+            write, node, at, ..
+        } = absence;
+        let simulation = self.run.simulation();
         let key = write.version.key;
-        let gap = self.run.ledger().last_gap(node, key)?;
+        let Some(gap) = self.run.ledger().last_gap(node, key) else {
+            return false;
+        };
         if !(write.accepted..=at).contains(&gap.position) {
-            return None;
+            return false;
         }
         let own = self.in_step(gap.position, |event| {
             changes_copies(event, key) && node_of(event) == Some(node)
@@ -181,7 +208,7 @@ impl Story<'_> {
         });
         self.show(Role::Essential, membership.or(own).or_else(any));
         match gap.kind {
-            GapKind::RolledBack => return None,
+            GapKind::RolledBack => return false,
             GapKind::DiskLost | GapKind::MemoryLost if simulation.is_primary(node) => {
                 self.suggest(CauseKind::RestartedPrimary);
             }
@@ -190,29 +217,37 @@ impl Story<'_> {
             _ => self.cite(rule::NEW_OWNER),
         }
         self.suggest(CauseKind::EmptyReplica);
-        Some(())
+        true
     }
 
     /// Cites the rule by which a replica leaves a write that it has out of its answer.
-    fn cite_withheld_write(&mut self, absence: Absence<'_>) -> Option<()> {
+    /// Returns false if no such rule applies.
+    fn cite_withheld_write(&mut self, absence: Absence<'_>) -> bool {
         let Absence { write, node, .. } = absence;
-        let read = absence.read?;
+        let Some(read) = absence.read else {
+            return false;
+        };
         let version = write.version;
         let settings = self.run.simulation().settings();
         let needs_commit = settings.primary().is_some()
             && (read.level == ConsistencyLevel::Majority || settings.regions().is_some());
         if !needs_commit && !version.value.is_tombstone() {
-            return None;
+            return false;
         }
-        self.observe(read.invoked.position, |then| {
+        let holder = self.observe(read.invoked.position, |then| {
             let mut sources = self.run.quorum_of(read).iter().copied().chain([node]);
             sources.find(|source| has_write(then, *source, version))
-        })?;
+        });
+        if holder.is_none() {
+            return false;
+        }
         if needs_commit {
             self.suggest(CauseKind::NotCommitted);
             self.cite(rule::NOT_COMMITTED);
         } else {
-            let grace = settings.protocol.tombstones()?.gc_grace;
+            let Some(grace) = settings.protocol.tombstones().map(|policy| policy.gc_grace) else {
+                return false;
+            };
             self.show_with(
                 Role::Essential,
                 self.acceptance(write),
@@ -222,10 +257,11 @@ impl Story<'_> {
             self.suggest(CauseKind::MissedWrite);
             self.cite(rule::EXPIRED_TOMBSTONE);
         }
-        Some(())
+        true
     }
 
-    fn show_change_of_leader(&mut self, absence: Absence<'_>) -> Option<()> {
+    /// Shows the promotion that keeps the write from the replica. Returns false if there is none.
+    fn show_change_of_leader(&mut self, absence: Absence<'_>) -> bool {
         let Absence { write, at, .. } = absence;
         let simulation = self.run.simulation();
         let is_left_behind = self
@@ -237,21 +273,24 @@ impl Story<'_> {
                 Role::Context,
                 self.last(..=at, |event| removes(event, write.version)),
             );
-            return Some(());
+            return true;
         }
-        let kind = match self.observe_replica(absence)? {
-            Observation::Primaries(_) => CauseKind::TwoPrimaries,
-            Observation::Follows(..) => CauseKind::NotFollowing,
-            _ => return None,
+        let kind = match self.observe_replica(absence) {
+            Some(Observation::Primaries(_)) => CauseKind::TwoPrimaries,
+            Some(Observation::Follows(..)) => CauseKind::NotFollowing,
+            _ => return false,
         };
-        self.show_own_promotion(write)?;
+        if self.show_own_promotion(write).is_none() {
+            return false;
+        }
         self.suggest(kind);
         self.cite(rule::NOT_FOLLOWING);
-        Some(())
+        true
     }
 
     /// Shows the last event in which the replica stopped replicating, unless it has resumed.
-    fn show_stopped_replication(&mut self, absence: Absence<'_>) -> Option<()> {
+    /// Returns true if there is such an event.
+    fn show_stopped_replication(&mut self, absence: Absence<'_>) -> bool {
         let Absence {
             write, node, at, ..
         } = absence;
@@ -260,14 +299,20 @@ impl Story<'_> {
             view.apply == ApplyState::Paused || view.receiver == ReceiverState::Paused
         }) {
             self.suggest(CauseKind::Paused);
-            let order = self.last(..=at, |event| node_of(event) == Some(node) && matches!(sql_event(event), Some(SqlEvent::Ordered(order)) if matches!(order.task, AdminTask::PauseApply | AdminTask::PauseReceive)));
+            let order = self.last(..=at, |event| {
+                node_of(event) == Some(node) && pauses_replication(event)
+            });
             self.show(Role::Context, order);
         }
-        let change = self.last(..=at, |event| {
+        let Some(change) = self.last(..=at, |event| {
             node_of(event) == Some(node)
                 && (stoppage(event).is_some() || resumes_replication(event))
-        })?;
-        let kind = stoppage(&change.kind)?;
+        }) else {
+            return false;
+        };
+        let Some(kind) = stoppage(&change.kind) else {
+            return false;
+        };
         if sql_event(&change.kind) == Some(SqlEvent::Demoted(DemotionCause::EtcdUnreachable)) {
             self.cite(rule::ETCD);
         }
@@ -280,7 +325,7 @@ impl Story<'_> {
             }
             _ => {}
         }
-        Some(())
+        true
     }
 
     /// Shows what has happened to the messages and the hint with the write.
@@ -324,7 +369,10 @@ impl Story<'_> {
             ..=at,
             |event| matches!(event, EventKind::JobWaits { between, .. } if between.contains(&node)),
         );
-        let pause = pause.filter(|fact| matches!(fact.kind, EventKind::JobWaits { wait, .. } if fact.position.time + wait > write.accepted.time));
+        let pause = pause.filter(|fact| match fact.kind {
+            EventKind::JobWaits { wait, .. } => fact.position.time + wait > write.accepted.time,
+            _ => false,
+        });
         let is_interrupted = self.show(Role::Context, pause).is_some();
         let is_hinted = matches!(last_event, Some(EventKind::HintStored { .. }));
         if matches!(last_event, Some(EventKind::HintExpired { .. })) {
@@ -346,6 +394,12 @@ impl Story<'_> {
         if !is_dropped {
             self.suggest(CauseKind::Lag);
         }
+        self.cite_replication_rule(absence);
+    }
+
+    /// Cites the rule that lets a read miss a write although nothing has failed.
+    fn cite_replication_rule(&mut self, absence: Absence<'_>) {
+        let Absence { write, node, .. } = absence;
         let simulation = self.run.simulation();
         if simulation.settings().leaderless().is_some() {
             let copies = simulation.owners(write.version.key).count();
@@ -405,6 +459,13 @@ fn stoppage(event: &EventKind) -> Option<CauseKind> {
         SqlEvent::QueryBlocksApply => Some(CauseKind::LongQuery),
         _ => None,
     }
+}
+
+fn pauses_replication(event: &EventKind) -> bool {
+    let Some(SqlEvent::Ordered(order)) = sql_event(event) else {
+        return false;
+    };
+    matches!(order.task, AdminTask::PauseApply | AdminTask::PauseReceive)
 }
 
 fn resumes_replication(event: &EventKind) -> bool {

@@ -2,7 +2,7 @@
 
 use laggard_run::check::{Anomaly, AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, Fact, OperationOutcome, WriteId,
+    EventKind, Fact, WriteId,
     action::{SemiSyncMode, SessionGuarantee},
 };
 
@@ -11,6 +11,7 @@ use super::{
     words::Write,
 };
 use crate::{
+    answers::has_succeeded,
     lagging_replica::lagging_replica,
     sentences::{WriteKind, guarantee_text},
 };
@@ -43,49 +44,66 @@ impl<'a> Story<'a> {
             AnomalyKind::Unavailable => ("Why did the operation fail?".into(), CauseKind::Failure),
         };
         self.question = question;
-        let shown = match anomaly.kind {
-            AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
-                self.show_write_order(anomaly, guarantee)
+        let history = self.run.timeline.history();
+        let operation = anomaly.op.and_then(|op| history.operation(op));
+        let write = anomaly
+            .write
+            .and_then(|write| self.run.write(anomaly.key, write));
+        match (anomaly.kind, operation, write) {
+            (AnomalyKind::Broken(guarantee), _, Some(shown)) if !guarantee.is_read_guarantee() => {
+                self.show_write_order(anomaly, guarantee, &shown)
             }
-            AnomalyKind::StaleRead | AnomalyKind::Broken(_) => self.show_stale_read(anomaly),
-            AnomalyKind::LostWrite => self.show_lost_write(anomaly),
-            AnomalyKind::LostUpdate => self.show_lost_update(anomaly),
-            AnomalyKind::SplitBrain => self.show_split_brain(anomaly),
-            AnomalyKind::CountedTwice => self.show_double_count(anomaly),
-            AnomalyKind::Unavailable => self.show_failure(anomaly),
-        };
-        if shown.is_none() {
-            let answer = anomaly.op.and_then(|op| self.answer(op));
-            self.show(Role::Trouble, answer.or_else(|| self.change_at(anomaly)));
+            (AnomalyKind::StaleRead | AnomalyKind::Broken(_), Some(read), _) => {
+                self.show_stale_read(anomaly, read)
+            }
+            (AnomalyKind::LostWrite, _, Some(lost)) => self.show_lost_write(anomaly, lost),
+            (AnomalyKind::LostUpdate, Some(update), Some(overwritten)) => {
+                self.show_lost_update(anomaly, update, overwritten)
+            }
+            (AnomalyKind::SplitBrain, _, Some(second)) => self.show_split_brain(anomaly, &second),
+            (AnomalyKind::CountedTwice, Some(update), _) => self.show_double_count(anomaly, update),
+            (AnomalyKind::Unavailable, Some(failed), _) => self.show_failure(anomaly, failed),
+            _ => self.show_detection(anomaly),
         }
         if self.kinds.is_empty() {
             self.suggest(likeliest);
         }
     }
 
-    fn show_stale_read(&mut self, anomaly: &Anomaly) -> Option<()> {
+    /// Shows the event in which `anomaly` appeared, for a run that has forgotten what led to it.
+    pub(super) fn show_detection(&mut self, anomaly: &Anomaly) {
+        let answer = anomaly.op.and_then(|op| self.answer(op));
+        self.show(Role::Trouble, answer.or_else(|| self.change_at(anomaly)));
+    }
+
+    fn show_stale_read(&mut self, anomaly: &Anomaly, read: &RunOperation) {
         let run = self.run;
-        let read = run.timeline.history().operation(anomaly.op?)?;
-        self.question = run.read_question(read)?;
-        let write = run.write(anomaly.key, self.missed_write(read).or(anomaly.write)?)?;
+        let (Some(question), Some(found)) = (run.read_question(read), read.found()) else {
+            return self.show_detection(anomaly);
+        };
+        self.question = question;
+        let missed = self.missed_write(read).or(anomaly.write);
+        let Some(write) = missed.and_then(|missed| run.write(anomaly.key, missed)) else {
+            return self.show_detection(anomaly);
+        };
         let mut broken = Vec::new();
         for other in run.ledger().anomalies().in_step(anomaly.position.step) {
             if let AnomalyKind::Broken(guarantee) = other.kind
                 && other.op == anomaly.op
             {
                 broken.push(guarantee);
-                self.show_premise(other, guarantee, read);
+                self.show_earlier_operation(other, guarantee, read);
             }
         }
         let mut observations = Vec::new();
         if let Some(hit) = read.cached {
-            self.show_old_entry(read.found()?, Some(&write), hit.race);
+            self.show_old_entry(found, Some(&write), hit.race);
         } else {
             let absence = Absence {
                 write: &write,
                 node: lagging_replica(run.timeline, anomaly),
                 at: anomaly.position,
-                shown: read.found()?,
+                shown: found,
                 read: Some(read),
             };
             self.show_absence(absence);
@@ -108,7 +126,6 @@ impl<'a> Story<'a> {
         }
         self.show_with(Role::Trouble, self.answer(read.op), observations);
         self.write = Some(write);
-        Some(())
     }
 
     /// Returns the newest write that a stale read missed, preferring those of its own client.
@@ -123,34 +140,41 @@ impl<'a> Story<'a> {
     }
 
     /// Shows the earlier operation of the same client, because of which `read` broke a guarantee.
-    fn show_premise(
+    fn show_earlier_operation(
         &mut self,
         broken: &Anomaly,
         guarantee: SessionGuarantee,
         read: &RunOperation,
-    ) -> Option<()> {
-        let write = self.run.write(broken.key, broken.write?)?;
+    ) {
+        let Some(write) = broken
+            .write
+            .and_then(|write| self.run.write(broken.key, write))
+        else {
+            return;
+        };
         if guarantee != SessionGuarantee::MonotonicReads {
             self.show(Role::Essential, self.acceptance(&write));
-            return Some(());
+            return;
         }
-        let earlier = self.read_of(&write, read)?;
-        let seen = self.show(Role::Essential, self.answer(earlier.op))?;
-        let mode = self.run.simulation().settings().sql()?.semi_sync;
-        let writer = write.operation?;
-        let is_acknowledged = writer.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-            && writer.returned?.position < seen;
-        if !is_acknowledged {
+        let Some(earlier) = self.read_of(&write, read) else {
+            return;
+        };
+        let seen = self.show(Role::Essential, self.answer(earlier.op));
+        let (Some(seen), Some(writer)) = (seen, write.operation) else {
+            return;
+        };
+        let is_acknowledged =
+            has_succeeded(writer) && writer.returned.is_some_and(|end| end.position < seen);
+        if !is_acknowledged && let Some(sql) = self.run.simulation().settings().sql() {
             self.suggest(CauseKind::EarlyRead);
             self.cite(if earlier.source != write.coordinator {
                 rule::STANDBY_AHEAD
-            } else if mode == SemiSyncMode::AfterCommit {
+            } else if sql.semi_sync == SemiSyncMode::AfterCommit {
                 rule::AFTER_COMMIT
             } else {
                 rule::RESTARTED_COMMIT
             });
         }
-        Some(())
     }
 
     /// Returns the last read in which the client of `later` had seen `write` before that operation.
@@ -163,22 +187,37 @@ impl<'a> Story<'a> {
         })
     }
 
-    fn show_write_order(&mut self, anomaly: &Anomaly, guarantee: SessionGuarantee) -> Option<()> {
+    /// Shows two writes of one client and one key, of which the replicas prefer the earlier one, `shown`.
+    fn show_reversed_writes(&mut self, anomaly: &Anomaly, shown: &Write<'_>) {
         let run = self.run;
-        let shown = run.write(anomaly.key, anomaly.write?)?;
-        let Some((key, earlier)) = anomaly.dependency else {
-            // The client wrote one key twice, and the replicas prefer its earlier write.
-            let resolution = run.simulation().settings().conflict_resolution(anomaly.key);
-            let later = run.ledger().records(anomaly.key).find(|record| {
-                record.accepted > shown.accepted
-                    && record.writer() == anomaly.client
-                    && resolution.prefers(shown.version, &record.version)
-            })?;
-            self.show_conflict(&shown, &run.write(anomaly.key, later.version.id)?);
-            self.show(Role::Trouble, self.change_at(anomaly));
-            return Some(());
+        let resolution = run.simulation().settings().conflict_resolution(anomaly.key);
+        let record = run.ledger().records(anomaly.key).find(|record| {
+            record.accepted > shown.accepted
+                && record.writer() == anomaly.client
+                && resolution.prefers(shown.version, &record.version)
+        });
+        let Some(later) = record.and_then(|record| run.write(anomaly.key, record.version.id))
+        else {
+            return self.show_detection(anomaly);
         };
-        let write = run.write(key, earlier)?;
+        self.show_conflict(shown, &later);
+        self.show(Role::Trouble, self.change_at(anomaly));
+    }
+
+    /// Shows how a replica came to have `shown` without the write on which that depends.
+    fn show_write_order(
+        &mut self,
+        anomaly: &Anomaly,
+        guarantee: SessionGuarantee,
+        shown: &Write<'_>,
+    ) {
+        let run = self.run;
+        let Some((key, earlier)) = anomaly.dependency else {
+            return self.show_reversed_writes(anomaly, shown);
+        };
+        let Some(write) = run.write(key, earlier) else {
+            return self.show_detection(anomaly);
+        };
         let absence = Absence {
             write: &write,
             node: anomaly.node,
@@ -196,15 +235,13 @@ impl<'a> Story<'a> {
         {
             self.show(Role::Essential, self.answer(read.op));
         }
-        self.show(Role::Essential, self.acceptance(&shown));
+        self.show(Role::Essential, self.acceptance(shown));
         let lack = self.observe_lack(anomaly.position, anomaly.node, write.version);
         self.show_with(Role::Trouble, self.change_at(anomaly), lack);
         self.write = Some(write);
-        Some(())
     }
 
-    fn show_lost_write(&mut self, anomaly: &Anomaly) -> Option<()> {
-        let write = self.run.write(anomaly.key, anomaly.write?)?;
+    fn show_lost_write(&mut self, anomaly: &Anomaly, write: Write<'a>) {
         let words = &write.words;
         let owner = self.run.owner(write.operation);
         self.question = match words.kind {
@@ -217,14 +254,21 @@ impl<'a> Story<'a> {
         };
         self.show_loss(&write, anomaly.position, Role::Trouble);
         self.write = Some(write);
-        Some(())
     }
 
-    fn show_lost_update(&mut self, anomaly: &Anomaly) -> Option<()> {
+    fn show_lost_update(
+        &mut self,
+        anomaly: &Anomaly,
+        operation: &RunOperation,
+        overwritten: Write<'a>,
+    ) {
         let run = self.run;
-        let operation = run.timeline.history().operation(anomaly.op?)?;
-        let update = run.write(anomaly.key, operation.write()?)?;
-        let overwritten = run.write(anomaly.key, anomaly.write?)?;
+        let Some(update) = operation
+            .write()
+            .and_then(|write| run.write(anomaly.key, write))
+        else {
+            return self.show_detection(anomaly);
+        };
         self.question = format!("Why was {} update lost?", run.owner(overwritten.operation));
         self.suggest(CauseKind::ReadModifyWrite);
         self.cite(rule::LOST_UPDATE);
@@ -233,24 +277,27 @@ impl<'a> Story<'a> {
         if self.show_retry(operation) {
             self.suggest(CauseKind::Retry);
         }
-        let read = run.reads_before(operation, anomaly.key).next()?;
-        let answered = self.show(Role::Essential, self.answer(read.op))?;
+        let Some(read) = run.reads_before(operation, anomaly.key).next() else {
+            return self.show_detection(anomaly);
+        };
+        let Some(answered) = self.show(Role::Essential, self.answer(read.op)) else {
+            return self.show_detection(anomaly);
+        };
         // What prevents a stale read also prevents the update that is based on it.
         for stale in run.ledger().anomalies().in_step(answered.step) {
             if stale.kind == AnomalyKind::StaleRead && stale.op == Some(read.op) {
                 let mut earlier = Story::new(run.timeline, anomaly.key);
-                earlier.show_stale_read(stale);
+                earlier.show_stale_read(stale, read);
                 for kind in earlier.kinds {
                     self.suggest(kind);
                 }
             }
         }
         self.write = Some(overwritten);
-        Some(())
     }
 
-    fn show_split_brain(&mut self, anomaly: &Anomaly) -> Option<()> {
-        let second = self.run.write(anomaly.key, anomaly.write?)?;
+    /// Returns the write that the other primary of a split brain has accepted.
+    fn find_rival_write(&self, anomaly: &Anomaly) -> Option<Write<'a>> {
         // The evidence begins with the write of the other primary.
         let accepted = self.in_step(anomaly.evidence.first()?.position, |event| {
             matches!(event, EventKind::Accepted { .. })
@@ -258,28 +305,32 @@ impl<'a> Story<'a> {
         let EventKind::Accepted { version, .. } = &accepted.kind else {
             return None;
         };
-        let first = self.run.write(version.key, version.id)?;
-        for (write, role) in [(&first, Role::Essential), (&second, Role::Trouble)] {
-            self.show_own_promotion(write);
-            let leaders = if role == Role::Trouble {
-                self.observe_rival_leaders(write)
-            } else {
-                None
-            };
-            self.show_with(role, self.acceptance(write), leaders);
-        }
-        let names = self
-            .run
-            .replicas(&[first.coordinator?, second.coordinator?]);
-        self.question = format!("Why did both {names} accept writes?");
-        Some(())
+        self.run.write(version.key, version.id)
     }
 
-    fn show_double_count(&mut self, anomaly: &Anomaly) -> Option<()> {
-        let operation = self.run.timeline.history().operation(anomaly.op?)?;
-        let last = self
-            .run
-            .write(anomaly.key, operation.all_accepted().last()?.version.id)?;
+    fn show_split_brain(&mut self, anomaly: &Anomaly, second: &Write<'_>) {
+        let Some(first) = self.find_rival_write(anomaly) else {
+            return self.show_detection(anomaly);
+        };
+        self.show_own_promotion(&first);
+        self.show(Role::Essential, self.acceptance(&first));
+        self.show_own_promotion(second);
+        let leaders = self.observe_rival_leaders(second);
+        self.show_with(Role::Trouble, self.acceptance(second), leaders);
+
+        let (Some(one), Some(other)) = (first.coordinator, second.coordinator) else {
+            return self.show_detection(anomaly);
+        };
+        let names = self.run.replicas(&[one, other]);
+        self.question = format!("Why did both {names} accept writes?");
+    }
+
+    fn show_double_count(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
+        let attempt = operation.all_accepted().last();
+        let Some(last) = attempt.and_then(|last| self.run.write(anomaly.key, last.version.id))
+        else {
+            return self.show_detection(anomaly);
+        };
         self.show_retry(operation);
         self.cite(rule::RETRY);
         if last.accepted == anomaly.position {
@@ -288,14 +339,12 @@ impl<'a> Story<'a> {
             self.show(Role::Essential, self.acceptance(&last));
             self.show(Role::Trouble, self.change_at(anomaly));
         }
-        // Further attempts may be counted after this moment.
-
+        // The question gives no number, because further attempts may be counted later.
         self.question = format!(
             "Why was {} {} counted more than once?",
             self.run.owner(Some(operation)),
             last.words.text
         );
-        Some(())
     }
 
     /// Returns the event in which the replica of `anomaly` changed its key, or kept it.

@@ -78,12 +78,18 @@ impl Story<'_> {
         }
     }
 
-    fn show_stale_load(&mut self, loaded: Fact, value: &KeyState, write: &Write<'_>) -> Option<()> {
-        let op = operation_of(&loaded.kind)?;
-        let at = self.show(Role::Essential, Some(loaded.clone()))?;
+    fn show_stale_load(&mut self, loaded: Fact, value: &KeyState, write: &Write<'_>) {
+        let Some(op) = operation_of(&loaded.kind) else {
+            return;
+        };
+        let at = loaded.position;
+        self.show(Role::Essential, Some(loaded.clone()));
+        let Some(node) = load_sources(self.run.timeline, op).first().copied() else {
+            return;
+        };
         let absence = Absence {
             write,
-            node: *load_sources(self.run.timeline, op).first()?,
+            node,
             at,
             shown: value,
             read: self.run.timeline.history().operation(op),
@@ -96,11 +102,13 @@ impl Story<'_> {
             .observe_replica(absence)
             .or_else(|| self.observe_lack(at, absence.node, write.version));
         self.show_with(Role::Essential, Some(loaded), state);
-        Some(())
     }
 
     fn last_at_cache(&self, is_wanted: impl Fn(&CacheEvent) -> bool) -> Option<Fact> {
-        self.last(.., |event| matches!(event, EventKind::Cache(event) if event.key == Some(self.run.key) && is_wanted(event)))
+        self.last(.., |event| match event {
+            EventKind::Cache(event) => event.key == Some(self.run.key) && is_wanted(event),
+            _ => false,
+        })
     }
 }
 

@@ -47,30 +47,16 @@ impl Voters {
 }
 
 impl Story<'_> {
-    pub(super) fn show_failure(&mut self, anomaly: &Anomaly) -> Option<()> {
+    pub(super) fn show_failure(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
         let run = self.run;
-        let operation = run.timeline.history().operation(anomaly.op?)?;
-
         self.question = format!(
             "Why did {} {} fail?",
             run.owner(Some(operation)),
             operation.act.verb()
         );
+        self.show_attempts(anomaly, operation);
 
         let is_own = |event: &EventKind| operation_of(event) == Some(operation.op);
-        let accepted = self.first(.., |event| {
-            is_own(event) && matches!(event, EventKind::Accepted { .. })
-        });
-        self.show(Role::Essential, accepted);
-        self.show_retry(operation);
-        let is_uneventful = self.first(..anomaly.position, is_own).is_none();
-        if is_uneventful && operation.invoked.time() < anomaly.position.time {
-            let asked = self.in_step(
-                operation.invoked.position,
-                |event| matches!(event, EventKind::Asked { op, .. } if *op == operation.op),
-            );
-            self.show(Role::Context, asked);
-        }
         let obstacle = self.last(.., |event| {
             is_own(event)
                 && matches!(
@@ -90,7 +76,9 @@ impl Story<'_> {
         self.show(Role::Essential, obstacle);
 
         let simulation = run.simulation();
-        let answer = operation.answer.as_ref()?;
+        let Some(answer) = &operation.answer else {
+            return self.show_detection(anomaly);
+        };
         let outcome = answer.last_answer();
         let has_no_primary = lacks_primary(simulation, operation, outcome);
         match *outcome {
@@ -101,7 +89,7 @@ impl Story<'_> {
             OperationOutcome::TimedOut { lost: Some(_), .. } => {
                 self.suggest(CauseKind::LostMessage);
             }
-            _ if has_no_primary => self.show_vacancy(),
+            _ if has_no_primary => self.show_missing_primary(),
             OperationOutcome::Mongo(MongoError::NoPrimaryFound)
                 if !simulation.partitions().active().is_empty() =>
             {
@@ -135,11 +123,28 @@ impl Story<'_> {
             });
         }
         self.show_with(Role::Trouble, self.answer(operation.op), leaders);
-        Some(())
+    }
+
+    /// Shows the attempts of a failed operation, or its request if nothing else has happened to it.
+    fn show_attempts(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
+        let is_own = |event: &EventKind| operation_of(event) == Some(operation.op);
+        let accepted = self.first(.., |event| {
+            is_own(event) && matches!(event, EventKind::Accepted { .. })
+        });
+        self.show(Role::Essential, accepted);
+        self.show_retry(operation);
+        let is_uneventful = self.first(..anomaly.position, is_own).is_none();
+        if is_uneventful && operation.invoked.time() < anomaly.position.time {
+            let asked = self.in_step(
+                operation.invoked.position,
+                |event| matches!(event, EventKind::Asked { op, .. } if *op == operation.op),
+            );
+            self.show(Role::Context, asked);
+        }
     }
 
     /// Shows the last event since a promotion that concerns the choice of a new primary.
-    fn show_vacancy(&mut self) {
+    fn show_missing_primary(&mut self) {
         self.suggest(CauseKind::NoPrimary);
         let since = self
             .last(.., is_promotion)
@@ -169,7 +174,14 @@ impl Story<'_> {
         let leader = self
             .last_promoted()
             .or_else(|| self.observe(since, |then| then.primaries().next()));
-        let outage = self.first(since.., |event| matches!(event, EventKind::NodeFault { node, fault: NodeFault::Crash | NodeFault::Stop, .. } if Some(*node) == leader));
+        let outage = self.first(since.., |event| match *event {
+            EventKind::NodeFault {
+                node,
+                fault: NodeFault::Crash | NodeFault::Stop,
+                ..
+            } => Some(node) == leader,
+            _ => false,
+        });
         self.show(Role::Context, outage);
         if let Some(rule) = failover_rule(self.run.simulation()) {
             self.cite(rule);

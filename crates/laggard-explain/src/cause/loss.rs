@@ -109,7 +109,10 @@ impl Story<'_> {
             .or(removal);
         if ending.is_none() {
             // No event names the write, so the state that has prevailed ends the story.
-            let stored = self.last(write.accepted..=lost, |event| matches!(event, EventKind::Stored { key, write, .. } if *key == version.key && *write != version.id));
+            let stored = self.last(write.accepted..=lost, |event| match event {
+                EventKind::Stored { key, write, .. } => *key == version.key && *write != version.id,
+                _ => false,
+            });
             self.show(role, stored.or_else(|| self.in_step(lost, |_| true)));
         }
         let is_in_step = ending.as_ref().is_some_and(|fact| fact.position == lost);
@@ -200,13 +203,15 @@ impl Story<'_> {
             || self.observe(until, |then| Some(then.can_reach(from, node))) == Some(false)
     }
 
-    /// Shows the last purge of a deletion up to `until`, if there is one.
-    pub(super) fn show_purge(&mut self, write: &Write<'_>, until: RunPosition) -> Option<()> {
+    /// Shows the last purge of a deletion up to `until`. Returns false if there is none.
+    pub(super) fn show_purge(&mut self, write: &Write<'_>, until: RunPosition) -> bool {
         let version = write.version;
-        let purge = self.last(
+        let Some(purge) = self.last(
             ..=until,
             |event| matches!(event, EventKind::Purged { write, .. } if *write == version.id),
-        )?;
+        ) else {
+            return false;
+        };
         let keeper = self.observe(purge.position, |then| {
             then.node_ids().find_map(|node| {
                 let mut held = then.held(node, version.key).versions().iter();
@@ -218,24 +223,30 @@ impl Story<'_> {
             Some(purge),
             keeper.map(|(node, old)| Observation::Keeps(node, old)),
         );
-        if keeper
-            .and_then(|(node, _)| self.show_former_owner(write, node))
-            .is_none()
+        if let Some((node, _)) = keeper
+            && self.show_former_owner(write, node)
         {
-            self.suggest(CauseKind::TombstonePurged);
-            self.suggest(CauseKind::MissedWrite);
-            self.cite(rule::TOMBSTONE);
+            return true;
         }
-        Some(())
+        self.suggest(CauseKind::TombstonePurged);
+        self.suggest(CauseKind::MissedWrite);
+        self.cite(rule::TOMBSTONE);
+        true
     }
 
-    /// Shows when `node` ceased to own the key of `write` and owned it again, if the write came between.
-    pub(super) fn show_former_owner(&mut self, write: &Write<'_>, node: NodeId) -> Option<()> {
+    /// Shows when `node` ceased to own the key of `write` and owned it again.
+    /// Returns false, and shows nothing, unless the write came between.
+    pub(super) fn show_former_owner(&mut self, write: &Write<'_>, node: NodeId) -> bool {
         let key = write.version.key;
-        let disowned = self.run.ledger().disowned_at(node, key)?;
-        let regained = self.run.ledger().last_gap(node, key)?.position;
+        let Some(disowned) = self.run.ledger().disowned_at(node, key) else {
+            return false;
+        };
+        let Some(gap) = self.run.ledger().last_gap(node, key) else {
+            return false;
+        };
+        let regained = gap.position;
         if !(disowned..regained).contains(&write.accepted) {
-            return None;
+            return false;
         }
         for at in [disowned, regained] {
             self.show(
@@ -245,7 +256,7 @@ impl Story<'_> {
         }
         self.suggest(CauseKind::FormerOwner);
         self.cite(rule::FORMER_OWNER);
-        Some(())
+        true
     }
 
     /// Returns the last event in which the checker saw a replica lose `write`, such as with its disk.
@@ -283,7 +294,7 @@ impl Story<'_> {
 
     /// Shows what made the replicas give up a write that no other write has beaten.
     fn show_discards(&mut self, write: &Write<'_>, lost: RunPosition) {
-        if self.show_purge(write, lost).is_some() {
+        if self.show_purge(write, lost) {
             return;
         }
         let version = write.version;
@@ -394,5 +405,10 @@ pub(super) fn changes_copies(event: &EventKind, wanted: KeyId) -> bool {
 }
 
 fn keeps(event: &EventKind, version: &Version) -> bool {
-    matches!(event, EventKind::Stored { write, .. } | EventKind::Rejected { winner: write, .. } if *write == version.id)
+    match event {
+        EventKind::Stored { write, .. } | EventKind::Rejected { winner: write, .. } => {
+            *write == version.id
+        }
+        _ => false,
+    }
 }

@@ -1,62 +1,106 @@
 //! Asks about a problem for which the checker has logged no anomaly.
 
+use laggard_run::check::OutdatedCacheEntry;
 use laggard_sim::{EventKind, NodeId, OperationOutcome};
 
-use super::{absence::Absence, fork::Conflict, kind::CauseKind, line::Role, rule, story::Story};
+use super::{
+    absence::Absence,
+    fork::Conflict,
+    kind::CauseKind,
+    line::Role,
+    rule,
+    story::Story,
+    words::{RunWords, Write},
+};
 use crate::{
     conflicts::find_conflicts,
     sentences::{ConflictRule, in_prose},
     violation::Violation,
 };
 
-impl Story<'_> {
+/// What is wrong with the state of a key at a replica.
+pub(super) enum ReplicaProblem<'a> {
+    /// The replicas hold different ones of two writes.
+    Conflict(Box<ConflictingWrites<'a>>),
+    /// The replica lacks this write.
+    Behind(Box<Write<'a>>),
+}
+
+pub(super) struct ConflictingWrites<'a> {
+    winner: Write<'a>,
+    loser: Write<'a>,
+}
+
+impl<'a> ReplicaProblem<'a> {
     /// Returns `None` unless `node` is behind, or in conflict with another replica.
-    pub(super) fn show_replica(&mut self, node: NodeId) -> Option<()> {
-        let run = self.run;
+    pub(super) fn find(run: RunWords<'a>, node: NodeId) -> Option<Self> {
         let simulation = run.simulation();
-        if !simulation.is_owner(node, run.key) {
+        let key = run.key;
+        if !simulation.is_owner(node, key) {
             return None;
         }
-        self.question = "Why do the replicas disagree?".into();
-        if let Some(conflict) = find_conflicts(run.timeline, run.key).swap_remove(node.index()) {
-            let mut pair = [&conflict.here, &conflict.there];
-            if simulation
-                .settings()
-                .conflict_resolution(run.key)
-                .prefers(pair[1], pair[0])
-            {
-                pair.reverse();
+        if let Some(conflict) = find_conflicts(run.timeline, key).swap_remove(node.index()) {
+            let mut winner = run.write(key, conflict.here.id)?;
+            let mut loser = run.write(key, conflict.there.id)?;
+            let resolution = simulation.settings().conflict_resolution(key);
+            if resolution.prefers(&conflict.there, &conflict.here) {
+                std::mem::swap(&mut winner, &mut loser);
             }
-            self.show_conflict(
-                &run.write(run.key, pair[0].id)?,
-                &run.write(run.key, pair[1].id)?,
-            );
-            return Some(());
+            return Some(Self::Conflict(Box::new(ConflictingWrites {
+                winner,
+                loser,
+            })));
         }
-        let shown = simulation.held(node, run.key);
-        let Some(staleness) = run.ledger().staleness(run.key, shown, simulation) else {
-            return self.show_half_decided_conflict(node);
-        };
-        let write = run.write(run.key, *staleness.missing.first()?)?;
-        let absence = Absence {
-            write: &write,
-            node,
-            at: run.timeline.position(),
-            shown,
-            read: None,
-        };
-        self.show_absence(absence);
-        self.show_arrival(absence);
-        self.question = format!("Why is {} behind?", in_prose(&run.replica(node)));
-        self.write = Some(write);
-        Some(())
+        let held = simulation.held(node, key);
+        match run.ledger().staleness(key, held, simulation) {
+            Some(staleness) => run
+                .write(key, *staleness.missing.first()?)
+                .map(Box::new)
+                .map(Self::Behind),
+            None => Self::find_half_decided_conflict(run, node),
+        }
     }
 
-    /// Returns `None` unless the entry of the key differs from the store.
-    pub(super) fn show_cache_entry(&mut self) -> Option<()> {
+    /// Returns `None` unless `node` shows the winner of a conflict, and another replica the loser.
+    fn find_half_decided_conflict(run: RunWords<'a>, node: NodeId) -> Option<Self> {
+        let simulation = run.simulation();
+        let conflict = Conflict::latest(run.timeline, run.key)?;
+        let winner = run.write(run.key, conflict.winner.version.id)?;
+        let loser = run.write(run.key, conflict.loser.version.id)?;
+        let shows_loser = |other| simulation.held(other, run.key).shows(loser.version);
+        let is_half_decided = conflict.rule.uses_timestamps()
+            && simulation.held(node, run.key).shows(winner.version)
+            && simulation.owners(run.key).any(shows_loser);
+        is_half_decided.then(|| Self::Conflict(Box::new(ConflictingWrites { winner, loser })))
+    }
+}
+
+impl<'a> Story<'a> {
+    pub(super) fn show_replica(&mut self, node: NodeId, problem: ReplicaProblem<'a>) {
         let run = self.run;
-        let entries = run.ledger().outdated_cache_entries(run.simulation());
-        let entry = entries.iter().find(|entry| entry.key == run.key)?;
+        match problem {
+            ReplicaProblem::Conflict(conflict) => {
+                self.question = "Why do the replicas disagree?".into();
+                self.show_conflict(&conflict.winner, &conflict.loser);
+            }
+            ReplicaProblem::Behind(write) => {
+                self.question = format!("Why is {} behind?", in_prose(&run.replica(node)));
+                let absence = Absence {
+                    write: &write,
+                    node,
+                    at: run.timeline.position(),
+                    shown: run.simulation().held(node, run.key),
+                    read: None,
+                };
+                self.show_absence(absence);
+                self.show_arrival(absence);
+                self.write = Some(*write);
+            }
+        }
+    }
+
+    pub(super) fn show_cache_entry(&mut self, entry: &OutdatedCacheEntry) {
+        let run = self.run;
         let missed = entry.missed.and_then(|write| run.write(run.key, write));
         self.show_old_entry(&entry.cached, missed.as_ref(), entry.race);
         self.question = format!(
@@ -65,7 +109,6 @@ impl Story<'_> {
             run.quoted_values(run.key, &entry.stored)
         );
         self.write = missed;
-        Some(())
     }
 
     /// Shows the operations with which the checker has proved a violation.
@@ -104,12 +147,7 @@ impl Story<'_> {
             }
         }
         if run.conflict_rule(violation.key) == ConflictRule::Winner {
-            let deletion = self.last(..=violation.position, |event| matches!(event, EventKind::Accepted { version, .. } if version.key == violation.key && version.value.is_tombstone()));
-            if let Some(deleted) = self.show(Role::Context, deletion) {
-                let rival = self.last(..deleted, |event| matches!(event, EventKind::Accepted { version, .. } if version.key == violation.key));
-                self.show(Role::Context, rival);
-                self.cite(rule::REVISIONS);
-            }
+            self.show_deleted_revision(violation);
         }
         if let Some(definition) = rule::define_model(violation.verdict.subject) {
             self.cite(definition);
@@ -121,17 +159,21 @@ impl Story<'_> {
         }
     }
 
-    /// Returns `None` unless `node` shows the winner of a conflict, and another replica the loser.
-    fn show_half_decided_conflict(&mut self, node: NodeId) -> Option<()> {
-        let run = self.run;
-        let simulation = run.simulation();
-        let conflict = Conflict::latest(run.timeline, run.key)?;
-        let winner = run.write(run.key, conflict.winner.version.id)?;
-        let loser = run.write(run.key, conflict.loser.version.id)?;
-        let shows_loser = |other| simulation.held(other, run.key).shows(loser.version);
-        let is_half_decided = conflict.rule.uses_timestamps()
-            && simulation.held(node, run.key).shows(winner.version)
-            && simulation.owners(run.key).any(shows_loser);
-        is_half_decided.then(|| self.show_conflict(&winner, &loser))
+    /// Shows the last deletion and the write before it, because a deletion can uncover a losing revision.
+    fn show_deleted_revision(&mut self, violation: &Violation) {
+        let deletion = self.last(..=violation.position, |event| match event {
+            EventKind::Accepted { version, .. } => {
+                version.key == violation.key && version.value.is_tombstone()
+            }
+            _ => false,
+        });
+        if let Some(deleted) = self.show(Role::Context, deletion) {
+            let rival = self.last(..deleted, |event| match event {
+                EventKind::Accepted { version, .. } => version.key == violation.key,
+                _ => false,
+            });
+            self.show(Role::Context, rival);
+            self.cite(rule::REVISIONS);
+        }
     }
 }

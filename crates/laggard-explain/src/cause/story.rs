@@ -265,12 +265,31 @@ impl<'a> Story<'a> {
             let EventKind::Accepted { version, .. } = &event.fact.kind else {
                 return true;
             };
-            let later = all.iter().filter(|other| other.fact.position >= event.fact.position && *other != event && !matches!(other.fact.kind, EventKind::CoordinatorActed { action: CoordinatorAction::StoodIn { .. }, .. }));
-            let next = later.min_by_key(|other| other.fact.position).map(|other| &other.fact.kind);
-            let is_repeated = matches!(next, Some(EventKind::Answered { outcome: OperationOutcome::Written(write), .. }) if *write == version.id);
+            let later = all.iter().filter(|other| {
+                other.fact.position >= event.fact.position
+                    && *other != event
+                    && !is_stand_in(&other.fact.kind)
+            });
+            let next = later.min_by_key(|other| other.fact.position);
+            let is_repeated = match next.map(|next| &next.fact.kind) {
+                Some(EventKind::Answered { outcome, .. }) => {
+                    *outcome == OperationOutcome::Written(version.id)
+                }
+                _ => false,
+            };
             !is_repeated || !event.observations.is_empty() || event.role == Role::Trouble
         });
     }
+}
+
+fn is_stand_in(event: &EventKind) -> bool {
+    matches!(
+        event,
+        EventKind::CoordinatorActed {
+            action: CoordinatorAction::StoodIn { .. },
+            ..
+        }
+    )
 }
 
 /// Returns true if `event` is what `command` asks for.

@@ -20,10 +20,12 @@ use crate::narrate::{node_of, operation_of};
 
 impl Story<'_> {
     /// Shows where `write` was accepted, and the answer to its client.
-    pub(super) fn show_origin(&mut self, write: &Write<'_>) -> Option<()> {
-        let leaders = self
-            .observe_rival_leaders(write)
-            .filter(|_| self.last_promoted() != write.coordinator);
+    pub(super) fn show_origin(&mut self, write: &Write<'_>) {
+        let leaders = if self.last_promoted() == write.coordinator {
+            None
+        } else {
+            self.observe_rival_leaders(write)
+        };
         let has_rival = leaders.is_some();
         if has_rival {
             self.suggest(CauseKind::TwoPrimaries);
@@ -33,16 +35,25 @@ impl Story<'_> {
             self.show(Role::Essential, comeback);
         }
         self.show_with(Role::Essential, self.acceptance(write), leaders);
-        let operation = write.operation?;
-        let answer = self.answer(operation.op)?;
+        let Some(operation) = write.operation else {
+            return;
+        };
+        let Some(answer) = self.answer(operation.op) else {
+            return;
+        };
         let mut only_copy = None;
         if answer.position > write.accepted
             && operation.answer == Some(OperationOutcome::Written(write.version.id))
         {
             only_copy = self.observe_only_copy(answer.position, write);
         }
-        let recognition = self.last(.., |event| {
-            matches!(event, EventKind::CoordinatorActed { op, action: CoordinatorAction::Recognised { .. }, .. } if *op == operation.op)
+        let recognition = self.last(.., |event| match event {
+            EventKind::CoordinatorActed {
+                op,
+                action: CoordinatorAction::Recognised { .. },
+                ..
+            } => *op == operation.op,
+            _ => false,
         });
         if only_copy.is_some() && self.show(Role::Essential, recognition).is_some() {
             self.cite(rule::IDLE_RETRY);
@@ -62,7 +73,6 @@ impl Story<'_> {
             };
             self.show_with(role, Some(answer), only_copy);
         }
-        Some(())
     }
 
     /// Shows why `operation` was sent again, and its last repetition. Returns false if it has none.
@@ -141,8 +151,10 @@ impl Story<'_> {
     }
 
     /// Shows the event after which the commit of `write` no longer waited for a replica.
-    pub(super) fn show_end_of_waiting(&mut self, write: &Write<'_>) -> Option<()> {
-        let operation = write.operation?;
+    pub(super) fn show_end_of_waiting(&mut self, write: &Write<'_>) {
+        let Some(operation) = write.operation else {
+            return;
+        };
         if matches!(operation.answer, Some(OperationOutcome::Waited { replicas, wanted, .. }) if replicas < wanted)
         {
             self.suggest(CauseKind::StoppedWaiting);
@@ -156,14 +168,18 @@ impl Story<'_> {
             SqlEvent::SemiSyncResumed | SqlEvent::Promoted { .. } => Some(true),
             _ => None,
         };
-        let change = self.last(..=operation.returned?.position, |event| {
+        let Some(returned) = operation.returned else {
+            return;
+        };
+        let change = self.last(..=returned.position, |event| {
             waits_after(event).is_some() && node_of(event) == write.coordinator
-        })?;
-        if !waits_after(&change.kind)? {
+        });
+        if let Some(change) = change
+            && waits_after(&change.kind) == Some(false)
+        {
             self.show(Role::Essential, Some(change));
             self.suggest(CauseKind::StoppedWaiting);
         }
-        Some(())
     }
 
     /// Returns the leaders at the acceptance of `write`, unless its replica was the only one.

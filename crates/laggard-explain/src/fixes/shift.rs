@@ -65,22 +65,61 @@ pub(super) fn shifted_script(scenario: &Scenario, shift: FaultShift) -> Option<S
     let mut shifted = scenario.clone();
     let mut has_moved = false;
     for (index, step) in scenario.script.iter().enumerate() {
-        if step_command(step).is_some_and(is_fault) {
-            has_moved |= shift_step(&mut shifted.script, index, shift).is_some();
+        if step_command(step).is_some_and(is_fault)
+            && let Some(plan) = plan_shift(&shifted.script, index, shift)
+        {
+            plan.apply(&mut shifted.script, index);
+            has_moved = true;
         }
     }
     has_moved.then_some(shifted)
 }
 
-fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Option<()> {
+/// The new timing of a step that is a fault.
+#[derive(Clone, Copy)]
+enum ShiftedTiming {
+    At(SimTime),
+    /// The waits before and after the fault. `previous` and `next` are the indices of its neighbours.
+    Between {
+        previous: Option<usize>,
+        next: usize,
+        before: SimDuration,
+        after: SimDuration,
+    },
+}
+
+impl ShiftedTiming {
+    fn apply(self, script: &mut [ScriptStep], index: usize) {
+        match self {
+            Self::At(time) => script[index].timing = StepTiming::At(time),
+            Self::Between {
+                previous,
+                next,
+                before,
+                after,
+            } => {
+                // The new waits include the pauses beside the fault.
+                for step in previous.into_iter().chain([next]) {
+                    if let StepAction::Pause(span) = &mut script[step].action {
+                        *span = SimDuration::ZERO;
+                    }
+                }
+                script[index].timing = StepTiming::After(before);
+                script[next].timing = StepTiming::After(after);
+            }
+        }
+    }
+}
+
+/// Returns `None` if the fault at `index` cannot move.
+fn plan_shift(script: &[ScriptStep], index: usize, shift: FaultShift) -> Option<ShiftedTiming> {
     let acts = |step: &ScriptStep| step.prompt().is_none();
     let previous = script[..index].iter().rposition(acts);
     let next = index + 1 + script[index + 1..].iter().position(acts)?;
     if let Some(time) = fixed_time(&script[index]) {
         let previous = previous.map_or(Some(SimTime::ZERO), |index| fixed_time(&script[index]))?;
         let time = shift.time_between(previous, time, fixed_time(&script[next])?)?;
-        script[index].timing = StepTiming::At(time);
-        return Some(());
+        return Some(ShiftedTiming::At(time));
     }
 
     // A wait may be the `after` of a step, a `pause` step, or both.
@@ -93,14 +132,12 @@ fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Opt
         .as_nanos()
         .saturating_add(pause_after);
     let [before, after] = shift.applied_to(SimDuration(before), SimDuration(after))?;
-    for step in previous.into_iter().chain([next]) {
-        if let StepAction::Pause(span) = &mut script[step].action {
-            *span = SimDuration::ZERO;
-        }
-    }
-    script[index].timing = StepTiming::After(before);
-    script[next].timing = StepTiming::After(after);
-    Some(())
+    Some(ShiftedTiming::Between {
+        previous,
+        next,
+        before,
+        after,
+    })
 }
 
 fn fixed_time(step: &ScriptStep) -> Option<SimTime> {

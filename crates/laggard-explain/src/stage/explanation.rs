@@ -62,10 +62,13 @@ impl StageFailure {
                 };
                 let earlier = self.contradicted.and_then(|op| run.history().operation(op));
                 if let Some(earlier) = earlier {
-                    trace.note_copies_at_answer(earlier);
+                    trace
+                        .cause
+                        .notes
+                        .extend(trace.copies_at_answer_text(earlier));
                 }
                 if let Some((read, node)) = witness.zip(self.node) {
-                    trace.note_senders(node, read);
+                    trace.cause.notes.extend(trace.senders_text(node, read));
                 }
             }
             (_, Some((node, write)), _) => trace.follow_write(node, write, witness),
@@ -161,9 +164,11 @@ impl<'a> Trace<'a> {
         }
         if let Some(read) = read {
             if let Some(operation) = writer(self.run, write.id) {
-                self.note_copies_at_answer(operation);
+                self.cause
+                    .notes
+                    .extend(self.copies_at_answer_text(operation));
             }
-            self.note_senders(node, read);
+            self.cause.notes.extend(self.senders_text(node, read));
             self.show_answer(read);
         }
     }
@@ -183,7 +188,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Says how many replicas had shown the value that `operation` wrote or read, when it succeeded.
-    fn note_copies_at_answer(&mut self, operation: &RunOperation) -> Option<()> {
+    fn copies_at_answer_text(&self, operation: &RunOperation) -> Option<String> {
         if !operation.answer.as_ref()?.is_ok() {
             return None;
         }
@@ -204,15 +209,14 @@ impl<'a> Trace<'a> {
             format!("{value} was acknowledged")
         };
         let all = pluralize(self.run.simulation().replicas().len() as u64, "replica");
-        self.cause.notes.push(format!(
+        Some(format!(
             "When {moment}, {} of {all} had shown it.",
             nodes.len()
-        ));
-        Some(())
+        ))
     }
 
     /// Says whose messages `node` received while the client of `request` waited.
-    fn note_senders(&mut self, node: NodeId, request: &RunOperation) -> Option<()> {
+    fn senders_text(&self, node: NodeId, request: &RunOperation) -> Option<String> {
         let start = request.invoked.position;
         let senders = self.replicas_until_answer(start, request, |event| match *event {
             EventKind::Delivered { from, to, .. } if to == node => Some(from),
@@ -221,14 +225,13 @@ impl<'a> Trace<'a> {
         let name = self.run.simulation().names().replica(node);
         let whose = possessive(mid_sentence(&author(self.run, request)));
         let during = format!("During {whose} {}", request.act.verb());
-        self.cause.notes.push(match senders[..] {
+        Some(match senders[..] {
             [] => format!("{during}, {name} received no message."),
             _ => format!(
                 "{during}, {name} received messages from {}.",
                 replica_list(self.run, &senders)
             ),
-        });
-        Some(())
+        })
     }
 
     /// Returns the replica at which a client made `write`.
@@ -318,12 +321,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Shows what became of the messages that could have brought `write` to `node`.
-    fn show_deliveries(
-        &mut self,
-        node: NodeId,
-        write: &Version,
-        written: RunPosition,
-    ) -> Option<()> {
+    fn show_deliveries(&mut self, node: NodeId, write: &Version, written: RunPosition) {
         self.show(Role::Trouble, written, |event| {
             matches!(*event, EventKind::Dropped { to, carries, .. } if to == node && carries == Some(write.id))
         });
@@ -334,6 +332,18 @@ impl<'a> Trace<'a> {
                 || is_fault(event, node, NodeFault::Restart)
         });
         let since = recovered.unwrap_or(written);
+        self.cause
+            .notes
+            .extend(self.undelivered_text(node, write, since));
+    }
+
+    /// Says that no message has brought `write` to `node` from `since` on, if the facts prove that.
+    fn undelivered_text(
+        &self,
+        node: NodeId,
+        write: &Version,
+        since: RunPosition,
+    ) -> Option<String> {
         if since.time == self.run.position().time {
             return None;
         }
@@ -344,7 +354,8 @@ impl<'a> Trace<'a> {
         })?;
         let crashes = self.count(since, |event| is_fault(event, node, NodeFault::Crash))?;
         let name = self.run.simulation().names().replica(node);
-        let (value, time) = (value_text(&write.value), since.time);
+        let value = value_text(&write.value);
+        let time = since.time;
         let text = match (candidates, crashes) {
             (0, _) => format!("Since {time}, no replica has sent {value} to {name}."),
             (_, 0) => {
@@ -352,8 +363,7 @@ impl<'a> Trace<'a> {
             }
             _ => return None,
         };
-        self.cause.notes.push(text);
-        Some(())
+        Some(text)
     }
 
     /// Shows the beginning of a partition that keeps messages from `node` now.
@@ -410,7 +420,7 @@ impl<'a> Trace<'a> {
                 "While the client waited, {name} sent {sent} to its peers."
             ));
         }
-        self.note_senders(node, request);
+        self.cause.notes.extend(self.senders_text(node, request));
     }
 }
 
