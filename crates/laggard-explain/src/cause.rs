@@ -37,7 +37,7 @@ mod write;
 use laggard_run::Timeline;
 use laggard_sim::OperationId;
 
-pub use copy::{arrival_time, copy_state, copy_state_with};
+pub use copy::{arrival_time, copy_state_with};
 pub use experiment::DecisiveStep;
 use experiment::{Reruns, find_decisive_steps};
 pub(crate) use failure::Voters;

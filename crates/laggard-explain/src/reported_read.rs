@@ -8,7 +8,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     KeyId, NodeId, OperationId, OperationOutcome, WriteId,
-    action::KeyOperation,
+    action::{Command, KeyOperation},
     data::{ConflictResolution, KeyState},
 };
 
@@ -47,14 +47,14 @@ impl ReportedRead {
     /// the script qualifies until the next command, because the script does not stop for it.
     pub fn newest(timeline: &Timeline) -> Option<Self> {
         let logged = timeline.log()[..timeline.applied_commands()].last()?;
-        timeline
-            .logged_op(logged.op)
-            .filter(|submitted| submitted.position == logged.position)?;
+        if !matches!(logged.command, Command::Submit(_)) {
+            return None;
+        }
         let operation = timeline.history().operation(logged.op)?;
         let now = timeline.position();
         let is_kept =
             matches!(logged.cause, CommandSource::Script(_)) && operation.staleness.is_some();
-        let has_other_news = operation.returned?.position.step < now.step
+        let has_newer_anomaly = operation.returned?.position.step < now.step
             && timeline
                 .ledger()
                 .anomalies()
@@ -62,7 +62,7 @@ impl ReportedRead {
                 .next()
                 .is_some();
         let is_current = operation.returned?.time() == now.time || is_kept;
-        if !is_current || has_other_news {
+        if !is_current || has_newer_anomaly {
             return None;
         }
         Self::of(timeline, logged.op)
@@ -165,12 +165,13 @@ pub(crate) fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Ano
         AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
         kind => kind == AnomalyKind::StaleRead,
     };
-    let missed = anomaly.write.filter(|_| is_about_a_read);
-    let loss = missed.and_then(|write| loss_of(timeline, write));
-    Arc::clone(
-        loss.filter(|loss| loss.position <= anomaly.position)
-            .unwrap_or(anomaly),
-    )
+    if is_about_a_read
+        && let Some(loss) = anomaly.write.and_then(|missed| loss_of(timeline, missed))
+        && loss.position <= anomaly.position
+    {
+        return Arc::clone(loss);
+    }
+    Arc::clone(anomaly)
 }
 
 /// Returns true if `found` has nothing that would have replaced the `lost` write in good order. It

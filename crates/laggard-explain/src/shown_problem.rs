@@ -35,24 +35,24 @@ pub struct ShownProblem {
 impl ShownProblem {
     /// Returns the problem at the playhead, or `None` if there is only the state of the replicas.
     ///
-    /// It is the read that was `told` last, if something is wrong with it or the script has judged
+    /// It is the read that was `reported` last, if something is wrong with it or the script has judged
     /// it. Otherwise it is the latest anomaly, unless a newer operation has taken its place.
-    pub fn of(timeline: &Timeline, told: Option<ReportedRead>) -> Option<Self> {
-        let told_problem = told.map(|read| Self::of_read(timeline, read));
-        if told_problem.as_ref().is_some_and(Self::is_wrong_answer) {
-            return told_problem;
+    pub fn of(timeline: &Timeline, reported: Option<ReportedRead>) -> Option<Self> {
+        let reported_problem = reported.map(|read| Self::of_read(timeline, read));
+        if reported_problem.as_ref().is_some_and(Self::is_wrong_answer) {
+            return reported_problem;
         }
         let Some(latest) = latest_anomaly(timeline) else {
-            return told_problem.or_else(|| Self::of_violation(timeline));
+            return reported_problem.or_else(|| Self::of_violation(timeline));
         };
-        if let Some(read) = told.filter(|read| read.is_judged) {
+        if let Some(read) = reported.filter(|read| read.is_judged) {
             // A lesson may read a key in order to show what an earlier loss has left of it.
             let is_lasting = matches!(
                 latest.kind,
                 AnomalyKind::LostWrite | AnomalyKind::CountedTwice
             );
             if !is_lasting || latest.key != read.key {
-                return told_problem;
+                return reported_problem;
             }
             return Some(Self::of_anomaly(Arc::clone(latest)));
         }
@@ -61,9 +61,9 @@ impl ShownProblem {
         let newest = newer
             .first()
             .and_then(|operation| Self::of_operation(timeline, operation));
-        // The writes of a workload conflict throughout a partition, which is no news.
+        // The writes of a workload conflict throughout a partition, so its conflicts do not count.
         if !timeline.simulation().workload_running() && has_newer_conflict(timeline, latest) {
-            return told_problem;
+            return reported_problem;
         }
         let is_replaced = operation_of(timeline, latest).is_some_and(|old| {
             let kind = |operation: &RunOperation| {
@@ -172,10 +172,6 @@ fn operation_of<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Option<&'a Run
 /// Returns the typed and scripted operations that have ended after `anomaly`, the newest first.
 /// Those of a workload follow each other too fast for anybody to ask about one.
 fn newer_operations<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Vec<&'a RunOperation> {
-    let is_commanded = |operation: &RunOperation| {
-        let logged = timeline.logged_op(operation.op);
-        logged.is_some_and(|logged| matches!(logged.command, Command::Submit(_)))
-    };
     let recent = timeline
         .history()
         .operations
@@ -188,7 +184,7 @@ fn newer_operations<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Vec<&'a Ru
                 .returned
                 .is_some_and(|returned| returned.position > anomaly.position)
         })
-        .filter(|operation| is_commanded(operation))
+        .filter(|operation| timeline.logged_op(operation.op).is_some())
         .collect()
 }
 

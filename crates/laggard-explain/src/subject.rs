@@ -6,10 +6,7 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
-use laggard_sim::{
-    KeyId, LazyValue, NodeId, OperationOutcome,
-    action::{Command, SessionGuarantee},
-};
+use laggard_sim::{KeyId, LazyValue, NodeId, OperationOutcome, action::SessionGuarantee};
 
 use crate::{answers::is_misdirected, violation::Violation};
 
@@ -127,8 +124,7 @@ fn first_misdirected(timeline: &Timeline) -> Option<Arc<Anomaly>> {
         operations.filter(|operation| operation.answer.as_ref().is_some_and(is_misdirected));
     refused.find_map(|operation| {
         let position = operation.returned?.position;
-        let logged = timeline.logged_op(operation.op)?;
-        let is_commanded = matches!(logged.command, Command::Submit(_));
+        let is_commanded = timeline.logged_op(operation.op).is_some();
         let anomaly = Anomaly {
             number: 0,
             position,

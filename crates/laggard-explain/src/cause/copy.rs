@@ -48,13 +48,7 @@ pub fn arrival_time(timeline: &Timeline, version: &Version, node: NodeId) -> Opt
 }
 
 /// Returns where the copy of `version` for the replica `node` is at the playhead.
-pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyState {
-    copy_state_with(timeline, version, node, || {
-        arrival_time(timeline, version, node)
-    })
-}
-
-/// Works like [`copy_state`] for a caller that remembers the [`arrival_time`].
+/// `arrival` gives the [`arrival_time`], which the caller may have cached.
 pub fn copy_state_with(
     timeline: &Timeline,
     version: &Version,

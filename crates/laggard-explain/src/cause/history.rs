@@ -88,9 +88,10 @@ impl WriteHistory {
                     },
                     _,
                 ) => {
-                    found.contains_id(write)
-                        && found.shows(version)
-                        && !std::mem::replace(&mut was_read, true)
+                    let is_first_read =
+                        !was_read && found.contains_id(write) && found.shows(version);
+                    was_read |= is_first_read;
+                    is_first_read
                 }
                 (
                     EventKind::Replication {
@@ -123,7 +124,8 @@ impl WriteHistory {
 
     /// Returns a double count of the write, a replica that lacks it, or a broken order that it shows.
     pub fn problem(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
-        let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
+        let simulation = timeline.simulation();
+        let ledger = timeline.ledger();
         let Version { id, key, .. } = *self.version;
         let anomalies = || ledger.anomalies().iter();
         if let Some(count) = anomalies()

@@ -1,6 +1,6 @@
 //! Plays the unchanged run to its end. Every fix is compared with it.
 
-use std::{sync::Arc, task::Poll};
+use std::sync::Arc;
 
 use laggard_run::Timeline;
 
@@ -8,9 +8,9 @@ use super::{
     circumstances::Circumstances,
     judge::{Allowances, Judge},
     last_look::Damage,
-    playback::{Playback, PlayedRun},
+    playback::{Playback, PlaybackState, PlayedRun},
     problem::Problem,
-    schedule::{Schedule, has_only_scripted_commands, is_part_of},
+    schedule::{Schedule, ScheduleSource, has_only_scripted_commands, is_part_of},
     stretch::Stretch,
 };
 use crate::cause::{Cause, CauseKind, Effort};
@@ -88,9 +88,9 @@ impl BaselineRun {
     /// Works for about `left` steps, and subtracts them.
     pub(super) fn advance(mut self: Box<Self>, left: &mut u64) -> Progress {
         match self.playback.advance(left) {
-            Poll::Pending => return Progress::Unfinished(self),
-            Poll::Ready(false) => return Progress::TooLong,
-            Poll::Ready(true) => {}
+            PlaybackState::Unfinished => return Progress::Unfinished(self),
+            PlaybackState::TooLong => return Progress::TooLong,
+            PlaybackState::Ended => {}
         }
         let Self {
             problem,
@@ -101,18 +101,25 @@ impl BaselineRun {
         let played = playback.finish();
         let (playback, stage) = match stage {
             Stage::Script if is_part_of(&asked, &played.run) => {
-                return judged(problem, Schedule::of(&played.run, true), played, &asked);
+                return judge_baseline(
+                    problem,
+                    Schedule::of(&played.run, ScheduleSource::Script),
+                    played,
+                    &asked,
+                );
             }
             Stage::Script => (Playback::continuing(&asked), Stage::Completion),
             Stage::Completion | Stage::StretchCompletion => {
-                let mut schedule = Schedule::of(&played.run, false);
+                let mut schedule = Schedule::of(&played.run, ScheduleSource::Commands);
                 if matches!(stage, Stage::StretchCompletion) {
                     schedule.keep_times_of_workload();
                 }
                 let playback = schedule.play(&schedule.unchanged(), schedule.seed);
                 (playback, Stage::Repetition(schedule))
             }
-            Stage::Repetition(schedule) => return judged(problem, schedule, played, &asked),
+            Stage::Repetition(schedule) => {
+                return judge_baseline(problem, schedule, played, &asked);
+            }
         };
         Progress::Unfinished(Box::new(Self {
             problem,
@@ -124,7 +131,12 @@ impl BaselineRun {
 }
 
 /// If the judge found nothing wrong with the unchanged run, any change would pass for a fix.
-fn judged(problem: Problem, schedule: Schedule, played: PlayedRun, asked: &Timeline) -> Progress {
+fn judge_baseline(
+    problem: Problem,
+    schedule: Schedule,
+    played: PlayedRun,
+    asked: &Timeline,
+) -> Progress {
     let judge = Judge {
         problem: &problem,
         played: &played,

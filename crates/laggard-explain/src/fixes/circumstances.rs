@@ -124,7 +124,7 @@ impl Circumstances {
             lag: lag(problem, record, ended),
             age: now.since(written),
             fill_delay: filled.since(written),
-            served_after: operation.map(|_| now.since(written.max(filled))),
+            served_after: operation.is_some().then(|| now.since(written.max(filled))),
             longest_outage: recovery.unwrap_or(now).since(fault),
             first_outage: first_outage(ended),
             since_recovery: now.since(recovery.unwrap_or(SimTime::ZERO)),
@@ -173,14 +173,14 @@ fn is_miss(read: &RunOperation) -> bool {
 }
 
 fn lag(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> SimDuration {
-    let own = record
-        .filter(|_| !problem.is_everywhere())
-        .and_then(|record| {
-            let arrived = record.consistent.or(record.reflected(problem.node))?;
-            Some(arrived.since(record.accepted.time))
-        });
-    let longest = || ended.ledger().times_to_consistency().max();
-    own.or_else(longest).unwrap_or(UNKNOWN_LAG)
+    if !problem.is_everywhere()
+        && let Some(record) = record
+        && let Some(arrived) = record.consistent.or(record.reflected(problem.node))
+    {
+        return arrived.since(record.accepted.time);
+    }
+    let longest = ended.ledger().times_to_consistency().max();
+    longest.unwrap_or(UNKNOWN_LAG)
 }
 
 /// Returns the time at which the cache last stored `key`, or the beginning of the run.

@@ -72,8 +72,9 @@ impl Crossing {
 }
 
 pub(super) fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<Crossing> {
-    let mut log = fixed.run.log().iter();
-    log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
+    if !fixed.has_had_partition() {
+        return None;
+    }
 
     let drawn = fixed
         .run

@@ -61,9 +61,10 @@ impl Failure {
         let DiagnosisSubject::Anomaly(anomaly) = &problem.subject else {
             return None;
         };
-        let op = anomaly
-            .op
-            .filter(|_| anomaly.kind == AnomalyKind::Unavailable)?;
+        if anomaly.kind != AnomalyKind::Unavailable {
+            return None;
+        }
+        let op = anomaly.op?;
         let operation = asked.history().operation(op)?;
         let outcome = operation.answer.as_ref()?;
         if outcome.has_met_itself() {
@@ -77,9 +78,12 @@ impl Failure {
         let entries = written_entries(scenario);
         let logged = asked.logged_op(op);
         let mut steps = scenario.script.iter();
-        let own = logged
-            .filter(|_| has_only_scripted_commands(ended))
-            .and_then(|logged| steps.position(|step| has_given(step, logged)));
+        let own = match logged {
+            Some(logged) if has_only_scripted_commands(ended) => {
+                steps.position(|step| has_given(step, logged))
+            }
+            _ => None,
+        };
         let step = own.and_then(|index| {
             let step = &scenario.script[index];
             Some((
@@ -90,8 +94,11 @@ impl Failure {
 
         let route = simulation.clients()[operation.client.index()].policy.route;
         let mut routing = match (own, logged.map(|logged| &logged.command)) {
-            (Some(_), Some(Command::Submit(asked))) if steps_place_clients(ended) => {
-                Vec::from_iter(asked.node.map(|_| routed_in_place(asked)))
+            (Some(_), Some(Command::Submit(request))) if steps_place_clients(ended) => {
+                match request.node {
+                    Some(_) => vec![routed_in_place(request)],
+                    None => Vec::new(),
+                }
             }
             (Some(index), _) => unaddressed(simulation, index),
             (None, _) => Vec::new(),

@@ -1,12 +1,10 @@
 //! Plays the unchanged run and each tested fix under many seeds, for the page of all changes.
 
-use std::task::Poll;
-
 use laggard_sim::Seed;
 
 use super::{
     FixReport,
-    playback::Playback,
+    playback::{Playback, PlaybackState},
     schedule::{ChangedPreset, Schedule},
 };
 use crate::statistics::{FigureEstimates, PooledFigures, RunFigures};
@@ -67,7 +65,7 @@ impl FigureRuns {
         let playback = self
             .playback
             .get_or_insert_with(|| schedule.play(preset, seed));
-        if playback.advance(left) == Poll::Pending {
+        if playback.advance(left) == PlaybackState::Unfinished {
             return None;
         }
         let played = self.playback.take()?.finish();

@@ -289,8 +289,9 @@ impl Judge<'_> {
         let Symptom::StaleReplica(after, wait) = self.problem.symptom else {
             return None;
         };
-        let mut log = self.played.run.log().iter();
-        log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
+        if !self.played.has_had_partition() {
+            return None;
+        }
         let (read, look) = self.read_at_replica(after, wait)?;
         Crossing::of(&look.run, &read, &[self.problem.node])
     }
@@ -310,9 +311,9 @@ impl Judge<'_> {
             attempts.any(|attempt| self.shows(found, &attempt.version))
         };
         let initial = self.played.run.ledger().initial_version(read.key);
-        let initial = initial.filter(|_| self.problem.wants_initial_value);
-        initial.is_some_and(|initial| !self.shows(found, initial))
-            || !self.acknowledged().filter(is_earlier).all(is_shown)
+        let misses_initial_value = self.problem.wants_initial_value
+            && initial.is_some_and(|initial| !self.shows(found, initial));
+        misses_initial_value || !self.acknowledged().filter(is_earlier).all(is_shown)
     }
 
     /// Returns true if `found` is the result of `write`, or of a later write.

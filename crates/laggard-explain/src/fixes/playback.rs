@@ -3,7 +3,7 @@
 //! A run that follows its script is played from the script, exactly as `laggard run --set` plays
 //! it. A run with typed commands has no such script, so its commands are repeated.
 
-use std::{collections::BTreeMap, sync::Arc, task::Poll};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_preset::{CommandChange, Placement, steps_before_read, written_entries};
 use laggard_run::{
@@ -55,6 +55,15 @@ enum Stage {
     Ended,
 }
 
+/// How far a [`Playback`] has come after a slice of work.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum PlaybackState {
+    Unfinished,
+    Ended,
+    /// The run is too long to be played to its end.
+    TooLong,
+}
+
 /// A run at its end.
 #[derive(Debug)]
 pub(super) struct PlayedRun {
@@ -80,6 +89,11 @@ impl PlayedRun {
         self.operations
             .get(&other.origin)
             .or_else(|| self.run.history().counterpart(other))
+    }
+
+    pub(super) fn has_had_partition(&self) -> bool {
+        let mut log = self.run.log().iter();
+        log.any(|logged| matches!(logged.command, Command::Partition { .. }))
     }
 
     pub(super) fn end(&self) -> RunEnd<'_> {
@@ -145,15 +159,14 @@ impl Playback {
         }
     }
 
-    /// Works for about `left` steps, and subtracts them. Returns `Ready(false)` if the run is too
-    /// long to be played to its end.
-    pub(super) fn advance(&mut self, left: &mut u64) -> Poll<bool> {
+    /// Works for about `left` steps, and subtracts them.
+    pub(super) fn advance(&mut self, left: &mut u64) -> PlaybackState {
         while !matches!(self.stage, Stage::Ended) {
             if is_cut_off(&self.replay.run) {
-                return Poll::Ready(false);
+                return PlaybackState::TooLong;
             }
             if *left == 0 {
-                return Poll::Pending;
+                return PlaybackState::Unfinished;
             }
             let before = self.replay.run.simulation().performed_steps();
             self.step();
@@ -163,7 +176,7 @@ impl Playback {
                 self.observe();
             }
         }
-        Poll::Ready(true)
+        PlaybackState::Ended
     }
 
     /// Returns the run as far as it has been played.

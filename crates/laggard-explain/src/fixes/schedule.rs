@@ -19,10 +19,18 @@ use crate::replay::TimedCommand;
 pub(super) struct Schedule {
     pub(super) scenario: Arc<Scenario>,
     pub(super) seed: Seed,
-    /// True if the script alone gives this run.
-    pub(super) is_scripted: bool,
+    source: ScheduleSource,
     commands: Arc<[TimedCommand]>,
     end: SimTime,
+}
+
+/// What is played to repeat a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ScheduleSource {
+    /// The script alone gives the run.
+    Script,
+    /// The run differs from its script, so its log is repeated.
+    Commands,
 }
 
 /// A change of the preset, and the preset with that change.
@@ -34,11 +42,11 @@ pub(super) struct ChangedPreset {
 
 impl Schedule {
     /// Returns the schedule of a run that has ended.
-    pub(super) fn of(ended: &Timeline, is_scripted: bool) -> Self {
+    pub(super) fn of(ended: &Timeline, source: ScheduleSource) -> Self {
         Self {
             scenario: Arc::clone(ended.simulation().scenario()),
             seed: ended.seed(),
-            is_scripted,
+            source,
             commands: TimedCommand::all(ended).into(),
             end: ended.position().time,
         }
@@ -74,7 +82,7 @@ impl Schedule {
 
     /// Plays the schedule with a changed preset.
     pub(super) fn play(&self, preset: &ChangedPreset, seed: Seed) -> Playback {
-        if self.is_scripted {
+        if self.source == ScheduleSource::Script {
             return Playback::of_script(Arc::clone(&preset.scenario), seed);
         }
         self.repeat(preset, seed, Arc::clone(&self.commands), Some(self.end))
@@ -86,7 +94,7 @@ impl Schedule {
         preset: &ChangedPreset,
         shift: FaultShift,
     ) -> Option<Playback> {
-        if self.is_scripted {
+        if self.source == ScheduleSource::Script {
             let scenario = shifted_script(&preset.scenario, shift)?;
             return Some(Playback::of_script(Arc::new(scenario), self.seed));
         }
@@ -97,8 +105,11 @@ impl Schedule {
     /// Returns the replay that finds the steps which would overtake a slower write, or `None` if no
     /// step of the script follows an acknowledgement.
     pub(super) fn find_waits(&self, preset: &ChangedPreset) -> Option<Playback> {
-        let last = self.commands.iter().rposition(TimedCommand::may_wait);
-        let commands = self.commands.get(..=last.filter(|_| self.is_scripted)?)?;
+        if self.source != ScheduleSource::Script {
+            return None;
+        }
+        let last = self.commands.iter().rposition(TimedCommand::may_wait)?;
+        let commands = &self.commands[..=last];
         Some(self.repeat(preset, self.seed, commands.into(), None))
     }
 

@@ -55,19 +55,22 @@ impl FixSearch {
     /// Prepares the search for `subject`, as seen from the playhead of `timeline`.
     pub fn new(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
         let problem = Problem::of(timeline, subject);
+        let mut baseline_run = None;
         let state = match problem {
             None => SearchState::Harmless,
             Some(_) if has_program(timeline) => SearchState::OwnProgram,
             Some(_) if timeline.pruned().is_some() => SearchState::TooLong,
-            Some(_) => SearchState::Searching(None),
+            Some(problem) => {
+                baseline_run = Some(Box::new(BaselineRun::new(problem, timeline)));
+                SearchState::Searching(None)
+            }
         };
-        let problem = problem.filter(|_| matches!(state, SearchState::Searching(_)));
         Self {
             report: FixReport {
                 state,
                 ..FixReport::default()
             },
-            baseline_run: problem.map(|problem| Box::new(BaselineRun::new(problem, timeline))),
+            baseline_run,
             baseline: None,
             for_cause: VecDeque::new(),
             others: VecDeque::new(),
@@ -129,9 +132,9 @@ impl FixSearch {
 
     /// Advances the current run by about `left` steps and subtracts them, or begins the next run.
     pub fn work(&mut self, left: &mut u64) {
-        if let Some(run) = self.baseline_run.take() {
-            match run.advance(left) {
-                baseline::Progress::Unfinished(run) => self.baseline_run = Some(run),
+        if let Some(playing) = self.baseline_run.take() {
+            match playing.advance(left) {
+                baseline::Progress::Unfinished(playing) => self.baseline_run = Some(playing),
                 baseline::Progress::Played(baseline) => self.list_fixes(baseline),
                 baseline::Progress::Harmless => self.report.state = SearchState::Harmless,
                 baseline::Progress::TooLong => self.report.state = SearchState::TooLong,
@@ -212,7 +215,10 @@ impl FixSearch {
             self.report.named.sort_by_key(TestedFix::order);
             self.report.state = SearchState::Done;
         }
-        (self.scope > Scope::Named).then(|| self.others.pop_front())?
+        if self.scope == Scope::Named {
+            return None;
+        }
+        self.others.pop_front()
     }
 
     fn next_candidate(&mut self) -> Option<Fix> {
@@ -239,7 +245,7 @@ impl FixSearch {
     fn end_trial(&mut self, tested: Option<TestedFix>) {
         let flaws = |it: &TestedFix| (!it.outcome.removes_the_problem(), it.rerun.new_failures());
         if let (Some(tested), Some(baseline)) = (&tested, &self.baseline)
-            && flaws(tested) != (false, 0)
+            && (!tested.outcome.removes_the_problem() || tested.rerun.new_failures() > 0)
             && tested.fix.choice + 1 < MAX_CHOICES
         {
             let Fix { rank, choice, .. } = tested.fix;

@@ -4,7 +4,7 @@
 //! find the waits that keep the script's order ──► the run itself ──► shifted faults ──► other seeds
 //! ```
 
-use std::{sync::Arc, task::Poll};
+use std::sync::Arc;
 
 use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, SimDuration, scenario::Scenario};
@@ -14,7 +14,7 @@ use super::{
     baseline::Baseline,
     crossing::first_crossing,
     judge::{Allowances, Judge},
-    playback::{Playback, PlayedRun},
+    playback::{Playback, PlaybackState, PlayedRun},
     problem::Symptom,
     schedule::ChangedPreset,
     shift::FaultShift,
@@ -86,9 +86,9 @@ impl Trial {
     /// Works for about `left` steps, and subtracts them.
     pub(super) fn advance(mut self: Box<Self>, baseline: &Baseline, left: &mut u64) -> Progress {
         match self.playback.advance(left) {
-            Poll::Pending => return Progress::Unfinished(self),
-            Poll::Ready(false) => return Progress::Void,
-            Poll::Ready(true) => *left = left.saturating_sub(OVERHEAD_STEPS),
+            PlaybackState::Unfinished => return Progress::Unfinished(self),
+            PlaybackState::TooLong => return Progress::Void,
+            PlaybackState::Ended => *left = left.saturating_sub(OVERHEAD_STEPS),
         }
         let played = self.playback.finish();
         let runs = Runs {
@@ -195,16 +195,21 @@ impl Runs<'_> {
 
     fn judge<'a>(&'a self, played: &'a PlayedRun) -> Judge<'a> {
         let change = self.fix.practice.change;
-        let timer = self.fix.timer.filter(|_| change.ends_by_timer());
-        let backoff = self.fix.timer.filter(|_| change.backs_off());
+        let timer = self.fix.timer.unwrap_or(SimDuration::ZERO);
+        let mut allowances = Allowances {
+            routes_reads: change.routes_reads(),
+            ..Allowances::default()
+        };
+        if change.ends_by_timer() {
+            allowances.timer = timer;
+        }
+        if change.backs_off() {
+            allowances.backoff = timer;
+        }
         Judge {
             problem: &self.baseline.problem,
             played,
-            allowances: Allowances {
-                routes_reads: change.routes_reads(),
-                timer: timer.unwrap_or(SimDuration::ZERO),
-                backoff: backoff.unwrap_or(SimDuration::ZERO),
-            },
+            allowances,
         }
     }
 

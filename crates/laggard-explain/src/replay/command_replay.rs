@@ -421,7 +421,9 @@ impl CommandReplay {
             pending.awaited_answer = answer.filter(|time| *time <= record.timed.follows_until);
         }
 
-        if let Some(step) = record.timed.script_step.filter(|_| write.is_scripted) {
+        if write.is_scripted
+            && let Some(step) = record.timed.script_step
+        {
             let decision = match pending.awaited_answer {
                 Some(_) => WaitDecision::Wait,
                 None => WaitDecision::GoOn,

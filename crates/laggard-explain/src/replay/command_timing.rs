@@ -130,22 +130,13 @@ impl TimedCommand {
         timed
     }
 
-    /// Returns all commands of the main run. See [`Self::all_before`].
-    pub(crate) fn all(main_run: &Timeline) -> Vec<Self> {
-        Self::all_before(main_run, u64::MAX)
-    }
-
-    /// Returns the commands of the main run before `step`. Where the script waited for a condition
+    /// Returns all commands of the main run. Where the script waited for a condition
     /// and the user did not delay it, that wait may end sooner in another run, as it does in
     /// `laggard run`.
-    pub(crate) fn all_before(main_run: &Timeline, step: u64) -> Vec<Self> {
+    pub(crate) fn all(main_run: &Timeline) -> Vec<Self> {
         let mut commands = Vec::new();
         let mut probe = None;
-        for logged in main_run
-            .log()
-            .iter()
-            .take_while(|logged| logged.position.step < step)
-        {
+        for logged in main_run.log() {
             let mut timed = Self::new(main_run, logged, commands.last());
             if let Some((condition, end)) = timed.last_condition() {
                 let probe = probe.get_or_insert_with(|| main_run.copy(None));

@@ -39,10 +39,13 @@ pub(super) fn stages(
     let step = changed_step.or(timed.step());
     let inserted = |placement| {
         let anchor = command.as_ref().unwrap_or(&timed.original.command);
-        let change = change.filter(|_| is_at_edge_of_entry(timed, placement));
-        let steps = change.map(|change| change.inserted_steps(placement, anchor));
-        let stages = steps.into_iter().flatten().flat_map(inserted_stages);
-        stages.collect::<Vec<_>>()
+        match change {
+            Some(change) if is_at_edge_of_entry(timed, placement) => {
+                let steps = change.inserted_steps(placement, anchor);
+                steps.flat_map(inserted_stages).collect()
+            }
+            _ => Vec::new(),
+        }
     };
     let before = inserted(Placement::Before);
     let after = inserted(Placement::After);

@@ -376,9 +376,10 @@ pub(crate) fn monitoring_text(
     view: &SqlServerView,
     names: &DisplayNames,
 ) -> Option<String> {
-    let lag = view
-        .monitored_lag
-        .filter(|_| view.process == ProcessState::Running)?;
+    if view.process != ProcessState::Running {
+        return None;
+    }
+    let lag = view.monitored_lag?;
     Some(format!(
         "The database's monitoring shows {}.",
         monitored_lag_text(&in_prose(names.node(node)), lag, names)

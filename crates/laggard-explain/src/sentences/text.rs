@@ -140,7 +140,8 @@ pub fn short_duration(duration: SimDuration) -> String {
 
 /// Returns two durations as a range. A unit that they share is written once: `20–80 ms`.
 pub fn short_duration_range(from: SimDuration, to: SimDuration) -> String {
-    let (from, to) = (RoundedDuration::of(from), RoundedDuration::of(to));
+    let from = RoundedDuration::of(from);
+    let to = RoundedDuration::of(to);
     if from == to {
         to.to_string()
     } else if from.unit == to.unit {
@@ -165,24 +166,15 @@ impl Display for RoundedDuration {
 
 impl RoundedDuration {
     fn of(duration: SimDuration) -> Self {
-        Self::in_unit(duration, Self::unit_for(duration))
-    }
-
-    /// Returns the length in nanoseconds and the name of the unit that suits `duration`.
-    fn unit_for(duration: SimDuration) -> (u64, &'static str) {
         let nanos = duration.as_nanos();
-        match nanos {
+        let (unit, name) = match nanos {
             0 => (SECOND, "s"),
             _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
             _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
             _ if nanos < 10 * MINUTE => (SECOND, "s"),
             _ if nanos < 2 * HOUR => (MINUTE, "min"),
             _ => (HOUR, "h"),
-        }
-    }
-
-    fn in_unit(duration: SimDuration, (unit, name): (u64, &'static str)) -> Self {
-        let nanos = duration.as_nanos();
+        };
         let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
         let number = if tenths >= 1_000 || tenths.is_multiple_of(10) {
             ((tenths + 5) / 10).to_string()

@@ -225,10 +225,10 @@ fn interval_text(run: &Timeline, operation: &RunOperation) -> String {
         .answer
         .as_ref()
         .is_some_and(OperationOutcome::is_ok);
-    let interval = match operation.returned.filter(|_| is_answered) {
-        Some(end) if end.time() == began => format!("at {began}"),
-        Some(end) => format!("{began} to {}", end.time()),
-        None => format!("from {began}, not acknowledged"),
+    let interval = match operation.returned {
+        Some(end) if is_answered && end.time() == began => format!("at {began}"),
+        Some(end) if is_answered => format!("{began} to {}", end.time()),
+        _ => format!("from {began}, not acknowledged"),
     };
     format!(
         "{} {} ({interval}).",

@@ -325,7 +325,8 @@ fn of_cards(
     deadline: &str,
     headline: String,
 ) -> Option<StageFailure> {
-    let (mut nodes, mut keys) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut keys = Vec::new();
     for part in simple_conditions(condition) {
         let Condition::Replica { node, key, .. } = part else {
             return None;

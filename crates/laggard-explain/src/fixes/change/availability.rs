@@ -96,7 +96,10 @@ impl AvailabilityChange {
                 .contains(&0)
                 .then(|| run.setting("priorities=~")),
             Self::AutomaticFailover if failover_time(run).is_none() && !has_promotion(run) => {
-                Some(run.setting(policy.map_or("failover=patroni", |_| "failover={after: 5s}")))
+                Some(run.setting(match policy {
+                    Some(_) => "failover={after: 5s}",
+                    None => "failover=patroni",
+                }))
             }
             Self::ShorterLock if patroni?.ttl > SHORTEST_LOCK => Some(
                 run.timed_setting("patroni.ttl={time}", SHORTEST_LOCK)
@@ -104,8 +107,8 @@ impl AvailabilityChange {
                     .and(run.in_section("patroni.retry_timeout=5s")),
             ),
             Self::PromoteByHand => promote_by_hand(run, failure),
-            Self::AllowFailoverLag => {
-                patroni.map(|_| run.setting("patroni.maximum_lag_on_failover=1GiB"))
+            Self::AllowFailoverLag if patroni.is_some() => {
+                Some(run.setting("patroni.maximum_lag_on_failover=1GiB"))
             }
             _ => None,
         }
@@ -189,8 +192,15 @@ fn longer_timeout(run: &Circumstances, failure: &Failure) -> Option<WrittenChang
 
 /// The refused attempts change nothing, so only the last one is played.
 fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
-    let (number, timing) = failure.step.as_ref().filter(|_| failure.is_repeatable())?;
-    let failover = failover_time(run).filter(|_| !failure.has_primary);
+    if !failure.is_repeatable() {
+        return None;
+    }
+    let (number, timing) = failure.step.as_ref()?;
+    let failover = if failure.has_primary {
+        None
+    } else {
+        failover_time(run)
+    };
     let time = failover.map_or(USUAL_RETRY_TIME, |time| {
         outlasting(time).max(USUAL_RETRY_TIME)
     });
@@ -228,13 +238,16 @@ fn more_voters(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> 
 }
 
 fn spare_replica(run: &Circumstances) -> Option<WrittenChange> {
-    let change = || with_more_replicas(run, 1);
-    let Some(sql) = run.settings.sql() else {
-        return run.settings.primary().and_then(|_| change());
-    };
+    if run.settings.primary().is_some() {
+        return with_more_replicas(run, 1);
+    }
+    let sql = run.settings.sql()?;
     let count = sql.synchronous_standbys();
     let has_list = sql.patroni.is_none() && sql.postgres.standby_names.standbys.is_some();
-    let change = change().filter(|_| count > 0)?;
+    if count == 0 {
+        return None;
+    }
+    let change = with_more_replicas(run, 1)?;
     Some(change.and_if(has_list, standby_names(run, count.into())))
 }
 

@@ -3,7 +3,7 @@
 use laggard_preset::{file::to_inline_yaml, written_entries};
 use laggard_run::script::step_command;
 use laggard_sim::{
-    NodeId,
+    ClientId, NodeId,
     action::{AdminTask, Command, Condition, NodeFault, RoutingPolicy},
     scenario::{Scenario, ScriptStep, StepAction},
 };
@@ -208,6 +208,15 @@ impl RoleSwap<'_> {
             .find_map(|(own, other)| (own == node).then_some(other))
     }
 
+    /// Returns the replica that a client asks throughout the script, if there is only one.
+    fn fixed_replica(&self, id: ClientId) -> Option<NodeId> {
+        let client = self.scenario.client(id)?;
+        let mut commands = self.scenario.script.iter().filter_map(step_command);
+        let is_changed = commands
+            .any(|command| matches!(command, Command::SetClient { client, .. } if *client == id));
+        (client.policy.route == RoutingPolicy::Fixed && !is_changed).then_some(client.node)
+    }
+
     /// Returns the replicas that `step` addresses in their roles, each with its path in the step.
     fn named_by(&self, step: &ScriptStep) -> Vec<(String, NodeId)> {
         match (&step.action, step_command(step)) {
@@ -224,15 +233,9 @@ impl RoleSwap<'_> {
                 named
             }
             (_, Some(Command::Submit(operation))) => {
-                let is_moved = |step: &ScriptStep| matches!(step_command(step), Some(Command::SetClient { client, .. }) if *client == operation.client);
-                let client = self.scenario.client(operation.client);
-                let home = client
-                    .filter(|client| client.policy.route == RoutingPolicy::Fixed)
-                    .filter(|_| !self.scenario.script.iter().any(is_moved))
-                    .map(|client| client.node);
                 let target = operation
                     .node
-                    .or(home)
+                    .or_else(|| self.fixed_replica(operation.client))
                     .filter(|node| *node == self.successor);
                 Vec::from_iter(target.map(|node| (format!("{}.at", operation.action.verb()), node)))
             }

@@ -57,10 +57,11 @@ impl PrimaryChange {
             Self::FlushCommits => flush_commits(run),
             Self::ReadFromPrimary => Some(read_from_primary(run)),
             Self::FenceOldPrimary => fence_old_primary(run, promotion?),
-            Self::ReplicaOf => follow_new_primary(run).filter(|_| run.settings.needs_replicaof()),
-            Self::CatchUpBeforePromotion => {
-                promotion.map(|_| WrittenChange::of("before.promote={until: settled}"))
-            }
+            Self::ReplicaOf if run.settings.needs_replicaof() => follow_new_primary(run),
+            Self::ReplicaOf => None,
+            Self::CatchUpBeforePromotion => promotion
+                .is_some()
+                .then(|| WrittenChange::of("before.promote={until: settled}")),
             // Without the old primary, such a handover would merely never happen.
             Self::PlannedHandover => promotion?
                 .is_connected
