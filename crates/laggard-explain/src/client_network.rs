@@ -13,9 +13,16 @@ use laggard_sim::{
 /// Returns true if a command, and not a partition, has dropped a message of `operation`.
 pub(crate) fn was_dropped_on_order(run: &Timeline, operation: &RunOperation) -> bool {
     let newest_first = run.fact_log().facts().rev();
-    newest_first.take_while(|fact| fact.position >= operation.invoked.position).any(|fact| {
-        matches!(fact.kind, EventKind::ClientMessageDropped { op, partition: None, .. } if op == operation.op)
-    })
+    newest_first
+        .take_while(|fact| fact.position >= operation.invoked.position)
+        .any(|fact| match fact.kind {
+            EventKind::ClientMessageDropped {
+                op,
+                partition: None,
+                ..
+            } => op == operation.op,
+            _ => false,
+        })
 }
 
 /// Returns the home that `client` had at `at`, or `None` if it had none.

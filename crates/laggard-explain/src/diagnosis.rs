@@ -132,44 +132,7 @@ impl Diagnosis {
 
     fn with_search(timeline: &Timeline, subject: &DiagnosisSubject, search: FixSearch) -> Self {
         let here = SimulationFork::of(timeline);
-        let missing = |node, key| MissingWrites::at(&here, node, key).map(RepairGoal::Caught);
-        let goal = match *subject {
-            DiagnosisSubject::Replica(node, key) => {
-                match find_conflicts(timeline, key).swap_remove(node.index()) {
-                    Some(conflict) => Some(RepairGoal::ConflictEnded {
-                        node,
-                        other: conflict.with,
-                        key,
-                    }),
-                    None => missing(node, key),
-                }
-            }
-            // No replica can undo these by catching up.
-            DiagnosisSubject::Anomaly(ref anomaly)
-                if matches!(
-                    anomaly.kind,
-                    AnomalyKind::LostWrite
-                        | AnomalyKind::LostUpdate
-                        | AnomalyKind::CountedTwice
-                        | AnomalyKind::Unavailable
-                ) =>
-            {
-                None
-            }
-            DiagnosisSubject::Anomaly(ref anomaly) if cached_read(timeline, anomaly).is_some() => {
-                let sources = last_load_sources(timeline, anomaly);
-                RepairGoal::fresh_cache(&here, anomaly.key, &sources)
-            }
-            DiagnosisSubject::Anomaly(ref anomaly) => {
-                missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())
-            }
-            DiagnosisSubject::Violation(ref violation) if violation.is_divergence() => {
-                RepairGoal::convergence(&here.simulation)
-            }
-            DiagnosisSubject::Violation(_) => None,
-            DiagnosisSubject::CacheEntry(key) => RepairGoal::fresh_cache(&here, key, &[]),
-        };
-
+        let goal = repair_goal(timeline, &here, subject);
         let mut diagnosis = Self::with_goal(here, goal);
         diagnosis.findings.fixes.clone_from(search.report());
         diagnosis.fixes = Some(search);
@@ -305,7 +268,7 @@ impl Diagnosis {
 
     fn add_outcome(&mut self, commands: Vec<Command>, outcome: AttemptOutcome) {
         let is_wait = commands.is_empty();
-        // Who asks about convergence wants to know whether it comes by itself, however late.
+        // A question about convergence is about whether it comes by itself, however late.
         let is_patient = matches!(self.goal, Some(RepairGoal::Convergence { .. }));
         let long_wait = match outcome {
             AttemptOutcome::Helped(time) if is_wait && time > PATIENCE && !is_patient => {
@@ -336,5 +299,50 @@ impl Diagnosis {
             _ if commands.is_empty() => RepairPlan::ByItself(time),
             _ => RepairPlan::Commands(commands, time),
         });
+    }
+}
+
+/// Returns what a repair of `subject` must achieve, or `None` if nothing can repair it.
+fn repair_goal(
+    timeline: &Timeline,
+    here: &SimulationFork,
+    subject: &DiagnosisSubject,
+) -> Option<RepairGoal> {
+    let missing = |node, key| MissingWrites::at(here, node, key).map(RepairGoal::Caught);
+    match *subject {
+        DiagnosisSubject::Replica(node, key) => {
+            match find_conflicts(timeline, key).swap_remove(node.index()) {
+                Some(conflict) => Some(RepairGoal::ConflictEnded {
+                    node,
+                    other: conflict.with,
+                    key,
+                }),
+                None => missing(node, key),
+            }
+        }
+        // No replica can undo these by catching up.
+        DiagnosisSubject::Anomaly(ref anomaly)
+            if matches!(
+                anomaly.kind,
+                AnomalyKind::LostWrite
+                    | AnomalyKind::LostUpdate
+                    | AnomalyKind::CountedTwice
+                    | AnomalyKind::Unavailable
+            ) =>
+        {
+            None
+        }
+        DiagnosisSubject::Anomaly(ref anomaly) if cached_read(timeline, anomaly).is_some() => {
+            let sources = last_load_sources(timeline, anomaly);
+            RepairGoal::fresh_cache(here, anomaly.key, &sources)
+        }
+        DiagnosisSubject::Anomaly(ref anomaly) => {
+            missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())
+        }
+        DiagnosisSubject::Violation(ref violation) if violation.is_divergence() => {
+            RepairGoal::convergence(&here.simulation)
+        }
+        DiagnosisSubject::Violation(_) => None,
+        DiagnosisSubject::CacheEntry(key) => RepairGoal::fresh_cache(here, key, &[]),
     }
 }

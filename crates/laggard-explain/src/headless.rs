@@ -7,7 +7,7 @@ use laggard_run::{
     RunDetail, RunOptions, RunReport, Timeline,
     check::Verdict,
     is_cut_off, run_with,
-    script::{StepFailure, StepResult, simple_conditions},
+    script::{StepFailure, StepResult},
 };
 use laggard_sim::{
     Fact, Seed,
@@ -118,12 +118,21 @@ fn unmet_choice(condition: &Condition, timeline: &Timeline) -> Option<String> {
             unmet_choice(unmet, timeline)
         }
         Condition::Any(_) => {
-            let parts = simple_conditions(condition).into_iter();
-            let observations: Option<Vec<String>> =
-                parts.map(|part| timeline.observation(part)).collect();
-            let seen = distinct(observations?).join(" and ");
+            let seen = distinct(observations(condition, timeline)?).join(" and ");
             Some(format!("{seen}, which is none of the allowed outcomes"))
         }
         _ => None,
     }
+}
+
+/// Returns what each part of `condition` looks at, or `None` if a part has no such description.
+fn observations(condition: &Condition, timeline: &Timeline) -> Option<Vec<String>> {
+    let (Condition::All(parts) | Condition::Any(parts)) = condition else {
+        return Some(vec![timeline.observation(condition)?]);
+    };
+    let mut seen = Vec::new();
+    for part in parts {
+        seen.extend(observations(part, timeline)?);
+    }
+    Some(seen)
 }

@@ -228,10 +228,10 @@ impl Story<'_> {
             return self.cite(rule::UNLISTED_STANDBY);
         }
         self.suggest(CauseKind::Unanswered);
-        let late_reply = look_ahead(
-            self.run.timeline,
-            |_, event| matches!(event, EventKind::Delivered { to, op, .. } if *to == server && *op == Some(operation.op)),
-        );
+        let late_reply = look_ahead(self.run.timeline, |_, event| match event {
+            EventKind::Delivered { to, op, .. } => *to == server && *op == Some(operation.op),
+            _ => false,
+        });
         self.show(Role::Detail, late_reply);
     }
 }

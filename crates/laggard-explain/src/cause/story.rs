@@ -95,7 +95,10 @@ impl<'a> Story<'a> {
 
     /// Returns the fact in which a replica accepted `write`.
     pub(super) fn acceptance(&self, write: &Write<'_>) -> Option<Fact> {
-        self.in_step(write.accepted, |event| matches!(event, EventKind::Accepted { version, .. } if version.id == write.version.id))
+        self.in_step(write.accepted, |event| match event {
+            EventKind::Accepted { version, .. } => version.id == write.version.id,
+            _ => false,
+        })
     }
 
     /// Returns the fact in which the operation `wanted` ended.

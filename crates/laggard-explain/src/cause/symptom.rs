@@ -169,11 +169,14 @@ impl<'a> Symptom<'a> {
 
     /// Returns true if the problem is a lost write that some replicas of `other` hold and others lack.
     fn is_left_behind_in(&self, other: &Timeline) -> bool {
-        let is_loss = matches!(self.subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite);
+        match self.subject {
+            DiagnosisSubject::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite => {}
+            _ => return false,
+        }
         let write = self
             .write
             .and_then(|own| other.history().counterpart(own)?.accepted.as_ref());
-        let (true, Some(Accepted { version, .. })) = (is_loss, write) else {
+        let Some(Accepted { version, .. }) = write else {
             return false;
         };
         let simulation = other.simulation();

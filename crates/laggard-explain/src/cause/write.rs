@@ -155,7 +155,10 @@ impl Story<'_> {
         let Some(operation) = write.operation else {
             return;
         };
-        if matches!(operation.answer, Some(OperationOutcome::Waited { replicas, wanted, .. }) if replicas < wanted)
+        if let Some(OperationOutcome::Waited {
+            replicas, wanted, ..
+        }) = operation.answer
+            && replicas < wanted
         {
             self.suggest(CauseKind::StoppedWaiting);
         }

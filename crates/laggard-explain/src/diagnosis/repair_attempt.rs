@@ -162,14 +162,18 @@ impl RepairGoal {
         }
     }
 
-    /// The replica that needs repair most.
-    pub(super) fn node(&self) -> NodeId {
+    /// The replica that needs repair most, or `None` if only the cache does.
+    pub(super) fn node(&self) -> Option<NodeId> {
         match self {
-            Self::Caught(missing) | Self::FreshSource(missing) => missing.node,
-            // No replica needs repair, and the candidates for this goal name none.
-            Self::FreshCache(_) => NodeId(0),
-            Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => *node,
+            Self::Caught(missing) | Self::FreshSource(missing) => Some(missing.node),
+            Self::FreshCache(_) => None,
+            Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => Some(*node),
         }
+    }
+
+    fn awaits_start(&self, simulation: &Simulation) -> bool {
+        self.node()
+            .is_some_and(|node| is_starting(simulation, node))
     }
 
     fn is_unreachable(&self, simulation: &Simulation) -> bool {
@@ -183,7 +187,7 @@ impl RepairGoal {
         }
         // Replicas can also come to agree by purging tombstones.
         let may_purge = matches!(self, Self::Convergence { .. }) && simulation.will_purge();
-        simulation.settled() && !may_purge && !is_starting(simulation, self.node())
+        simulation.settled() && !may_purge && !self.awaits_start(simulation)
     }
 
     fn is_reached(&self, copy: &SimulationFork) -> bool {
@@ -395,7 +399,7 @@ impl RepairAttempt {
             return false;
         }
         self.next_check = next.scaled(200);
-        simulation.settled() && !is_starting(simulation, goal.node())
+        simulation.settled() && !goal.awaits_start(simulation)
     }
 
     fn stop(&self, after: SimDuration) -> AttemptOutcome {

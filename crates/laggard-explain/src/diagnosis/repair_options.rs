@@ -26,39 +26,55 @@ pub(super) fn repair_candidates(
     here: &SimulationFork,
     goal: &RepairGoal,
 ) -> VecDeque<Vec<Command>> {
-    let simulation = &here.simulation;
-    if let RepairGoal::FreshCache(key) = goal {
-        return cache_repairs(simulation, *key);
+    match (goal, goal.node()) {
+        (RepairGoal::FreshCache(key), _) => cache_repairs(&here.simulation, *key),
+        (_, Some(target)) => replica_repairs(here, goal, target),
+        (_, None) => VecDeque::new(),
     }
-    let recovery = |node| simulation.recovery(node);
-    let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
-    let first = recovery(goal.node());
-    recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());
+}
 
-    let held = simulation
+/// Returns the commands that deliver each message which is being held.
+fn held_deliveries(simulation: &Simulation) -> Vec<Command> {
+    simulation
         .messages()
-        .filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))));
-    let deliveries: Vec<Command> = held
+        .filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))))
         .map(|message| Command::Message {
             id: message.id,
             fault: MessageFault::Deliver,
         })
-        .collect();
+        .collect()
+}
 
-    let is_partitioned = !simulation.partitions().active().is_empty();
-    let no_loss = LinkChange::Loss(Probability::NEVER);
+fn has_lossy_link(simulation: &Simulation) -> bool {
     let nodes = || simulation.node_ids();
     let network = simulation.network();
     let loses = |a, b| a != b && network.profile(a, b).loss != Probability::NEVER;
-    let loses_messages = nodes().any(|a| nodes().any(|b| loses(a, b)));
+    nodes().any(|a| nodes().any(|b| loses(a, b)))
+}
+
+fn replica_repairs(
+    here: &SimulationFork,
+    goal: &RepairGoal,
+    target: NodeId,
+) -> VecDeque<Vec<Command>> {
+    let simulation = &here.simulation;
+    let recovery = |node| simulation.recovery(node);
+    let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
+    let first = recovery(target);
+    recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());
+
+    let deliveries = held_deliveries(simulation);
+
+    let is_partitioned = !simulation.partitions().active().is_empty();
+    let no_loss = LinkChange::Loss(Probability::NEVER);
     // A replica that follows a leader gets its data from the leader, so it cannot be repaired by
     // hand.
     let can_repair = simulation.settings().protocol.has_no_leader();
     let single = [
         is_partitioned.then_some(Command::Heal(HealTarget::All)),
-        can_repair.then_some(Command::Repair(Some(goal.node()))),
+        can_repair.then_some(Command::Repair(Some(target))),
         can_repair.then_some(Command::Repair(None)),
-        loses_messages.then_some(Command::SetLink {
+        has_lossy_link(simulation).then_some(Command::SetLink {
             scope: LinkSelector::All,
             change: no_loss,
         }),
@@ -94,7 +110,7 @@ pub(super) fn repair_candidates(
         candidates.push(parts.concat());
     }
 
-    let orders = admin_candidates(simulation, goal.node());
+    let orders = admin_candidates(simulation, target);
     for first in [Vec::new(), [heal, recover].concat()] {
         candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
     }

@@ -151,10 +151,12 @@ impl Problem {
                 own.map(|origin| Symptom::Read(kind, origin))
             }
         };
-        let sources = cached_read(timeline, anomaly).map(|_| last_load_sources(timeline, anomaly));
-        let node = match sources.as_deref() {
-            Some([source, ..]) => *source,
-            _ => lagging_replica(timeline, anomaly),
+        let node = if cached_read(timeline, anomaly).is_some()
+            && let Some(source) = last_load_sources(timeline, anomaly).first()
+        {
+            *source
+        } else {
+            lagging_replica(timeline, anomaly)
         };
         let symptom = symptom.unwrap_or(Symptom::Anywhere(kind));
         let operation = anomaly.op.and_then(|op| timeline.history().operation(op));

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use laggard_sim::{
-    action::SqlDialect,
+    action::{Protocol, SqlDialect},
     scenario::{DatabaseSystem, Scenario},
 };
 use serde::Deserialize;
@@ -166,30 +166,20 @@ impl Practice {
 impl Platform {
     /// Returns the platform of a preset.
     pub fn of(scenario: &Scenario) -> Self {
-        let settings = &scenario.settings;
-        if let Some(policy) = settings.sql() {
-            return match policy.dialect {
+        match (&scenario.settings.protocol, scenario.system) {
+            (Protocol::Sql(policy), _) => match policy.dialect {
                 SqlDialect::Postgres if policy.patroni.is_some() => Self::Patroni,
                 SqlDialect::Postgres => Self::Postgres,
                 SqlDialect::Mariadb => Self::Mariadb,
                 SqlDialect::Mysql => Self::Mysql,
-            };
-        }
-        if let Some(system) = scenario.system {
-            return Self::of_system(system);
-        }
-        if let Some(policy) = settings.leaderless() {
-            return if policy.has_separate_databases {
-                Self::Couchdb
-            } else {
-                Self::Leaderless
-            };
-        }
-        match settings.primary() {
-            Some(policy) if policy.regions.is_some() => Self::Regions,
-            Some(policy) if policy.mongodb.is_some() => Self::Mongodb,
-            Some(_) => Self::Primary,
-            None => Self::Generic,
+            },
+            (_, Some(system)) => Self::of_system(system),
+            (Protocol::Leaderless(policy), None) if policy.has_separate_databases => Self::Couchdb,
+            (Protocol::Leaderless(_), None) => Self::Leaderless,
+            (Protocol::Primary(policy), None) if policy.regions.is_some() => Self::Regions,
+            (Protocol::Primary(policy), None) if policy.mongodb.is_some() => Self::Mongodb,
+            (Protocol::Primary(_), None) => Self::Primary,
+            (Protocol::Chain(_) | Protocol::Program(_), None) => Self::Generic,
         }
     }
 

@@ -151,7 +151,10 @@ impl Runs<'_> {
         let mut tested = Box::new(TestedFix {
             fix: self.fix.clone(),
             outcome,
-            is_partial: matches!(self.baseline.problem.symptom, Symptom::Write(kind, _) if anomalies.count_of(kind) > 0),
+            is_partial: match self.baseline.problem.symptom {
+                Symptom::Write(kind, _) => anomalies.count_of(kind) > 0,
+                _ => false,
+            },
             rerun: judge.rerun(original, outcome),
             crossing: None,
             scenario: Arc::clone(&self.preset.scenario),

@@ -37,7 +37,8 @@ impl FactWords<'_> {
         reason: DropReason,
     ) -> Phrase {
         let message = self.message(kind, carries);
-        let (sender, receiver) = (self.replica(from), self.replica(to));
+        let sender = self.replica(from);
+        let receiver = self.replica(to);
         let way = format!(" on its way from {sender} to {receiver}");
         let why = match reason {
             DropReason::Partition(_) if replicates(kind) && carries.is_some() => {

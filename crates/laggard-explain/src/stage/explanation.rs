@@ -398,7 +398,15 @@ impl<'a> Trace<'a> {
 
         self.show_partition(node);
         // A program that sends a question only once is stuck after the first loss.
-        let is_lost = |event: &EventKind| matches!(*event, EventKind::Dropped { from, to, reason: DropReason::Lost, .. } if from == node || to == node);
+        let is_lost = |event: &EventKind| match *event {
+            EventKind::Dropped {
+                from,
+                to,
+                reason: DropReason::Lost,
+                ..
+            } => from == node || to == node,
+            _ => false,
+        };
         if let Some(first) = self.facts(asked).filter(|fact| is_lost(&fact.kind)).last() {
             self.show(Role::Trouble, asked, |event| *event == first.kind);
         }

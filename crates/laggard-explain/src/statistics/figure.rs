@@ -153,7 +153,7 @@ impl Figure {
 
     /// All figures, in the order of a table.
     pub fn all() -> impl Iterator<Item = Self> {
-        let prices = Self::LATENCIES
+        let costs = Self::LATENCIES
             .into_iter()
             .chain(Self::CACHE)
             .chain([Self::PRIMARY_READS, Self::MESSAGES]);
@@ -161,7 +161,7 @@ impl Figure {
             .into_iter()
             .chain(Self::ERRORS)
             .chain(Self::DEVIATIONS)
-            .chain(prices)
+            .chain(costs)
     }
 
     /// Returns true for a figure of anomalies or errors.
@@ -188,7 +188,8 @@ impl Figure {
     /// Formats an estimate, such as `18 % ± 1`, `402ms ± 3ms` or `5.2 ± 0.1`. A margin of zero is
     /// left out.
     pub fn text(self, estimate: IntervalEstimate) -> String {
-        let (value, margin) = (estimate.value, estimate.margin());
+        let value = estimate.value;
+        let margin = estimate.margin();
         match self.formula {
             Latency(..) if margin > 0.0 => {
                 let [value, margin] = [value, margin].map(SimDuration::from_nanos_f64);

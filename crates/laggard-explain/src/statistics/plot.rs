@@ -21,6 +21,14 @@ pub struct BarPlot<'a> {
 const LETTER_WIDTH: usize = 9;
 const ROW_HEIGHT: usize = 28;
 const BAR_WIDTH: usize = 400;
+/// The margins on both sides of a name or of the title together.
+const MARGINS: usize = 24;
+
+/// The columns that are kept free for the value after a bar.
+const LABEL_COLUMNS: usize = 22;
+/// The limits on the longest bar of a text plot.
+const MIN_BAR_COLUMNS: usize = 10;
+const MAX_BAR_COLUMNS: usize = 50;
 
 impl<'a> BarPlot<'a> {
     /// Plots `figure` for the named `rows`. The default is the first figure that differs between
@@ -84,7 +92,9 @@ impl<'a> BarPlot<'a> {
         const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
         let mut text = format!("{}\n", self.figure.title());
         let names = self.name_width();
-        let full = width.saturating_sub(names + 22).clamp(10, 50);
+        let full = width
+            .saturating_sub(names + LABEL_COLUMNS)
+            .clamp(MIN_BAR_COLUMNS, MAX_BAR_COLUMNS);
         for (name, bar) in &self.bars {
             let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * full));
             let gap = " ".repeat(names - name.width());
@@ -102,8 +112,9 @@ impl<'a> BarPlot<'a> {
     /// Draws the plot as an SVG document. A whisker on each bar shows the interval.
     pub fn svg(&self, subject: &str) -> String {
         let title = format!("{}: {subject}", self.figure.title());
-        let left = 24 + LETTER_WIDTH * self.name_width();
-        let width = (left + BAR_WIDTH + 22 * LETTER_WIDTH).max(24 + LETTER_WIDTH * title.width());
+        let left = MARGINS + LETTER_WIDTH * self.name_width();
+        let width = (left + BAR_WIDTH + LABEL_COLUMNS * LETTER_WIDTH)
+            .max(MARGINS + LETTER_WIDTH * title.width());
         let height = ROW_HEIGHT * (self.bars.len() + 2);
         let title = escape_xml(&title);
         let mut svg = format!(
