@@ -66,7 +66,7 @@ fn entry(number: usize, tested: &TestedFix, first_options: &[String]) -> String 
         text += &wrapped(INDENT, &format!("Cost: {}", tested.cost_text()), INDENT);
         text += &wrapped(
             INDENT,
-            &format!("Does not prevent: {}", tested.fix.leaves_open),
+            &format!("Does not prevent: {}", tested.fix.limits),
             INDENT,
         );
     }

@@ -33,4 +33,4 @@ pub use crossing::Crossing;
 pub use figures::FixFigures;
 pub use report::{Fix, FixGroup, FixOutcome, FixReport, SearchState, TestedFix};
 pub use search::{FixSearch, possible_changes};
-pub use table::{FIX_TABLE, FixTable, Platform, Practice, UnsimulatedPractice, Wording};
+pub use table::{FIX_TABLE, FixEntry, FixTable, Platform, UnsimulatedFix, Wording};

@@ -16,7 +16,7 @@ use serde::Serialize;
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
 /// or is removed.
-const SCHEMA: &str = "laggard-why/3";
+const SCHEMA: &str = "laggard-why/4";
 
 #[derive(Serialize)]
 pub(super) struct WhyJson<'a> {
@@ -102,7 +102,6 @@ impl<'a> WhyJson<'a> {
 struct RemedyJson {
     /// The commands that the user must give. The list is empty if waiting is enough, and `null` if
     /// nothing helps.
-    #[serde(rename = "hands")]
     commands: Option<Vec<&'static str>>,
     /// The time until the replica is up to date. The field is omitted if nothing helps.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -149,9 +148,9 @@ struct FixJson<'a> {
     /// The fix in the system's own words, or an empty text if the name has them.
     words: &'a str,
     /// What the fix costs in any run.
-    price: &'a str,
+    cost: &'a str,
     /// What the fix does not prevent.
-    leaves_open: &'a str,
+    limits: &'a str,
     /// The new result of the operation, as a sentence.
     result: Option<String>,
     /// Each count that differs between the two runs.
@@ -173,8 +172,8 @@ impl<'a> FixJson<'a> {
             set: &fix.change.set,
             name: &fix.change.description,
             words: &fix.words,
-            price: &fix.practice.price,
-            leaves_open: &fix.leaves_open,
+            cost: &fix.entry.cost,
+            limits: &fix.limits,
             result: rerun.result_text(),
             counts: rerun.counts(),
             failures: rerun.new_failures(),

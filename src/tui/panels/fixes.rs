@@ -87,7 +87,7 @@ impl FixesPage<'_> {
         let price = format!(
             "Cost: {} Does not prevent: {}",
             tested.cost_text(),
-            tested.fix.leaves_open
+            tested.fix.limits
         );
         let spans = [
             self.styles.span(tested.fix.full_title(), ColourRole::Title),

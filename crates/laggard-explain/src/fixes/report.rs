@@ -12,28 +12,28 @@ use laggard_support::text::capitalize;
 use strum::{EnumIter, IntoEnumIterator as _};
 
 use super::{
-    Crossing, FIX_TABLE, FixFigures, Platform, Practice, UnsimulatedPractice,
+    Crossing, FIX_TABLE, FixEntry, FixFigures, Platform, UnsimulatedFix,
     circumstances::Circumstances,
 };
 use crate::{cause::CauseKind, rerun::Rerun, sentences::in_prose};
 
-/// A practice of the table, made to measure for one run.
+/// An entry of the table, with the timers and replicas that suit one run.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Fix {
     /// The entry of the table.
-    pub practice: &'static Practice,
+    pub entry: &'static FixEntry,
     /// The name of the fix, and its options for `--set`.
     pub change: PresetChange,
     /// The fix in the system's own words. The text is empty if the name has them already.
     pub words: String,
     /// What the fix does not prevent.
-    pub leaves_open: String,
+    pub limits: String,
     /// True if the table lists the fix for the cause of the problem.
     pub addresses_cause: bool,
-    /// The place of the practice in the table.
+    /// The place of the fix in the table.
     pub(super) rank: usize,
     pub(super) timer: Option<SimDuration>,
-    /// Which of the replicas that the practice could name this fix names, from 0.
+    /// Which of the replicas that the entry could name this fix names, from 0.
     pub(super) choice: usize,
 }
 
@@ -97,7 +97,7 @@ pub struct FixReport {
     /// Everything else that was tried.
     pub others: Vec<TestedFix>,
     /// What practitioners also do against the cause, if the simulation cannot try it.
-    pub not_simulated: Option<&'static UnsimulatedPractice>,
+    pub not_simulated: Option<&'static UnsimulatedFix>,
 
     /// True if the problem is a stale replica. A fix must then protect a read there, but need not
     /// bring the replica up to date.
@@ -118,7 +118,7 @@ pub struct FixGroup<'a> {
 }
 
 impl Fix {
-    /// Returns the practice at `rank` in the table for a run, or `None` if the platform lacks it or
+    /// Returns the fix at `rank` in the table for a run, or `None` if the platform lacks it or
     /// it makes no sense there.
     pub(super) fn new(
         rank: usize,
@@ -126,9 +126,9 @@ impl Fix {
         run: &Circumstances,
         causes: &[CauseKind],
     ) -> Option<Self> {
-        let practice = &FIX_TABLE.practices[rank];
-        let wording = practice.wording(Platform::of(&run.scenario))?;
-        let written = practice.change.written_for(run, choice)?;
+        let entry = &FIX_TABLE.fixes[rank];
+        let wording = entry.wording(Platform::of(&run.scenario))?;
+        let written = entry.change.written_for(run, choice)?;
         let time = written.time.map(|time| write_duration(time.as_nanos()));
         let spaced_time = time
             .as_ref()
@@ -140,7 +140,7 @@ impl Fix {
         };
         let change = PresetChange {
             set: written.set.clone(),
-            description: practice.name.replace("{time}", &spaced_time).replace(
+            description: entry.name.replace("{time}", &spaced_time).replace(
                 "{replica}",
                 &in_prose(written.replica.as_deref().unwrap_or_default()),
             ),
@@ -152,12 +152,12 @@ impl Fix {
             }
         }
         (!change.set.is_empty()).then(|| Self {
-            practice,
+            entry,
             change,
             words: filled(&wording.words),
-            leaves_open: filled(&practice.left_open(causes).replace("{time}", &spaced_time)),
-            addresses_cause: causes.iter().any(|cause| practice.causes.contains(cause))
-                || (practice.for_any_failure && run.failure.is_some()),
+            limits: filled(&entry.limits_for(causes).replace("{time}", &spaced_time)),
+            addresses_cause: causes.iter().any(|cause| entry.causes.contains(cause))
+                || (entry.for_any_failure && run.failure.is_some()),
             choice,
             rank,
             timer: written.time,
@@ -182,10 +182,10 @@ impl Fix {
 impl TestedFix {
     /// Returns the general cost of the fix, followed by its crossing.
     pub fn cost_text(&self) -> String {
-        let price = &self.fix.practice.price;
+        let cost = &self.fix.entry.cost;
         match &self.crossing {
-            Some(crossing) => format!("{price} {}", crossing.text()),
-            None => price.clone(),
+            Some(crossing) => format!("{cost} {}", crossing.text()),
+            None => cost.clone(),
         }
     }
 
@@ -278,11 +278,8 @@ impl FixReport {
         if let Some(stretch) = self.stretch_text() {
             notes.push(format!("The fixes were tried and counted only {stretch}."));
         }
-        if let Some(practice) = self.not_simulated {
-            notes.push(format!(
-                "General advice, not simulated: {}.",
-                practice.words
-            ));
+        if let Some(entry) = self.not_simulated {
+            notes.push(format!("General advice, not simulated: {}.", entry.words));
         }
         notes
     }
@@ -302,7 +299,7 @@ impl FixReport {
                     tested.fix.full_title(),
                     tested.rerun,
                     tested.cost_text(),
-                    tested.fix.leaves_open
+                    tested.fix.limits
                 )
             })
             .chain(self.notes())

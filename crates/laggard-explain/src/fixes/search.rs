@@ -12,7 +12,7 @@ use super::{
     figures::FigureRuns,
     problem::{Problem, Symptom},
     stretch::Stretch,
-    table::Uptake,
+    table::Popularity,
     trial::{self, Trial},
 };
 use crate::{cause::CauseKind, subject::DiagnosisSubject};
@@ -189,8 +189,8 @@ impl FixSearch {
         }
         fixes.sort_by_key(|fix| {
             (
-                rank_among(&fix.practice.causes).unwrap_or(baseline.causes.len()),
-                fix.practice.uptake,
+                rank_among(&fix.entry.causes).unwrap_or(baseline.causes.len()),
+                fix.entry.popularity,
             )
         });
         (self.for_cause, self.others) = fixes.into_iter().partition(|fix| fix.addresses_cause);
@@ -232,7 +232,7 @@ impl FixSearch {
             return None;
         }
         while let Some(fix) = self.for_cause.pop_front() {
-            if !sure().any(|named| named.fix.practice.is_related_to(fix.practice)) {
+            if !sure().any(|named| named.fix.entry.is_related_to(fix.entry)) {
                 return Some(fix);
             }
             self.others.push_back(fix);
@@ -276,7 +276,7 @@ impl FixSearch {
         let is_costly = tested.rerun.new_failures() > 0
             || tested.outcome == FixOutcome::ErrorInstead
             || tested.fix.change.set.len() > MAX_RARE_OPTIONS;
-        let is_far_fetched = tested.fix.practice.uptake == Uptake::Rare
+        let is_far_fetched = tested.fix.entry.popularity == Popularity::Rare
             && is_costly
             && self.report.named.iter().any(|named| !named.is_partial);
         if !is_candidate || is_far_fetched {
@@ -284,7 +284,7 @@ impl FixSearch {
             return;
         }
         let named = &mut self.report.named;
-        let is_related = |other: &TestedFix| other.fix.practice.is_related_to(tested.fix.practice);
+        let is_related = |other: &TestedFix| other.fix.entry.is_related_to(tested.fix.entry);
         let weakness =
             |other: &TestedFix| (other.is_partial, other.outcome == FixOutcome::ErrorInstead);
         let rival = match named.iter().position(is_related) {
@@ -321,7 +321,7 @@ fn has_program(timeline: &Timeline) -> bool {
 }
 
 fn all_fixes(run: &Circumstances, causes: &[CauseKind]) -> Vec<Fix> {
-    let ranks = 0..FIX_TABLE.practices.len();
+    let ranks = 0..FIX_TABLE.fixes.len();
     ranks
         .filter_map(|rank| Fix::new(rank, 0, run, causes))
         .collect()

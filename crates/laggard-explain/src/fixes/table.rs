@@ -17,39 +17,39 @@ pub static FIX_TABLE: LazyLock<FixTable> = LazyLock::new(|| {
     serde_yaml::from_str(include_str!("table.yaml")).expect("the table of fixes is valid")
 });
 
-/// The fixes, and the practices that cannot be simulated.
+/// The fixes, including those that cannot be simulated.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FixTable {
     /// The fixes that can be tried, in the order in which they are listed.
-    pub practices: Vec<Practice>,
-    /// The practices that the program only mentions.
-    pub not_simulated: Vec<UnsimulatedPractice>,
+    pub fixes: Vec<FixEntry>,
+    /// The fixes that the program only mentions.
+    pub not_simulated: Vec<UnsimulatedFix>,
 }
 
-/// One thing that practitioners do. Its texts may contain `{time}` and `{replica}`.
+/// One fix of the table. Its texts may contain `{time}` and `{replica}`.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Practice {
+pub struct FixEntry {
     /// How it changes a preset.
     pub(super) change: Change,
     /// The causes that it addresses.
     pub causes: Vec<CauseKind>,
-    /// Practices of one family are weaker and stronger forms of one idea, so only one is named.
+    /// Fixes of one family are weaker and stronger forms of one idea, so only one is named.
     #[serde(default)]
     pub family: Option<String>,
     /// How often practitioners choose it.
     #[serde(default)]
-    pub(super) uptake: Uptake,
+    pub(super) popularity: Popularity,
     /// Its name, as a noun phrase that can follow "with".
     pub name: String,
     /// What it costs in any run, as a sentence.
-    pub price: String,
+    pub cost: String,
     /// What it does not prevent.
-    pub leaves_open: String,
-    /// What takes the place of `leaves_open` if the problem has a certain cause.
+    pub limits: String,
+    /// What takes the place of `limits` if the problem has a certain cause.
     #[serde(default)]
-    pub(super) leaves_open_with: Vec<(CauseKind, String)>,
+    pub(super) limits_with: Vec<(CauseKind, String)>,
     /// True if it is tried for every failed operation, whatever the cause.
     #[serde(default)]
     pub(super) for_any_failure: bool,
@@ -63,7 +63,7 @@ pub struct Practice {
 /// How often practitioners choose a fix. Where many fixes work, this decides which are named.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Uptake {
+pub(super) enum Popularity {
     Usual,
     #[default]
     Common,
@@ -71,7 +71,7 @@ pub(super) enum Uptake {
     Rare,
 }
 
-/// A practice in the words of one system.
+/// A fix in the words of one system.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(from = "(String, String)")]
 pub struct Wording {
@@ -81,15 +81,15 @@ pub struct Wording {
     pub source: String,
 }
 
-/// A practice of one system that the simulation has no model of.
+/// A fix of one system that the simulation has no model of.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct UnsimulatedPractice {
+pub struct UnsimulatedFix {
     /// The causes that it addresses.
     pub causes: Vec<CauseKind>,
     /// The system that has it.
     pub system: Platform,
-    /// The practice, as a noun phrase.
+    /// The fix, as a noun phrase.
     pub words: String,
     /// The document that describes it.
     pub source: String,
@@ -142,22 +142,22 @@ impl From<(String, String)> for Wording {
     }
 }
 
-impl Practice {
-    /// Returns the words of `platform` for this practice, or `None` if the platform lacks it.
+impl FixEntry {
+    /// Returns the words of `platform` for this fix, or `None` if the platform lacks it.
     pub fn wording(&self, platform: Platform) -> Option<&Wording> {
         std::iter::successors(Some(platform), |platform| platform.parent())
             .find_map(|platform| self.systems.get(&platform))
     }
 
-    /// Returns what the practice does not prevent in a problem with these causes.
-    pub(super) fn left_open(&self, causes: &[CauseKind]) -> &str {
-        let mut special = self.leaves_open_with.iter();
+    /// Returns what the fix does not prevent in a problem with these causes.
+    pub(super) fn limits_for(&self, causes: &[CauseKind]) -> &str {
+        let mut special = self.limits_with.iter();
         special
             .find(|(cause, _)| causes.contains(cause))
-            .map_or(&self.leaves_open, |(_, text)| text)
+            .map_or(&self.limits, |(_, text)| text)
     }
 
-    /// Returns true if the two practices are forms of one idea.
+    /// Returns true if the two fixes are forms of one idea.
     pub(super) fn is_related_to(&self, other: &Self) -> bool {
         self.family.is_some() && self.family == other.family
     }
@@ -205,7 +205,7 @@ impl Platform {
         }
     }
 
-    /// Returns the platform whose practices this one also has.
+    /// Returns the platform whose fixes this one also has.
     fn parent(self) -> Option<Self> {
         match self {
             Self::Any => None,

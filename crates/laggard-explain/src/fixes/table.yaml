@@ -3,21 +3,21 @@
 # `change` names a variant of `Change`, and `causes` names variants of `CauseKind`. Of the entries
 # with the same `family`, only the first that works is named. `systems` lists the systems that have
 # the fix, each with its own words (empty if the name has them) and their source.
-# `price` is a sentence that follows "Cost:", and `leaves_open` completes "Does not prevent:".
-# `uptake` says which entries are tried first (`usual`) and last (`rare`).
-# `leaves_open_with` replaces `leaves_open` if the problem has the cause that it names.
+# `cost` is a sentence that follows "Cost:", and `limits` completes "Does not prevent:".
+# `popularity` says which entries are tried first (`usual`) and last (`rare`).
+# `limits_with` replaces `limits` if the problem has the cause that it names.
 # `for_any_failure` marks a fix that is tried for every failed operation, whatever its cause.
 # `may_lose_writes` marks a fix that is named even if it gives up acknowledged writes.
 # `{time}` and `{replica}` are taken from the run.
 
-practices:
+fixes:
   # Undo what is plainly at fault.
 
   - change: idempotency_key
     causes: [retry]
     name: the same key for every attempt
-    price: Keys take space. Unless a retry writes, it may not wait for replicas.
-    leaves_open: A duplicate at a replica that has not seen the key.
+    cost: Keys take space. Unless a retry writes, it may not wait for replicas.
+    limits: A duplicate at a replica that has not seen the key.
     systems: &idempotency_keys
       generic: ["an idempotency key", "Helland, Idempotence Is Not a Medical Condition, ACM Queue 2012"]
       dynamodb: &client_request_token ["TransactWriteItems with ClientRequestToken", "DynamoDB API Reference, TransactWriteItems"]
@@ -31,16 +31,16 @@ practices:
   - change: read_back
     causes: [retry]
     name: reading back after a refused retry
-    price: Every write must have a unique value.
-    leaves_open: An unknown outcome if the value changes before the retry.
+    cost: Every write must have a unique value.
+    limits: An unknown outcome if the value changes before the retry.
     systems:
       any: ["look for one's own token in the value", common practice]
 
   - change: no_retry
     causes: [retry]
     name: no second attempt
-    price: The application must handle timeouts.
-    leaves_open: Uncertainty about whether a timed-out write took effect.
+    cost: The application must handle timeouts.
+    limits: Uncertainty about whether a timed-out write took effect.
     systems:
       cassandra: ["setIdempotent(false)", "DataStax Java driver, Query idempotence"]
       any: ["no automatic retry of writes", "RFC 9110, 9.2.2 Idempotent Methods"]
@@ -49,8 +49,8 @@ practices:
     causes: [read_modify_write]
     family: conditional_writes
     name: conditional writes
-    price: A rejected writer must read the key again and retry.
-    leaves_open: Overwrites by clients that omit the condition.
+    cost: A rejected writer must read the key again and retry.
+    limits: Overwrites by clients that omit the condition.
     systems:
       generic: ["compare-and-set on the version", "Kleppmann, Designing Data-Intensive Applications, chapter 7"]
       dynamodb: &condition_expression ["a ConditionExpression on a version", "DynamoDB Developer Guide, Optimistic locking with version number"]
@@ -66,8 +66,8 @@ practices:
   - change: bootstrap
     causes: [empty_replica]
     name: a bootstrap for each new replica
-    price: A new replica must wait for its data.
-    leaves_open: Copying from a replica that is itself missing a write.
+    cost: A new replica must wait for its data.
+    limits: Copying from a replica that is itself missing a write.
     systems:
       cassandra: ["auto_bootstrap: true", &topology "Cassandra manual, Adding, replacing, moving and removing nodes"]
       leaderless: &transfer ["a transfer before it answers", "Dynamo paper, 4.9"]
@@ -76,8 +76,8 @@ practices:
   - change: cleanup
     causes: [former_owner]
     name: a cleanup after each join
-    price: A cleanup rewrites the data on disk.
-    leaves_open: Old copies, if an operator forgets the cleanup.
+    cost: A cleanup rewrites the data on disk.
+    limits: Old copies, if an operator forgets the cleanup.
     systems:
       cassandra: ["nodetool cleanup", *topology]
       leaderless: ["", *topology]
@@ -85,8 +85,8 @@ practices:
   - change: right_clocks
     causes: [wrong_clock]
     name: correct clocks
-    price: The clocks must be monitored.
-    leaves_open: Misordered writes if the clock error exceeds their gap.
+    cost: The clocks must be monitored.
+    limits: Misordered writes if the clock error exceeds their gap.
     systems:
       cassandra: ["NTP on all nodes and clients", "Cassandra manual, Dynamo, Data Versioning"]
       riak: &ntp [NTP, "Kingsbury, The trouble with timestamps, 2013"]
@@ -97,16 +97,16 @@ practices:
   - change: increasing_timestamps
     causes: [equal_timestamps, client_timestamp, wrong_clock]
     name: increasing timestamps from the client
-    price: Every statement must use the client's clock.
-    leaves_open: Conflicts with a second writer whose clock differs.
+    cost: Every statement must use the client's clock.
+    limits: Conflicts with a second writer whose clock differs.
     systems:
       cassandra: ["the driver's monotonic generator", "DataStax Java driver, Query timestamps"]
 
   - change: server_timestamps
     causes: [client_timestamp, wrong_clock]
     name: timestamps from one source
-    price: Clients cannot set the order of their writes.
-    leaves_open: Lost writes when the servers' clocks disagree.
+    cost: Clients cannot set the order of their writes.
+    limits: Lost writes when the servers' clocks disagree.
     systems:
       cassandra: ["the servers, without USING TIMESTAMP", "DataStax Java driver, Query timestamps"]
       leaderless: ["the servers", "DataStax Java driver, Query timestamps"]
@@ -114,40 +114,40 @@ practices:
   - change: standby_delay
     causes: [long_query]
     name: a limit on the standby's delay
-    price: Long queries may be cancelled.
-    leaves_open: Stale reads during the {time} that the standby waits.
+    cost: Long queries may be cancelled.
+    limits: Stale reads during the {time} that the standby waits.
     systems:
       postgres: ["max_standby_streaming_delay = {time}", &conflicts "PostgreSQL manual, Hot Standby, Handling Query Conflicts"]
 
   - change: standby_feedback
     causes: [long_query]
     name: feedback from the standby
-    price: Dead rows pile up on the primary.
-    leaves_open: Lock conflicts, for example when a table is truncated.
+    cost: Dead rows pile up on the primary.
+    limits: Lock conflicts, for example when a table is truncated.
     systems:
       postgres: ["hot_standby_feedback = on", *conflicts]
 
   - change: slots
     causes: [log_removed]
     name: keeping the log until each standby has it
-    price: If a standby dies, the log can fill the disk.
-    leaves_open: Stale reads at a standby that is cut off.
+    cost: If a standby dies, the log can fill the disk.
+    limits: Stale reads at a standby that is cut off.
     systems:
       postgres: ["a replication slot", "PostgreSQL manual, Replication Slots"]
 
   - change: keep_connecting
     causes: [gave_up]
     name: replicas that never stop reconnecting
-    price: MySQL never switches to another source automatically.
-    leaves_open: Stale reads until the next connection attempt.
+    cost: MySQL never switches to another source automatically.
+    limits: Stale reads until the next connection attempt.
     systems:
       mysql: ["SOURCE_RETRY_COUNT = 0", "MySQL manual, CHANGE REPLICATION SOURCE TO Statement"]
 
   - change: follow_new_primary
     causes: [not_following]
     name: repointing {replica} at a failover
-    price: Every failover needs one more step.
-    leaves_open: Divergence of a standby that is ahead of the new primary.
+    cost: Every failover needs one more step.
+    limits: Divergence of a standby that is ahead of the new primary.
     systems:
       postgres: ["a new primary_conninfo", &failover "PostgreSQL manual, Failover"]
       mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -156,8 +156,8 @@ practices:
   - change: demote_old_primary
     causes: [two_primaries, not_following]
     name: making {replica} a standby before it returns
-    price: Clients must find the new primary.
-    leaves_open: The loss of writes that only the old primary had.
+    cost: Clients must find the new primary.
+    limits: The loss of writes that only the old primary had.
     systems:
       postgres: ["standby.signal", *failover]
       mariadb: ["read_only and CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -166,24 +166,24 @@ practices:
   - change: replica_of
     causes: [not_following, two_primaries]
     name: repointing {replica} at a failover
-    price: The server discards any writes that the new primary lacks.
-    leaves_open: Stale data on a server that the operator cannot reach.
+    cost: The server discards any writes that the new primary lacks.
+    limits: Stale data on a server that the operator cannot reach.
     systems:
       redis: [REPLICAOF, "Redis documentation, REPLICAOF"]
 
   - change: patroni_rewind
     causes: [not_following]
     name: a rewind of diverged servers
-    price: The rewound server loses its last writes.
-    leaves_open: Stale reads at a diverged server until it is rewound.
+    cost: The rewound server loses its last writes.
+    limits: Stale reads at a diverged server until it is rewound.
     systems:
       patroni: ["use_pg_rewind: true", "Patroni documentation, Dynamic Configuration Settings"]
 
   - change: read_only_replicas
     causes: [two_primaries, concurrent_writes]
     name: replicas that refuse writes
-    price: A failover must make the new primary writable.
-    leaves_open: Writes by users whose privileges override read_only.
+    cost: A failover must make the new primary writable.
+    limits: Writes by users whose privileges override read_only.
     systems:
       mariadb: ["read_only = ON", "MariaDB documentation, Read-Only Replicas"]
       mysql: ["read_only = ON", "MySQL manual, Server System Variables"]
@@ -194,8 +194,8 @@ practices:
     causes: [stopped_waiting]
     family: semi_sync
     name: commits that keep waiting
-    price: Commits hang if no replica is available.
-    leaves_open: The promotion of a replica that did not receive the write.
+    cost: Commits hang if no replica is available.
+    limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
       mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
@@ -204,8 +204,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary, early_read]
     family: semi_sync
     name: commits that wait for a replica
-    price: Commits hang if no replica is available.
-    leaves_open: The promotion of a replica that did not receive the write.
+    cost: Commits hang if no replica is available.
+    limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["semi-sync, with a long timeout", *semi_sync]
       mysql: ["semi-sync, with a long timeout", *mysql_semi_sync]
@@ -214,8 +214,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary]
     family: semi_sync
     name: commits that are hidden until confirmed
-    price: Commits hang if no replica is available.
-    leaves_open: The promotion of a replica that did not receive the write.
+    cost: Commits hang if no replica is available.
+    limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["AFTER_SYNC, with a long timeout", *semi_sync]
       mysql: ["AFTER_SYNC, with a long timeout", *mysql_semi_sync]
@@ -224,8 +224,8 @@ practices:
     causes: [failover, two_primaries, storage_lost]
     family: patroni
     name: commits that wait for a standby
-    price: Commits hang when that standby fails.
-    leaves_open: Unreplicated commits when no standby is left.
+    cost: Commits hang when that standby fails.
+    limits: Unreplicated commits when no standby is left.
     systems:
       patroni: ["synchronous_mode: true", &modes "Patroni documentation, Replication modes"]
 
@@ -233,16 +233,16 @@ practices:
     causes: [stopped_waiting, failover, two_primaries, storage_lost]
     family: patroni
     name: commits that always wait for a standby
-    price: Commits hang if no standby is available.
-    leaves_open: The loss of a commit whose client cancels the wait.
+    cost: Commits hang if no standby is available.
+    limits: The loss of a commit whose client cancels the wait.
     systems:
       patroni: ["synchronous_mode_strict: true", *modes]
 
   - change: flush_commits
     causes: [storage_lost, restarted_primary]
     name: writes that wait for the disk
-    price: Every write is slower.
-    leaves_open: Data loss from a failed disk or a failover.
+    cost: Every write is slower.
+    limits: Data loss from a failed disk or a failover.
     systems:
       postgres: ["synchronous_commit = on", "PostgreSQL manual, Asynchronous Commit"]
       redis: ["appendonly yes, appendfsync always", &persistence "Redis documentation, Replication, Safety of replication when master has persistence turned off"]
@@ -256,8 +256,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary]
     family: synchronous_standbys
     name: commits that wait for a standby
-    price: Commits hang if no standby is available.
-    leaves_open: The promotion of a standby that did not receive the write.
+    cost: Commits hang if no standby is available.
+    limits: The promotion of a standby that did not receive the write.
     systems:
       postgres: ["synchronous_standby_names = 'ANY 1 (*)'", &synchronous "PostgreSQL manual, Synchronous Replication"]
 
@@ -265,8 +265,8 @@ practices:
     causes: [failover, two_primaries]
     family: synchronous_standbys
     name: commits that wait for all standbys
-    price: Commits hang while any standby is down.
-    leaves_open: The loss of a commit whose client cancels the wait.
+    cost: Commits hang while any standby is down.
+    limits: The loss of a commit whose client cancels the wait.
     systems:
       postgres: [synchronous_standby_names, *synchronous]
 
@@ -274,8 +274,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary, not_committed, unreachable]
     family: acknowledgements
     name: writes acknowledged by a majority
-    price: Writes fail without a majority.
-    leaves_open: Reads of a failed write that later disappears.
+    cost: Writes fail without a majority.
+    limits: Reads of a failed write that later disappears.
     systems:
       mongodb: ['w: "majority"', "MongoDB manual, Rollbacks During Replica Set Failover"]
 
@@ -283,8 +283,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary, stopped_waiting]
     family: acknowledgements
     name: writes that wait for a majority
-    price: Writes fail without a majority.
-    leaves_open: A loss if a replica outside that majority is promoted.
+    cost: Writes fail without a majority.
+    limits: A loss if a replica outside that majority is promoted.
     systems:
       redis: ["WAIT, with a check of its count", &wait "Redis documentation, WAIT"]
       primary: ["acks: majority", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
@@ -292,8 +292,8 @@ practices:
   - change: min_replicas
     causes: [two_primaries, failover]
     name: no writes without a replica
-    price: Writes fail while no replica is connected.
-    leaves_open: Lost writes in the {time} after the last replica is gone.
+    cost: Writes fail while no replica is connected.
+    limits: Lost writes in the {time} after the last replica is gone.
     systems:
       redis: ["min-replicas-to-write, min-replicas-max-lag", "Redis documentation, Replication, Allow writes only with N attached replicas"]
       primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
@@ -301,8 +301,8 @@ practices:
   - change: fail_over_before_restart
     causes: [restarted_primary]
     name: a failover before any restart
-    price: Writes fail until the failover.
-    leaves_open: The loss of writes that no replica had received.
+    cost: Writes fail until the failover.
+    limits: The loss of writes that no replica had received.
     systems:
       redis: ["no automatic restart for {time}", *persistence]
       primary: ["no automatic restart for {time}", *persistence]
@@ -310,8 +310,8 @@ practices:
   - change: planned_handover
     causes: [two_primaries, failover]
     name: a handover that pauses writes
-    price: Writes wait until the handover is complete.
-    leaves_open: Lost writes when the primary is down or cut off.
+    cost: Writes wait until the handover is complete.
+    limits: Lost writes when the primary is down or cut off.
     systems:
       redis: ["CLIENT PAUSE … WRITE before the failover", "Redis documentation, CLIENT PAUSE"]
       primary: [a switchover, "Redis documentation, FAILOVER"]
@@ -319,8 +319,8 @@ practices:
   - change: fence_old_primary
     causes: [two_primaries]
     name: stopping {replica} before the promotion
-    price: You need a way to reach the old primary.
-    leaves_open: The loss of writes that the new primary had not received.
+    cost: You need a way to reach the old primary.
+    limits: The loss of writes that the new primary had not received.
     systems:
       postgres: &stonith ["fencing (STONITH)", *failover]
       mariadb: *stonith
@@ -330,8 +330,8 @@ practices:
   - change: catch_up_before_promotion
     causes: [failover]
     name: a successor that catches up first
-    price: The promotion is delayed.
-    leaves_open: Lost writes when the old primary is gone for good.
+    cost: The promotion is delayed.
+    limits: Lost writes when the old primary is gone for good.
     systems:
       postgres: ["compare the LSNs", *failover]
       mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -340,8 +340,8 @@ practices:
   - change: promote_most_advanced
     causes: [failover, restarted_primary]
     name: promoting {replica}, which has the write
-    price: The replicas must be compared before one is promoted.
-    leaves_open: The loss of writes that no replica had received.
+    cost: The replicas must be compared before one is promoted.
+    limits: The loss of writes that no replica had received.
     systems:
       postgres: ["the highest LSN", *failover]
       mariadb: ["the latest GTID", "MaxScale documentation, MariaDB Monitor"]
@@ -352,8 +352,8 @@ practices:
   - change: equal_priorities
     causes: [failover]
     name: a failover to the most up-to-date replica
-    price: You cannot choose the successor.
-    leaves_open: The loss of writes that no replica had received.
+    cost: You cannot choose the successor.
+    limits: The loss of writes that no replica had received.
     systems:
       redis: ["the same replica-priority everywhere", *selection]
       primary: ["equal priorities", *selection]
@@ -363,8 +363,8 @@ practices:
   - change: siblings
     causes: [concurrent_writes, wrong_clock, client_timestamp, read_modify_write]
     name: siblings
-    price: Readers must merge the conflicting values.
-    leaves_open: Violations of a rule such as "only one buyer".
+    cost: Readers must merge the conflicting values.
+    limits: Violations of a rule such as "only one buyer".
     systems:
       riak: ["allow_mult = true, with the causal context", "Riak manual, Conflict Resolution"]
       dynamo: &siblings ["both writes are kept", "Dynamo paper, 4.4"]
@@ -373,8 +373,8 @@ practices:
   - change: hybrid_clocks
     causes: [wrong_clock]
     name: hybrid logical clocks
-    price: One fast clock pulls all the other clocks forward.
-    leaves_open: The loss of one of two concurrent writes.
+    cost: One fast clock pulls all the other clocks forward.
+    limits: The loss of one of two concurrent writes.
     systems:
       leaderless: ["timestamps that never go back", "Kulkarni et al., Logical Physical Clocks, 2014"]
 
@@ -382,8 +382,8 @@ practices:
     causes: [concurrent_writes, wrong_clock]
     family: one_write_location
     name: all writes at {replica}
-    price: All writers, however distant, depend on one replica.
-    leaves_open: Overwrites of a value that the writer has not read.
+    cost: All writers, however distant, depend on one replica.
+    limits: Overwrites of a value that the writer has not read.
     systems:
       dynamodb-global: ["write to one Region", &write_modes "DynamoDB Developer Guide, Write modes with DynamoDB global tables"]
       regions: ["one write region", *write_modes]
@@ -394,8 +394,8 @@ practices:
     causes: [concurrent_writes, read_modify_write]
     family: one_write_location
     name: conditional writes, all at {replica}
-    price: A rejected writer must read the key again and retry.
-    leaves_open: Conflicts while the writes move to another replica.
+    cost: A rejected writer must read the key again and retry.
+    limits: Conflicts while the writes move to another replica.
     systems:
       dynamodb-global: ["write to one Region", *write_modes]
       regions: ["one write region", *write_modes]
@@ -406,8 +406,8 @@ practices:
   - change: longer_grace
     causes: [tombstone_purged]
     name: tombstones that are kept for {time}
-    price: Tombstones take up space and slow down reads.
-    leaves_open: The same problem if no repair runs within the grace period.
+    cost: Tombstones take up space and slow down reads.
+    limits: The same problem if no repair runs within the grace period.
     systems:
       cassandra: ["a larger gc_grace_seconds", &repair "Cassandra manual, Repair"]
       riak: [delete_mode, "Riak manual, Object Deletion Reference"]
@@ -416,8 +416,8 @@ practices:
   - change: repair_within_grace
     causes: [tombstone_purged]
     name: a repair every {time}
-    price: A repair puts load on the disks and the network.
-    leaves_open: The same problem if an outage outlasts the grace period.
+    cost: A repair puts load on the disks and the network.
+    limits: The same problem if an outage outlasts the grace period.
     systems:
       cassandra: ["nodetool repair within gc_grace_seconds", *repair]
       leaderless: ["anti-entropy within gc_grace", *repair]
@@ -425,8 +425,8 @@ practices:
   - change: replace_instead_of_restart
     causes: [tombstone_purged]
     name: replacing {replica} instead of restarting it
-    price: The replacement must copy all the data again.
-    leaves_open: The loss of writes that only this replica had.
+    cost: The replacement must copy all the data again.
+    limits: The loss of writes that only this replica had.
     systems:
       cassandra: [replace_address, *topology]
       leaderless: ["", *topology]
@@ -434,8 +434,8 @@ practices:
   - change: longer_hints
     causes: [hint_expired]
     name: a hint window of {time}
-    price: Hints fill the coordinators' disks.
-    leaves_open: Stale reads before hints arrive, or after a longer outage.
+    cost: Hints fill the coordinators' disks.
+    limits: Stale reads before hints arrive, or after a longer outage.
     systems:
       cassandra: [max_hint_window, "Cassandra manual, Hints"]
       leaderless: ["", "Cassandra manual, Hints"]
@@ -445,24 +445,24 @@ practices:
   - change: flush_on_restart
     causes: [cache_outage]
     name: a cache that restarts empty
-    price: The store serves the reads until the cache has refilled.
-    leaves_open: The loss of a delete while the cache stays up.
+    cost: The store serves the reads until the cache has refilled.
+    limits: The loss of a delete while the cache stays up.
     systems:
       any: ["flush it before it serves reads", common practice]
 
   - change: no_cached_not_found
     causes: [cached_not_found]
     name: a cache that does not keep "not found"
-    price: Every read of a missing key goes to the store.
-    leaves_open: A "not found" from a replica of the store that is lagging.
+    cost: Every read of a missing key goes to the store.
+    limits: A "not found" from a replica of the store that is lagging.
     systems:
       any: ["no negative caching", "Amazon Builders' Library, Caching challenges and strategies"]
 
   - change: delete_after_commit
     causes: [delete_before_commit, two_writers, missing_invalidation]
     name: a delete after the commit
-    price: The next reader must load the key.
-    leaves_open: A slow fill, or a refill from a lagging replica.
+    cost: The next reader must load the key.
+    limits: A slow fill, or a refill from a lagging replica.
     systems:
       any: [cache-aside, "Nishtala et al., Scaling Memcache at Facebook, 2013, section 2"]
 
@@ -470,8 +470,8 @@ practices:
     causes: [slow_fill]
     family: fills
     name: a lease for each fill
-    price: The cache must issue and check lease tokens.
-    leaves_open: A refill from a lagging replica, or a lost delete.
+    cost: The cache must issue and check lease tokens.
+    limits: A refill from a lagging replica, or a lost delete.
     systems:
       any: ["a token that a delete invalidates", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 3.2.1"]
 
@@ -479,8 +479,8 @@ practices:
     causes: [stale_refill]
     family: fills
     name: fills from the primary
-    price: The primary serves every cache miss.
-    leaves_open: A slow fill or a lost delete.
+    cost: The primary serves every cache miss.
+    limits: A slow fill or a lost delete.
     systems:
       any: ["never from a replica", common practice]
 
@@ -488,49 +488,49 @@ practices:
     causes: [slow_fill, stale_refill]
     family: fills
     name: leases, and fills from the primary
-    price: The primary serves every cache miss.
-    leaves_open: A lost delete.
+    cost: The primary serves every cache miss.
+    limits: A lost delete.
     systems:
       any: ["", "Nishtala et al., Scaling Memcache at Facebook, 2013, sections 3.2.1 and 5"]
 
   - change: watcher
     causes: [missing_invalidation, stale_refill]
     name: invalidations that follow the log of {replica}
-    price: The watcher is an extra service to operate.
-    leaves_open: Stale reads before the watcher's delete arrives.
+    cost: The watcher is an extra service to operate.
+    limits: Stale reads before the watcher's delete arrives.
     systems:
       any: ["a watcher, with leases", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 4.1"]
 
   - change: load_from_primary_after_write
-    uptake: rare
+    popularity: rare
     causes: [stale_refill]
     name: fills from the primary for {time}
-    price: The cache must remember recent writes.
-    leaves_open: A lost delete, or a stale refill if the lag exceeds {time}.
+    cost: The cache must remember recent writes.
+    limits: A lost delete, or a stale refill if the lag exceeds {time}.
     systems:
       any: ["a marker, set by each write", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 5"]
 
   - change: versioned_set
     causes: [two_writers, slow_fill]
     name: versions in the cache
-    price: The cache must compare versions.
-    leaves_open: A slow fill after the newer entry is evicted.
+    cost: The cache must compare versions.
+    limits: A slow fill after the newer entry is evicted.
     systems:
       any: ["an old value never replaces a newer one", "Meta, Cache made consistent, 2022"]
 
   - change: second_delete
     causes: [slow_fill, stale_refill, delete_before_commit, missing_invalidation]
     name: a second delete after {time}
-    price: Each write causes a second cache miss.
-    leaves_open: Stale reads before the second delete, or if a fill follows it.
+    cost: Each write causes a second cache miss.
+    limits: Stale reads before the second delete, or if a fill follows it.
     systems:
       any: ["a delayed double delete", common practice]
 
   - change: ttl
     causes: [missing_invalidation, cache_outage, cached_not_found, slow_fill, stale_refill, delete_before_commit, two_writers]
     name: a TTL of {time}
-    price: The store serves more reads.
-    leaves_open: Stale reads for up to {time}.
+    cost: The store serves more reads.
+    limits: Stale reads for up to {time}.
     systems:
       any: ["each entry expires", "Azure Architecture Center, Cache-Aside pattern"]
 
@@ -540,8 +540,8 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica, unreachable, unanswered]
     family: levels
     name: reads and writes at LOCAL_QUORUM
-    price: Operations fail without a local majority.
-    leaves_open: Stale reads in other data centres.
+    cost: Operations fail without a local majority.
+    limits: Stale reads in other data centres.
     systems:
       cassandra: ["", &levels "Cassandra manual, Dynamo, Tunable Consistency"]
       leaderless: ["", *levels]
@@ -549,8 +549,8 @@ practices:
   - change: each_quorum_writes
     causes: [lag, missed_write, hint_expired, empty_replica]
     name: writes at EACH_QUORUM
-    price: Writes fail if a data centre is cut off.
-    leaves_open: Write conflicts, or failed writes that still take effect.
+    cost: Writes fail if a data centre is cut off.
+    limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: &each_quorum ["with reads at LOCAL_QUORUM", *levels]
       leaderless: *each_quorum
@@ -559,8 +559,8 @@ practices:
     causes: [sloppy_quorum, missed_write, empty_replica, divided_writes]
     family: levels
     name: strict quorums
-    price: Operations fail without a majority of the key's owners.
-    leaves_open: Write conflicts, or failed writes that still take effect.
+    cost: Operations fail without a majority of the key's owners.
+    limits: Write conflicts, or failed writes that still take effect.
     systems:
       riak: ["pr=quorum and pw=quorum", "Riak manual, Replication Properties"]
       leaderless: ["no stand-ins", "Riak manual, Replication Properties"]
@@ -569,8 +569,8 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica, storage_lost, divided_writes, unreachable, unanswered]
     family: levels
     name: reads and writes at QUORUM
-    price: Operations fail without a majority.
-    leaves_open: Write conflicts, or failed writes that still take effect.
+    cost: Operations fail without a majority.
+    limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["R + W > RF", *levels]
       riak: ["r=quorum and w=quorum", "Riak manual, Replication Properties"]
@@ -578,12 +578,12 @@ practices:
       leaderless: ["R + W > N", "Dynamo paper, 4.5"]
 
   - change: read_all
-    uptake: rare
+    popularity: rare
     causes: [lag, missed_write, hint_expired, empty_replica, sloppy_quorum]
     family: levels
     name: reads at ALL, writes at QUORUM
-    price: Every replica must answer each read.
-    leaves_open: Stale reads if none of the current replicas has the write.
+    cost: Every replica must answer each read.
+    limits: Stale reads if none of the current replicas has the write.
     systems:
       cassandra: ["", *levels]
       riak: ["r=all", "Riak manual, Replication Properties"]
@@ -591,11 +591,11 @@ practices:
       leaderless: ["R = N", "Dynamo paper, 4.5"]
 
   - change: write_all
-    uptake: rare
+    popularity: rare
     causes: [lag, missed_write, storage_lost, divided_writes, unreachable, unanswered]
     name: writes at ALL, reads at ONE
-    price: Every replica must confirm each write.
-    leaves_open: Write conflicts, or failed writes that still take effect.
+    cost: Every replica must confirm each write.
+    limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["", *levels]
       riak: ["w=all", "Riak manual, Replication Properties"]
@@ -603,11 +603,11 @@ practices:
       leaderless: ["W = N", "Dynamo paper, 4.5"]
 
   - change: blocking_read_repair
-    uptake: rare
+    popularity: rare
     causes: [lag, missed_write]
     name: blocking read repair
-    price: A read may need a second round trip.
-    leaves_open: Stale data on replicas that the read did not contact.
+    cost: A read may need a second round trip.
+    limits: Stale data on replicas that the read did not contact.
     systems:
       cassandra: ["read_repair = 'BLOCKING'", "Cassandra manual, Read repair"]
       leaderless: ["", "Cassandra manual, Read repair"]
@@ -616,9 +616,9 @@ practices:
     causes: [missed_write, hint_expired, empty_replica]
     family: repair
     name: a repair after each outage
-    leaves_open_with: &spreads_deleted [[tombstone_purged, "The spread of a deleted value once its tombstone is purged."]]
-    price: A repair puts load on the disks and the network.
-    leaves_open: Stale reads before the repair has finished.
+    limits_with: &spreads_deleted [[tombstone_purged, "The spread of a deleted value once its tombstone is purged."]]
+    cost: A repair puts load on the disks and the network.
+    limits: Stale reads before the repair has finished.
     systems:
       cassandra: ["nodetool repair", *repair]
       riak: ["a partition repair", "Riak manual, Repairing Partitions"]
@@ -630,9 +630,9 @@ practices:
     causes: [empty_replica]
     family: repair
     name: a repair whenever keys move
-    leaves_open_with: *spreads_deleted
-    price: A repair puts load on the disks and the network.
-    leaves_open: Stale reads before the repair has finished.
+    limits_with: *spreads_deleted
+    cost: A repair puts load on the disks and the network.
+    limits: Stale reads before the repair has finished.
     systems:
       cassandra: ["nodetool repair --full", *topology]
       riak: ["a partition repair", "Riak manual, Repairing Partitions"]
@@ -643,8 +643,8 @@ practices:
     causes: [lag, missed_write, not_committed]
     family: strong
     name: strong reads
-    price: Strong reads are more expensive and need the leader.
-    leaves_open: Stale reads of data that was written in another region.
+    cost: Strong reads are more expensive and need the leader.
+    limits: Stale reads of data that was written in another region.
     systems:
       dynamodb: &consistent_read ["ConsistentRead = true", "DynamoDB Developer Guide, DynamoDB read consistency"]
       dynamodb-global: *consistent_read
@@ -654,8 +654,8 @@ practices:
     causes: [lag, missed_write]
     family: strong
     name: strong reads, all at {replica}
-    price: Distant readers depend on that region.
-    leaves_open: Stale reads of data that was written in another region.
+    cost: Distant readers depend on that region.
+    limits: Stale reads of data that was written in another region.
     systems:
       dynamodb-global: ["ConsistentRead in the write Region", *write_modes]
       regions: ["the write region", *write_modes]
@@ -663,20 +663,20 @@ practices:
   - change: strong_regions
     causes: [lag, missed_write, not_committed, concurrent_writes, failover]
     name: strong consistency
-    price: Writes must wait for other regions, if there are any.
-    leaves_open: Overwrites of a value that the writer has not read.
+    cost: Writes must wait for other regions, if there are any.
+    limits: Overwrites of a value that the writer has not read.
     systems:
       cosmos: ["the account's level Strong", "Cosmos DB documentation, Consistency levels"]
       dynamodb-global: ["the multi-Region mode MRSC", "DynamoDB Developer Guide, How DynamoDB global tables work"]
       regions: ["one log at the level strong", "Cosmos DB documentation, Consistency levels"]
 
   - change: read_from_primary
-    uptake: usual
+    popularity: usual
     causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, not_committed, early_read, client_cut_off]
     family: server
     name: reads from the primary only
-    price: The replicas no longer share the load.
-    leaves_open: Stale reads at a primary that has just been replaced.
+    cost: The replicas no longer share the load.
+    limits: Stale reads at a primary that has just been replaced.
     systems:
       postgres: ["target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
@@ -689,25 +689,25 @@ practices:
     causes: [failover, two_primaries]
     family: acknowledgements
     name: reads of committed data only
-    price: Reads can lag slightly behind the latest write.
-    leaves_open: Stale reads at a primary that has been replaced.
+    cost: Reads can lag slightly behind the latest write.
+    limits: Stale reads at a primary that has been replaced.
     systems:
       mongodb: ['read and write concern "majority"', 'MongoDB manual, Read Concern "majority"']
 
   - change: remote_apply
-    uptake: rare
+    popularity: rare
     causes: [lag, missed_write]
     name: commits that wait for the replay
-    price: Commits hang while any standby is down.
-    leaves_open: Stale reads at a standby that is not listed as synchronous.
+    cost: Commits hang while any standby is down.
+    limits: Stale reads at a standby that is not listed as synchronous.
     systems:
       postgres: ["synchronous_commit = remote_apply", *synchronous]
 
   - change: wait_for_own_write
     causes: [lag, missed_write, long_query]
     name: reads that wait for the client's write
-    price: The client must track a log position.
-    leaves_open: Stale reads by other clients.
+    cost: The client must track a log position.
+    limits: Stale reads by other clients.
     systems:
       postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions"]
       mariadb: ["MASTER_GTID_WAIT, or causal_reads", "MaxScale documentation, Readwritesplit"]
@@ -716,20 +716,20 @@ practices:
   - change: session_token
     causes: [lag, missed_write, reordering, two_primaries, not_committed]
     name: a session token
-    price: A lagging replica makes clients wait.
-    leaves_open: Stale reads by other clients.
+    cost: A lagging replica makes clients wait.
+    limits: Stale reads by other clients.
     systems:
       mongodb: ["a causal session, with majority concerns", "MongoDB manual, Causal Consistency and Read and Write Concerns"]
       cosmos: ["Session level, with the SessionToken", "Cosmos DB documentation, Manage consistency levels"]
       generic: ["session guarantees", "Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994"]
 
   - change: all_replicas_acknowledge
-    uptake: rare
+    popularity: rare
     causes: [lag, missed_write]
     family: acknowledgements
     name: writes acknowledged by every replica
-    price: Writes fail while any replica is down.
-    leaves_open: Reads of a write that was reported as failed.
+    cost: Writes fail while any replica is down.
+    limits: Reads of a write that was reported as failed.
     systems:
       mongodb: ["a write concern w of all members", "MongoDB manual, Write Concern"]
       redis: ["WAIT for all of them after each write", *wait]
@@ -738,18 +738,18 @@ practices:
   - change: refuse_when_cut_off
     causes: [missed_write, empty_replica]
     name: no reads at a replica that is cut off
-    price: Reads fail while their replica is cut off.
-    leaves_open: Stale reads due to lag, or before a partition is detected.
+    cost: Reads fail while their replica is cut off.
+    limits: Stale reads due to lag, or before a partition is detected.
     systems:
       redis: ["replica-serve-stale-data no", "Redis, redis.conf"]
       primary: ["cut_off: refuse", "Redis, redis.conf"]
 
   - change: primary_after_write
-    uptake: usual
+    popularity: usual
     causes: [lag]
     name: reads from the primary for {time}
-    price: The primary serves more reads.
-    leaves_open: Stale reads by other clients, or if the lag exceeds {time}.
+    cost: The primary serves more reads.
+    limits: Stale reads by other clients, or if the lag exceeds {time}.
     systems:
       postgres: &recent_writer ["after each write of the session", "Rails Guides, Multiple Databases, Automatic Role Switching"]
       mariadb: *recent_writer
@@ -758,33 +758,33 @@ practices:
   - change: ask_primary_after_miss
     causes: [lag, missed_write, empty_replica]
     name: a second read at the leader on a miss
-    price: Each missing key costs a second read.
-    leaves_open: Stale reads of a key that already exists.
+    cost: Each missing key costs a second read.
+    limits: Stale reads of a key that already exists.
     systems:
       any: ["a fallback in the application", common practice]
 
   - change: retry_after_miss
-    uptake: usual
+    popularity: usual
     causes: [lag]
     name: a second read {time} after a miss
-    price: Reading a key that really is missing takes longer.
-    leaves_open: Stale reads of existing keys, or misses if the lag is longer.
+    cost: Reading a key that really is missing takes longer.
+    limits: Stale reads of existing keys, or misses if the lag is longer.
     systems:
       any: ["a retry in the application", common practice]
 
   - change: sticky_sessions
     causes: [lag, missed_write, reordering]
     name: sticky sessions
-    price: The load is spread less evenly.
-    leaves_open: Stale reads of keys that other clients write.
+    cost: The load is spread less evenly.
+    limits: Stale reads of keys that other clients write.
     systems:
       any: ["one replica for each client", "Vogels, Eventually Consistent, 2008"]
 
   - change: skip_lagging_replicas
     causes: [lag, missed_write, long_query, paused, log_removed, gave_up, not_following]
     name: no reads at replicas that lag
-    price: The remaining servers must serve more reads.
-    leaves_open: Stale reads if the lag is below {time} or goes undetected.
+    cost: The remaining servers must serve more reads.
+    limits: Stale reads if the lag is below {time} or goes undetected.
     systems:
       postgres: ["a health check on replay_lag", "PostgreSQL manual, The Cumulative Statistics System"]
       mariadb: ["max_replication_lag={time}", "MaxScale documentation, Readwritesplit"]
@@ -793,8 +793,8 @@ practices:
   - change: hints
     causes: [missed_write]
     name: hinted handoff
-    price: Hints take up disk space.
-    leaves_open: Stale reads before the hints arrive, or if they are lost.
+    cost: Hints take up disk space.
+    limits: Stale reads before the hints arrive, or if they are lost.
     systems:
       cassandra: [hinted_handoff_enabled, "Cassandra manual, Hints"]
       leaderless: ["", "Dynamo paper, 4.6"]
@@ -802,9 +802,9 @@ practices:
   - change: anti_entropy
     causes: [missed_write, empty_replica]
     name: anti-entropy every {time}
-    leaves_open_with: *spreads_deleted
-    price: The replicas exchange messages all the time.
-    leaves_open: Stale reads before the next exchange.
+    limits_with: *spreads_deleted
+    cost: The replicas exchange messages all the time.
+    limits: Stale reads before the next exchange.
     systems:
       riak: ["active anti-entropy", "Riak manual, Active Anti-Entropy"]
       couchdb: ["a continuous replication", "CouchDB manual, Replication"]
@@ -812,11 +812,11 @@ practices:
       leaderless: *anti_entropy
 
   - change: wait_before_reading
-    uptake: rare
+    popularity: rare
     causes: [lag]
     name: a wait of {time} before each read
-    price: Every read is delayed.
-    leaves_open: Stale reads whenever the lag exceeds {time}.
+    cost: Every read is delayed.
+    limits: Stale reads whenever the lag exceeds {time}.
     systems:
       any: ["a delay in the application", common practice]
 
@@ -826,8 +826,8 @@ practices:
     causes: [wrong_server]
     family: server
     name: clients that look for the right server
-    price: Clients need a proxy or a list of servers.
-    leaves_open: Errors while no suitable server is available.
+    cost: Clients need a proxy or a list of servers.
+    limits: Errors while no suitable server is available.
     systems:
       postgres: ["several hosts, with target_session_attrs", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
       redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
@@ -838,24 +838,24 @@ practices:
     causes: &failures [unreachable, unanswered, unlisted_standby, no_primary, wrong_server, failure]
     for_any_failure: true
     name: retries for up to {time}
-    price: The client waits longer. Only its last attempt is simulated.
-    leaves_open: Errors in a longer outage, or writes with unknown outcomes.
+    cost: The client waits longer. Only its last attempt is simulated.
+    limits: Errors in a longer outage, or writes with unknown outcomes.
     systems:
       any: ["a backoff in the application", "Amazon Builders' Library, Timeouts, retries, and backoff with jitter"]
 
   - change: any_standby
     causes: [unlisted_standby, unreachable]
     name: commits that any standby can confirm
-    price: A failover must find the standby that has the write.
-    leaves_open: Hanging commits when no standby is available.
+    cost: A failover must find the standby that has the write.
+    limits: Hanging commits when no standby is available.
     systems:
       postgres: [synchronous_standby_names, *synchronous]
 
   - change: more_voters
     causes: [no_primary]
     name: more voting members
-    price: The new members need their own machines.
-    leaves_open: &new_primary Errors until clients have found the new primary.
+    cost: The new members need their own machines.
+    limits: &new_primary Errors until clients have found the new primary.
     systems:
       mongodb: ["an odd number, if need be with an arbiter", "MongoDB manual, Replica Set Deployment Architectures"]
       redis: ["at least three Sentinels", "Redis documentation, Sentinel, Example Sentinel deployments"]
@@ -864,8 +864,8 @@ practices:
   - change: majority_quorum
     causes: [no_primary]
     name: a failover that a majority can start
-    price: Fewer monitors have to agree that the primary has failed.
-    leaves_open: *new_primary
+    cost: Fewer monitors have to agree that the primary has failed.
+    limits: *new_primary
     systems:
       redis: ["a lower quorum in Sentinel", "Redis documentation, Sentinel, Configuring Sentinel"]
       primary: ["a lower quorum", "Redis documentation, Sentinel, Configuring Sentinel"]
@@ -873,8 +873,8 @@ practices:
   - change: eligible_replicas
     causes: [no_primary]
     name: replicas that may be promoted
-    price: Each replica must be able to serve as the primary.
-    leaves_open: *new_primary
+    cost: Each replica must be able to serve as the primary.
+    limits: *new_primary
     systems:
       redis: ["a replica-priority above 0", *selection]
       mongodb: ["a priority above 0", "MongoDB manual, Priority 0 Replica Set Members"]
@@ -883,24 +883,24 @@ practices:
   - change: replace_arbiter
     causes: [unreachable]
     name: a member with data in place of the arbiter
-    price: The new member stores a full copy of the data.
-    leaves_open: Errors when a majority of the members is unavailable.
+    cost: The new member stores a full copy of the data.
+    limits: Errors when a majority of the members is unavailable.
     systems:
       mongodb: ["", "MongoDB manual, Mitigate Performance Issues with a PSA Replica Set"]
 
   - change: spare_replica
     causes: [unreachable]
     name: one more replica that can confirm writes
-    price: The new replica needs its own machine.
-    leaves_open: Errors when the primary is cut off from all replicas.
+    cost: The new replica needs its own machine.
+    limits: Errors when the primary is cut off from all replicas.
     systems:
       any: ["", "PostgreSQL manual, Synchronous Replication, Planning for High Availability"]
 
   - change: more_copies
     causes: [unreachable]
     name: three copies of each key
-    price: The copies take up space, and existing data needs a repair.
-    leaves_open: Errors when two replicas of a key are down at once.
+    cost: The copies take up space, and existing data needs a repair.
+    limits: Errors when two replicas of a key are down at once.
     systems:
       cassandra: ["a replication factor of 3", "Cassandra manual, Dynamo, Replication Strategy"]
       riak: ["n_val = 3", "Riak manual, Replication Properties"]
@@ -911,8 +911,8 @@ practices:
     causes: [unanswered, unreachable, failure]
     for_any_failure: true
     name: a timeout of {time}
-    price: Clients wait longer for an error.
-    leaves_open: Timeouts when replicas answer even later, or not at all.
+    cost: Clients wait longer for an error.
+    limits: Timeouts when replicas answer even later, or not at all.
     systems:
       any: ["", common practice]
 
@@ -921,8 +921,8 @@ practices:
     for_any_failure: true
     family: retries
     name: retries that all carry the same key
-    price: Keys take space. Unless a retry writes, it may not wait for replicas.
-    leaves_open: Errors in a longer outage, or a duplicate at a replica that has not seen the key.
+    cost: Keys take space. Unless a retry writes, it may not wait for replicas.
+    limits: Errors in a longer outage, or a duplicate at a replica that has not seen the key.
     systems: *idempotency_keys
 
   - change: retry_without_key
@@ -930,8 +930,8 @@ practices:
     for_any_failure: true
     family: retries
     name: retries after a timeout
-    price: A retry can undo a newer write.
-    leaves_open: Errors in a longer outage, or increments that count twice.
+    cost: A retry can undo a newer write.
+    limits: Errors in a longer outage, or increments that count twice.
     systems:
       any: ["only for writes that are safe to repeat", "RFC 9110, 9.2.2 Idempotent Methods"]
 
@@ -940,8 +940,8 @@ practices:
     for_any_failure: true
     family: server
     name: reads from any replica
-    price: Reads can be stale.
-    leaves_open: Failed writes while there is no primary.
+    cost: Reads can be stale.
+    limits: Failed writes while there is no primary.
     systems:
       mongodb: ["a readPreference that allows secondaries", "MongoDB manual, Read Preference"]
       any: ["", common practice]
@@ -951,8 +951,8 @@ practices:
     for_any_failure: true
     family: server
     name: sending the reads to {replica}
-    price: Another replica may have older data.
-    leaves_open: &that_replica Errors when that replica is down or out of reach.
+    cost: Another replica may have older data.
+    limits: &that_replica Errors when that replica is down or out of reach.
     systems:
       any: ["another replica", common practice]
 
@@ -961,16 +961,16 @@ practices:
     for_any_failure: true
     family: server
     name: sending the writes to {replica}
-    price: Clients must know which replica can take their writes.
-    leaves_open: *that_replica
+    cost: Clients must know which replica can take their writes.
+    limits: *that_replica
     systems:
       any: ["another replica", common practice]
 
   - change: lower_minimum
     causes: [unreachable, unanswered]
     name: writes that need only one replica
-    price: An acknowledged write may be on fewer replicas.
-    leaves_open: Failed writes while no replica is connected.
+    cost: An acknowledged write may be on fewer replicas.
+    limits: Failed writes while no replica is connected.
     systems:
       redis: ["min-replicas-to-write 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
       primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
@@ -979,8 +979,8 @@ practices:
     causes: [no_primary]
     may_lose_writes: true
     name: an automatic failover
-    price: A failover can lose writes that no replica has received.
-    leaves_open: *new_primary
+    cost: A failover can lose writes that no replica has received.
+    limits: *new_primary
     systems:
       postgres: ["a manager such as Patroni", *failover]
       redis: ["at least three Sentinels", "Redis documentation, Sentinel"]
@@ -989,16 +989,16 @@ practices:
   - change: shorter_lock
     causes: [no_primary]
     name: a leader lock of {time}
-    price: Even a brief interruption can cause a failover.
-    leaves_open: *new_primary
+    cost: Even a brief interruption can cause a failover.
+    limits: *new_primary
     systems:
       patroni: ["ttl, loop_wait and retry_timeout", "Patroni documentation, Dynamic Configuration Settings"]
 
   - change: faster_failover
     causes: *failures
     name: a failover after {time}
-    price: Even a brief interruption can cause a failover.
-    leaves_open: Errors until the failover is complete.
+    cost: Even a brief interruption can cause a failover.
+    limits: Errors until the failover is complete.
     systems:
       redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
       mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
@@ -1007,8 +1007,8 @@ practices:
   - change: slower_failover
     causes: [failover, two_primaries, no_primary, wrong_server]
     name: no failover for outages under {time}
-    price: A real failure takes longer to detect.
-    leaves_open: A failover during a longer outage.
+    cost: A real failure takes longer to detect.
+    limits: A failover during a longer outage.
     systems:
       redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
       mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
@@ -1018,8 +1018,8 @@ practices:
   - change: patroni_failsafe
     causes: *failures
     name: a leader that continues without etcd
-    price: The leader must be able to reach every member.
-    leaves_open: Errors when etcd and a member are down at the same time.
+    cost: The leader must be able to reach every member.
+    limits: Errors when etcd and a member are down at the same time.
     systems:
       patroni: ["failsafe_mode: true", "Patroni documentation, DCS Failsafe Mode"]
 
@@ -1027,8 +1027,8 @@ practices:
     causes: [no_primary]
     may_lose_writes: true
     name: promoting {replica} by hand
-    price: Any writes that this replica lacks are lost.
-    leaves_open: Two primaries if the old one returns, or errors until clients find the new one.
+    cost: Any writes that this replica lacks are lost.
+    limits: Two primaries if the old one returns, or errors until clients find the new one.
     systems:
       patroni: ["patronictl failover", "Patroni documentation, patronictl"]
       postgres: ["pg_ctl promote", *failover]
@@ -1039,8 +1039,8 @@ practices:
     causes: [no_primary]
     may_lose_writes: true
     name: a failover to a standby that lags
-    price: Any writes that the standby lacks are lost.
-    leaves_open: Errors when the standby lags by more than the new limit.
+    cost: Any writes that the standby lacks are lost.
+    limits: Errors when the standby lags by more than the new limit.
     systems:
       patroni: ["a higher maximum_lag_on_failover", *modes]
 
@@ -1048,8 +1048,8 @@ practices:
     causes: &too_few [unreachable, unanswered, unlisted_standby, failure]
     family: no_replica
     name: commits that stop waiting after {time}
-    price: A failover can lose acknowledged writes.
-    leaves_open: Failed writes while there is no primary.
+    cost: A failover can lose acknowledged writes.
+    limits: Failed writes while there is no primary.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout = 1000", *semi_sync]
       mysql: ["rpl_semi_sync_source_timeout = 1000", *mysql_semi_sync]
@@ -1058,27 +1058,27 @@ practices:
     causes: *too_few
     family: no_replica
     name: commits that proceed without a standby
-    price: Acknowledged writes can be lost if the leader fails.
-    leaves_open: Hanging commits until Patroni drops the standby.
+    cost: Acknowledged writes can be lost if the leader fails.
+    limits: Hanging commits until Patroni drops the standby.
     systems:
       patroni: ["synchronous_mode_strict: false", *modes]
 
   - change: sloppy_quorum
     causes: *too_few
     name: a sloppy quorum
-    price: Quorums no longer overlap.
-    leaves_open: Stale reads until the hints are delivered.
+    cost: Quorums no longer overlap.
+    limits: Stale reads until the hints are delivered.
     systems:
       riak: ["pr=0 and pw=0", "Riak manual, Replication Properties"]
       leaderless: ["stand-ins answer", "Dynamo paper, 4.6"]
 
   - change: writes_without_replicas
-    uptake: rare
+    popularity: rare
     causes: *too_few
     family: no_replica
     name: writes that need no replica
-    price: A failover can lose acknowledged writes.
-    leaves_open: Failed writes while there is no primary.
+    cost: A failover can lose acknowledged writes.
+    limits: Failed writes while there is no primary.
     systems:
       redis: ["no WAIT, and min-replicas-to-write 0", *wait]
       mongodb: ["w: 1", "MongoDB manual, Write Concern"]
@@ -1090,8 +1090,8 @@ practices:
   - change: level_one
     causes: *too_few
     name: reads and writes at ONE
-    price: Reads can be stale.
-    leaves_open: Conflicting writes on both sides of a partition.
+    cost: Reads can be stale.
+    limits: Conflicting writes on both sides of a partition.
     systems:
       cassandra: ["CONSISTENCY ONE", *levels]
       riak: ["r=1 and w=1", "Riak manual, Replication Properties"]

@@ -176,7 +176,7 @@ impl Runs<'_> {
                 return Progress::Tested(tested);
             }
         }
-        if damage.exceeds(&self.baseline.damage) && !self.fix.practice.may_lose_writes {
+        if damage.exceeds(&self.baseline.damage) && !self.fix.entry.may_lose_writes {
             tested.outcome = FixOutcome::HarmsOtherwise;
             return Progress::Tested(tested);
         }
@@ -197,7 +197,7 @@ impl Runs<'_> {
     }
 
     fn judge<'a>(&'a self, played: &'a PlayedRun) -> Judge<'a> {
-        let change = self.fix.practice.change;
+        let change = self.fix.entry.change;
         let timer = self.fix.timer.unwrap_or(SimDuration::ZERO);
         let mut allowances = Allowances {
             routes_reads: change.routes_reads(),

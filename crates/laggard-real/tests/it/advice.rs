@@ -61,25 +61,25 @@ fn advice_for(title: &str) -> BTreeSet<&'static str> {
         .find(|platform| platform.title() == title)
         .unwrap_or_else(|| panic!("the table has no platform {title}"));
     let mut texts = BTreeSet::new();
-    for practice in &FIX_TABLE.practices {
-        let Some(wording) = practice.wording(platform) else {
+    for entry in &FIX_TABLE.fixes {
+        let Some(wording) = entry.wording(platform) else {
             continue;
         };
-        if Some(wording) != practice.wording(Platform::Any) {
+        if Some(wording) != entry.wording(Platform::Any) {
             let has_words = !wording.words.is_empty();
             texts.insert(if has_words {
                 &wording.words
             } else {
-                &practice.name
+                &entry.name
             });
         }
         // These are plain English, unless they have a name such as READ_ONLY.
-        let sentences = [&practice.name, &practice.price, &practice.leaves_open];
+        let sentences = [&entry.name, &entry.cost, &entry.limits];
         texts.extend(sentences.into_iter().filter(|text| text.contains('_')));
     }
-    for practice in &FIX_TABLE.not_simulated {
-        if practice.system == platform {
-            texts.insert(&practice.words);
+    for entry in &FIX_TABLE.not_simulated {
+        if entry.system == platform {
+            texts.insert(&entry.words);
         }
     }
     texts.into_iter().map(String::as_str).collect()

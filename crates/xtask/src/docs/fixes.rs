@@ -11,7 +11,7 @@ const PAGE: &str = "docs/fixes.md";
 pub(super) fn parts() -> Vec<Part> {
     vec![
         Part::new(PAGE, "causes", causes()),
-        Part::new(PAGE, "practices", practices()),
+        Part::new(PAGE, "fixes", fixes()),
         Part::new(PAGE, "not-simulated", not_simulated()),
     ]
 }
@@ -27,23 +27,23 @@ fn general(text: &str) -> String {
 fn causes() -> String {
     let mut table = Table::new(&["cause", "fixes"]);
     for cause in CauseKind::iter() {
-        let numbered = (1..).zip(&FIX_TABLE.practices);
+        let numbered = (1..).zip(&FIX_TABLE.fixes);
         let fixes = numbered
-            .filter(|(_, practice)| practice.causes.contains(&cause))
+            .filter(|(_, entry)| entry.causes.contains(&cause))
             .map(|(number, _)| number);
         table.add_row(&[cause.title().to_owned(), join(fixes, ", ")]);
     }
     table.finish()
 }
 
-fn practices() -> String {
+fn fixes() -> String {
     let mut table = Table::new(&["fix", "cost", "does not prevent", "systems"]);
-    for (number, practice) in (1..).zip(&FIX_TABLE.practices) {
-        let systems = practice.systems.keys().map(|platform| platform.title());
+    for (number, entry) in (1..).zip(&FIX_TABLE.fixes) {
+        let systems = entry.systems.keys().map(|platform| platform.title());
         table.add_row(&[
-            format!("{number}. **{}**", general(&capitalize(&practice.name))),
-            general(&practice.price),
-            general(&practice.leaves_open),
+            format!("{number}. **{}**", general(&capitalize(&entry.name))),
+            general(&entry.cost),
+            general(&entry.limits),
             join(systems, ", "),
         ]);
     }
@@ -51,15 +51,10 @@ fn practices() -> String {
 }
 
 fn not_simulated() -> String {
-    let mut table = Table::new(&["system", "cause", "practice", "source"]);
-    for practice in &FIX_TABLE.not_simulated {
-        let causes = join(practice.causes.iter().map(|cause| cause.title()), "; ");
-        table.add_row(&[
-            practice.system.title(),
-            &causes,
-            &practice.words,
-            &practice.source,
-        ]);
+    let mut table = Table::new(&["system", "cause", "fix", "source"]);
+    for entry in &FIX_TABLE.not_simulated {
+        let causes = join(entry.causes.iter().map(|cause| cause.title()), "; ");
+        table.add_row(&[entry.system.title(), &causes, &entry.words, &entry.source]);
     }
     table.finish()
 }
