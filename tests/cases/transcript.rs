@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, fmt::Display};
 
 use laggard::cli::{FixScope, RunText, why_text, why_with_seeds_text};
 use laggard_explain::{
-    cause::{Cause, Effort},
+    cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
 };
 use laggard_live::paused_snapshot;
@@ -123,7 +123,7 @@ fn worst_problem(timeline: &Timeline) -> Option<String> {
     let cause = Cause::find(
         timeline,
         &DiagnosisSubject::worst(timeline)?,
-        Effort::Reruns,
+        CauseDepth::Reruns,
     )?;
     Some(format!(
         "{}\n{:?}",

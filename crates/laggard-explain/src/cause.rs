@@ -4,20 +4,21 @@
 //! | module | subject |
 //! |-|-|
 //! | `line`, `observation`, `rule` | everything that a cause can say |
-//! | `story`, `past` | the facts to select from, and the selection |
+//! | `builder`, `past` | the facts to select from, and the selection |
 //! | `anomaly`, `failure`, `state` | the question, and the operations that make up the problem |
 //! | `write`, `absence`, `loss`, `cache` | the events of a write that is missed or lost |
 //! | `history` | all events of one write |
 //! | `experiment`, `suspects`, `symptom` | the reruns without a fault or an operator's command |
-//! | `copy`, `fork`, `promotion`, `tiebreak`, `words` | queries that the screen shares |
+//! | `copy`, `conflict`, `promotion`, `tiebreak`, `words` | queries that the screen shares |
 
 mod absence;
 mod anomaly;
+mod builder;
 mod cache;
+mod conflict;
 mod copy;
 mod experiment;
 mod failure;
-mod fork;
 mod history;
 mod kind;
 mod line;
@@ -27,7 +28,6 @@ mod past;
 mod promotion;
 mod rule;
 mod state;
-mod story;
 mod suspects;
 mod symptom;
 mod tiebreak;
@@ -37,11 +37,12 @@ mod write;
 use laggard_run::Timeline;
 use laggard_sim::OperationId;
 
-pub use copy::{arrival_time, copy_state_with};
+use builder::CauseBuilder;
+pub use conflict::Conflict;
+pub use copy::{arrival_time, copy_state};
 pub use experiment::DecisiveStep;
 use experiment::{Reruns, find_decisive_steps};
 pub(crate) use failure::Voters;
-pub use fork::Conflict;
 pub use history::WriteHistory;
 pub use kind::CauseKind;
 pub use line::{CauseLine, Event, LineBasis, Role};
@@ -52,15 +53,14 @@ pub(crate) use past::{is_long, run_at};
 pub use promotion::{Promotion, promotions};
 pub(crate) use rule::define_model;
 use state::ReplicaProblem;
-use story::Story;
-pub use symptom::Relief;
+pub use symptom::RerunOutcome;
 use symptom::Symptom;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
 use crate::{conflicts::kept_conflict, subject::DiagnosisSubject};
 
-/// How many steps before the problem [`Effort::NearbyReruns`] reaches.
+/// How many steps before the problem [`CauseDepth::NearbyReruns`] reaches.
 const NEARBY_STEPS: u64 = 50_000;
 
 /// The answer to "why?".
@@ -82,7 +82,7 @@ pub struct Cause {
 
 /// How much work may go into a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Effort {
+pub enum CauseDepth {
     /// Only events are selected.
     Events,
     /// The run is also played without each fault. That may take some hundred thousand steps, so a
@@ -95,44 +95,49 @@ pub enum Effort {
 impl Cause {
     /// Returns the cause of `subject`, or `None` if nothing is wrong with it. Every anomaly has a
     /// cause. The playhead must be at or after the anomaly.
-    pub fn find(timeline: &Timeline, subject: &DiagnosisSubject, effort: Effort) -> Option<Self> {
+    pub fn find(
+        timeline: &Timeline,
+        subject: &DiagnosisSubject,
+        depth: CauseDepth,
+    ) -> Option<Self> {
         let then;
-        let mut story;
+        let mut builder;
         match subject {
             DiagnosisSubject::Anomaly(anomaly) => {
                 then = run_at(timeline, anomaly.position);
-                story = Story::new(then.as_deref().unwrap_or(timeline), anomaly.key);
-                story.show_anomaly(anomaly);
+                builder = CauseBuilder::new(then.as_deref().unwrap_or(timeline), anomaly.key);
+                builder.show_anomaly(anomaly);
             }
             DiagnosisSubject::Violation(violation) => {
-                story = Story::new(timeline, violation.key);
-                story.show_violation(violation);
+                builder = CauseBuilder::new(timeline, violation.key);
+                builder.show_violation(violation);
             }
             DiagnosisSubject::Replica(node, key) => {
                 let problem = ReplicaProblem::find(RunWords::new(timeline, *key), *node)?;
-                story = Story::new(timeline, *key);
-                story.show_replica(*node, problem);
+                builder = CauseBuilder::new(timeline, *key);
+                builder.show_replica(*node, problem);
             }
             DiagnosisSubject::CacheEntry(key) => {
                 let outdated = timeline
                     .ledger()
                     .outdated_cache_entries(timeline.simulation());
                 let entry = outdated.iter().find(|entry| entry.key == *key)?;
-                story = Story::new(timeline, *key);
-                story.show_cache_entry(entry);
+                builder = CauseBuilder::new(timeline, *key);
+                builder.show_cache_entry(entry);
             }
         }
         // Replicas that are only in conflict have no verdict that a rerun could change.
-        let is_conflict = matches!(subject, DiagnosisSubject::Replica(..)) && story.write.is_none();
+        let is_conflict =
+            matches!(subject, DiagnosisSubject::Replica(..)) && builder.write.is_none();
         let mut reruns = Reruns::default();
-        if effort != Effort::Events && !is_conflict {
-            let write = story.write.as_ref().and_then(|write| write.operation);
-            let symptom = Symptom::new(story.run.timeline, subject, write);
+        if depth != CauseDepth::Events && !is_conflict {
+            let write = builder.write.as_ref().and_then(|write| write.operation);
+            let symptom = Symptom::new(builder.words.timeline, subject, write);
             let reach =
-                (effort == Effort::NearbyReruns && is_long(timeline)).then_some(NEARBY_STEPS);
+                (depth == CauseDepth::NearbyReruns && is_long(timeline)).then_some(NEARBY_STEPS);
             reruns = find_decisive_steps(&symptom, reach);
         }
-        Some(Self::new(story, reruns))
+        Some(Self::new(builder, reruns))
     }
 
     /// Works like [`Self::find`], but asks about the answer to `read` if there is one. The present
@@ -141,12 +146,12 @@ impl Cause {
         timeline: &Timeline,
         subject: &DiagnosisSubject,
         read: Option<OperationId>,
-        effort: Effort,
+        depth: CauseDepth,
     ) -> Option<Self> {
         if read.is_some() && matches!(subject, DiagnosisSubject::Replica(..)) {
             return None;
         }
-        let mut cause = Self::find(timeline, subject, effort)?;
+        let mut cause = Self::find(timeline, subject, depth)?;
         // The question about a violation has the name of the guarantee.
         if let Some(question) = read.and_then(|read| read_question(timeline, read))
             && !matches!(subject, DiagnosisSubject::Violation(_))
@@ -171,11 +176,11 @@ impl Cause {
     /// the run has no such writes.
     pub fn find_kept_conflict(timeline: &Timeline) -> Option<Self> {
         let (key, [one, other]) = kept_conflict(timeline)?;
-        let mut story = Story::new(timeline, key);
-        let run = story.run;
-        story.show_conflict(&run.write(key, one)?, &run.write(key, other)?);
-        story.question = format!("Which writes of {} were concurrent?", run.key_name(key));
-        Some(Self::new(story, Reruns::default()))
+        let mut builder = CauseBuilder::new(timeline, key);
+        let words = builder.words;
+        builder.show_conflict(&words.write(key, one)?, &words.write(key, other)?);
+        builder.question = format!("Which writes of {} were concurrent?", words.key_name(key));
+        Some(Self::new(builder, Reruns::default()))
     }
 
     /// Returns the sentences that follow the dated lines.
@@ -196,14 +201,14 @@ impl Cause {
         sentences
     }
 
-    fn new(mut story: Story<'_>, reruns: Reruns) -> Self {
+    fn new(mut builder: CauseBuilder<'_>, reruns: Reruns) -> Self {
         Self {
             has_untried_steps: reruns.is_incomplete,
-            lines: story.lines(reruns),
-            question: story.question,
+            lines: builder.lines(reruns),
+            question: builder.question,
             notes: Vec::new(),
-            rule: story.rule,
-            kinds: story.kinds,
+            rule: builder.rule,
+            kinds: builder.kinds,
         }
     }
 }

@@ -25,9 +25,9 @@ use std::{
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{DisplayNames, MessageId, NodeId, SimDuration, action::Command};
 use repair_attempt::{
-    AttemptOutcome, LOOK_AHEAD, MissingWrites, PATIENCE, RepairAttempt, RepairGoal, SimulationFork,
+    AttemptOutcome, LONG_WAIT, LOOK_AHEAD, MissingWrites, RepairAttempt, RepairGoal, SimulationFork,
 };
-pub use repair_options::effect;
+pub use repair_options::delivery_effects;
 
 use crate::{
     cached_read::{cached_read, last_load_sources},
@@ -205,10 +205,10 @@ impl Diagnosis {
 
     /// Works for about `steps` simulation steps.
     pub fn advance(&mut self, steps: u64) {
-        let mut left = steps;
-        while left > 0 && !self.is_over() {
-            self.work(&mut left);
-            left = left.saturating_sub(1);
+        let mut steps_left = steps;
+        while steps_left > 0 && !self.is_over() {
+            self.work(&mut steps_left);
+            steps_left = steps_left.saturating_sub(1);
         }
         if let Some(search) = &self.fixes {
             self.findings.fixes.clone_from(search.report());
@@ -225,17 +225,17 @@ impl Diagnosis {
     }
 
     /// Advances the current experiment, or starts the next one.
-    fn work(&mut self, left: &mut u64) {
+    fn work(&mut self, steps_left: &mut u64) {
         if self.attempt.is_some() || !self.repairs.is_empty() {
-            self.search_repair(left);
+            self.search_repair(steps_left);
         } else if let Some(search) = &mut self.fixes {
-            search.work(left);
+            search.work(steps_left);
         }
     }
 
-    fn search_repair(&mut self, left: &mut u64) {
+    fn search_repair(&mut self, steps_left: &mut u64) {
         if let (Some(attempt), Some(goal)) = (&mut self.attempt, &self.goal) {
-            let Poll::Ready(outcome) = attempt.advance(goal, left) else {
+            let Poll::Ready(outcome) = attempt.advance(goal, steps_left) else {
                 return;
             };
             // The last attempt that helps becomes the plan.
@@ -269,9 +269,9 @@ impl Diagnosis {
     fn add_outcome(&mut self, commands: Vec<Command>, outcome: AttemptOutcome) {
         let is_wait = commands.is_empty();
         // A question about convergence is about whether it comes by itself, however late.
-        let is_patient = matches!(self.goal, Some(RepairGoal::Convergence { .. }));
+        let accepts_long_wait = matches!(self.goal, Some(RepairGoal::Convergence { .. }));
         let long_wait = match outcome {
-            AttemptOutcome::Helped(time) if is_wait && time > PATIENCE && !is_patient => {
+            AttemptOutcome::Helped(time) if is_wait && time > LONG_WAIT && !accepts_long_wait => {
                 LongWait::Helps(time)
             }
             AttemptOutcome::Stopped(time) if is_wait => LongWait::Unfinished(time),
@@ -308,7 +308,7 @@ fn repair_goal(
     here: &SimulationFork,
     subject: &DiagnosisSubject,
 ) -> Option<RepairGoal> {
-    let missing = |node, key| MissingWrites::at(here, node, key).map(RepairGoal::Caught);
+    let missing = |node, key| MissingWrites::at(here, node, key).map(RepairGoal::CaughtUp);
     match *subject {
         DiagnosisSubject::Replica(node, key) => {
             match find_conflicts(timeline, key).swap_remove(node.index()) {

@@ -16,9 +16,9 @@ use laggard_support::text::join;
 
 use crate::{
     cached_read::cached_read,
-    cause::{Cause, Effort, read_question, short_name},
+    cause::{Cause, CauseDepth, read_question, short_name},
     conflicts::{VersionConflict, find_conflicts, undecided_by_program},
-    diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, effect},
+    diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, delivery_effects},
     fixes::{FixReport, SearchState},
     lagging_replica::lagging_replica,
     narrate::{EventCategory, Narrator},
@@ -83,7 +83,12 @@ pub fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews
     let mut messages = timeline.simulation().view().messages;
     messages.retain(|message| !message.is_lost() && !message.is_blocked());
     messages.shared_sort_by_key(|message| (message.arrives, message.id));
-    let preview = |id| (id, delivery_text(&effect(timeline, id), focus, &names));
+    let preview = |id| {
+        (
+            id,
+            delivery_text(&delivery_effects(timeline, id), focus, &names),
+        )
+    };
     messages
         .iter()
         .take(MAX_PREVIEWS)
@@ -100,7 +105,7 @@ impl Narrator<'_> {
         read: Option<OperationId>,
         findings: &DiagnosisResult,
     ) -> Explanation {
-        let cause = Cause::find_for_answer(self.timeline, subject, read, Effort::Reruns);
+        let cause = Cause::find_for_answer(self.timeline, subject, read, CauseDepth::Reruns);
         self.explanation_with(cause, subject, read, findings)
     }
 
@@ -341,7 +346,7 @@ impl Narrator<'_> {
                 report.staleness.as_ref()?;
                 let subject = DiagnosisSubject::Replica(report.node, report.key);
                 let text = join(
-                    Cause::find(self.timeline, &subject, Effort::Events)?
+                    Cause::find(self.timeline, &subject, CauseDepth::Events)?
                         .lines
                         .iter(),
                     " ",

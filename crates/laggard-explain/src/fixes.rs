@@ -11,13 +11,13 @@
 
 mod baseline;
 mod change;
-mod circumstances;
+mod context;
 mod crossing;
 mod failure;
 mod figures;
 mod judge;
-mod last_look;
 mod playback;
+mod probe;
 mod problem;
 mod readers;
 mod report;

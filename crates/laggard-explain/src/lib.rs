@@ -20,7 +20,7 @@
 //! use std::sync::Arc;
 //!
 //! use laggard_explain::{
-//!     cause::{Cause, CauseKind, Effort},
+//!     cause::{Cause, CauseKind, CauseDepth},
 //!     diagnosis::DiagnosisSubject,
 //!     fixes::FixSearch,
 //! };
@@ -36,7 +36,7 @@
 //! let timeline = laggard_explain::run(&scenario, scenario.seed, |_, _| ()).timeline;
 //! let problem = DiagnosisSubject::worst(&timeline).expect("a stale read");
 //!
-//! let cause = Cause::find(&timeline, &problem, Effort::Reruns).expect("every anomaly has a cause");
+//! let cause = Cause::find(&timeline, &problem, CauseDepth::Reruns).expect("every anomaly has a cause");
 //! assert_eq!(cause.kinds, [CauseKind::Lag]);
 //!
 //! let fixes = FixSearch::new(&timeline, &problem).finish();

@@ -58,7 +58,8 @@ pub struct EventLine {
     pub is_operation: bool,
 }
 
-/// The kind of an event; the screen gives each a glyph and a style.
+/// The kind of an event; the screen gives each a glyph and a style. Its serialized form is the
+/// name of the event in the HTTP API.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EventCategory {
@@ -77,7 +78,8 @@ pub enum EventCategory {
     /// A replica keeps a write for another, or has handed it back.
     Hinted,
     /// A coordinator did extra work, beyond sending requests and answering the client.
-    Effort,
+    #[serde(rename = "effort")]
+    ExtraWork,
     /// A replica discarded a write, for example in favour of a concurrent one.
     #[serde(rename = "dropped")]
     WriteDiscarded,
@@ -97,7 +99,7 @@ pub enum EventCategory {
     SettingChanged,
     /// A replica's status changed, or another replica's belief about that status changed.
     #[serde(untagged)]
-    Stands(NodeStatus),
+    StatusChanged(NodeStatus),
 }
 
 /// Makes event lines from the facts of a timeline.
@@ -262,23 +264,25 @@ impl Narrator<'_> {
             }
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
-            EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
+            EventKind::NodeFault { fault, .. } => {
+                EventCategory::StatusChanged(fault.info().status_after)
+            }
             CoordinatorActed { action, .. } => {
                 // The line of the read itself names the replica that answered.
                 if let CoordinatorAction::Relayed { .. } = action {
                     return None;
                 }
-                EventCategory::Effort
+                EventCategory::ExtraWork
             }
             HintStored { .. } | HintDelivered { .. } => EventCategory::Hinted,
             LivenessChanged {
                 belief: Liveness::Up,
                 ..
-            } => EventCategory::Stands(NodeStatus::Up),
+            } => EventCategory::StatusChanged(NodeStatus::Up),
             LivenessChanged {
                 belief: Liveness::Down,
                 ..
-            } => EventCategory::Stands(NodeStatus::Crashed),
+            } => EventCategory::StatusChanged(NodeStatus::Crashed),
             Replication { event, .. } => match event {
                 ReplicationEvent::Resynced { .. }
                 | ReplicationEvent::RegionResynced { .. }
@@ -288,7 +292,7 @@ impl Narrator<'_> {
                 | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
                 ReplicationEvent::Expired { .. } => EventCategory::WriteDiscarded,
-                ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
+                ReplicationEvent::Trusted { .. } => EventCategory::StatusChanged(NodeStatus::Up),
                 _ => EventCategory::SettingChanged,
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
@@ -382,7 +386,7 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
         | Kind::AskedStore { .. }
         | Kind::Loaded { .. }
         | Kind::Committed { .. } => return None,
-        Kind::Miss { .. } | Kind::Bypassed | Kind::GaveUp => EventCategory::Effort,
+        Kind::Miss { .. } | Kind::Bypassed | Kind::GaveUp => EventCategory::ExtraWork,
         Kind::AwaitsLease | Kind::JoinedLoad => EventCategory::HeldBack,
         Kind::Stored { .. } | Kind::Restored(_) => EventCategory::Stored,
         Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {

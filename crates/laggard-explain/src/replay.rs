@@ -2,15 +2,15 @@
 //!
 //! ```text
 //! command_timing   what a command of the main run waits for
-//! stages           the waits and commands that repeat it under a change
-//! command_replay   performs these stages, in slices of work
+//! phases           the waits and commands that repeat it under a change
+//! command_replay   performs these phases, in slices of work
 //! added_waits      the options that give `laggard run` the same order
 //! ```
 
 pub(crate) mod added_waits;
 pub(crate) mod command_replay;
 pub(crate) mod command_timing;
-mod stages;
+mod phases;
 
 pub use command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay};
 pub use command_timing::TimedCommand;

@@ -11,7 +11,7 @@ script:
   - write: {key: y, value: fig, at: a}
   - {thaw: c, after: 100ms}
 expect: [converged]
-# category: Stands(Crashed), b crashed
-# category: Stands(Up), b restarted
-# category: Stands(Frozen), c froze
-# category: Stands(Up), c thawed
+# category: StatusChanged(Crashed), b crashed
+# category: StatusChanged(Up), b restarted
+# category: StatusChanged(Frozen), c froze
+# category: StatusChanged(Up), c thawed

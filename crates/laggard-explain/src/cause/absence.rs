@@ -13,13 +13,13 @@ use laggard_sim::{
 };
 
 use super::{
+    builder::CauseBuilder,
     kind::CauseKind,
     line::Role,
     loss::{changes_copies, loss_of, removes},
     observation::{Observation, has_write},
     past::look_ahead,
     rule,
-    story::Story,
     words::Write,
     write::sql_event,
 };
@@ -37,19 +37,19 @@ pub(super) struct Absence<'a> {
     pub(super) read: Option<&'a RunOperation>,
 }
 
-impl Story<'_> {
+impl CauseBuilder<'_> {
     /// Shows the write, and what became of its copy up to the moment at which it was missed.
     pub(super) fn show_absence(&mut self, absence: Absence<'_>) {
         let Absence {
             write, node, at, ..
         } = absence;
         let version = write.version;
-        if let Some(loss) = loss_of(self.run.timeline, version.id)
+        if let Some(loss) = loss_of(self.words.timeline, version.id)
             && loss.position <= at
         {
             return self.show_loss(write, loss.position, Role::Essential);
         }
-        let settings = self.run.simulation().settings();
+        let settings = self.words.simulation().settings();
         let resolution = settings.conflict_resolution(version.key);
         let winner = absence
             .shown
@@ -57,7 +57,7 @@ impl Story<'_> {
             .iter()
             .find(|shown| resolution.prefers(shown, version));
         if !settings.is_crdt(version.key)
-            && let Some(winner) = winner.and_then(|winner| self.run.write(version.key, winner.id))
+            && let Some(winner) = winner.and_then(|winner| self.words.write(version.key, winner.id))
         {
             return self.show_conflict(&winner, write);
         }
@@ -81,11 +81,11 @@ impl Story<'_> {
     pub(super) fn show_arrival(&mut self, absence: Absence<'_>) {
         let Absence { write, node, .. } = absence;
         let version = write.version;
-        let held = self.run.simulation().held(node, version.key);
-        if held.contains(version) || held.covers(version) || self.run.has_program() {
+        let held = self.words.simulation().held(node, version.key);
+        if held.contains(version) || held.covers(version) || self.words.has_program() {
             return;
         }
-        let arrival = look_ahead(self.run.timeline, |then, event| {
+        let arrival = look_ahead(self.words.timeline, |then, event| {
             let EventKind::Stored {
                 node: receiver,
                 key,
@@ -119,14 +119,14 @@ impl Story<'_> {
             }
             let answered = absence
                 .read
-                .map_or(&[][..], |read| self.run.quorum_of(read));
+                .map_or(&[][..], |read| self.words.quorum_of(read));
             let mut sources = answered.iter().copied().chain([node]);
             if let Some(holder) =
                 sources.find(|source| then.held(*source, version.key).contains(version))
             {
                 return Some(Observation::Has(holder, version.id));
             }
-            if self.run.has_several_regions() {
+            if self.words.has_several_regions() {
                 return None;
             }
             if then.is_primary(node) && then.primaries().count() > 1 {
@@ -165,7 +165,7 @@ impl Story<'_> {
         let Absence {
             write, node, at, ..
         } = absence;
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         for (member, kind) in [
             (Some(node), CauseKind::NotFollowing),
             (write.coordinator, CauseKind::TwoPrimaries),
@@ -191,9 +191,9 @@ impl Story<'_> {
         let Absence {
             write, node, at, ..
         } = absence;
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         let key = write.version.key;
-        let Some(gap) = self.run.ledger().last_gap(node, key) else {
+        let Some(gap) = self.words.ledger().last_gap(node, key) else {
             return false;
         };
         if !(write.accepted..=at).contains(&gap.position) {
@@ -228,14 +228,14 @@ impl Story<'_> {
             return false;
         };
         let version = write.version;
-        let settings = self.run.simulation().settings();
+        let settings = self.words.simulation().settings();
         let needs_commit = settings.primary().is_some()
             && (read.level == ConsistencyLevel::Majority || settings.regions().is_some());
         if !needs_commit && !version.value.is_tombstone() {
             return false;
         }
         let holder = self.observe(read.invoked.position, |then| {
-            let mut sources = self.run.quorum_of(read).iter().copied().chain([node]);
+            let mut sources = self.words.quorum_of(read).iter().copied().chain([node]);
             sources.find(|source| has_write(then, *source, version))
         });
         if holder.is_none() {
@@ -263,7 +263,7 @@ impl Story<'_> {
     /// Shows the promotion that keeps the write from the replica. Returns false if there is none.
     fn show_change_of_leader(&mut self, absence: Absence<'_>) -> bool {
         let Absence { write, at, .. } = absence;
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         let is_left_behind = self
             .last_promoted()
             .is_some_and(|leader| !has_write(simulation, leader, write.version));
@@ -388,7 +388,7 @@ impl Story<'_> {
         }
         self.show(Role::Detail, latest);
 
-        if is_dropped || is_hinted || is_interrupted || self.was_hindered(write, node, at) {
+        if is_dropped || is_hinted || is_interrupted || self.was_out_of_reach(write, node, at) {
             self.suggest(CauseKind::MissedWrite);
         }
         if !is_dropped {
@@ -400,7 +400,7 @@ impl Story<'_> {
     /// Cites the rule that lets a read miss a write although nothing has failed.
     fn cite_replication_rule(&mut self, absence: Absence<'_>) {
         let Absence { write, node, .. } = absence;
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         if simulation.settings().leaderless().is_some() {
             let copies = simulation.owners(write.version.key).count();
             if let (Some(read), Some(write)) = (absence.read, write.operation)
@@ -416,7 +416,7 @@ impl Story<'_> {
     /// Returns the hint window if the write's replica had given the other up for longer than that.
     fn outlasted_hint_window(&self, absence: Absence<'_>) -> Option<SimDuration> {
         let Absence { write, node, .. } = absence;
-        self.run.simulation().settings().protocol.hints()?;
+        self.words.simulation().settings().protocol.hints()?;
         let window = self.observe(write.accepted, |then| {
             Some(then.settings().protocol.hints()?.window)
         })?;

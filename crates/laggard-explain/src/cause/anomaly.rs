@@ -7,8 +7,8 @@ use laggard_sim::{
 };
 
 use super::{
-    absence::Absence, kind::CauseKind, line::Role, observation::Observation, rule, story::Story,
-    words::Write,
+    absence::Absence, builder::CauseBuilder, kind::CauseKind, line::Role, observation::Observation,
+    rule, words::Write,
 };
 use crate::{
     answers::has_succeeded,
@@ -16,7 +16,7 @@ use crate::{
     sentences::{WriteKind, guarantee_text},
 };
 
-impl<'a> Story<'a> {
+impl<'a> CauseBuilder<'a> {
     /// Selects the events of `anomaly`, as far as the run remembers them.
     pub(super) fn show_anomaly(&mut self, anomaly: &Anomaly) {
         let (question, likeliest) = match anomaly.kind {
@@ -44,11 +44,11 @@ impl<'a> Story<'a> {
             AnomalyKind::Unavailable => ("Why did the operation fail?".into(), CauseKind::Failure),
         };
         self.question = question;
-        let history = self.run.timeline.history();
+        let history = self.words.timeline.history();
         let operation = anomaly.op.and_then(|op| history.operation(op));
         let write = anomaly
             .write
-            .and_then(|write| self.run.write(anomaly.key, write));
+            .and_then(|write| self.words.write(anomaly.key, write));
         match (anomaly.kind, operation, write) {
             (AnomalyKind::Broken(guarantee), _, Some(shown)) if !guarantee.is_read_guarantee() => {
                 self.show_write_order(anomaly, guarantee, &shown)
@@ -77,17 +77,17 @@ impl<'a> Story<'a> {
     }
 
     fn show_stale_read(&mut self, anomaly: &Anomaly, read: &RunOperation) {
-        let run = self.run;
-        let (Some(question), Some(found)) = (run.read_question(read), read.found()) else {
+        let words = self.words;
+        let (Some(question), Some(found)) = (words.read_question(read), read.found()) else {
             return self.show_detection(anomaly);
         };
         self.question = question;
         let missed = self.missed_write(read).or(anomaly.write);
-        let Some(write) = missed.and_then(|missed| run.write(anomaly.key, missed)) else {
+        let Some(write) = missed.and_then(|missed| words.write(anomaly.key, missed)) else {
             return self.show_detection(anomaly);
         };
         let mut broken = Vec::new();
-        for other in run.ledger().anomalies().in_step(anomaly.position.step) {
+        for other in words.ledger().anomalies().in_step(anomaly.position.step) {
             if let AnomalyKind::Broken(guarantee) = other.kind
                 && other.op == anomaly.op
             {
@@ -101,7 +101,7 @@ impl<'a> Story<'a> {
         } else {
             let absence = Absence {
                 write: &write,
-                node: lagging_replica(run.timeline, anomaly),
+                node: lagging_replica(words.timeline, anomaly),
                 at: anomaly.position,
                 shown: found,
                 read: Some(read),
@@ -109,7 +109,7 @@ impl<'a> Story<'a> {
             self.show_absence(absence);
             self.show_arrival(absence);
             let is_only_source =
-                read.contacts.last() == Some(&absence.node) && run.quorum_of(read).len() <= 1;
+                read.contacts.last() == Some(&absence.node) && words.quorum_of(read).len() <= 1;
             let is_newer = write.coordinator.is_some()
                 && absence
                     .shown
@@ -132,7 +132,7 @@ impl<'a> Story<'a> {
     fn missed_write(&self, read: &RunOperation) -> Option<WriteId> {
         let missing = &read.staleness.as_ref()?.missing;
         let is_own = |write: &&WriteId| {
-            let record = self.run.ledger().record(read.key, **write);
+            let record = self.words.ledger().record(read.key, **write);
             read.cached.is_none()
                 && record.is_some_and(|record| record.writer() == Some(read.client))
         };
@@ -148,7 +148,7 @@ impl<'a> Story<'a> {
     ) {
         let Some(write) = broken
             .write
-            .and_then(|write| self.run.write(broken.key, write))
+            .and_then(|write| self.words.write(broken.key, write))
         else {
             return;
         };
@@ -165,7 +165,7 @@ impl<'a> Story<'a> {
         };
         let is_acknowledged =
             has_succeeded(writer) && writer.returned.is_some_and(|end| end.position < seen);
-        if !is_acknowledged && let Some(sql) = self.run.simulation().settings().sql() {
+        if !is_acknowledged && let Some(sql) = self.words.simulation().settings().sql() {
             self.suggest(CauseKind::EarlyRead);
             self.cite(if earlier.source != write.coordinator {
                 rule::STANDBY_AHEAD
@@ -180,8 +180,8 @@ impl<'a> Story<'a> {
     /// Returns the last read in which the client of `later` had seen `write` before that operation.
     fn read_of(&self, write: &Write<'_>, later: &RunOperation) -> Option<&'a RunOperation> {
         let key = write.version.key;
-        let resolution = self.run.simulation().settings().conflict_resolution(key);
-        self.run.reads_before(later, key).find(|read| {
+        let resolution = self.words.simulation().settings().conflict_resolution(key);
+        self.words.reads_before(later, key).find(|read| {
             read.found()
                 .is_some_and(|found| found.reflects(write.version, resolution))
         })
@@ -189,14 +189,17 @@ impl<'a> Story<'a> {
 
     /// Shows two writes of one client and one key, of which the replicas prefer the earlier one, `shown`.
     fn show_reversed_writes(&mut self, anomaly: &Anomaly, shown: &Write<'_>) {
-        let run = self.run;
-        let resolution = run.simulation().settings().conflict_resolution(anomaly.key);
-        let record = run.ledger().records(anomaly.key).find(|record| {
+        let words = self.words;
+        let resolution = words
+            .simulation()
+            .settings()
+            .conflict_resolution(anomaly.key);
+        let record = words.ledger().records(anomaly.key).find(|record| {
             record.accepted > shown.accepted
                 && record.writer() == anomaly.client
                 && resolution.prefers(shown.version, &record.version)
         });
-        let Some(later) = record.and_then(|record| run.write(anomaly.key, record.version.id))
+        let Some(later) = record.and_then(|record| words.write(anomaly.key, record.version.id))
         else {
             return self.show_detection(anomaly);
         };
@@ -211,18 +214,18 @@ impl<'a> Story<'a> {
         guarantee: SessionGuarantee,
         shown: &Write<'_>,
     ) {
-        let run = self.run;
+        let words = self.words;
         let Some((key, earlier)) = anomaly.dependency else {
             return self.show_reversed_writes(anomaly, shown);
         };
-        let Some(write) = run.write(key, earlier) else {
+        let Some(write) = words.write(key, earlier) else {
             return self.show_detection(anomaly);
         };
         let absence = Absence {
             write: &write,
             node: anomaly.node,
             at: anomaly.position,
-            shown: run.simulation().held(anomaly.node, key),
+            shown: words.simulation().held(anomaly.node, key),
             read: None,
         };
         self.suggest(CauseKind::Reordering);
@@ -242,13 +245,12 @@ impl<'a> Story<'a> {
     }
 
     fn show_lost_write(&mut self, anomaly: &Anomaly, write: Write<'a>) {
-        let words = &write.words;
-        let owner = self.run.owner(write.operation);
-        self.question = match words.kind {
+        let owner = self.words.owner(write.operation);
+        self.question = match write.words.kind {
             _ if write.coordinator.is_none() => {
-                format!("Why was the initial value {} lost?", words.in_full())
+                format!("Why was the initial value {} lost?", write.words.in_full())
             }
-            WriteKind::Value => format!("Why was {owner} write of {} lost?", words.in_full()),
+            WriteKind::Value => format!("Why was {owner} write of {} lost?", write.words.in_full()),
             WriteKind::Deletion => format!("Why was {owner} deletion lost?"),
             WriteKind::Update => format!("Why was {owner} update lost?"),
         };
@@ -262,14 +264,17 @@ impl<'a> Story<'a> {
         operation: &RunOperation,
         overwritten: Write<'a>,
     ) {
-        let run = self.run;
+        let words = self.words;
         let Some(update) = operation
             .write()
-            .and_then(|write| run.write(anomaly.key, write))
+            .and_then(|write| words.write(anomaly.key, write))
         else {
             return self.show_detection(anomaly);
         };
-        self.question = format!("Why was {} update lost?", run.owner(overwritten.operation));
+        self.question = format!(
+            "Why was {} update lost?",
+            words.owner(overwritten.operation)
+        );
         self.suggest(CauseKind::ReadModifyWrite);
         self.cite(rule::LOST_UPDATE);
         self.show(Role::Essential, self.acceptance(&overwritten));
@@ -277,16 +282,16 @@ impl<'a> Story<'a> {
         if self.show_retry(operation) {
             self.suggest(CauseKind::Retry);
         }
-        let Some(read) = run.reads_before(operation, anomaly.key).next() else {
+        let Some(read) = words.reads_before(operation, anomaly.key).next() else {
             return self.show_detection(anomaly);
         };
         let Some(answered) = self.show(Role::Essential, self.answer(read.op)) else {
             return self.show_detection(anomaly);
         };
         // What prevents a stale read also prevents the update that is based on it.
-        for stale in run.ledger().anomalies().in_step(answered.step) {
+        for stale in words.ledger().anomalies().in_step(answered.step) {
             if stale.kind == AnomalyKind::StaleRead && stale.op == Some(read.op) {
-                let mut earlier = Story::new(run.timeline, anomaly.key);
+                let mut earlier = CauseBuilder::new(words.timeline, anomaly.key);
                 earlier.show_stale_read(stale, read);
                 for kind in earlier.kinds {
                     self.suggest(kind);
@@ -305,7 +310,7 @@ impl<'a> Story<'a> {
         let EventKind::Accepted { version, .. } = &accepted.kind else {
             return None;
         };
-        self.run.write(version.key, version.id)
+        self.words.write(version.key, version.id)
     }
 
     fn show_split_brain(&mut self, anomaly: &Anomaly, second: &Write<'_>) {
@@ -321,13 +326,13 @@ impl<'a> Story<'a> {
         let (Some(one), Some(other)) = (first.coordinator, second.coordinator) else {
             return self.show_detection(anomaly);
         };
-        let names = self.run.replicas(&[one, other]);
+        let names = self.words.replicas(&[one, other]);
         self.question = format!("Why did both {names} accept writes?");
     }
 
     fn show_double_count(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
         let attempt = operation.all_accepted().last();
-        let Some(last) = attempt.and_then(|last| self.run.write(anomaly.key, last.version.id))
+        let Some(last) = attempt.and_then(|last| self.words.write(anomaly.key, last.version.id))
         else {
             return self.show_detection(anomaly);
         };
@@ -342,7 +347,7 @@ impl<'a> Story<'a> {
         // The question gives no number, because further attempts may be counted later.
         self.question = format!(
             "Why was {} {} counted more than once?",
-            self.run.owner(Some(operation)),
+            self.words.owner(Some(operation)),
             last.words.text
         );
     }

@@ -8,11 +8,12 @@ use laggard_sim::{
 };
 
 use super::{
-    absence::Absence, kind::CauseKind, line::Role, loss::loss_of, rule, story::Story, words::Write,
+    absence::Absence, builder::CauseBuilder, kind::CauseKind, line::Role, loss::loss_of, rule,
+    words::Write,
 };
 use crate::{cached_read::load_sources, narrate::operation_of};
 
-impl Story<'_> {
+impl CauseBuilder<'_> {
     /// Shows how `value` got into the cache, and what the writer of `missed` did about it. `race` is
     /// the checker's name for that.
     pub(super) fn show_old_entry(
@@ -44,8 +45,8 @@ impl Story<'_> {
         let stored = self.show(Role::Essential, stored.or_else(|| loaded.clone()));
 
         for version in value.versions() {
-            if let Some(loss) = loss_of(self.run.timeline, version.id)
-                && let Some(lost) = self.run.write(version.key, version.id)
+            if let Some(loss) = loss_of(self.words.timeline, version.id)
+                && let Some(lost) = self.words.write(version.key, version.id)
             {
                 self.show_loss(&lost, loss.position, Role::Essential);
             }
@@ -84,7 +85,7 @@ impl Story<'_> {
         };
         let at = loaded.position;
         self.show(Role::Essential, Some(loaded.clone()));
-        let Some(node) = load_sources(self.run.timeline, op).first().copied() else {
+        let Some(node) = load_sources(self.words.timeline, op).first().copied() else {
             return;
         };
         let absence = Absence {
@@ -92,7 +93,7 @@ impl Story<'_> {
             node,
             at,
             shown: value,
-            read: self.run.timeline.history().operation(op),
+            read: self.words.timeline.history().operation(op),
         };
         self.show_absence(absence);
         if self.kinds.contains(&CauseKind::NotCommitted) {
@@ -106,7 +107,7 @@ impl Story<'_> {
 
     fn last_at_cache(&self, is_wanted: impl Fn(&CacheEvent) -> bool) -> Option<Fact> {
         self.last(.., |event| match event {
-            EventKind::Cache(event) => event.key == Some(self.run.key) && is_wanted(event),
+            EventKind::Cache(event) => event.key == Some(self.words.key) && is_wanted(event),
             _ => false,
         })
     }

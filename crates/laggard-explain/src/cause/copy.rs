@@ -49,7 +49,7 @@ pub fn arrival_time(timeline: &Timeline, version: &Version, node: NodeId) -> Opt
 
 /// Returns where the copy of `version` for the replica `node` is at the playhead.
 /// `arrival` gives the [`arrival_time`], which the caller may have cached.
-pub fn copy_state_with(
+pub fn copy_state(
     timeline: &Timeline,
     version: &Version,
     node: NodeId,

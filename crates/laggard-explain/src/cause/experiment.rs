@@ -14,7 +14,7 @@ use laggard_sim::{
 use super::{
     past::run_at,
     suspects::{MAX_SUSPECTS, Suspect, suspects},
-    symptom::{Relief, Symptom},
+    symptom::{RerunOutcome, Symptom},
 };
 use crate::sentences::short_duration;
 
@@ -33,8 +33,8 @@ pub struct DecisiveStep {
     command: LoggedCommand,
     /// The time for which its partition or outage lasted, if that has ended.
     duration: Option<SimDuration>,
-    relief: Relief,
-    relief_text: String,
+    outcome: RerunOutcome,
+    outcome_text: String,
 }
 
 /// What the reruns have shown.
@@ -63,8 +63,8 @@ impl DecisiveStep {
     }
 
     /// Returns how the rerun differed.
-    pub fn relief(&self) -> Relief {
-        self.relief
+    pub fn outcome(&self) -> RerunOutcome {
+        self.outcome
     }
 
     pub(super) fn position(&self) -> RunPosition {
@@ -80,7 +80,7 @@ impl DecisiveStep {
             }
             (Some(duration), _) => format!(" and was back {} later", short_duration(duration)),
         };
-        format!("{span}. Had that not happened, {}", self.relief_text)
+        format!("{span}. Had that not happened, {}", self.outcome_text)
     }
 }
 
@@ -110,11 +110,11 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
             break;
         }
         match experiment.play_without(&[*suspect]) {
-            Ok(Some(relief)) => decisive.push(DecisiveStep {
+            Ok(Some(outcome)) => decisive.push(DecisiveStep {
                 command: command.clone(),
                 duration: duration_of(timeline, command),
-                relief,
-                relief_text: symptom.relief_text(relief),
+                outcome,
+                outcome_text: symptom.outcome_text(outcome),
             }),
             Ok(None) => {}
             Err(Untried) => is_incomplete = true,
@@ -127,12 +127,12 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
         decisive.retain(|step| !is_repair(step));
     }
     // A step without which an operation fails has only made the problem possible.
-    decisive.sort_by_key(|step| (step.relief, step.position()));
-    let cures = decisive.partition_point(|step| step.relief == Relief::Cured);
-    decisive.truncate(cures.max(1));
-    if cures > MAX_NAMED {
-        // The first steps begin the story, and the last one sets the problem off.
-        decisive.drain(MAX_NAMED - 1..cures - 1);
+    decisive.sort_by_key(|step| (step.outcome, step.position()));
+    let preventing = decisive.partition_point(|step| step.outcome == RerunOutcome::Prevented);
+    decisive.truncate(preventing.max(1));
+    if preventing > MAX_NAMED {
+        // The first steps prepare the problem, and the last one sets the problem off.
+        decisive.drain(MAX_NAMED - 1..preventing - 1);
     }
     let mut joint = Vec::new();
     if decisive.is_empty() && !is_incomplete && all.len() > 1 {
@@ -154,13 +154,13 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
 impl Experiment<'_> {
     /// Returns suspects that must all be left out to end the problem, if any do that.
     fn find_joint_cause(&mut self, mut omitted: Vec<Suspect>) -> Result<Vec<Suspect>, Untried> {
-        if self.play_without(&omitted)? != Some(Relief::Cured) {
+        if self.play_without(&omitted)? != Some(RerunOutcome::Prevented) {
             return Ok(Vec::new());
         }
         for index in (0..omitted.len()).rev() {
             let mut fewer = omitted.clone();
             fewer.remove(index);
-            if fewer.len() > 1 && self.play_without(&fewer)? == Some(Relief::Cured) {
+            if fewer.len() > 1 && self.play_without(&fewer)? == Some(RerunOutcome::Prevented) {
                 omitted = fewer;
             }
         }
@@ -168,7 +168,7 @@ impl Experiment<'_> {
     }
 
     /// Returns `None` if the problem also occurs without `omitted`, of which the latest comes first.
-    fn play_without(&mut self, omitted: &[Suspect]) -> Result<Option<Relief>, Untried> {
+    fn play_without(&mut self, omitted: &[Suspect]) -> Result<Option<RerunOutcome>, Untried> {
         let symptom = self.symptom;
         let original = symptom.timeline;
         let first = omitted.last().ok_or(Untried)?.start;
@@ -214,7 +214,7 @@ impl Experiment<'_> {
         if !symptom.can_judge(&run) {
             return Err(Untried);
         }
-        Ok(symptom.relief_in(&run))
+        Ok(symptom.outcome_in(&run))
     }
 
     fn fork_before(&mut self, logged: &LoggedCommand) -> Result<Timeline, Untried> {

@@ -12,8 +12,8 @@ use laggard_sim::{
 };
 
 use super::{
-    kind::CauseKind, line::Role, observation::Observation, past::look_ahead,
-    promotion::is_promotion, rule, story::Story, write::sql_event,
+    builder::CauseBuilder, kind::CauseKind, line::Role, observation::Observation, past::look_ahead,
+    promotion::is_promotion, rule, write::sql_event,
 };
 use crate::narrate::operation_of;
 
@@ -46,12 +46,12 @@ impl Voters {
     }
 }
 
-impl Story<'_> {
+impl CauseBuilder<'_> {
     pub(super) fn show_failure(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
-        let run = self.run;
+        let words = self.words;
         self.question = format!(
             "Why did {} {} fail?",
-            run.owner(Some(operation)),
+            words.owner(Some(operation)),
             operation.act.verb()
         );
         self.show_attempts(anomaly, operation);
@@ -75,7 +75,7 @@ impl Story<'_> {
         });
         self.show(Role::Essential, obstacle);
 
-        let simulation = run.simulation();
+        let simulation = words.simulation();
         let Some(answer) = &operation.answer else {
             return self.show_detection(anomaly);
         };
@@ -118,7 +118,7 @@ impl Story<'_> {
         if has_no_primary || (is_about_its_server(outcome) && !operation.act.is_read()) {
             leaders = self.observe(anomaly.position, |then| {
                 let leaders: Vec<NodeId> = then.primaries().collect();
-                (has_no_primary || leaders.len() == 1 && !run.has_several_regions())
+                (has_no_primary || leaders.len() == 1 && !words.has_several_regions())
                     .then_some(Observation::Primaries(leaders))
             });
         }
@@ -183,14 +183,14 @@ impl Story<'_> {
             _ => false,
         });
         self.show(Role::Context, outage);
-        if let Some(rule) = failover_rule(self.run.simulation()) {
+        if let Some(rule) = failover_rule(self.words.simulation()) {
             self.cite(rule);
         }
     }
 
     /// `required` counts the replicas that had to take part, with the server that was asked.
     fn show_missing_replies(&mut self, operation: &RunOperation, required: usize) {
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         let Some(server) = operation.coordinator.or(operation.contacts.last().copied()) else {
             return;
         };
@@ -228,7 +228,7 @@ impl Story<'_> {
             return self.cite(rule::UNLISTED_STANDBY);
         }
         self.suggest(CauseKind::Unanswered);
-        let late_reply = look_ahead(self.run.timeline, |_, event| match event {
+        let late_reply = look_ahead(self.words.timeline, |_, event| match event {
             EventKind::Delivered { to, op, .. } => *to == server && *op == Some(operation.op),
             _ => false,
         });

@@ -12,13 +12,13 @@ use laggard_sim::{
 };
 
 use super::{
+    builder::CauseBuilder,
     kind::CauseKind,
     line::Role,
     observation::Observation,
     promotion::is_promotion,
     rule,
-    story::Story,
-    tiebreak::{Rivals, Tiebreak, exact_stamp_texts},
+    tiebreak::{Tiebreak, WritePair, exact_stamp_texts},
     words::{RunWords, Write},
 };
 use crate::{
@@ -39,18 +39,23 @@ pub(crate) fn loss_of(timeline: &Timeline, write: WriteId) -> Option<&Arc<Anomal
 /// fault, because only a rerun can do that, and so it is cheap enough for every frame.
 pub fn loss_summary(timeline: &Timeline, key: KeyId, write: WriteId) -> String {
     const NO_COPY: &str = "no replica has kept a copy";
-    let run = RunWords::new(timeline, key);
-    let Some(loser) = &run.write(key, write) else {
+    let words = RunWords::new(timeline, key);
+    let Some(loser) = &words.write(key, write) else {
         return NO_COPY.into();
     };
-    if let Some(winner) = &winner_against(run, loser) {
-        return Rivals { run, winner, loser }.summary();
+    if let Some(winner) = &winner_against(words, loser) {
+        return WritePair {
+            words,
+            winner,
+            loser,
+        }
+        .summary();
     }
     let last = loser.record.and_then(|record| record.discards().last());
     match last.map(|discard| discard.kind) {
-        _ if run.has_program() => "no replica or message still contains it".into(),
+        _ if words.has_program() => "no replica or message still contains it".into(),
         Some(DiscardKind::RolledBack) => {
-            let source = rollback_source_text(&run.simulation().settings().protocol);
+            let source = rollback_source_text(&words.simulation().settings().protocol);
             format!("a replica rolled it back, because {source} did not have it")
         }
         Some(DiscardKind::Purged) => {
@@ -66,11 +71,11 @@ pub fn loss_summary(timeline: &Timeline, key: KeyId, write: WriteId) -> String {
 }
 
 /// Returns the write that the conflict rule has preferred to a lost write, if that is how it was lost.
-fn winner_against<'a>(run: RunWords<'a>, loser: &Write<'_>) -> Option<Write<'a>> {
+fn winner_against<'a>(words: RunWords<'a>, loser: &Write<'_>) -> Option<Write<'a>> {
     use LossReason::{NeverStored, RolledBack, StorageLost, TombstonePurged};
     let key = loser.version.key;
     let record = loser.record?;
-    if run.conflict_rule(key) == ConflictRule::LogOrder
+    if words.conflict_rule(key) == ConflictRule::LogOrder
         || matches!(
             record.loss_reason(),
             RolledBack | TombstonePurged | StorageLost | NeverStored
@@ -78,22 +83,22 @@ fn winner_against<'a>(run: RunWords<'a>, loser: &Write<'_>) -> Option<Write<'a>>
     {
         return None;
     }
-    run.write(key, record.dropped_for?.winner)
+    words.write(key, record.dropped_for?.winner)
 }
 
-impl Story<'_> {
+impl CauseBuilder<'_> {
     /// Shows how `write` came to be lost at `lost`. The last event gets this `role`.
     pub(super) fn show_loss(&mut self, write: &Write<'_>, lost: RunPosition, role: Role) {
         let version = write.version;
         let removal = self
             .last(write.accepted..=lost, |event| removes(event, version))
             .or_else(|| self.last_discard(write, lost));
-        if let Some(winner) = winner_against(self.run, write) {
+        if let Some(winner) = winner_against(self.words, write) {
             self.show_conflict(&winner, write);
             let defeat = self.last(write.accepted..=lost, |event| {
                 removes(event, version) && keeps(event, winner.version)
             });
-            // The last copy may have lost to a third write, which the story does not introduce.
+            // The last copy may have lost to a third write, which the cause does not introduce.
             if defeat.is_some() && defeat != removal {
                 self.show(role, defeat);
                 return;
@@ -108,7 +113,7 @@ impl Story<'_> {
             .or_else(|| self.in_step(lost, |event| changes_copies(event, version.key)))
             .or(removal);
         if ending.is_none() {
-            // No event names the write, so the state that has prevailed ends the story.
+            // No event names the write, so the state that has prevailed ends the cause.
             let stored = self.last(write.accepted..=lost, |event| match event {
                 EventKind::Stored { key, write, .. } => *key == version.key && *write != version.id,
                 _ => false,
@@ -125,13 +130,17 @@ impl Story<'_> {
 
     /// Shows two writes of one key, of which the conflict rule does not prefer `loser`.
     pub(super) fn show_conflict(&mut self, winner: &Write<'_>, loser: &Write<'_>) {
-        let run = self.run;
-        let rivals = Rivals { run, winner, loser };
-        let [earlier, later] = rivals.in_order();
-        let conflict_rule = run.conflict_rule(winner.version.key);
+        let words = self.words;
+        let pair = WritePair {
+            words,
+            winner,
+            loser,
+        };
+        let [earlier, later] = pair.in_order();
+        let conflict_rule = words.conflict_rule(winner.version.key);
         let stamps = exact_stamp_texts(
             [earlier.version.stamp, later.version.stamp],
-            run.simulation().settings().clocks,
+            words.simulation().settings().clocks,
         );
         for (write, stamp) in [earlier, later].into_iter().zip(stamps) {
             let Some(node) = write.coordinator else {
@@ -164,7 +173,7 @@ impl Story<'_> {
             }
         }
         match conflict_rule {
-            ConflictRule::LastWriteWins => self.cite_tiebreak(rivals),
+            ConflictRule::LastWriteWins => self.cite_tiebreak(pair),
             ConflictRule::Siblings => self.cite(rule::SIBLINGS),
             ConflictRule::Winner => self.cite(rule::REVISIONS),
             ConflictRule::Opaque => {}
@@ -176,10 +185,10 @@ impl Story<'_> {
                 return;
             }
         }
-        if rivals.are_concurrent() || self.kinds.is_empty() {
+        if pair.are_concurrent() || self.kinds.is_empty() {
             self.suggest(CauseKind::ConcurrentWrites);
             if let Some(node) = later.coordinator
-                && self.was_hindered(earlier, node, later.accepted)
+                && self.was_out_of_reach(earlier, node, later.accepted)
             {
                 self.suggest(CauseKind::DividedWrites);
             }
@@ -187,9 +196,14 @@ impl Story<'_> {
     }
 
     /// Returns true if `node` was out of reach for `write` at its acceptance or at `until`.
-    pub(super) fn was_hindered(&self, write: &Write<'_>, node: NodeId, until: RunPosition) -> bool {
+    pub(super) fn was_out_of_reach(
+        &self,
+        write: &Write<'_>,
+        node: NodeId,
+        until: RunPosition,
+    ) -> bool {
         let from = write.coordinator.unwrap_or(node);
-        if self.run.timeline.history().faults.is_empty() {
+        if self.words.timeline.history().faults.is_empty() {
             return false;
         }
         let has_fault = self.first(write.accepted..=until, |event| match event {
@@ -238,10 +252,10 @@ impl Story<'_> {
     /// Returns false, and shows nothing, unless the write came between.
     pub(super) fn show_former_owner(&mut self, write: &Write<'_>, node: NodeId) -> bool {
         let key = write.version.key;
-        let Some(disowned) = self.run.ledger().disowned_at(node, key) else {
+        let Some(disowned) = self.words.ledger().disowned_at(node, key) else {
             return false;
         };
-        let Some(gap) = self.run.ledger().last_gap(node, key) else {
+        let Some(gap) = self.words.ledger().last_gap(node, key) else {
             return false;
         };
         let regained = gap.position;
@@ -271,18 +285,18 @@ impl Story<'_> {
         })
     }
 
-    fn cite_tiebreak(&mut self, rivals: Rivals<'_>) {
-        match rivals.tiebreak() {
+    fn cite_tiebreak(&mut self, pair: WritePair<'_>) {
+        match pair.tiebreak() {
             Tiebreak::WrongClock { .. } | Tiebreak::InheritedStamp(_) => {
                 self.suggest(CauseKind::WrongClock);
                 self.cite(rule::WRONG_CLOCK);
             }
             Tiebreak::ClientStamp(_) => self.cite(rule::WRONG_CLOCK),
             Tiebreak::EqualStamps => {
-                if !rivals.are_concurrent() {
+                if !pair.are_concurrent() {
                     self.suggest(CauseKind::EqualTimestamps);
                 }
-                self.cite(if rivals.winner.version.value.is_tombstone() {
+                self.cite(if pair.winner.version.value.is_tombstone() {
                     rule::DELETION_WINS
                 } else {
                     rule::EQUAL_TIMESTAMPS
@@ -337,7 +351,7 @@ impl Story<'_> {
             }
             self.suggest(CauseKind::Failover);
         }
-        if self.run.leader_role() == "primary" {
+        if self.words.leader_role() == "primary" {
             self.cite(rule::ROLLBACK);
         }
     }

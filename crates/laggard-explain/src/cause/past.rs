@@ -71,7 +71,7 @@ pub(super) fn replay(
 }
 
 /// Runs a copy on until a fact `is_wanted`, and returns that fact. It gives up at the next command
-/// other than a read or a write, because the story would then have to tell of that command too.
+/// other than a read or a write, because the cause would then have to tell of that command too.
 pub(super) fn look_ahead(
     timeline: &Timeline,
     is_wanted: impl Fn(&Timeline, &EventKind) -> bool,

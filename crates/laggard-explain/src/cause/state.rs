@@ -5,11 +5,11 @@ use laggard_sim::{EventKind, NodeId, OperationOutcome};
 
 use super::{
     absence::Absence,
-    fork::Conflict,
+    builder::CauseBuilder,
+    conflict::Conflict,
     kind::CauseKind,
     line::Role,
     rule,
-    story::Story,
     words::{RunWords, Write},
 };
 use crate::{
@@ -33,15 +33,15 @@ pub(super) struct ConflictingWrites<'a> {
 
 impl<'a> ReplicaProblem<'a> {
     /// Returns `None` unless `node` is behind, or in conflict with another replica.
-    pub(super) fn find(run: RunWords<'a>, node: NodeId) -> Option<Self> {
-        let simulation = run.simulation();
-        let key = run.key;
+    pub(super) fn find(words: RunWords<'a>, node: NodeId) -> Option<Self> {
+        let simulation = words.simulation();
+        let key = words.key;
         if !simulation.is_owner(node, key) {
             return None;
         }
-        if let Some(conflict) = find_conflicts(run.timeline, key).swap_remove(node.index()) {
-            let mut winner = run.write(key, conflict.here.id)?;
-            let mut loser = run.write(key, conflict.there.id)?;
+        if let Some(conflict) = find_conflicts(words.timeline, key).swap_remove(node.index()) {
+            let mut winner = words.write(key, conflict.here.id)?;
+            let mut loser = words.write(key, conflict.there.id)?;
             let resolution = simulation.settings().conflict_resolution(key);
             if resolution.prefers(&conflict.there, &conflict.here) {
                 std::mem::swap(&mut winner, &mut loser);
@@ -52,44 +52,44 @@ impl<'a> ReplicaProblem<'a> {
             })));
         }
         let held = simulation.held(node, key);
-        match run.ledger().staleness(key, held, simulation) {
-            Some(staleness) => run
+        match words.ledger().staleness(key, held, simulation) {
+            Some(staleness) => words
                 .write(key, *staleness.missing.first()?)
                 .map(Box::new)
                 .map(Self::Behind),
-            None => Self::find_half_decided_conflict(run, node),
+            None => Self::find_half_decided_conflict(words, node),
         }
     }
 
     /// Returns `None` unless `node` shows the winner of a conflict, and another replica the loser.
-    fn find_half_decided_conflict(run: RunWords<'a>, node: NodeId) -> Option<Self> {
-        let simulation = run.simulation();
-        let conflict = Conflict::latest(run.timeline, run.key)?;
-        let winner = run.write(run.key, conflict.winner.version.id)?;
-        let loser = run.write(run.key, conflict.loser.version.id)?;
-        let shows_loser = |other| simulation.held(other, run.key).shows(loser.version);
+    fn find_half_decided_conflict(words: RunWords<'a>, node: NodeId) -> Option<Self> {
+        let simulation = words.simulation();
+        let conflict = Conflict::latest(words.timeline, words.key)?;
+        let winner = words.write(words.key, conflict.winner.version.id)?;
+        let loser = words.write(words.key, conflict.loser.version.id)?;
+        let shows_loser = |other| simulation.held(other, words.key).shows(loser.version);
         let is_half_decided = conflict.rule.uses_timestamps()
-            && simulation.held(node, run.key).shows(winner.version)
-            && simulation.owners(run.key).any(shows_loser);
+            && simulation.held(node, words.key).shows(winner.version)
+            && simulation.owners(words.key).any(shows_loser);
         is_half_decided.then(|| Self::Conflict(Box::new(ConflictingWrites { winner, loser })))
     }
 }
 
-impl<'a> Story<'a> {
+impl<'a> CauseBuilder<'a> {
     pub(super) fn show_replica(&mut self, node: NodeId, problem: ReplicaProblem<'a>) {
-        let run = self.run;
+        let words = self.words;
         match problem {
             ReplicaProblem::Conflict(conflict) => {
                 self.question = "Why do the replicas disagree?".into();
                 self.show_conflict(&conflict.winner, &conflict.loser);
             }
             ReplicaProblem::Behind(write) => {
-                self.question = format!("Why is {} behind?", in_prose(&run.replica(node)));
+                self.question = format!("Why is {} behind?", in_prose(&words.replica(node)));
                 let absence = Absence {
                     write: &write,
                     node,
-                    at: run.timeline.position(),
-                    shown: run.simulation().held(node, run.key),
+                    at: words.timeline.position(),
+                    shown: words.simulation().held(node, words.key),
                     read: None,
                 };
                 self.show_absence(absence);
@@ -100,22 +100,22 @@ impl<'a> Story<'a> {
     }
 
     pub(super) fn show_cache_entry(&mut self, entry: &OutdatedCacheEntry) {
-        let run = self.run;
-        let missed = entry.missed.and_then(|write| run.write(run.key, write));
+        let words = self.words;
+        let missed = entry.missed.and_then(|write| words.write(words.key, write));
         self.show_old_entry(&entry.cached, missed.as_ref(), entry.race);
         self.question = format!(
             "Why does the cache have {}, and the store {}?",
-            run.quoted_values(run.key, &entry.cached),
-            run.quoted_values(run.key, &entry.stored)
+            words.quoted_values(words.key, &entry.cached),
+            words.quoted_values(words.key, &entry.stored)
         );
         self.write = missed;
     }
 
     /// Shows the operations with which the checker has proved a violation.
     pub(super) fn show_violation(&mut self, violation: &Violation) {
-        let run = self.run;
+        let words = self.words;
         self.question = format!("Why was {} violated?", violation.name);
-        let history = run.timeline.history();
+        let history = words.timeline.history();
         for operation in violation
             .operations
             .iter()
@@ -127,7 +127,7 @@ impl<'a> Story<'a> {
             }
             let write = operation
                 .write()
-                .and_then(|write| run.write(operation.key, write));
+                .and_then(|write| words.write(operation.key, write));
             let accepted = self.show(
                 Role::Essential,
                 write.and_then(|write| self.acceptance(&write)),
@@ -146,7 +146,7 @@ impl<'a> Story<'a> {
                 self.show(role, Some(answer));
             }
         }
-        if run.conflict_rule(violation.key) == ConflictRule::Winner {
+        if words.conflict_rule(violation.key) == ConflictRule::Winner {
             self.show_deleted_revision(violation);
         }
         if let Some(definition) = rule::define_model(violation.verdict.subject) {

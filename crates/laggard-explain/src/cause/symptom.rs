@@ -24,9 +24,9 @@ pub(super) struct Symptom<'a> {
 
 /// How a run without the problem differs from the original.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Relief {
+pub enum RerunOutcome {
     /// The operations that make up the problem succeed.
-    Cured,
+    Prevented,
     /// The lost write survives, but some running replica never gets it.
     Partial,
     /// The operation that revealed the problem fails.
@@ -97,7 +97,7 @@ impl<'a> Symptom<'a> {
     }
 
     /// Returns `None` if `other` has the problem too.
-    pub(super) fn relief_in(&self, other: &Timeline) -> Option<Relief> {
+    pub(super) fn outcome_in(&self, other: &Timeline) -> Option<RerunOutcome> {
         if self.recurs_in(other) {
             return None;
         }
@@ -110,29 +110,29 @@ impl<'a> Symptom<'a> {
             if has_succeeded && fails {
                 return Some(
                     if self.witness.is_some_and(|witness| witness.op == own.op) {
-                        Relief::WitnessFails
+                        RerunOutcome::WitnessFails
                     } else {
-                        Relief::WriteFails
+                        RerunOutcome::WriteFails
                     },
                 );
             }
         }
         Some(if self.is_left_behind_in(other) {
-            Relief::Partial
+            RerunOutcome::Partial
         } else {
-            Relief::Cured
+            RerunOutcome::Prevented
         })
     }
 
-    /// Returns the clause that says what a run with this `relief` shows.
-    pub(super) fn relief_text(&self, relief: Relief) -> String {
+    /// Returns the clause that says what a run with this `outcome` shows.
+    pub(super) fn outcome_text(&self, outcome: RerunOutcome) -> String {
         let own = self.name(self.witness);
-        match (relief, self.subject) {
-            (Relief::Partial, _) => {
+        match (outcome, self.subject) {
+            (RerunOutcome::Partial, _) => {
                 format!("{own} would have survived, though not at every replica")
             }
-            (Relief::WitnessFails, _) => format!("{own} would have failed"),
-            (Relief::WriteFails, _) => format!("{} would have failed", self.name(self.write)),
+            (RerunOutcome::WitnessFails, _) => format!("{own} would have failed"),
+            (RerunOutcome::WriteFails, _) => format!("{} would have failed", self.name(self.write)),
             (_, DiagnosisSubject::Replica(..)) => "the replica would not be behind".into(),
             (_, DiagnosisSubject::CacheEntry(_)) => "the cache would not be outdated".into(),
             (_, DiagnosisSubject::Violation(_)) => "the guarantee would have held".into(),

@@ -46,17 +46,21 @@ pub(super) enum Side {
 
 /// Two writes of one key, of which the conflict rule prefers `winner`.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Rivals<'a> {
-    pub(super) run: RunWords<'a>,
+pub(super) struct WritePair<'a> {
+    pub(super) words: RunWords<'a>,
     pub(super) winner: &'a Write<'a>,
     pub(super) loser: &'a Write<'a>,
 }
 
-impl<'a> Rivals<'a> {
+impl<'a> WritePair<'a> {
     pub(super) fn tiebreak(self) -> Tiebreak {
-        let Self { run, winner, loser } = self;
-        let settings = run.simulation().settings();
-        if run.conflict_rule(winner.version.key) == ConflictRule::Winner {
+        let Self {
+            words,
+            winner,
+            loser,
+        } = self;
+        let settings = words.simulation().settings();
+        if words.conflict_rule(winner.version.key) == ConflictRule::Winner {
             return Tiebreak::Revision(self.revision_rule());
         }
         if self.ledger_reason() == Some(LossReason::Rewritten) {
@@ -133,11 +137,11 @@ impl<'a> Rivals<'a> {
 
     /// Returns what decided, as a clause that begins with a small letter or the name of a client.
     pub(super) fn reason(self) -> String {
-        let Self { run, winner, .. } = self;
+        let Self { words, winner, .. } = self;
         match self.tiebreak() {
             Tiebreak::SameClient => "the same client wrote again".into(),
             Tiebreak::Retry(client) => {
-                let owner = possessive(&run.client(client));
+                let owner = possessive(&words.client(client));
                 format!("{} retry had the later timestamp", mid_sentence(&owner))
             }
             Tiebreak::EqualStamps if winner.words.kind == WriteKind::Deletion => {
@@ -151,16 +155,16 @@ impl<'a> Rivals<'a> {
             }
             Tiebreak::LaterStamp { .. } => "last-write-wins keeps the later timestamp".into(),
             Tiebreak::ClientStamp(side) => {
-                let words = &self.side(side).words;
-                let client = mid_sentence(&words.client);
-                format!("{client} chose the timestamp of {}", words.in_full())
+                let write = &self.side(side).words;
+                let client = mid_sentence(&write.client);
+                format!("{client} chose the timestamp of {}", write.in_full())
             }
             Tiebreak::WrongClock { node, skew } => {
                 let error = short_duration(SimDuration(skew.unsigned_abs()));
                 let direction = if skew > 0 { "ahead" } else { "behind" };
                 format!(
                     "the clock of {} was {error} {direction}",
-                    in_prose(&run.replica(node))
+                    in_prose(&words.replica(node))
                 )
             }
             Tiebreak::InheritedStamp(error) => {
@@ -176,7 +180,7 @@ impl<'a> Rivals<'a> {
 
     /// Says why the loser was dropped, as a clause that must fit one row of a caption.
     pub(super) fn summary(self) -> String {
-        if self.run.has_program() {
+        if self.words.has_program() {
             return "the program kept another write instead".into();
         }
         let rival = if self.are_concurrent() {
@@ -220,7 +224,7 @@ impl<'a> Rivals<'a> {
     }
 
     fn ledger_reason(self) -> Option<LossReason> {
-        let ledger = self.run.ledger();
+        let ledger = self.words.ledger();
         ledger.overwrite_reason(self.winner.version.id, self.loser.version.id)
     }
 

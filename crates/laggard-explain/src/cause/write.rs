@@ -8,17 +8,17 @@ use laggard_sim::{
 };
 
 use super::{
+    builder::CauseBuilder,
     kind::CauseKind,
     line::Role,
     observation::{Observation, has_write},
     promotion::{is_promotion, promotions},
     rule,
-    story::Story,
     words::Write,
 };
 use crate::narrate::{node_of, operation_of};
 
-impl Story<'_> {
+impl CauseBuilder<'_> {
     /// Shows where `write` was accepted, and the answer to its client.
     pub(super) fn show_origin(&mut self, write: &Write<'_>) {
         let leaders = if self.last_promoted() == write.coordinator {
@@ -62,7 +62,7 @@ impl Story<'_> {
             .answer
             .as_ref()
             .is_some_and(OperationOutcome::is_ok);
-        let has_cache = self.run.simulation().settings().cache.is_some();
+        let has_cache = self.words.simulation().settings().cache.is_some();
         if !is_acknowledged {
             self.show(Role::Detail, Some(answer));
         } else if !has_cache {
@@ -105,9 +105,9 @@ impl Story<'_> {
         write: &Write<'_>,
         until: RunPosition,
     ) -> Option<NodeId> {
-        let protocol = &self.run.simulation().settings().protocol;
+        let protocol = &self.words.simulation().settings().protocol;
         let group = write.coordinator.and_then(|node| protocol.group_of(node));
-        let (before, after): (Vec<_>, Vec<_>) = promotions(self.run.timeline)
+        let (before, after): (Vec<_>, Vec<_>) = promotions(self.words.timeline)
             .filter(|promotion| promotion.position <= until)
             .filter(|promotion| group.is_none_or(|group| group.members.contains(&promotion.node)))
             .partition(|promotion| promotion.position < write.accepted);
@@ -136,12 +136,12 @@ impl Story<'_> {
 
     /// Returns the replica that was promoted last, whether it still leads or not.
     pub(super) fn last_promoted(&self) -> Option<NodeId> {
-        Some(promotions(self.run.timeline).next_back()?.node)
+        Some(promotions(self.words.timeline).next_back()?.node)
     }
 
     /// Shows how the replica that accepted `write` had become the leader, if it was promoted.
     pub(super) fn show_own_promotion(&mut self, write: &Write<'_>) -> Option<RunPosition> {
-        let promotion = promotions(self.run.timeline).rfind(|promotion| {
+        let promotion = promotions(self.words.timeline).rfind(|promotion| {
             promotion.position < write.accepted && Some(promotion.node) == write.coordinator
         })?;
         self.show(
@@ -187,8 +187,8 @@ impl Story<'_> {
 
     /// Returns the leaders at the acceptance of `write`, unless its replica was the only one.
     pub(super) fn observe_rival_leaders(&self, write: &Write<'_>) -> Option<Observation> {
-        let protocol = &self.run.simulation().settings().protocol;
-        if protocol.has_no_leader() || self.run.has_several_regions() {
+        let protocol = &self.words.simulation().settings().protocol;
+        if protocol.has_no_leader() || self.words.has_several_regions() {
             return None;
         }
         let node = write.coordinator?;
@@ -201,7 +201,7 @@ impl Story<'_> {
     }
 
     fn observe_only_copy(&self, at: RunPosition, write: &Write<'_>) -> Option<Observation> {
-        let simulation = self.run.simulation();
+        let simulation = self.words.simulation();
         let node = write.coordinator?;
         // Without a leader, the acknowledgement itself names the replicas that have replied.
         if simulation.settings().protocol.has_no_leader()

@@ -38,14 +38,14 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     };
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
         let order = |node| admin_command(node, task, primary);
-        let is_astray = |other: &NodeId| {
+        let needs_order = |other: &NodeId| {
             let view = simulation.sql_view(*other);
             view.is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
         };
         let own: Vec<Command> = others().filter(|other| *other == node).map(order).collect();
         for orders in [
             own,
-            others().filter(is_astray).map(order).collect(),
+            others().filter(needs_order).map(order).collect(),
             others().map(order).collect(),
         ] {
             candidates.push([promote.as_slice(), &orders].concat());

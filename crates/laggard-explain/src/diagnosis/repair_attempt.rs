@@ -93,7 +93,7 @@ const MAX_STEPS: u64 = 40_000;
 const MAX_AFTERMATH_STEPS: u64 = 2_000;
 /// A longer wait is too slow to be the only advice. An attempt goes on beyond it only while data
 /// may still change.
-pub(super) const PATIENCE: SimDuration = SimDuration::secs(120);
+pub(super) const LONG_WAIT: SimDuration = SimDuration::secs(120);
 /// No attempt looks further ahead.
 pub(super) const LOOK_AHEAD: SimDuration = SimDuration::secs(30 * 86_400);
 /// After this many steps, the attempt checks whether anything can still change.
@@ -102,7 +102,7 @@ const REACHABILITY_INTERVAL: u64 = 64;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum RepairGoal {
     /// The replica has received these writes.
-    Caught(MissingWrites),
+    CaughtUp(MissingWrites),
     /// The replica holds the same state as `other`, and is not in conflict with any replica.
     ConflictEnded {
         node: NodeId,
@@ -157,7 +157,7 @@ impl RepairGoal {
     /// Returns the running replicas that have the write for which this goal waits.
     pub(super) fn holders(&self, simulation: &Simulation) -> Vec<NodeId> {
         match self {
-            Self::Caught(missing) | Self::FreshSource(missing) => missing.holders(simulation),
+            Self::CaughtUp(missing) | Self::FreshSource(missing) => missing.holders(simulation),
             _ => Vec::new(),
         }
     }
@@ -165,7 +165,7 @@ impl RepairGoal {
     /// The replica that needs repair most, or `None` if only the cache does.
     pub(super) fn node(&self) -> Option<NodeId> {
         match self {
-            Self::Caught(missing) | Self::FreshSource(missing) => Some(missing.node),
+            Self::CaughtUp(missing) | Self::FreshSource(missing) => Some(missing.node),
             Self::FreshCache(_) => None,
             Self::ConflictEnded { node, .. } | Self::Convergence { outlier: node } => Some(*node),
         }
@@ -192,7 +192,7 @@ impl RepairGoal {
 
     fn is_reached(&self, copy: &SimulationFork) -> bool {
         match self {
-            Self::Caught(missing) | Self::FreshSource(missing) => {
+            Self::CaughtUp(missing) | Self::FreshSource(missing) => {
                 missing.have_arrived(copy) && !is_starting(&copy.simulation, missing.node)
             }
             Self::ConflictEnded { node, other, key } => {
@@ -329,13 +329,17 @@ impl RepairAttempt {
             commands,
             began,
             until: began + limit,
-            next_check: PATIENCE,
+            next_check: LONG_WAIT,
             steps: 0,
         })
     }
 
-    /// Continues the attempt for at most `left` steps, and subtracts them.
-    pub(super) fn advance(&mut self, goal: &RepairGoal, left: &mut u64) -> Poll<AttemptOutcome> {
+    /// Continues the attempt for at most `steps_left` steps, and subtracts them.
+    pub(super) fn advance(
+        &mut self,
+        goal: &RepairGoal,
+        steps_left: &mut u64,
+    ) -> Poll<AttemptOutcome> {
         loop {
             let is_change = |fact: &Fact| match fact.kind {
                 EventKind::Purged { .. }
@@ -360,10 +364,10 @@ impl RepairAttempt {
                 return Poll::Ready(self.stop(self.until.since(self.began)));
             }
             self.steps += 1;
-            if *left == 0 {
+            if *steps_left == 0 {
                 return Poll::Pending;
             }
-            *left -= 1;
+            *steps_left -= 1;
         }
     }
 
@@ -375,7 +379,7 @@ impl RepairAttempt {
             copy.apply(&Command::Cache(CacheCommand::Evict(missing.key)));
         }
         if !self.commands.is_empty() {
-            let limit = copy.simulation.position().time + PATIENCE;
+            let limit = copy.simulation.position().time + LONG_WAIT;
             for step in 0..MAX_AFTERMATH_STEPS {
                 let is_at_rest =
                     step.is_multiple_of(REACHABILITY_INTERVAL) && copy.simulation.settled();
@@ -391,7 +395,7 @@ impl RepairAttempt {
     fn is_hopeless(&mut self, goal: &RepairGoal) -> bool {
         let simulation = &self.copy.simulation;
         let next = simulation.next_at().unwrap_or(self.until).since(self.began);
-        if next <= PATIENCE {
+        if next <= LONG_WAIT {
             return self.steps.is_multiple_of(REACHABILITY_INTERVAL)
                 && goal.is_unreachable(simulation);
         }

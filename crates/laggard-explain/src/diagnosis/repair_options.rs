@@ -183,7 +183,7 @@ impl ObservedState {
 
 /// Returns the effects that a message would have if it arrived now, or in its turn if its link
 /// preserves order. The list is empty if no effect would be visible.
-pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
+pub fn delivery_effects(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
     let mut copy = SimulationFork::of(timeline);
     let Some(message) = copy.simulation.messages().find(|message| message.id == id) else {
         return Vec::new();
@@ -313,11 +313,11 @@ script:
             .collect();
         messages
             .into_iter()
-            .map(|id| effect(&timeline, id))
+            .map(|id| delivery_effects(&timeline, id))
             .collect()
     }
 
-    fn brings_it() -> Vec<DeliveryEffect> {
+    fn effects_of_the_write() -> Vec<DeliveryEffect> {
         vec![
             DeliveryEffect::Changes {
                 key: KeyId(0),
@@ -332,7 +332,7 @@ script:
     fn the_message_with_the_write_changes_what_is_shown_also_where_it_keeps_its_turn() {
         assert_eq!(
             effects("leaderless: {write: one, read: one}", ""),
-            [brings_it()]
+            [effects_of_the_write()]
         );
         let streamed = effects("primary: {acks: 0}", "");
         assert_eq!(
@@ -340,7 +340,7 @@ script:
                 .iter()
                 .filter(|effect| !effect.is_empty())
                 .collect::<Vec<_>>(),
-            [&brings_it()]
+            [&effects_of_the_write()]
         );
     }
 

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use laggard_run::Timeline;
 
 use super::{
-    circumstances::Circumstances,
-    judge::{Allowances, Judge},
-    last_look::Damage,
+    context::FixContext,
+    judge::{FixBehaviour, Judge},
     playback::{Playback, PlaybackState, PlayedRun},
+    probe::Damage,
     problem::Problem,
     schedule::{Schedule, ScheduleSource, has_only_scripted_commands, is_part_of},
     stretch::Stretch,
 };
-use crate::cause::{Cause, CauseKind, Effort};
+use crate::cause::{Cause, CauseDepth, CauseKind};
 
 /// The unchanged run, which has the problem.
 #[derive(Debug)]
@@ -24,7 +24,7 @@ pub(super) struct Baseline {
     pub(super) schedule: Schedule,
     pub(super) played: PlayedRun,
     pub(super) damage: Damage,
-    pub(super) circumstances: Circumstances,
+    pub(super) context: FixContext,
 }
 
 /// A [`Baseline`] that is still being played.
@@ -32,13 +32,13 @@ pub(super) struct Baseline {
 pub(super) struct BaselineRun {
     pub(super) problem: Problem,
     /// The run at the moment of the question.
-    asked: Timeline,
+    at_problem: Timeline,
     playback: Playback,
-    stage: Stage,
+    phase: BaselinePhase,
 }
 
 #[derive(Debug)]
-enum Stage {
+enum BaselinePhase {
     /// The script is played, to see whether it alone gives the run.
     Script,
     /// The run is played on, to get all its commands.
@@ -50,7 +50,7 @@ enum Stage {
 }
 
 /// What is left of a [`BaselineRun`] after a slice of work.
-pub(super) enum Progress {
+pub(super) enum BaselineProgress {
     Unfinished(Box<BaselineRun>),
     Played(Box<Baseline>),
     /// No client would notice the problem.
@@ -63,69 +63,72 @@ impl From<Stretch> for BaselineRun {
         Self {
             problem,
             playback: Playback::continuing(&run),
-            asked: run,
-            stage: Stage::StretchCompletion,
+            at_problem: run,
+            phase: BaselinePhase::StretchCompletion,
         }
     }
 }
 
 impl BaselineRun {
-    pub(super) fn new(problem: Problem, asked: &Timeline) -> Self {
-        let (playback, stage) = if has_only_scripted_commands(asked) {
-            let scenario = Arc::clone(asked.simulation().scenario());
-            (Playback::of_script(scenario, asked.seed()), Stage::Script)
+    pub(super) fn new(problem: Problem, at_problem: &Timeline) -> Self {
+        let (playback, phase) = if has_only_scripted_commands(at_problem) {
+            let scenario = Arc::clone(at_problem.simulation().scenario());
+            (
+                Playback::of_script(scenario, at_problem.seed()),
+                BaselinePhase::Script,
+            )
         } else {
-            (Playback::continuing(asked), Stage::Completion)
+            (Playback::continuing(at_problem), BaselinePhase::Completion)
         };
         Self {
             problem,
-            asked: asked.copy(None),
+            at_problem: at_problem.copy(None),
             playback,
-            stage,
+            phase,
         }
     }
 
-    /// Works for about `left` steps, and subtracts them.
-    pub(super) fn advance(mut self: Box<Self>, left: &mut u64) -> Progress {
-        match self.playback.advance(left) {
-            PlaybackState::Unfinished => return Progress::Unfinished(self),
-            PlaybackState::TooLong => return Progress::TooLong,
+    /// Works for about `steps_left` steps, and subtracts them.
+    pub(super) fn advance(mut self: Box<Self>, steps_left: &mut u64) -> BaselineProgress {
+        match self.playback.advance(steps_left) {
+            PlaybackState::Unfinished => return BaselineProgress::Unfinished(self),
+            PlaybackState::TooLong => return BaselineProgress::TooLong,
             PlaybackState::Ended => {}
         }
         let Self {
             problem,
-            asked,
+            at_problem,
             playback,
-            stage,
+            phase,
         } = *self;
         let played = playback.finish();
-        let (playback, stage) = match stage {
-            Stage::Script if is_part_of(&asked, &played.run) => {
+        let (playback, phase) = match phase {
+            BaselinePhase::Script if is_part_of(&at_problem, &played.run) => {
                 return judge_baseline(
                     problem,
                     Schedule::of(&played.run, ScheduleSource::Script),
                     played,
-                    &asked,
+                    &at_problem,
                 );
             }
-            Stage::Script => (Playback::continuing(&asked), Stage::Completion),
-            Stage::Completion | Stage::StretchCompletion => {
+            BaselinePhase::Script => (Playback::continuing(&at_problem), BaselinePhase::Completion),
+            BaselinePhase::Completion | BaselinePhase::StretchCompletion => {
                 let mut schedule = Schedule::of(&played.run, ScheduleSource::Commands);
-                if matches!(stage, Stage::StretchCompletion) {
+                if matches!(phase, BaselinePhase::StretchCompletion) {
                     schedule.keep_times_of_workload();
                 }
                 let playback = schedule.play(&schedule.unchanged(), schedule.seed);
-                (playback, Stage::Repetition(schedule))
+                (playback, BaselinePhase::Repetition(schedule))
             }
-            Stage::Repetition(schedule) => {
-                return judge_baseline(problem, schedule, played, &asked);
+            BaselinePhase::Repetition(schedule) => {
+                return judge_baseline(problem, schedule, played, &at_problem);
             }
         };
-        Progress::Unfinished(Box::new(Self {
+        BaselineProgress::Unfinished(Box::new(Self {
             problem,
-            asked,
+            at_problem,
             playback,
-            stage,
+            phase,
         }))
     }
 }
@@ -135,21 +138,21 @@ fn judge_baseline(
     problem: Problem,
     schedule: Schedule,
     played: PlayedRun,
-    asked: &Timeline,
-) -> Progress {
+    at_problem: &Timeline,
+) -> BaselineProgress {
     let judge = Judge {
         problem: &problem,
         played: &played,
-        allowances: Allowances::default(),
+        behaviour: FixBehaviour::default(),
     };
     let (outcome, damage) = judge.verdict();
     if outcome.removes_the_problem() {
-        return Progress::Harmless;
+        return BaselineProgress::Harmless;
     }
-    let cause = Cause::find(asked, &problem.subject, Effort::Events);
-    Progress::Played(Box::new(Baseline {
+    let cause = Cause::find(at_problem, &problem.subject, CauseDepth::Events);
+    BaselineProgress::Played(Box::new(Baseline {
         causes: cause.map(|cause| cause.kinds).unwrap_or_default(),
-        circumstances: Circumstances::of(&problem, asked, &played.run),
+        context: FixContext::of(&problem, at_problem, &played.run),
         problem,
         schedule,
         played,

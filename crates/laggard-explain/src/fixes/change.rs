@@ -12,7 +12,7 @@ use laggard_preset::file::to_inline_yaml;
 use laggard_sim::{SimDuration, action::Command, units::write_duration};
 use serde::Deserialize;
 
-use super::{circumstances::Circumstances, timers::outlasting};
+use super::{context::FixContext, timers::outlasting};
 
 /// A change of a preset. The table of fixes describes each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -46,15 +46,15 @@ pub(super) struct WrittenChange {
 impl Change {
     /// Returns the change for a run, or `None` if it makes no sense there. A change that
     /// sends operations to a replica has several forms, which `choice` counts from 0.
-    pub(super) fn written_for(self, run: &Circumstances, choice: usize) -> Option<WrittenChange> {
+    pub(super) fn written_for(self, context: &FixContext, choice: usize) -> Option<WrittenChange> {
         match self {
-            Self::Availability(change) => change.written_for(run, choice),
-            Self::Client(change) => change.written_for(run, choice),
+            Self::Availability(change) => change.written_for(context, choice),
+            Self::Client(change) => change.written_for(context, choice),
             _ if choice > 0 => None,
-            Self::Cache(change) => change.written_for(run),
-            Self::Leaderless(change) => change.written_for(run),
-            Self::Primary(change) => change.written_for(run),
-            Self::Sql(change) => change.written_for(run),
+            Self::Cache(change) => change.written_for(context),
+            Self::Leaderless(change) => change.written_for(context),
+            Self::Primary(change) => change.written_for(context),
+            Self::Sql(change) => change.written_for(context),
         }
     }
 
@@ -116,19 +116,19 @@ impl WrittenChange {
     }
 
     /// Adds a timeout that outlasts the lag, for a change under which operations wait for it.
-    fn waiting_for_lag(self, run: &Circumstances) -> Self {
+    fn waiting_for_lag(self, context: &FixContext) -> Self {
         /// No client would wait for longer.
         const MAX_TIMEOUT: SimDuration = SimDuration::secs(60);
-        let timeout = outlasting(run.lag);
-        let is_needed = run.longest_outage == SimDuration::ZERO
-            && timeout > run.settings.timeout
+        let timeout = outlasting(context.lag);
+        let is_needed = context.longest_outage == SimDuration::ZERO
+            && timeout > context.settings.timeout
             && timeout <= MAX_TIMEOUT;
         let setting = format!("timeout={}", write_duration(timeout.as_nanos()));
-        self.and_if(is_needed, run.in_section(&setting))
+        self.and_if(is_needed, context.in_section(&setting))
     }
 }
 
-impl Circumstances {
+impl FixContext {
     /// Returns the assignment for a `KEY=VALUE` of the protocol's own section.
     fn in_section(&self, setting: &str) -> String {
         format!("cluster.replication.{}.{setting}", self.section())

@@ -59,7 +59,7 @@ impl Crossing {
         let step_replica = run
             .logged_op(operation.op)
             .and_then(|logged| match &logged.command {
-                Command::Submit(asked) => asked.node,
+                Command::Submit(request) => request.node,
                 _ => None,
             });
         let is_moved = step_replica.is_some_and(|node| !usual.contains(&node));

@@ -57,7 +57,7 @@ impl Failure {
     }
 
     /// Returns `None` if the problem is no failed operation.
-    pub(super) fn of(problem: &Problem, asked: &Timeline, ended: &Timeline) -> Option<Self> {
+    pub(super) fn of(problem: &Problem, at_problem: &Timeline, ended: &Timeline) -> Option<Self> {
         let DiagnosisSubject::Anomaly(anomaly) = &problem.subject else {
             return None;
         };
@@ -65,18 +65,18 @@ impl Failure {
             return None;
         }
         let op = anomaly.op?;
-        let operation = asked.history().operation(op)?;
+        let operation = at_problem.history().operation(op)?;
         let outcome = operation.answer.as_ref()?;
         if outcome.has_met_itself() {
             return None;
         }
-        let mut then = asked.copy(None);
+        let mut then = at_problem.copy(None);
         then.seek(problem.position);
         let simulation = then.simulation();
 
         let scenario = simulation.scenario();
         let entries = written_entries(scenario);
-        let logged = asked.logged_op(op);
+        let logged = at_problem.logged_op(op);
         let mut steps = scenario.script.iter();
         let own = match logged {
             Some(logged) if has_only_scripted_commands(ended) => {
@@ -107,7 +107,7 @@ impl Failure {
         if route == RoutingPolicy::Fixed && !has_searched {
             routing.insert(0, "every_client.route=sticky".to_owned());
         }
-        let last_fault = asked.log().iter().rfind(|logged| {
+        let last_fault = at_problem.log().iter().rfind(|logged| {
             logged.position < problem.position && matches!(logged.command, Command::Fault(..))
         });
         let mut commands = ended.log().iter();

@@ -59,17 +59,21 @@ impl FigureRuns {
     }
 
     /// Works on one run. Returns new figures when the number of seeds has doubled, and at the end.
-    pub(super) fn advance(&mut self, schedule: &Schedule, left: &mut u64) -> Option<FixFigures> {
+    pub(super) fn advance(
+        &mut self,
+        schedule: &Schedule,
+        steps_left: &mut u64,
+    ) -> Option<FixFigures> {
         let seed = Seed(self.seeds + 1);
         let (preset, _) = &self.rows[self.round.len()];
         let playback = self
             .playback
             .get_or_insert_with(|| schedule.play(preset, seed));
-        if playback.advance(left) == PlaybackState::Unfinished {
+        if playback.advance(steps_left) == PlaybackState::Unfinished {
             return None;
         }
         let played = self.playback.take()?.finish();
-        *left = left.saturating_sub(SETUP_STEPS);
+        *steps_left = steps_left.saturating_sub(SETUP_STEPS);
         self.steps += played.run.simulation().performed_steps() + SETUP_STEPS;
         self.round.push(played.figures);
         if self.round.len() < self.rows.len() {

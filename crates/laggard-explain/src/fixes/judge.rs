@@ -13,9 +13,9 @@ use laggard_sim::{
 use super::{
     FixOutcome,
     crossing::Crossing,
-    last_look::{Damage, LastLook},
     playback::PlayedRun,
-    problem::{Problem, Symptom, has_written},
+    probe::{Damage, Probe},
+    problem::{FixTarget, Problem, has_written},
 };
 use crate::{
     answers::{gave_up_at_once, has_succeeded},
@@ -29,7 +29,7 @@ pub(super) const FAILOVER_TIME: SimDuration = SimDuration::secs(120);
 
 /// What the judge must know about the change.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Allowances {
+pub(super) struct FixBehaviour {
     /// The change chooses the replica of each read, so the last reads must not choose another.
     pub(super) routes_reads: bool,
     /// The change ends old values after this time, so the last reads come that much later.
@@ -41,18 +41,18 @@ pub(super) struct Allowances {
 pub(super) struct Judge<'a> {
     pub(super) problem: &'a Problem,
     pub(super) played: &'a PlayedRun,
-    pub(super) allowances: Allowances,
+    pub(super) behaviour: FixBehaviour,
 }
 
 impl Judge<'_> {
     /// Returns the outcome, without regard to the damage that the run has besides, and that damage.
     pub(super) fn verdict(&self) -> (FixOutcome, Damage) {
         let kept: Vec<&Version> = self.acknowledged().filter_map(last_version).collect();
-        let mut look = LastLook::after_recovery(&self.played.run, &kept, self.allowances.timer);
-        let damage = look.damage();
-        let outcome = match self.at_its_moment() {
+        let mut probe = Probe::after_recovery(&self.played.run, &kept, self.behaviour.timer);
+        let damage = probe.damage();
+        let outcome = match self.judge_as_played() {
             FixOutcome::NoEffect => FixOutcome::NoEffect,
-            _ if self.remains_in_the_end(&mut look, &damage) => FixOutcome::WrongInTheEnd,
+            _ if self.remains_in_the_end(&mut probe, &damage) => FixOutcome::WrongInTheEnd,
             _ if self.remains_without_restart(&damage) => FixOutcome::WrongInTheEnd,
             outcome => outcome,
         };
@@ -62,12 +62,12 @@ impl Judge<'_> {
     /// Returns how this run, whose verdict is `outcome`, differs from the `original`.
     pub(super) fn rerun(&self, original: &PlayedRun, outcome: FixOutcome) -> Rerun {
         let run = &self.played.run;
-        let symptom = self.problem.symptom;
-        let own = match symptom {
-            Symptom::Read(_, origin)
-            | Symptom::Write(_, origin)
-            | Symptom::Failure(origin)
-            | Symptom::Verdict(Some(origin)) => self.operation(origin),
+        let target = self.problem.target;
+        let own = match target {
+            FixTarget::Read(_, origin)
+            | FixTarget::Write(_, origin)
+            | FixTarget::Failure(origin)
+            | FixTarget::Verdict(Some(origin)) => self.operation(origin),
             _ => None,
         };
         let mut end = self.played.end();
@@ -76,17 +76,17 @@ impl Judge<'_> {
         {
             let took = returned.time().since(own.invoked.time());
             end.slowest
-                .add(own.act.kind(), took + self.allowances.backoff);
+                .add(own.act.kind(), took + self.behaviour.backoff);
         }
 
         let mut rerun = Rerun::between(original.end(), end);
-        match (symptom, own) {
-            (Symptom::Write(kind, _), Some(write)) if has_succeeded(write) => {
+        match (target, own) {
+            (FixTarget::Write(kind, _), Some(write)) if has_succeeded(write) => {
                 if is_loss(kind) && outcome.removes_the_problem() {
                     rerun.add_kept_write(run, write);
                 }
             }
-            (Symptom::Read(kind, _), Some(read))
+            (FixTarget::Read(kind, _), Some(read))
                 if outcome.removes_the_problem() && returns_the_same(read, original) =>
             {
                 let missed = self
@@ -97,9 +97,9 @@ impl Judge<'_> {
                 rerun.add_unchanged_answer(run, read, kind, missed);
             }
             (_, Some(own)) => rerun.add_answer(run, own),
-            (Symptom::StaleReplica(after, wait), None) => {
-                if let Some((read, look)) = self.read_at_replica(after, wait) {
-                    rerun.add_probe(run, &look.run, self.problem.node, &read);
+            (FixTarget::StaleReplica(after, wait), None) => {
+                if let Some((read, probe)) = self.read_at_replica(after, wait) {
+                    rerun.add_probe(run, &probe.run, self.problem.node, &read);
                 }
             }
             (_, None) => {}
@@ -128,12 +128,12 @@ impl Judge<'_> {
         let has_crash = simulation
             .member_ids()
             .any(|node| simulation.status(node) == NodeStatus::Crashed);
-        if !has_crash || !matches!(self.problem.symptom, Symptom::Read(..)) {
+        if !has_crash || !matches!(self.problem.target, FixTarget::Read(..)) {
             return false;
         }
-        let wait = self.allowances.timer.max(FAILOVER_TIME);
+        let wait = self.behaviour.timer.max(FAILOVER_TIME);
         self.remains_in_the_end(
-            &mut LastLook::after_recovery(&self.played.run, &[], wait),
+            &mut Probe::after_recovery(&self.played.run, &[], wait),
             damage,
         )
     }
@@ -152,7 +152,7 @@ impl Judge<'_> {
     }
 
     /// Judges the run as it was played.
-    fn at_its_moment(&self) -> FixOutcome {
+    fn judge_as_played(&self) -> FixOutcome {
         let gone_unless = |remains: bool| {
             if remains {
                 FixOutcome::NoEffect
@@ -160,25 +160,25 @@ impl Judge<'_> {
                 FixOutcome::Prevents
             }
         };
-        match self.problem.symptom {
-            Symptom::Read(kind, origin) => match self.operation(origin) {
+        match self.problem.target {
+            FixTarget::Read(kind, origin) => match self.operation(origin) {
                 Some(read) if !self.has_anomaly(kind, |anomaly| anomaly.op == Some(read.op)) => {
                     self.judge_read(kind, read)
                 }
                 _ => FixOutcome::NoEffect,
             },
-            Symptom::Write(kind, origin) => gone_unless(
+            FixTarget::Write(kind, origin) => gone_unless(
                 self.operation(origin)
                     .is_none_or(|write| self.write_has_anomaly(kind, write)),
             ),
-            Symptom::Failure(origin) => match self.operation(origin) {
+            FixTarget::Failure(origin) => match self.operation(origin) {
                 // "Unknown" is still an error, but unlike the refusal it is true.
                 Some(write) if self.problem.has_met_itself && gave_up_at_once(write) => {
                     FixOutcome::ErrorInstead
                 }
                 operation => gone_unless(!operation.is_some_and(has_succeeded)),
             },
-            Symptom::Anywhere(kind) => {
+            FixTarget::Anywhere(kind) => {
                 let figures = &self.played.figures;
                 let failures = figures[RunCount::Refused] + figures[RunCount::TimedOut];
                 match gone_unless(self.has_anomaly(kind, |_| true)) {
@@ -190,13 +190,13 @@ impl Judge<'_> {
                     outcome => outcome,
                 }
             }
-            Symptom::StaleReplica(after, wait) => match self.read_at_replica(after, wait) {
+            FixTarget::StaleReplica(after, wait) => match self.read_at_replica(after, wait) {
                 Some((read, _)) => self.judge_read(AnomalyKind::StaleRead, &read),
                 None => FixOutcome::NoEffect,
             },
-            Symptom::Conflict(origins) => self.judge_conflict(origins),
-            Symptom::OutdatedEntry => FixOutcome::Prevents,
-            Symptom::Verdict(read) => {
+            FixTarget::Conflict(origins) => self.judge_conflict(origins),
+            FixTarget::OutdatedEntry => FixOutcome::Prevents,
+            FixTarget::Verdict(read) => {
                 let holds = matches!(&self.problem.subject, DiagnosisSubject::Violation(violation)
                     if violation.is_ruled_out_in(&self.played.run));
                 match read.and_then(|origin| self.operation(origin)) {
@@ -262,7 +262,7 @@ impl Judge<'_> {
         &self,
         after: Option<OperationOrigin>,
         wait: SimDuration,
-    ) -> Option<(RunOperation, LastLook)> {
+    ) -> Option<(RunOperation, Probe)> {
         let since = match after {
             Some(origin) => self.operation(origin)?.invoked.time(),
             None => SimTime::ZERO,
@@ -273,27 +273,27 @@ impl Judge<'_> {
         earlier.seek_time(time);
 
         let Problem { node, key, .. } = *self.problem;
-        let mut look = LastLook::now(&earlier);
-        let read = look.plain_read(None, node, key)?;
-        let client = look.client_beside(read.client, node);
-        let read = look.read(&ClientOperation {
+        let mut probe = Probe::now(&earlier);
+        let read = probe.plain_read(None, node, key)?;
+        let client = probe.client_beside(read.client, node);
+        let read = probe.read(&ClientOperation {
             client,
             node: Some(node),
             ..read
         })?;
-        Some((read, look))
+        Some((read, probe))
     }
 
     /// Returns the crossing of the read by which a stale replica is judged, if it has one.
     pub(super) fn probe_crossing(&self) -> Option<Crossing> {
-        let Symptom::StaleReplica(after, wait) = self.problem.symptom else {
+        let FixTarget::StaleReplica(after, wait) = self.problem.target else {
             return None;
         };
         if !self.played.has_had_partition() {
             return None;
         }
-        let (read, look) = self.read_at_replica(after, wait)?;
-        Crossing::of(&look.run, &read, &[self.problem.node])
+        let (read, probe) = self.read_at_replica(after, wait)?;
+        Crossing::of(&probe.run, &read, &[self.problem.node])
     }
 
     /// Returns true if `read` lacks a wanted write that was acknowledged before it began.
@@ -335,39 +335,39 @@ impl Judge<'_> {
     }
 
     /// Returns true if the problem shows once the run has recovered and settled.
-    fn remains_in_the_end(&self, look: &mut LastLook, damage: &Damage) -> bool {
-        match self.problem.symptom {
-            Symptom::OutdatedEntry => damage.outdated.contains(&self.problem.key),
-            Symptom::Read(AnomalyKind::StaleRead, _) | Symptom::StaleReplica(..) => {
-                let reads = self.last_reads(look);
+    fn remains_in_the_end(&self, probe: &mut Probe, damage: &Damage) -> bool {
+        match self.problem.target {
+            FixTarget::OutdatedEntry => damage.outdated.contains(&self.problem.key),
+            FixTarget::Read(AnomalyKind::StaleRead, _) | FixTarget::StaleReplica(..) => {
+                let reads = self.last_reads(probe);
                 reads.iter().any(|read| self.misses_a_write(read))
             }
-            Symptom::Write(kind, _) if is_loss(kind) => self.is_lost(look),
-            Symptom::Anywhere(AnomalyKind::LostWrite) => {
-                let simulation = look.run.simulation();
-                let ledger = look.run.ledger();
+            FixTarget::Write(kind, _) if is_loss(kind) => self.is_lost(probe),
+            FixTarget::Anywhere(AnomalyKind::LostWrite) => {
+                let simulation = probe.run.simulation();
+                let ledger = probe.run.ledger();
                 ledger.lost_writes(simulation) > 0 || !ledger.stranded_writes(simulation).is_empty()
             }
-            Symptom::Read(kind, _) | Symptom::Anywhere(kind) if is_about_reads(kind) => {
-                let before = anomaly_count(&look.run, kind);
-                self.last_reads(look);
-                anomaly_count(&look.run, kind) > before
+            FixTarget::Read(kind, _) | FixTarget::Anywhere(kind) if is_about_reads(kind) => {
+                let before = anomaly_count(&probe.run, kind);
+                self.last_reads(probe);
+                anomaly_count(&probe.run, kind) > before
             }
             _ => false,
         }
     }
 
     /// Returns true if a wanted write is lost or stranded, or if the cache or all replicas hide it.
-    fn is_lost(&self, look: &mut LastLook) -> bool {
-        let simulation = look.run.simulation();
-        let losses = look.run.ledger().losses(simulation);
-        let stranded = look.run.ledger().stranded_writes(simulation);
+    fn is_lost(&self, probe: &mut Probe) -> bool {
+        let simulation = probe.run.simulation();
+        let losses = probe.run.ledger().losses(simulation);
+        let stranded = probe.run.ledger().stranded_writes(simulation);
         let lost = losses.iter().map(|loss| loss.write);
         let mut gone = lost.chain(stranded.iter().map(|write| write.id));
         if gone.any(|id| self.acknowledged().any(|write| has_written(write, id))) {
             return true;
         }
-        let mut reads = self.last_reads(look);
+        let mut reads = self.last_reads(probe);
         reads.retain(has_succeeded);
         let misses = |read: &RunOperation| self.misses_a_write(read);
         let cache_misses = reads
@@ -379,14 +379,14 @@ impl Judge<'_> {
 
     /// Reads the key as the problem's client does, which goes through the cache, and then at each
     /// replica.
-    fn last_reads(&self, look: &mut LastLook) -> Vec<RunOperation> {
+    fn last_reads(&self, probe: &mut Probe) -> Vec<RunOperation> {
         let Problem {
             client, node, key, ..
         } = *self.problem;
-        let Some(mut read) = look.plain_read(client, node, key) else {
+        let Some(mut read) = probe.plain_read(client, node, key) else {
             return Vec::new();
         };
-        if let Symptom::Read(_, origin) = self.problem.symptom
+        if let FixTarget::Read(_, origin) = self.problem.target
             && let Some(own) = self.operation(origin)
             && let Some(logged) = self.played.run.logged_op(own.op)
             && let Command::Submit(own) = &logged.command
@@ -394,9 +394,9 @@ impl Judge<'_> {
             read.node = own.node;
             read.level = own.level;
         }
-        let mut reads = Vec::from_iter(look.read(&read));
-        if !self.allowances.routes_reads {
-            reads.extend(look.read_everywhere(&read, node, &self.played.run));
+        let mut reads = Vec::from_iter(probe.read(&read));
+        if !self.behaviour.routes_reads {
+            reads.extend(probe.read_everywhere(&read, node, &self.played.run));
         }
         reads
     }

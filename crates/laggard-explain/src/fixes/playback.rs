@@ -31,7 +31,7 @@ const OBSERVATION_INTERVAL: u64 = 200;
 #[derive(Debug)]
 pub(super) struct Playback {
     replay: CommandReplay,
-    stage: Stage,
+    phase: PlaybackPhase,
     /// The last step whose facts have been read.
     observed: u64,
     latencies: LatencyRecorder,
@@ -41,7 +41,7 @@ pub(super) struct Playback {
 }
 
 #[derive(Debug)]
-enum Stage {
+enum PlaybackPhase {
     /// The playhead moves to the furthest position that the run has reached.
     Recorded(RunPosition),
     /// The script and the end of the run are played.
@@ -108,8 +108,8 @@ impl Playback {
     /// Plays the script of `scenario`.
     pub(super) fn of_script(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let run = Timeline::new(scenario, seed);
-        let stage = Stage::Playing(Player::of_script(&run));
-        Self::new(CommandReplay::unwatched(run), stage)
+        let phase = PlaybackPhase::Playing(Player::of_script(&run));
+        Self::new(CommandReplay::unwatched(run), phase)
     }
 
     /// Repeats the `commands` of a run of `original` in `run`, whose scenario has `change`.
@@ -137,7 +137,7 @@ impl Playback {
         let replay = CommandReplay::with_change(run, change, original);
         Self {
             latencies,
-            ..Self::new(replay, Stage::Commands { commands, end })
+            ..Self::new(replay, PlaybackPhase::Commands { commands, end })
         }
     }
 
@@ -145,33 +145,36 @@ impl Playback {
     pub(super) fn continuing(timeline: &Timeline) -> Self {
         let mut run = timeline.copy(None);
         run.set_quiet_time(QuietTime::PassAll);
-        Self::new(CommandReplay::new(run), Stage::Recorded(timeline.end()))
+        Self::new(
+            CommandReplay::new(run),
+            PlaybackPhase::Recorded(timeline.end()),
+        )
     }
 
-    fn new(replay: CommandReplay, stage: Stage) -> Self {
+    fn new(replay: CommandReplay, phase: PlaybackPhase) -> Self {
         Self {
             observed: replay.run.position().step,
             latencies: LatencyRecorder::new(steps_before_read(replay.run.simulation().scenario())),
             replay,
-            stage,
+            phase,
             answered: BTreeMap::new(),
             refused_steps: 0,
         }
     }
 
-    /// Works for about `left` steps, and subtracts them.
-    pub(super) fn advance(&mut self, left: &mut u64) -> PlaybackState {
-        while !matches!(self.stage, Stage::Ended) {
+    /// Works for about `steps_left` steps, and subtracts them.
+    pub(super) fn advance(&mut self, steps_left: &mut u64) -> PlaybackState {
+        while !matches!(self.phase, PlaybackPhase::Ended) {
             if is_cut_off(&self.replay.run) {
                 return PlaybackState::TooLong;
             }
-            if *left == 0 {
+            if *steps_left == 0 {
                 return PlaybackState::Unfinished;
             }
             let before = self.replay.run.simulation().performed_steps();
             self.step();
             let after = self.replay.run.simulation().performed_steps();
-            *left = left.saturating_sub(after.saturating_sub(before).max(1));
+            *steps_left = steps_left.saturating_sub(after.saturating_sub(before).max(1));
             if self.replay.run.position().step >= self.observed + OBSERVATION_INTERVAL {
                 self.observe();
             }
@@ -225,20 +228,21 @@ impl Playback {
     fn step(&mut self) {
         let run = &mut self.replay.run;
         let mut steps = usize::try_from(OBSERVATION_INTERVAL).unwrap_or(usize::MAX);
-        match &mut self.stage {
-            Stage::Recorded(end) => {
+        match &mut self.phase {
+            PlaybackPhase::Recorded(end) => {
                 if run.seek_within(*end, &mut steps) {
-                    self.stage = Stage::Playing(rest_of_script(run).unwrap_or_else(Player::ending));
+                    self.phase =
+                        PlaybackPhase::Playing(rest_of_script(run).unwrap_or_else(Player::ending));
                 }
             }
-            Stage::Playing(player) => match player.make_move(run) {
+            PlaybackPhase::Playing(player) => match player.make_move(run) {
                 Progress::StepDone(step) => {
                     self.refused_steps += u64::from(is_refused(&step, run.simulation().scenario()));
                 }
-                Progress::Ended => self.stage = Stage::Ended,
+                Progress::Ended => self.phase = PlaybackPhase::Ended,
                 Progress::Moved | Progress::ScriptEnded | Progress::OutOfSteps => {}
             },
-            Stage::Commands { commands, end } => {
+            PlaybackPhase::Commands { commands, end } => {
                 if let Some(timed) = commands.get(self.replay.repeated.len()) {
                     // Without a time limit, this fails only if the steps run out. The next call
                     // resumes.
@@ -249,12 +253,12 @@ impl Playback {
                         last.done.time + end.since(last.timed.original.position.time)
                     });
                     let player = Player::ending().after(RunTarget::Time(end), &self.replay.run);
-                    self.stage = Stage::Playing(player);
+                    self.phase = PlaybackPhase::Playing(player);
                 } else {
-                    self.stage = Stage::Ended;
+                    self.phase = PlaybackPhase::Ended;
                 }
             }
-            Stage::Ended => {}
+            PlaybackPhase::Ended => {}
         }
     }
 }

@@ -23,7 +23,7 @@ use crate::{
 #[derive(Debug, Clone)]
 pub(super) struct Problem {
     pub(super) subject: DiagnosisSubject,
-    pub(super) symptom: Symptom,
+    pub(super) target: FixTarget,
     pub(super) key: KeyId,
     /// The replica that was behind, or at which the problem appeared.
     pub(super) node: NodeId,
@@ -41,9 +41,9 @@ pub(super) struct Problem {
     pub(super) has_met_itself: bool,
 }
 
-/// What shows the problem in a run.
+/// What must be gone from a run with a fix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Symptom {
+pub(super) enum FixTarget {
     /// This read has an anomaly of this kind.
     Read(AnomalyKind, OperationOrigin),
     /// This write has an anomaly of this kind.
@@ -78,7 +78,7 @@ impl Problem {
                 let node = simulation
                     .newest_primary()
                     .or_else(|| simulation.owners(*key).next())?;
-                let problem = Self::new(timeline, Symptom::OutdatedEntry, node, *key);
+                let problem = Self::new(timeline, FixTarget::OutdatedEntry, node, *key);
                 problem.missing(timeline, entry.missed.as_slice())
             }
         };
@@ -92,7 +92,7 @@ impl Problem {
     pub(super) fn any(timeline: &Timeline, key: KeyId) -> Self {
         Self::new(
             timeline,
-            Symptom::Anywhere(AnomalyKind::StaleRead),
+            FixTarget::Anywhere(AnomalyKind::StaleRead),
             NodeId(0),
             key,
         )
@@ -100,13 +100,13 @@ impl Problem {
 
     /// Returns true if the problem belongs to no single operation.
     pub(super) fn is_everywhere(&self) -> bool {
-        matches!(self.symptom, Symptom::Anywhere(_))
+        matches!(self.target, FixTarget::Anywhere(_))
     }
 
-    fn new(timeline: &Timeline, symptom: Symptom, node: NodeId, key: KeyId) -> Self {
+    fn new(timeline: &Timeline, target: FixTarget, node: NodeId, key: KeyId) -> Self {
         Self {
             subject: DiagnosisSubject::Replica(node, key),
-            symptom,
+            target,
             key,
             node,
             client: None,
@@ -137,18 +137,18 @@ impl Problem {
         let written = anomaly
             .write
             .and_then(|write| origin_of_write(timeline, write));
-        let symptom = match kind {
+        let target = match kind {
             AnomalyKind::SplitBrain => None,
-            AnomalyKind::Unavailable => own.map(Symptom::Failure),
-            AnomalyKind::CountedTwice => own.map(|origin| Symptom::Write(kind, origin)),
+            AnomalyKind::Unavailable => own.map(FixTarget::Failure),
+            AnomalyKind::CountedTwice => own.map(|origin| FixTarget::Write(kind, origin)),
             AnomalyKind::LostWrite | AnomalyKind::LostUpdate => {
-                written.map(|origin| Symptom::Write(kind, origin))
+                written.map(|origin| FixTarget::Write(kind, origin))
             }
             AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
-                written.map(|origin| Symptom::Write(kind, origin))
+                written.map(|origin| FixTarget::Write(kind, origin))
             }
             AnomalyKind::StaleRead | AnomalyKind::Broken(_) => {
-                own.map(|origin| Symptom::Read(kind, origin))
+                own.map(|origin| FixTarget::Read(kind, origin))
             }
         };
         let node = if cached_read(timeline, anomaly).is_some()
@@ -158,7 +158,7 @@ impl Problem {
         } else {
             lagging_replica(timeline, anomaly)
         };
-        let symptom = symptom.unwrap_or(Symptom::Anywhere(kind));
+        let target = target.unwrap_or(FixTarget::Anywhere(kind));
         let operation = anomaly.op.and_then(|op| timeline.history().operation(op));
         let answer = operation.and_then(|operation| operation.answer.as_ref());
         let problem = Self {
@@ -167,7 +167,7 @@ impl Problem {
             client: anomaly.client,
             position: anomaly.position,
             op: anomaly.op,
-            ..Self::new(timeline, symptom, node, anomaly.key)
+            ..Self::new(timeline, target, node, anomaly.key)
         };
 
         match operation.and_then(|read| read.staleness.as_ref()) {
@@ -187,14 +187,14 @@ impl Problem {
                 .filter_map(|op| timeline.history().operation(*op))
         };
         let read = newest_first().find(|operation| operation.act.is_read());
-        let symptom = Symptom::Verdict(read.and_then(|read| command_origin(timeline, read.op)));
+        let target = FixTarget::Verdict(read.and_then(|read| command_origin(timeline, read.op)));
         let node = read.and_then(|read| read.source).unwrap_or(NodeId(0));
         Self {
             client: read.map(|read| read.client),
             position: violation.position,
             op: read.map(|read| read.op),
             write: newest_first().find_map(RunOperation::write),
-            ..Self::new(timeline, symptom, node, violation.key)
+            ..Self::new(timeline, target, node, violation.key)
         }
     }
 
@@ -202,13 +202,13 @@ impl Problem {
         if let Some(conflict) = find_conflicts(timeline, key).swap_remove(node.index()) {
             let here = origin_of_write(timeline, conflict.here.id);
             let there = origin_of_write(timeline, conflict.there.id);
-            let symptom = match here.zip(there) {
-                Some((here, there)) => Symptom::Conflict([here, there]),
-                None => Symptom::Anywhere(AnomalyKind::LostWrite),
+            let target = match here.zip(there) {
+                Some((here, there)) => FixTarget::Conflict([here, there]),
+                None => FixTarget::Anywhere(AnomalyKind::LostWrite),
             };
             return Some(Self {
                 write: Some(conflict.here.id.min(conflict.there.id)),
-                ..Self::new(timeline, symptom, node, key)
+                ..Self::new(timeline, target, node, key)
             });
         }
 
@@ -219,10 +219,10 @@ impl Problem {
         let last = applied.iter().rfind(|logged| logged.origin.is_some());
         let since = last.map_or(SimTime::ZERO, |logged| logged.position.time);
         let wait = timeline.position().time.since(since);
-        let symptom = Symptom::StaleReplica(last.and_then(|logged| logged.origin), wait);
-        let mut problem = Self::new(timeline, symptom, node, key).missing(timeline, &stale.missing);
+        let target = FixTarget::StaleReplica(last.and_then(|logged| logged.origin), wait);
+        let mut problem = Self::new(timeline, target, node, key).missing(timeline, &stale.missing);
         if problem.wanted.is_empty() && !problem.wants_initial_value {
-            problem.symptom = Symptom::Anywhere(AnomalyKind::StaleRead);
+            problem.target = FixTarget::Anywhere(AnomalyKind::StaleRead);
         }
         simulation.is_owner(node, key).then_some(problem)
     }

@@ -12,8 +12,7 @@ use laggard_support::text::capitalize;
 use strum::{EnumIter, IntoEnumIterator as _};
 
 use super::{
-    Crossing, FIX_TABLE, FixEntry, FixFigures, Platform, UnsimulatedFix,
-    circumstances::Circumstances,
+    Crossing, FIX_TABLE, FixEntry, FixFigures, Platform, UnsimulatedFix, context::FixContext,
 };
 use crate::{cause::CauseKind, rerun::Rerun, sentences::in_prose};
 
@@ -123,12 +122,12 @@ impl Fix {
     pub(super) fn new(
         rank: usize,
         choice: usize,
-        run: &Circumstances,
+        context: &FixContext,
         causes: &[CauseKind],
     ) -> Option<Self> {
         let entry = &FIX_TABLE.fixes[rank];
-        let wording = entry.wording(Platform::of(&run.scenario))?;
-        let written = entry.change.written_for(run, choice)?;
+        let wording = entry.wording(Platform::of(&context.scenario))?;
+        let written = entry.change.written_for(context, choice)?;
         let time = written.time.map(|time| write_duration(time.as_nanos()));
         let spaced_time = time
             .as_ref()
@@ -145,7 +144,7 @@ impl Fix {
                 &in_prose(written.replica.as_deref().unwrap_or_default()),
             ),
         };
-        let mut change = change.overriding(run.commands.iter());
+        let mut change = change.overriding(context.commands.iter());
         for assignment in &mut change.set {
             if let Some(short) = assignment.strip_prefix("cluster.replication.") {
                 *assignment = short.to_owned();
@@ -157,7 +156,7 @@ impl Fix {
             words: filled(&wording.words),
             limits: filled(&entry.limits_for(causes).replace("{time}", &spaced_time)),
             addresses_cause: causes.iter().any(|cause| entry.causes.contains(cause))
-                || (entry.for_any_failure && run.failure.is_some()),
+                || (entry.for_any_failure && context.failure.is_some()),
             choice,
             rank,
             timer: written.time,

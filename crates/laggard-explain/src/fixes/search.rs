@@ -7,13 +7,13 @@ use laggard_sim::{KeyId, scenario::PresetChange};
 
 use super::{
     FIX_TABLE, Fix, FixOutcome, FixReport, Platform, SearchState, TestedFix,
-    baseline::{self, Baseline, BaselineRun},
-    circumstances::Circumstances,
+    baseline::{Baseline, BaselineProgress, BaselineRun},
+    context::FixContext,
     figures::FigureRuns,
-    problem::{Problem, Symptom},
+    problem::{FixTarget, Problem},
     stretch::Stretch,
     table::Popularity,
-    trial::{self, Trial},
+    trial::{self, Trial, TrialProgress},
 };
 use crate::{cause::CauseKind, subject::DiagnosisSubject};
 
@@ -130,14 +130,14 @@ impl FixSearch {
         self.report
     }
 
-    /// Advances the current run by about `left` steps and subtracts them, or begins the next run.
-    pub fn work(&mut self, left: &mut u64) {
+    /// Advances the current run by about `steps_left` steps and subtracts them, or begins the next run.
+    pub fn work(&mut self, steps_left: &mut u64) {
         if let Some(playing) = self.baseline_run.take() {
-            match playing.advance(left) {
-                baseline::Progress::Unfinished(playing) => self.baseline_run = Some(playing),
-                baseline::Progress::Played(baseline) => self.list_fixes(baseline),
-                baseline::Progress::Harmless => self.report.state = SearchState::Harmless,
-                baseline::Progress::TooLong => self.report.state = SearchState::TooLong,
+            match playing.advance(steps_left) {
+                BaselineProgress::Unfinished(playing) => self.baseline_run = Some(playing),
+                BaselineProgress::Played(baseline) => self.list_fixes(baseline),
+                BaselineProgress::Harmless => self.report.state = SearchState::Harmless,
+                BaselineProgress::TooLong => self.report.state = SearchState::TooLong,
             }
             return;
         }
@@ -151,18 +151,18 @@ impl FixSearch {
         };
         if let Some(fix) = next {
             self.trial = Trial::new(fix, baseline).map(Box::new);
-            *left = left.saturating_sub(trial::OVERHEAD_STEPS);
+            *steps_left = steps_left.saturating_sub(trial::OVERHEAD_STEPS);
         } else if let Some(trial) = self.trial.take() {
-            match trial.advance(baseline, left) {
-                trial::Progress::Unfinished(trial) => self.trial = Some(trial),
-                trial::Progress::Tested(tested) => self.end_trial(Some(*tested)),
-                trial::Progress::Void => self.end_trial(None),
+            match trial.advance(baseline, steps_left) {
+                TrialProgress::Unfinished(trial) => self.trial = Some(trial),
+                TrialProgress::Tested(tested) => self.end_trial(Some(*tested)),
+                TrialProgress::Inapplicable => self.end_trial(None),
             }
         } else if self.scope == Scope::EverythingWithFigures {
             let runs = self
                 .figure_runs
                 .get_or_insert_with(|| FigureRuns::new(&baseline.schedule, &self.report));
-            if let Some(figures) = runs.advance(&baseline.schedule, left) {
+            if let Some(figures) = runs.advance(&baseline.schedule, steps_left) {
                 self.report.figures = Some(figures.into());
             }
         }
@@ -177,7 +177,7 @@ impl FixSearch {
                 .iter()
                 .position(|cause| causes.contains(cause))
         };
-        let mut fixes = all_fixes(&baseline.circumstances, &baseline.causes);
+        let mut fixes = all_fixes(&baseline.context, &baseline.causes);
         if self.report.stretch.is_some() {
             // No step can be inserted beside the operations of a real workload.
             let paces_operations = |set: &String| {
@@ -200,7 +200,7 @@ impl FixSearch {
         });
 
         self.report.is_about_replica =
-            matches!(baseline.problem.symptom, Symptom::StaleReplica(..));
+            matches!(baseline.problem.target, FixTarget::StaleReplica(..));
         self.baseline = Some(baseline);
     }
 
@@ -222,17 +222,17 @@ impl FixSearch {
     }
 
     fn next_candidate(&mut self) -> Option<Fix> {
-        let sure = || {
+        let complete_fixes = || {
             self.report
                 .named
                 .iter()
                 .filter(|tested| tested.outcome == FixOutcome::Prevents && !tested.is_partial)
         };
-        if sure().count() == MAX_NAMED {
+        if complete_fixes().count() == MAX_NAMED {
             return None;
         }
         while let Some(fix) = self.for_cause.pop_front() {
-            if !sure().any(|named| named.fix.entry.is_related_to(fix.entry)) {
+            if !complete_fixes().any(|named| named.fix.entry.is_related_to(fix.entry)) {
                 return Some(fix);
             }
             self.others.push_back(fix);
@@ -249,7 +249,7 @@ impl FixSearch {
             && tested.fix.choice + 1 < MAX_CHOICES
         {
             let Fix { rank, choice, .. } = tested.fix;
-            let next = Fix::new(rank, choice + 1, &baseline.circumstances, &baseline.causes);
+            let next = Fix::new(rank, choice + 1, &baseline.context, &baseline.causes);
             self.trial = next.and_then(|fix| Trial::new(fix, baseline)).map(Box::new);
         }
         let best = self
@@ -311,8 +311,8 @@ pub fn possible_changes(timeline: &Timeline, key: KeyId) -> Vec<PresetChange> {
     if has_program(timeline) {
         return Vec::new();
     }
-    let circumstances = Circumstances::of(&Problem::any(timeline, key), timeline, timeline);
-    let fixes = all_fixes(&circumstances, &[]);
+    let context = FixContext::of(&Problem::any(timeline, key), timeline, timeline);
+    let fixes = all_fixes(&context, &[]);
     fixes.into_iter().map(|fix| fix.change).collect()
 }
 
@@ -320,9 +320,9 @@ fn has_program(timeline: &Timeline) -> bool {
     timeline.simulation().settings().program().is_some()
 }
 
-fn all_fixes(run: &Circumstances, causes: &[CauseKind]) -> Vec<Fix> {
+fn all_fixes(context: &FixContext, causes: &[CauseKind]) -> Vec<Fix> {
     let ranks = 0..FIX_TABLE.fixes.len();
     ranks
-        .filter_map(|rank| Fix::new(rank, 0, run, causes))
+        .filter_map(|rank| Fix::new(rank, 0, context, causes))
         .collect()
 }

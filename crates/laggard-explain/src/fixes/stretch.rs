@@ -22,7 +22,7 @@ use laggard_sim::{
     data::Value,
 };
 
-use super::problem::{Problem, Symptom};
+use super::problem::{FixTarget, Problem};
 use crate::{
     cause::{is_long, run_at},
     subject::DiagnosisSubject,
@@ -279,8 +279,8 @@ fn find_again(
     };
     let mut again = Problem::of(run, &subject)?;
     // A fix for the workload must help all its operations, as it must in the whole run.
-    if let Symptom::Anywhere(_) = problem.symptom {
-        again.symptom = problem.symptom;
+    if let FixTarget::Anywhere(_) = problem.target {
+        again.target = problem.target;
         again.wanted.clear();
     }
     Some(again)

@@ -13,9 +13,9 @@ use super::{
     Fix, FixOutcome, TestedFix,
     baseline::Baseline,
     crossing::first_crossing,
-    judge::{Allowances, Judge},
+    judge::{FixBehaviour, Judge},
     playback::{Playback, PlaybackState, PlayedRun},
-    problem::Symptom,
+    problem::FixTarget,
     schedule::ChangedPreset,
     shift::FaultShift,
 };
@@ -30,7 +30,7 @@ const VARIATIONS: [Variation; 5] = [
 ];
 /// No further variation is begun after this many steps for one fix.
 const MAX_STEPS: u64 = 200_000;
-/// Parsing a preset, or the last look at a run, takes about as long as this many steps.
+/// Parsing a preset, or probing the end of a run, takes about as long as this many steps.
 pub(super) const OVERHEAD_STEPS: u64 = 1_000;
 
 #[derive(Debug, Clone, Copy)]
@@ -41,7 +41,7 @@ enum Variation {
 }
 
 #[derive(Debug)]
-enum Stage {
+enum TrialPhase {
     FindingWaits,
     OwnRun,
     /// The run under way is the one before this index of [`VARIATIONS`].
@@ -53,16 +53,16 @@ pub(super) struct Trial {
     fix: Fix,
     preset: ChangedPreset,
     playback: Playback,
-    stage: Stage,
+    phase: TrialPhase,
     steps: u64,
 }
 
 /// What is left of a [`Trial`] after a slice of work.
-pub(super) enum Progress {
+pub(super) enum TrialProgress {
     Unfinished(Box<Trial>),
     Tested(Box<TestedFix>),
     /// The fix cannot be played, or changes nothing.
-    Void,
+    Inapplicable,
 }
 
 impl Trial {
@@ -70,41 +70,45 @@ impl Trial {
     pub(super) fn new(fix: Fix, baseline: &Baseline) -> Option<Self> {
         let schedule = &baseline.schedule;
         let preset = changed_preset(&fix, &schedule.scenario)?;
-        let (playback, stage) = match schedule.find_waits(&preset) {
-            Some(playback) => (playback, Stage::FindingWaits),
-            None => (schedule.play(&preset, schedule.seed), Stage::OwnRun),
+        let (playback, phase) = match schedule.find_waits(&preset) {
+            Some(playback) => (playback, TrialPhase::FindingWaits),
+            None => (schedule.play(&preset, schedule.seed), TrialPhase::OwnRun),
         };
         Some(Self {
             fix,
             preset,
             playback,
-            stage,
+            phase,
             steps: 0,
         })
     }
 
-    /// Works for about `left` steps, and subtracts them.
-    pub(super) fn advance(mut self: Box<Self>, baseline: &Baseline, left: &mut u64) -> Progress {
-        match self.playback.advance(left) {
-            PlaybackState::Unfinished => return Progress::Unfinished(self),
-            PlaybackState::TooLong => return Progress::Void,
-            PlaybackState::Ended => *left = left.saturating_sub(OVERHEAD_STEPS),
+    /// Works for about `steps_left` steps, and subtracts them.
+    pub(super) fn advance(
+        mut self: Box<Self>,
+        baseline: &Baseline,
+        steps_left: &mut u64,
+    ) -> TrialProgress {
+        match self.playback.advance(steps_left) {
+            PlaybackState::Unfinished => return TrialProgress::Unfinished(self),
+            PlaybackState::TooLong => return TrialProgress::Inapplicable,
+            PlaybackState::Ended => *steps_left = steps_left.saturating_sub(OVERHEAD_STEPS),
         }
         let played = self.playback.finish();
-        let runs = Runs {
+        let runs = BetweenRuns {
             fix: self.fix,
             preset: self.preset,
             steps: self.steps + played.run.simulation().performed_steps(),
             baseline,
         };
-        match self.stage {
-            Stage::FindingWaits => runs.after_finding_waits(&played),
-            Stage::OwnRun => runs.after_own_run(&played),
-            Stage::Varied(next, mut tested) => {
+        match self.phase {
+            TrialPhase::FindingWaits => runs.after_finding_waits(&played),
+            TrialPhase::OwnRun => runs.after_own_run(&played),
+            TrialPhase::Varied(next, mut tested) => {
                 // A variation in which a step is refused follows another schedule, and proves nothing.
                 if runs.is_same_schedule(&played) && !runs.holds_in(&played) {
                     tested.outcome = FixOutcome::OnlyAtThatMoment;
-                    return Progress::Tested(tested);
+                    return TrialProgress::Tested(tested);
                 }
                 runs.vary(next, tested)
             }
@@ -113,15 +117,15 @@ impl Trial {
 }
 
 /// A trial between two of its runs.
-struct Runs<'a> {
+struct BetweenRuns<'a> {
     fix: Fix,
     preset: ChangedPreset,
     steps: u64,
     baseline: &'a Baseline,
 }
 
-impl Runs<'_> {
-    fn after_finding_waits(mut self, played: &PlayedRun) -> Progress {
+impl BetweenRuns<'_> {
+    fn after_finding_waits(mut self, played: &PlayedRun) -> TrialProgress {
         let schedule = &self.baseline.schedule;
         let change = played
             .added_waits
@@ -129,21 +133,21 @@ impl Runs<'_> {
         if change != self.fix.change {
             self.fix.change = change;
             let Some(preset) = changed_preset(&self.fix, &schedule.scenario) else {
-                return Progress::Void;
+                return TrialProgress::Inapplicable;
             };
             self.preset = preset;
         }
         let playback = schedule.play(&self.preset, schedule.seed);
-        self.go_on(playback, Stage::OwnRun)
+        self.continue_with(playback, TrialPhase::OwnRun)
     }
 
-    fn after_own_run(self, played: &PlayedRun) -> Progress {
+    fn after_own_run(self, played: &PlayedRun) -> TrialProgress {
         let original = &self.baseline.played;
         let is_unchanged = played.run.position() == original.run.position()
             && played.figures == original.figures
             && has_same_settings(&self.preset.scenario, &self.baseline.schedule.scenario);
         if is_unchanged || !self.is_same_schedule(played) {
-            return Progress::Void;
+            return TrialProgress::Inapplicable;
         }
         let judge = self.judge(played);
         let (outcome, damage) = judge.verdict();
@@ -151,8 +155,8 @@ impl Runs<'_> {
         let mut tested = Box::new(TestedFix {
             fix: self.fix.clone(),
             outcome,
-            is_partial: match self.baseline.problem.symptom {
-                Symptom::Write(kind, _) => anomalies.count_of(kind) > 0,
+            is_partial: match self.baseline.problem.target {
+                FixTarget::Write(kind, _) => anomalies.count_of(kind) > 0,
                 _ => false,
             },
             rerun: judge.rerun(original, outcome),
@@ -160,25 +164,25 @@ impl Runs<'_> {
             scenario: Arc::clone(&self.preset.scenario),
         });
         if !outcome.removes_the_problem() {
-            return Progress::Tested(tested);
+            return TrialProgress::Tested(tested);
         }
         // A read that returns the same without the fix shows nothing.
-        if matches!(self.baseline.problem.symptom, Symptom::StaleReplica(..))
+        if matches!(self.baseline.problem.target, FixTarget::StaleReplica(..))
             && tested.rerun.counts().is_empty()
         {
             let unchanged = Judge {
                 played: original,
-                allowances: Allowances::default(),
+                behaviour: FixBehaviour::default(),
                 ..judge
             };
             if unchanged.rerun(original, outcome).result_text() == tested.rerun.result_text() {
                 tested.outcome = FixOutcome::NoEffect;
-                return Progress::Tested(tested);
+                return TrialProgress::Tested(tested);
             }
         }
         if damage.exceeds(&self.baseline.damage) && !self.fix.entry.may_lose_writes {
             tested.outcome = FixOutcome::HarmsOtherwise;
-            return Progress::Tested(tested);
+            return TrialProgress::Tested(tested);
         }
         tested.crossing = judge
             .probe_crossing()
@@ -199,25 +203,25 @@ impl Runs<'_> {
     fn judge<'a>(&'a self, played: &'a PlayedRun) -> Judge<'a> {
         let change = self.fix.entry.change;
         let timer = self.fix.timer.unwrap_or(SimDuration::ZERO);
-        let mut allowances = Allowances {
+        let mut behaviour = FixBehaviour {
             routes_reads: change.routes_reads(),
-            ..Allowances::default()
+            ..FixBehaviour::default()
         };
         if change.ends_by_timer() {
-            allowances.timer = timer;
+            behaviour.timer = timer;
         }
         if change.backs_off() {
-            allowances.backoff = timer;
+            behaviour.backoff = timer;
         }
         Judge {
             problem: &self.baseline.problem,
             played,
-            allowances,
+            behaviour,
         }
     }
 
     /// Begins the first variation from `first` on that is possible, or else ends the trial.
-    fn vary(self, first: usize, tested: Box<TestedFix>) -> Progress {
+    fn vary(self, first: usize, tested: Box<TestedFix>) -> TrialProgress {
         let schedule = &self.baseline.schedule;
         for (index, variation) in VARIATIONS.into_iter().enumerate().skip(first) {
             let playback = match variation {
@@ -228,18 +232,18 @@ impl Runs<'_> {
                 }
             };
             if let Some(playback) = playback {
-                return self.go_on(playback, Stage::Varied(index + 1, tested));
+                return self.continue_with(playback, TrialPhase::Varied(index + 1, tested));
             }
         }
-        Progress::Tested(tested)
+        TrialProgress::Tested(tested)
     }
 
-    fn go_on(self, playback: Playback, stage: Stage) -> Progress {
-        Progress::Unfinished(Box::new(Trial {
+    fn continue_with(self, playback: Playback, phase: TrialPhase) -> TrialProgress {
+        TrialProgress::Unfinished(Box::new(Trial {
             fix: self.fix,
             preset: self.preset,
             playback,
-            stage,
+            phase,
             steps: self.steps,
         }))
     }

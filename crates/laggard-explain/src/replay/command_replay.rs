@@ -16,7 +16,7 @@ use laggard_sim::{
 use super::{
     added_waits::{AddedWaits, WaitDecision},
     command_timing::{EarlierWrite, ScriptWait, TimedCommand},
-    stages::{ReplayStage, stages},
+    phases::{ReplayPhase, phases},
 };
 use crate::sentences::command_error_text;
 
@@ -41,19 +41,19 @@ pub struct CommandReplay {
     pub(crate) added_waits: AddedWaits,
 }
 
-/// A command whose stages are being performed.
+/// A command whose phases are being performed.
 #[derive(Debug)]
 struct PendingCommand {
-    /// The record so far. Its field `done` is the end of the last stage that is over.
+    /// The record so far. Its field `done` is the end of the last phase that is over.
     record: RepeatedCommand,
-    stages: Vec<ReplayStage>,
-    /// The number of stages that are over.
+    phases: Vec<ReplayPhase>,
+    /// The number of phases that are over.
     finished: usize,
     /// The position from which [`TimedCommand::gap`] counts.
     gap_start: RunPosition,
-    /// The position that the current stage has reached.
+    /// The position that the current phase has reached.
     reached: RunPosition,
-    /// The time of the answer that the current stage has decided to wait for.
+    /// The time of the answer that the current phase has decided to wait for.
     awaited_answer: Option<SimTime>,
 }
 
@@ -236,8 +236,8 @@ impl CommandReplay {
         };
         pending.record.timed.follows_until = timed.follows_until;
 
-        while let Some(stage) = pending.stages.get(pending.finished).cloned() {
-            let result = self.perform(&stage, &mut pending, limit, steps);
+        while let Some(phase) = pending.phases.get(pending.finished).cloned() {
+            let result = self.perform(&phase, &mut pending, limit, steps);
             if result.is_err() {
                 self.pending = Some(pending);
                 return result;
@@ -272,7 +272,7 @@ impl CommandReplay {
                 commands_before: self.run.pruned_commands() + self.run.log().len(),
                 foreseen_answer: SimTime::ZERO,
             },
-            stages: stages(timed, command, self.change.as_ref()),
+            phases: phases(timed, command, self.change.as_ref()),
             finished: 0,
             gap_start: previous,
             reached: previous,
@@ -280,33 +280,33 @@ impl CommandReplay {
         }
     }
 
-    /// Continues one stage. On success the run is at the end of that stage.
+    /// Continues one phase. On success the run is at the end of that phase.
     fn perform(
         &mut self,
-        stage: &ReplayStage,
+        phase: &ReplayPhase,
         pending: &mut PendingCommand,
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
-        if !matches!(stage, ReplayStage::KeepTime) {
+        if !matches!(phase, ReplayPhase::KeepTime) {
             if pending.reached.time > limit {
                 return Err(ReplayDelay::Until(pending.reached.time));
             }
             self.run.seek(pending.reached);
         }
         let record = &mut pending.record;
-        let result = match stage {
-            ReplayStage::KeepTime => return self.keep_time(pending, limit, steps),
-            ReplayStage::Wait(wait) => self.wait(wait, record.done.time, limit, steps),
-            ReplayStage::Follow(write) => self.follow(*write, pending, limit, steps),
-            ReplayStage::Give(command) => {
+        let result = match phase {
+            ReplayPhase::KeepTime => return self.keep_time(pending, limit, steps),
+            ReplayPhase::Wait(wait) => self.wait(wait, record.done.time, limit, steps),
+            ReplayPhase::Follow(write) => self.follow(*write, pending, limit, steps),
+            ReplayPhase::Give(command) => {
                 if let Some(command) = command {
                     record.result =
                         self.give(command.clone(), &record.timed, record.timed.original.origin);
                 }
                 Ok(())
             }
-            ReplayStage::InsertedWait(wait) => {
+            ReplayPhase::InsertedWait(wait) => {
                 let result = self.wait(wait, record.done.time, limit, steps);
                 if let (Ok(()), ScriptWait::Until(condition, span)) = (result, wait)
                     && !self.run.meets(condition)
@@ -316,7 +316,7 @@ impl CommandReplay {
                 }
                 result
             }
-            ReplayStage::InsertedCommand(command) => {
+            ReplayPhase::InsertedCommand(command) => {
                 let origin = Some(OperationOrigin::InsertedStep);
                 if let RepeatResult::Refused(why) =
                     self.give(command.clone(), &record.timed, origin)

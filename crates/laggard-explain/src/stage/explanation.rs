@@ -12,11 +12,11 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::{
-    failure::{Lead, Requirement, StageFailure},
+    failure::{FailureSubject, Requirement, StageFailure},
     words::{author, replica_list, state_text, value_text, writer, written},
 };
 use crate::{
-    cause::{Cause, CauseLine, Effort, Event, LineBasis, Observation, Role, define_model},
+    cause::{Cause, CauseDepth, CauseLine, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
     sentences::{OWN_NUMBERS, mid_sentence, possessive},
     subject::DiagnosisSubject,
@@ -39,17 +39,17 @@ impl StageFailure {
     }
 
     fn cause(&self, run: &Timeline) -> Cause {
-        let mut trace = Trace {
+        let mut trace = FailureTrace {
             run,
             cause: Cause::default(),
         };
         let witness = self.witness.and_then(|op| run.history().operation(op));
-        let missed = match &self.lead {
-            Some(Lead::Anomaly(anomaly)) => {
+        let missed = match &self.subject {
+            Some(FailureSubject::Anomaly(anomaly)) => {
                 let subject = DiagnosisSubject::Anomaly(anomaly.clone());
-                return Cause::find(run, &subject, Effort::Events).unwrap_or_default();
+                return Cause::find(run, &subject, CauseDepth::Events).unwrap_or_default();
             }
-            Some(Lead::MissedWrite(write)) => self.node.map(|node| (node, write)),
+            Some(FailureSubject::MissedWrite(write)) => self.node.map(|node| (node, write)),
             None => None,
         };
         match (self.kind, missed, witness.zip(self.node)) {
@@ -85,12 +85,12 @@ impl StageFailure {
 }
 
 /// A cause while its facts are being selected.
-struct Trace<'a> {
+struct FailureTrace<'a> {
     run: &'a Timeline,
     cause: Cause,
 }
 
-impl<'a> Trace<'a> {
+impl<'a> FailureTrace<'a> {
     /// Returns the facts from `since` on, the newest first.
     fn facts(&self, since: RunPosition) -> impl Iterator<Item = &'a Fact> + use<'a> {
         let newest_first = self.run.fact_log().facts().rev();
@@ -152,7 +152,7 @@ impl<'a> Trace<'a> {
         if is_received || is_abandoned {
             self.show_choices(node, write, written);
         }
-        self.note_whereabouts(node, write);
+        self.note_location(node, write);
         match read {
             Some(read) if read.invoked.time() < self.run.position().time => {
                 self.show_partition(node);
@@ -292,7 +292,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Says whether `write` is at `node`, or else where it is.
-    fn note_whereabouts(&mut self, node: NodeId, write: &Version) {
+    fn note_location(&mut self, node: NodeId, write: &Version) {
         let simulation = self.run.simulation();
         let name = simulation.names().replica(node);
         let value = value_text(&write.value);

@@ -63,14 +63,14 @@ pub struct StageFailure {
     pub finding: String,
     /// A sentence for each of the operations, if they violate a consistency model.
     pub proof: Vec<String>,
-    pub(super) lead: Option<Lead>,
+    pub(super) subject: Option<FailureSubject>,
     /// True if the checker has reached its limits, so that the program may be right.
     pub(super) is_undecided: bool,
 }
 
 /// What the explanation of a failure follows.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum Lead {
+pub(super) enum FailureSubject {
     /// The replica should have shown or returned this write.
     MissedWrite(Arc<Version>),
     Anomaly(Arc<Anomaly>),
@@ -96,7 +96,7 @@ impl StageFailure {
             headline: headline.into(),
             finding,
             proof: Vec::new(),
-            lead: None,
+            subject: None,
             is_undecided: false,
         }
     }

@@ -15,7 +15,7 @@ use laggard_sim::{
 use laggard_support::text::{capitalize, pluralize};
 
 use super::{
-    failure::{Lead, Requirement, StageFailure},
+    failure::{FailureSubject, Requirement, StageFailure},
     words::{
         author, choice_text, contact, latest_write, state_text, value_text, write_text, writer,
         written,
@@ -83,7 +83,7 @@ pub(super) fn wrong_read(run: &Timeline, allowed: &[Option<&Value>]) -> Option<S
         return unanswered(run, read);
     }
     let headline = format!("The read must return {}.", choice_text(allowed));
-    let finding = format!("{} {}.", author(run, read), deed(run, read));
+    let finding = format!("{} {}.", author(run, read), operation_text(run, read));
     let failure =
         StageFailure::new(run, Requirement::ReadValue, headline, finding).shown_by(read)?;
     Some(failure.missing(run, read, latest_write(run, read.key, allowed).as_ref()))
@@ -95,7 +95,7 @@ pub(super) fn stale_read(run: &Timeline, read: &RunOperation) -> Option<StageFai
     let finding = format!(
         "{} {}, although {} had been acknowledged.",
         author(run, read),
-        deed(run, read),
+        operation_text(run, read),
         write_text(run, missed)
     );
     let headline = "The read must not be stale.";
@@ -120,7 +120,7 @@ pub(super) fn violated_model(
             "No valid order of {} explains why {} {}.",
             pluralize(ids.len() as u64, "operation"),
             mid_sentence(&author(run, read)),
-            deed(run, read)
+            operation_text(run, read)
         )
     });
     let failure = StageFailure::new(run, Requirement::History(model), headline, finding);
@@ -150,9 +150,9 @@ fn disagreeing_reads(run: &Timeline, proof: &[&RunOperation]) -> Option<String> 
     Some(format!(
         "After two writes had ended, {} {}, but {} {}.",
         mid_sentence(&author(run, first)),
-        deed(run, first),
+        operation_text(run, first),
         mid_sentence(&author(run, second)),
-        deed(run, second)
+        operation_text(run, second)
     ))
 }
 
@@ -201,13 +201,13 @@ pub(super) fn with_anomaly(
         key: Some(anomaly.key),
         node: Some(anomaly.node),
         finding,
-        lead: Some(Lead::Anomaly(Arc::clone(anomaly))),
+        subject: Some(FailureSubject::Anomaly(Arc::clone(anomaly))),
         ..failure
     })
 }
 
 /// Returns `read color = "green" at lima`.
-fn deed(run: &Timeline, operation: &RunOperation) -> String {
+fn operation_text(run: &Timeline, operation: &RunOperation) -> String {
     let names = run.simulation().names();
     let key = names.key(operation.key);
     let action = match (&*operation.act, operation.found()) {
@@ -233,7 +233,7 @@ fn interval_text(run: &Timeline, operation: &RunOperation) -> String {
     format!(
         "{} {} ({interval}).",
         author(run, operation),
-        deed(run, operation)
+        operation_text(run, operation)
     )
 }
 
@@ -264,7 +264,7 @@ impl StageFailure {
             self.contradicted = contradicted_by(witness, [write]);
             self.operations.push(write.op);
             self.operations.sort();
-            self.lead = Some(Lead::MissedWrite(Arc::clone(version)));
+            self.subject = Some(FailureSubject::MissedWrite(Arc::clone(version)));
         }
         self
     }

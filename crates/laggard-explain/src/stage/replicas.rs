@@ -10,7 +10,7 @@ use laggard_sim::{
 use laggard_support::text::{join, pluralize};
 
 use super::{
-    failure::{Lead, Requirement, StageFailure},
+    failure::{FailureSubject, Requirement, StageFailure},
     words::{choice_text, latest_write, replica_list, state_text, write_text},
 };
 use crate::sentences::short_duration;
@@ -49,7 +49,7 @@ pub(super) fn wrong_value(
     StageFailure {
         key: Some(key),
         node: Some(node),
-        lead: missed.map(Lead::MissedWrite),
+        subject: missed.map(FailureSubject::MissedWrite),
         ..StageFailure::new(run, Requirement::Value, headline, finding)
     }
 }
@@ -69,7 +69,7 @@ pub(super) fn missing_everywhere(
         choice_text(&[value])
     );
     StageFailure {
-        lead: latest_write(run, key, &[value]).map(Lead::MissedWrite),
+        subject: latest_write(run, key, &[value]).map(FailureSubject::MissedWrite),
         ..shown_values(run, nodes, key, headline)
     }
 }
@@ -110,7 +110,7 @@ pub(super) fn shown_values(
     StageFailure {
         key: Some(key),
         node: groups.first().map(|(_, nodes)| nodes[0]),
-        lead: newest.map(|write| Lead::MissedWrite(Arc::clone(write))),
+        subject: newest.map(|write| FailureSubject::MissedWrite(Arc::clone(write))),
         ..StageFailure::new(run, Requirement::Value, headline, finding)
     }
 }

@@ -148,7 +148,7 @@ fn describe(condition: &Condition, run: &Timeline, deadline: &str) -> StageFailu
             ..general
         };
     }
-    with_culprit(condition, run, deadline, general.clone()).unwrap_or(general)
+    with_details(condition, run, deadline, general.clone()).unwrap_or(general)
 }
 
 /// Returns true if `condition` is a consistency model that the checker cannot decide, although the
@@ -235,7 +235,7 @@ fn evidence(verdict: &Verdict) -> String {
 
 /// Adds the client, the replica and the key to the `general` failure of `condition`. Returns `None`
 /// if no single one is at fault.
-fn with_culprit(
+fn with_details(
     condition: &Condition,
     run: &Timeline,
     deadline: &str,
@@ -251,7 +251,7 @@ fn with_culprit(
     };
     match condition {
         Condition::Converged { .. } => disagreement(run, deadline),
-        Condition::Replica { .. } => of_cards(condition, run, deadline, general.headline),
+        Condition::Replica { .. } => of_replicas(condition, run, deadline, general.headline),
         Condition::LastRead(ReadCondition::Returns(_)) => {
             wrong_read(run, &[read_value(condition)?.first()])
         }
@@ -260,7 +260,7 @@ fn with_culprit(
             if let Some(values) = values.collect::<Option<Vec<_>>>() {
                 return wrong_read(run, &values);
             }
-            of_cards(condition, run, deadline, general.headline.clone())
+            of_replicas(condition, run, deadline, general.headline.clone())
         }
         Condition::LastRead(ReadCondition::Stale(CountRange { at_least: 0, .. })) => {
             let read = last_ended(run, OperationKind::Read, None)?;
@@ -319,7 +319,7 @@ fn read_value(condition: &Condition) -> Option<&[Value]> {
 }
 
 /// Describes `condition` if it is only about what replicas show for one key.
-fn of_cards(
+fn of_replicas(
     condition: &Condition,
     run: &Timeline,
     deadline: &str,

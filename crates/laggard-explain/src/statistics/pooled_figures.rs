@@ -72,20 +72,23 @@ impl FigureEstimates {
 impl PooledFigures {
     /// Adds a run. Runs are assigned to the batches in turn, so their order affects the intervals.
     /// Add them in order of their seeds.
-    pub fn add(&mut self, seed: Seed, run: &RunFigures) {
+    pub fn add(&mut self, seed: Seed, figures: &RunFigures) {
         let batch = usize::try_from(self.runs() % BATCHES as u64).unwrap_or(0);
         let add =
             |sums: &mut BatchSums, count: u64| sums[batch] = sums[batch].saturating_add(count);
         add(&mut self.runs, 1);
-        for count in RunCount::ALL.into_iter().filter(|count| run[*count] > 0) {
-            add(&mut self.counts[count as usize], run[count]);
+        for count in RunCount::ALL
+            .into_iter()
+            .filter(|count| figures[*count] > 0)
+        {
+            add(&mut self.counts[count as usize], figures[count]);
             let (runs, first) = &mut self.affected[count as usize];
             add(runs, 1);
             first.get_or_insert(seed);
         }
         for (pooled, latencies) in [
-            (&mut self.reads, &run.reads),
-            (&mut self.writes, &run.writes),
+            (&mut self.reads, &figures.reads),
+            (&mut self.writes, &figures.writes),
         ] {
             for bucket in latencies.buckets() {
                 add(pooled.entry(bucket.took).or_default(), bucket.count);
@@ -166,7 +169,7 @@ impl PooledFigures {
         let residual = |(part, whole): (&u64, &u64)| {
             let [own, expected] =
                 [(*part, wholes), (*whole, parts)].map(|(a, b)| u128::from(a) * u128::from(b));
-            real(own.abs_diff(expected)) / real(wholes)
+            to_f64(own.abs_diff(expected)) / to_f64(wholes)
         };
         let squares: f64 = part
             .iter()
@@ -174,9 +177,9 @@ impl PooledFigures {
             .map(residual)
             .map(|residual| residual * residual)
             .sum();
-        let correction = real(batches as u64) / real(batches.max(2) as u64 - 1);
-        let margin = STUDENT_T[batches] * (correction * squares).sqrt() / real(wholes);
-        let value = real(parts) / real(wholes);
+        let correction = to_f64(batches as u64) / to_f64(batches.max(2) as u64 - 1);
+        let margin = STUDENT_T[batches] * (correction * squares).sqrt() / to_f64(wholes);
+        let value = to_f64(parts) / to_f64(wholes);
         Some(IntervalEstimate {
             value,
             low: (value - margin).max(0.0),
@@ -186,14 +189,14 @@ impl PooledFigures {
 
     fn percentile(&self, latencies: &PooledLatencies, percent: u64) -> Option<IntervalEstimate> {
         let all = sum_by_batch(latencies.values());
-        let rank = real(u128::from(total(&all)) * u128::from(percent)) / 100.0;
+        let rank = to_f64(u128::from(total(&all)) * u128::from(percent)) / 100.0;
         let at_rank = |rank| latency_at_rank(latencies, rank);
         let took = at_rank(rank)?;
         // Many operations may take exactly `took`, so the share that is faster and the share that
         // is at most this slow need separate margins.
         let margin = |faster: BatchSums| {
             self.ratio(&faster, &all)
-                .map(|share| (share.high - share.value) * real(total(&all)))
+                .map(|share| (share.high - share.value) * to_f64(total(&all)))
         };
         let below = margin(sum_by_batch(
             latencies.range(..took).map(|(_, counts)| counts),
@@ -212,7 +215,7 @@ fn latency_at_rank(latencies: &PooledLatencies, rank: f64) -> Option<SimDuration
     let mut below = 0_u64;
     let reached = latencies.iter().find(|(_, counts)| {
         below = below.saturating_add(total(counts));
-        real(below) >= rank
+        to_f64(below) >= rank
     });
     reached
         .or(latencies.last_key_value())
@@ -230,7 +233,7 @@ fn sum_by_batch<'a>(all: impl Iterator<Item = &'a BatchSums>) -> BatchSums {
 }
 
 #[expect(clippy::cast_precision_loss, reason = "estimates have three digits")]
-fn real(count: impl Into<u128>) -> f64 {
+fn to_f64(count: impl Into<u128>) -> f64 {
     count.into() as f64
 }
 
@@ -253,12 +256,13 @@ mod tests {
         let mut pooled = PooledFigures::default();
         for seed in 0..1_000 {
             let mut stream = Seed(seed).stream(RandomPurpose::Prediction, [number, 0]);
-            let mut run = RunFigures::default();
-            run[RunCount::Reads] = 10;
-            run[RunCount::StaleReads] = 10 * u64::from(stream.hits(Probability::percent(20)));
-            run.reads
+            let mut figures = RunFigures::default();
+            figures[RunCount::Reads] = 10;
+            figures[RunCount::StaleReads] = 10 * u64::from(stream.hits(Probability::percent(20)));
+            figures
+                .reads
                 .add(stream.exponential(SimDuration::millis(10)), 10);
-            pooled.add(Seed(seed), &run);
+            pooled.add(Seed(seed), &figures);
         }
         pooled.estimates()
     }
@@ -285,13 +289,13 @@ mod tests {
 
     #[test]
     fn runs_that_are_all_alike_have_exact_figures() {
-        let mut run = RunFigures::default();
-        run[RunCount::Reads] = 3;
-        run[RunCount::StaleReads] = 1;
-        run.reads.add(SimDuration::ZERO, 2);
-        run.reads.add(SimDuration(402_400_000), 1);
+        let mut figures = RunFigures::default();
+        figures[RunCount::Reads] = 3;
+        figures[RunCount::StaleReads] = 1;
+        figures.reads.add(SimDuration::ZERO, 2);
+        figures.reads.add(SimDuration(402_400_000), 1);
         let mut pooled = PooledFigures::default();
-        (5..1_005).for_each(|seed| pooled.add(Seed(seed), &run));
+        (5..1_005).for_each(|seed| pooled.add(Seed(seed), &figures));
         let text = |name| {
             pooled
                 .estimates()

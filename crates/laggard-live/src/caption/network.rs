@@ -2,7 +2,7 @@
 //! one command may end a partition and begin another.
 
 use laggard_explain::{
-    cause::copy_state_with,
+    cause::copy_state,
     sentences::{CopyState, WriteWords, client_cut_clause, count_word, name_list, short_duration},
 };
 use laggard_run::check::run_history::{Fault, FaultKind};
@@ -320,10 +320,10 @@ impl Snapshot {
         join_sentences(&format!("The copy for {replica} is dropped."), &repair)
     }
 
-    /// Like [`copy_state_with`], but it stays the same while a cut drops one copy after another, and it
+    /// Like [`copy_state`], but it stays the same while a cut drops one copy after another, and it
     /// distinguishes a cut link from a partition.
     pub(super) fn steady_copy_state(&self, version: &Version, node: NodeId) -> CopyState {
-        let state = copy_state_with(&self.run, version, node, || {
+        let state = copy_state(&self.run, version, node, || {
             self.arrival_time(version, node)
         });
         let is_blocked = match state {

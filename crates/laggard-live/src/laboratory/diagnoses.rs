@@ -8,7 +8,7 @@ use laggard_sim::{OperationId, RunPosition};
 use crate::snapshot::{ClockState, KeyAtReplica};
 use laggard_explain::{
     Explanation, Narrator, ReportedRead, ShownProblem,
-    cause::{Cause, Effort},
+    cause::{Cause, CauseDepth},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     stage::StageFailure,
 };
@@ -78,7 +78,7 @@ struct KnownCause {
     found: Moment,
     subject: DiagnosisSubject,
     read: Option<OperationId>,
-    effort: Effort,
+    depth: CauseDepth,
     cause: Option<Cause>,
 }
 
@@ -248,10 +248,10 @@ impl ActiveDiagnoses {
         let is_past =
             clock == ClockState::Running && matches!(subject, DiagnosisSubject::Anomaly(_));
         // The state of a replica is explained anew for each frame while the clock runs.
-        let effort = if clock == ClockState::Running && !is_past {
-            Effort::Events
+        let depth = if clock == ClockState::Running && !is_past {
+            CauseDepth::Events
         } else {
-            Effort::NearbyReruns
+            CauseDepth::NearbyReruns
         };
         self.cause.take_if(|known| {
             let is_valid = if is_past {
@@ -259,14 +259,14 @@ impl ActiveDiagnoses {
             } else {
                 known.found == now
             };
-            !is_valid || known.subject != *subject || known.read != read || known.effort != effort
+            !is_valid || known.subject != *subject || known.read != read || known.depth != depth
         });
         let known = self.cause.get_or_insert_with(|| KnownCause {
             found: now,
             subject: subject.clone(),
             read,
-            effort,
-            cause: Cause::find_for_answer(timeline, subject, read, effort),
+            depth,
+            cause: Cause::find_for_answer(timeline, subject, read, depth),
         });
         let mut cause = known.cause.clone()?;
         if known.found != now {

@@ -81,17 +81,17 @@ impl<'a> SentenceStyler<'a> {
 
 /// Returns true for what happens to a single copy or message. A run has many such events.
 pub(super) fn is_routine(category: EventCategory) -> bool {
-    use EventCategory::{Effort, HeldBack, Hinted, MessageDropped, Stored, WriteDiscarded};
+    use EventCategory::{ExtraWork, HeldBack, Hinted, MessageDropped, Stored, WriteDiscarded};
     matches!(
         category,
-        Stored | HeldBack | Hinted | Effort | WriteDiscarded | MessageDropped
+        Stored | HeldBack | Hinted | ExtraWork | WriteDiscarded | MessageDropped
     )
 }
 
 pub(super) fn is_trouble(category: EventCategory) -> bool {
-    use EventCategory::{Anomaly, Failed, MessageDropped, Partition, StaleRead, Stands};
+    use EventCategory::{Anomaly, Failed, MessageDropped, Partition, StaleRead, StatusChanged};
     match category {
-        Stands(status) => status != NodeStatus::Up,
+        StatusChanged(status) => status != NodeStatus::Up,
         _ => matches!(
             category,
             StaleRead | MessageDropped | Failed | Anomaly | Partition

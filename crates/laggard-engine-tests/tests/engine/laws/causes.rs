@@ -4,7 +4,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::{
-    cause::{Cause, Effort, Event, LineBasis, Observation},
+    cause::{Cause, CauseDepth, Event, LineBasis, Observation},
     diagnosis::DiagnosisSubject,
 };
 use laggard_run::{
@@ -34,7 +34,8 @@ fn each_dated_line_is_a_fact_of_the_run_or_of_its_forecast() {
             .collect();
         subjects.extend(DiagnosisSubject::worst(&run));
         for subject in subjects {
-            let cause = Cause::find(&run, &subject, Effort::Reruns).expect("a problem has a cause");
+            let cause =
+                Cause::find(&run, &subject, CauseDepth::Reruns).expect("a problem has a cause");
             if matches!(subject, DiagnosisSubject::Anomaly(_)) {
                 prop_assert!(
                     !cause.lines.is_empty() && !cause.kinds.is_empty(),
@@ -79,7 +80,7 @@ fn a_step_is_shown_if_and_only_if_the_anomaly_is_gone_without_one() {
         let run = plan.play();
         for anomaly in first_anomalies(&run) {
             let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
-            let cause = Cause::find(&run, &subject, Effort::Reruns).expect("a cause");
+            let cause = Cause::find(&run, &subject, CauseDepth::Reruns).expect("a cause");
             let mut has_step = false;
             for line in &cause.lines {
                 if let LineBasis::Step(step, _) = line.basis() {

@@ -10,7 +10,7 @@ use std::{
 };
 
 use laggard_explain::{
-    cause::{Cause, Effort},
+    cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
 };
 use laggard_run::{CommandSource, Timeline, check::AnomalyKind};
@@ -281,7 +281,7 @@ fn a_cause_names_nothing_that_only_built_in_protocols_have() {
         subjects.extend(nodes.map(|node| DiagnosisSubject::Replica(node, focus)));
         for cause in subjects
             .iter()
-            .filter_map(|subject| Cause::find(&run, subject, Effort::Reruns))
+            .filter_map(|subject| Cause::find(&run, subject, CauseDepth::Reruns))
         {
             let words = cause.sentences().join(" ");
             let word = foreign.iter().find(|word| words.contains(**word));

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use laggard_explain::{
-    cause::{Cause, Effort},
+    cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
     fixes::FixSearch,
     rerun::{Count, CountChange},
@@ -117,7 +117,7 @@ fn no_run_with_a_violated_verdict_is_called_clean() {
             }
             Some(ref subject @ DiagnosisSubject::Violation(ref violation)) => {
                 prop_assert!(violation.recurs_in(&run));
-                prop_assert!(Cause::find(&run, subject, Effort::Events).is_some());
+                prop_assert!(Cause::find(&run, subject, CauseDepth::Events).is_some());
                 violations += 1;
             }
             Some(_) => {}

@@ -19,7 +19,7 @@ use super::{
     primary::detection_time,
     sql::{semi_sync_timeout_key, standby_names},
 };
-use crate::fixes::{circumstances::Circumstances, failure::Failure, timers::outlasting};
+use crate::fixes::{context::FixContext, failure::Failure, timers::outlasting};
 
 /// The number of copies that systems recommend.
 const USUAL_COPIES: usize = 3;
@@ -58,8 +58,8 @@ pub(crate) enum AvailabilityChange {
 }
 
 impl AvailabilityChange {
-    pub(super) fn written_for(self, run: &Circumstances, choice: usize) -> Option<WrittenChange> {
-        let failure = run.failure.as_ref()?;
+    pub(super) fn written_for(self, context: &FixContext, choice: usize) -> Option<WrittenChange> {
+        let failure = context.failure.as_ref()?;
         let elsewhere = |kind, assignment| {
             let replica = failure.other_replicas.get(choice)?;
             (failure.kind == kind).then(|| WrittenChange::naming(assignment, replica))
@@ -69,55 +69,58 @@ impl AvailabilityChange {
             Self::WriteElsewhere => elsewhere(OperationKind::Write, "writes_at={replica}"),
             _ if choice > 0 => None,
             Self::ReadFromAny => {
-                (failure.kind == OperationKind::Read).then(|| run.setting("reads_from=any"))
+                (failure.kind == OperationKind::Read).then(|| context.setting("reads_from=any"))
             }
             Self::FindServer => Some(WrittenChange::default().routed(failure)),
-            Self::RetryRefusal => retry_refusal(run, failure),
-            Self::LongerTimeout => longer_timeout(run, failure),
-            Self::MoreCopies => more_copies(run),
-            _ if failure.has_primary => self.for_waiting_write(run, failure),
-            _ => Some(self.for_missing_primary(run, failure)?.routed(failure)),
+            Self::RetryRefusal => retry_refusal(context, failure),
+            Self::LongerTimeout => longer_timeout(context, failure),
+            Self::MoreCopies => more_copies(context),
+            _ if failure.has_primary => self.for_waiting_write(context, failure),
+            _ => Some(self.for_missing_primary(context, failure)?.routed(failure)),
         }
     }
 
-    fn for_missing_primary(self, run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
-        let policy = run.settings.primary();
-        let patroni = run.settings.sql().and_then(|sql| sql.patroni);
+    fn for_missing_primary(self, context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
+        let policy = context.settings.primary();
+        let patroni = context.settings.sql().and_then(|sql| sql.patroni);
         match self {
-            Self::MoreVoters => more_voters(run, failure),
+            Self::MoreVoters => more_voters(context, failure),
             Self::MajorityQuorum => {
                 let monitors = policy?.monitors()?;
                 let majority = monitors.nodes.len() / 2 + 1;
                 (usize::from(monitors.quorum) > majority)
-                    .then(|| run.setting(&format!("failover.quorum={majority}")))
+                    .then(|| context.setting(&format!("failover.quorum={majority}")))
             }
             Self::EligibleReplicas => policy?
                 .priorities
                 .contains(&0)
-                .then(|| run.setting("priorities=~")),
-            Self::AutomaticFailover if failover_time(run).is_none() && !has_promotion(run) => {
-                Some(run.setting(match policy {
+                .then(|| context.setting("priorities=~")),
+            Self::AutomaticFailover
+                if failover_time(context).is_none() && !has_promotion(context) =>
+            {
+                Some(context.setting(match policy {
                     Some(_) => "failover={after: 5s}",
                     None => "failover=patroni",
                 }))
             }
             Self::ShorterLock if patroni?.ttl > SHORTEST_LOCK => Some(
-                run.timed_setting("patroni.ttl={time}", SHORTEST_LOCK)
-                    .and(run.in_section("patroni.loop_wait=2s"))
-                    .and(run.in_section("patroni.retry_timeout=5s")),
+                context
+                    .timed_setting("patroni.ttl={time}", SHORTEST_LOCK)
+                    .and(context.in_section("patroni.loop_wait=2s"))
+                    .and(context.in_section("patroni.retry_timeout=5s")),
             ),
-            Self::PromoteByHand => promote_by_hand(run, failure),
+            Self::PromoteByHand => promote_by_hand(context, failure),
             Self::AllowFailoverLag if patroni.is_some() => {
-                Some(run.setting("patroni.maximum_lag_on_failover=1GiB"))
+                Some(context.setting("patroni.maximum_lag_on_failover=1GiB"))
             }
             _ => None,
         }
     }
 
     /// Returns the change for a write that a running primary could not get confirmed.
-    fn for_waiting_write(self, run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
-        let policy = run.settings.primary();
-        let sql = run.settings.sql();
+    fn for_waiting_write(self, context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
+        let policy = context.settings.primary();
+        let sql = context.settings.sql();
         match self {
             _ if failure.kind == OperationKind::Read => None,
             Self::AnyStandby => {
@@ -126,19 +129,21 @@ impl AvailabilityChange {
                     .postgres
                     .standby_names;
                 let count = failure.standbys.len().min(names.count.into());
-                (count > 0).then(|| WrittenChange::of(standby_names(run, count)))
+                (count > 0).then(|| WrittenChange::of(standby_names(context, count)))
             }
             Self::ReplaceArbiter if !policy?.arbiters().is_empty() => {
-                Some(run.setting("arbiters=~"))
+                Some(context.setting("arbiters=~"))
             }
-            Self::SpareReplica => spare_replica(run),
-            Self::LowerMinimum if policy?.min_replicas > 1 => Some(run.setting("min_replicas=1")),
+            Self::SpareReplica => spare_replica(context),
+            Self::LowerMinimum if policy?.min_replicas > 1 => {
+                Some(context.setting("min_replicas=1"))
+            }
             Self::ShortSemiSyncTimeout if sql?.semi_sync != SemiSyncMode::Off => {
                 let setting = format!("{}={{time}}", semi_sync_timeout_key(sql?));
-                Some(run.timed_setting(&setting, SimDuration::secs(1)))
+                Some(context.timed_setting(&setting, SimDuration::secs(1)))
             }
             Self::PatroniNotStrict if sql?.patroni?.synchronous_mode == PatroniSyncMode::Strict => {
-                Some(run.setting("patroni.synchronous_mode=on"))
+                Some(context.setting("patroni.synchronous_mode=on"))
             }
             _ => None,
         }
@@ -154,36 +159,36 @@ impl WrittenChange {
 }
 
 /// Returns the silence after which a failover begins, or `None` if only a command starts one.
-fn failover_time(run: &Circumstances) -> Option<SimDuration> {
-    match run.settings.sql() {
+fn failover_time(context: &FixContext) -> Option<SimDuration> {
+    match context.settings.sql() {
         Some(policy) => Some(policy.patroni?.ttl),
-        None => detection_time(run.settings.primary()?),
+        None => detection_time(context.settings.primary()?),
     }
 }
 
-fn has_promotion(run: &Circumstances) -> bool {
-    run.has_command(|command| matches!(command, Command::Promote(..)))
+fn has_promotion(context: &FixContext) -> bool {
+    context.has_command(|command| matches!(command, Command::Promote(..)))
 }
 
 /// The timeout outlasts a fault that ends soon enough for a client to wait.
-fn longer_timeout(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+fn longer_timeout(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     let needed = failure.until_recovery.map(outlasting);
     let needed = needed.filter(|time| *time <= LONGEST_TIMEOUT);
     if failure.waited == SimDuration::ZERO {
         return None;
     }
-    let own = failure.client_timeout.unwrap_or(run.settings.timeout);
+    let own = failure.client_timeout.unwrap_or(context.settings.timeout);
     let time = needed
         .unwrap_or(LONG_TIMEOUT)
         .max(LONG_TIMEOUT)
         .max(outlasting(own));
     let of_clients = WrittenChange::timed("every_client.timeout={time}", time);
     // The `timeout` in the section of a chain belongs to its failure detector.
-    let is_chain = run.section() == "chain";
-    if is_chain || run.settings.timeout >= time {
+    let is_chain = context.section() == "chain";
+    if is_chain || context.settings.timeout >= time {
         return Some(of_clients);
     }
-    let mut change = run.timed_setting("timeout={time}", time);
+    let mut change = context.timed_setting("timeout={time}", time);
     if failure.client_timeout.is_some() {
         change.set.extend(of_clients.set);
     }
@@ -191,7 +196,7 @@ fn longer_timeout(run: &Circumstances, failure: &Failure) -> Option<WrittenChang
 }
 
 /// The refused attempts change nothing, so only the last one is played.
-fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+fn retry_refusal(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     if !failure.is_repeatable() {
         return None;
     }
@@ -199,7 +204,7 @@ fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange
     let failover = if failure.has_primary {
         None
     } else {
-        failover_time(run)
+        failover_time(context)
     };
     let time = failover.map_or(USUAL_RETRY_TIME, |time| {
         outlasting(time).max(USUAL_RETRY_TIME)
@@ -222,55 +227,56 @@ fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange
 }
 
 /// Adds as many members as leave a majority running, and gives every machine a monitor.
-fn more_voters(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+fn more_voters(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     let voters = failure.voters?;
-    let machines = run.scenario.replicas.len();
+    let machines = context.scenario.replicas.len();
     let lacks_monitors = voters.total < machines;
     let missing = (machines + 1).saturating_sub(2 * failure.standbys.len().max(voters.running));
     // An even number of members can be split into halves.
     let count = missing.max(usize::from(machines.is_multiple_of(2)));
     let change = match count {
         0 => WrittenChange::default(),
-        _ => with_more_replicas(run, count)?,
+        _ => with_more_replicas(context, count)?,
     };
-    let change = change.and_if(lacks_monitors, run.in_section("failover.monitors=~"));
+    let change = change.and_if(lacks_monitors, context.in_section("failover.monitors=~"));
     (!change.set.is_empty()).then_some(change)
 }
 
-fn spare_replica(run: &Circumstances) -> Option<WrittenChange> {
-    if run.settings.primary().is_some() {
-        return with_more_replicas(run, 1);
+fn spare_replica(context: &FixContext) -> Option<WrittenChange> {
+    if context.settings.primary().is_some() {
+        return with_more_replicas(context, 1);
     }
-    let sql = run.settings.sql()?;
+    let sql = context.settings.sql()?;
     let count = sql.synchronous_standbys();
     let has_list = sql.patroni.is_none() && sql.postgres.standby_names.standbys.is_some();
     if count == 0 {
         return None;
     }
-    let change = with_more_replicas(run, 1)?;
-    Some(change.and_if(has_list, standby_names(run, count.into())))
+    let change = with_more_replicas(context, 1)?;
+    Some(change.and_if(has_list, standby_names(context, count.into())))
 }
 
-fn more_copies(run: &Circumstances) -> Option<WrittenChange> {
-    run.settings.leaderless()?;
-    if usize::from(run.settings.copies) >= USUAL_COPIES || !run.settings.per_zone.is_empty() {
+fn more_copies(context: &FixContext) -> Option<WrittenChange> {
+    context.settings.leaderless()?;
+    if usize::from(context.settings.copies) >= USUAL_COPIES || !context.settings.per_zone.is_empty()
+    {
         return None;
     }
-    let change = match USUAL_COPIES.saturating_sub(run.scenario.replicas.len()) {
+    let change = match USUAL_COPIES.saturating_sub(context.scenario.replicas.len()) {
         0 => WrittenChange::default(),
-        missing => with_more_replicas(run, missing)?,
+        missing => with_more_replicas(context, missing)?,
     };
-    Some(change.and(run.in_section(&format!("n={USUAL_COPIES}"))))
+    Some(change.and(context.in_section(&format!("n={USUAL_COPIES}"))))
 }
 
 /// Writes the list of replicas anew, with `count` more. Returns `None` if that would drop a zone or
 /// a clock, or if the script changes the members itself.
-fn with_more_replicas(run: &Circumstances, count: usize) -> Option<WrittenChange> {
-    let replicas = &run.scenario.replicas;
+fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChange> {
+    let replicas = &context.scenario.replicas;
     let are_plain = replicas
         .iter()
         .all(|replica| replica.zone.is_none() && replica.skew == 0 && replica.drift == 0);
-    let changes_members = run.has_command(|command| matches!(command, Command::Members(_)));
+    let changes_members = context.has_command(|command| matches!(command, Command::Members(_)));
     if !are_plain || changes_members || count > MAX_ADDED {
         return None;
     }
@@ -281,7 +287,7 @@ fn with_more_replicas(run: &Circumstances, count: usize) -> Option<WrittenChange
     };
     let added: Vec<String> = (replicas.len() + 1..=2 * replicas.len() + count)
         .map(|number| format!("{stem}{number}"))
-        .filter(|name| run.scenario.node_named(name).is_none())
+        .filter(|name| context.scenario.node_named(name).is_none())
         .take(count)
         .collect();
     let own = replicas.iter().map(|replica| &*replica.name);
@@ -289,7 +295,7 @@ fn with_more_replicas(run: &Circumstances, count: usize) -> Option<WrittenChange
     let mut change = WrittenChange::of(format!("cluster.replicas={names}"));
     change
         .set
-        .extend(joining_first_groups(&run.scenario, &added));
+        .extend(joining_first_groups(&context.scenario, &added));
     Some(change)
 }
 
@@ -325,28 +331,28 @@ fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
 }
 
 /// Promotes the replica with the longest log after the last fault, if nothing else ever does.
-fn promote_by_hand(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+fn promote_by_hand(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     let Some(Command::Fault(fault, _)) = failure.last_fault else {
         return None;
     };
     // The steps are inserted after every fault of this kind.
     let is_alike = |command: &&Command| matches!(command, Command::Fault(own, _) if *own == fault);
-    let is_only_one = run.commands.iter().filter(is_alike).count() == 1;
-    let policy = run.settings.primary();
+    let is_only_one = context.commands.iter().filter(is_alike).count() == 1;
+    let policy = context.settings.primary();
     let has_election = policy.is_some_and(|it| matches!(it.failover, FailoverMode::Members { .. }));
-    let comes_by_itself = failover_time(run).is_some() && failure.gets_primary;
-    if !is_only_one || has_election || comes_by_itself || has_promotion(run) {
+    let comes_by_itself = failover_time(context).is_some() && failure.gets_primary;
+    if !is_only_one || has_election || comes_by_itself || has_promotion(context) {
         return None;
     }
 
     let (successor, others) = failure.standbys.split_first()?;
     let mut steps = Vec::new();
     // An operator first sees that the failover does not come, or waits for the server to start.
-    let wait = failover_time(run).map(outlasting);
+    let wait = failover_time(context).map(outlasting);
     let wait = wait.or((fault == NodeFault::Restart).then_some(USUAL_RETRY_TIME));
     steps.extend(wait.map(|wait| format!("{{pause: {}}}", write_duration(wait.as_nanos()))));
     steps.push("{promote: {replica}}".to_owned());
-    if needs_repointing(run) {
+    if needs_repointing(context) {
         steps.extend(others.iter().map(|other| follow_step(other, successor)));
     }
     let assignment = format!("after.{}=[{}]", fault.info().name, join(steps, ", "));

@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use super::WrittenChange;
 use crate::fixes::{
-    circumstances::Circumstances,
+    context::FixContext,
     timers::{outlasting, well_within},
 };
 
@@ -34,10 +34,10 @@ pub(crate) enum CacheChange {
 }
 
 impl CacheChange {
-    pub(super) fn written_for(self, run: &Circumstances) -> Option<WrittenChange> {
-        let policy = run.settings.cache.as_deref()?;
-        let can_ask_primary = run.scenario.replicas.len() > 1
-            && run.settings.can_read_at_primary()
+    pub(super) fn written_for(self, context: &FixContext) -> Option<WrittenChange> {
+        let policy = context.settings.cache.as_deref()?;
+        let can_ask_primary = context.scenario.replicas.len() > 1
+            && context.settings.can_read_at_primary()
             && policy.load_from != LoadSource::Primary;
         match self {
             Self::NoCachedNotFound => Some(WrittenChange::of("cache.keep_not_found=false")),
@@ -49,22 +49,22 @@ impl CacheChange {
             }
             Self::LeaseAndPrimary => (can_ask_primary && policy.fill != FillRule::Lease)
                 .then(|| with_lease(WrittenChange::of("cache.load_from=primary"), policy)),
-            Self::Watcher => watcher(run, policy),
+            Self::Watcher => watcher(context, policy),
             Self::LoadFromPrimaryAfterWrite => can_ask_primary.then(|| {
-                WrittenChange::timed("cache.primary_after_write={time}", outlasting(run.lag))
+                WrittenChange::timed("cache.primary_after_write={time}", outlasting(context.lag))
             }),
             Self::VersionedSet => Some(
                 WrittenChange::of("cache.fill=if_newer")
                     .and_if(policy.on_write != WriteRule::Set, "cache.on_write=set"),
             ),
             Self::SecondDelete => {
-                let delay = outlasting(run.lag.max(run.fill_delay)).max(MIN_DELETE_DELAY);
+                let delay = outlasting(context.lag.max(context.fill_delay)).max(MIN_DELETE_DELAY);
                 Some(WrittenChange::timed(
                     "cache.delete_again_after={time}",
                     delay,
                 ))
             }
-            Self::Ttl => ttl(run, policy),
+            Self::Ttl => ttl(context, policy),
         }
     }
 }
@@ -82,19 +82,19 @@ fn with_lease(change: WrittenChange, policy: &CachePolicy) -> WrittenChange {
 
 /// The watcher follows the replica that the cache loads from, so that its delete comes after the
 /// lag of that replica.
-fn watcher(run: &Circumstances, policy: &CachePolicy) -> Option<WrittenChange> {
-    let replicas = &run.scenario.replicas;
+fn watcher(context: &FixContext, policy: &CachePolicy) -> Option<WrittenChange> {
+    let replicas = &context.scenario.replicas;
     let watched: &str = match policy.load_from {
         LoadSource::Replica(node) => &replicas.get(node.index())?.name,
-        LoadSource::Primary | LoadSource::Route => &run.lagging,
+        LoadSource::Primary | LoadSource::Route => &context.lagging,
     };
     let change = WrittenChange::naming("cache.watch={replica}", watched);
     Some(with_lease(change, policy))
 }
 
 /// The TTL must end the old value before the read, however late the entry was stored.
-fn ttl(run: &Circumstances, policy: &CachePolicy) -> Option<WrittenChange> {
-    let ttl = match run.served_after {
+fn ttl(context: &FixContext, policy: &CachePolicy) -> Option<WrittenChange> {
+    let ttl = match context.served_after {
         Some(time) => well_within(time)?,
         None => MAX_TTL,
     };

@@ -10,7 +10,7 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use super::{WrittenChange, leaderless::right_clocks};
-use crate::fixes::{circumstances::Circumstances, timers::outlasting};
+use crate::fixes::{context::FixContext, timers::outlasting};
 
 /// No application would delay its reads for longer.
 const MAX_DELAY: SimDuration = SimDuration::secs(3_600);
@@ -36,49 +36,50 @@ pub(crate) enum ClientChange {
 }
 
 impl ClientChange {
-    pub(super) fn written_for(self, run: &Circumstances, choice: usize) -> Option<WrittenChange> {
-        let has_retries = || has_client(run, |policy| policy.on_timeout.retries().is_some());
-        let has_conditions = run.settings.has_conditional_writes(run.key);
-        let delay = outlasting(run.lag);
+    pub(super) fn written_for(self, context: &FixContext, choice: usize) -> Option<WrittenChange> {
+        let has_retries = || has_client(context, |policy| policy.on_timeout.retries().is_some());
+        let has_conditions = context.settings.has_conditional_writes(context.key);
+        let delay = outlasting(context.lag);
         // Nobody knows beforehand how long an outage will last.
-        let can_wait = delay <= MAX_DELAY && run.longest_outage == SimDuration::ZERO;
+        let can_wait = delay <= MAX_DELAY && context.longest_outage == SimDuration::ZERO;
         match self {
-            Self::OneWriteLocation => one_write_location(run, choice),
+            Self::OneWriteLocation => one_write_location(context, choice),
             Self::ConditionalWritesInOneLocation if has_conditions => {
-                Some(one_write_location(run, choice)?.and("if_version=last"))
+                Some(one_write_location(context, choice)?.and("if_version=last"))
             }
             _ if choice > 0 => None,
             Self::NoRetry => {
                 has_retries().then(|| WrittenChange::of("every_client.on_timeout=give_up"))
             }
             Self::IdempotencyKey => has_retries().then(|| WrittenChange::of("retries=with_key")),
-            Self::ReadBack => run
+            Self::ReadBack => context
                 .has_met_itself
                 .then(|| WrittenChange::of("retries=with_read_back")),
-            Self::RetryWithKey if run.spent_attempts.is_some() => more_attempts(run),
-            Self::RetryWithKey => run
+            Self::RetryWithKey if context.spent_attempts.is_some() => more_attempts(context),
+            Self::RetryWithKey => context
                 .has_given_up
                 .then(|| WrittenChange::of("every_client.on_timeout=retry_with_key")),
-            Self::RetryWithoutKey => run
+            Self::RetryWithoutKey => context
                 .has_given_up
                 .then(|| WrittenChange::of("every_client.on_timeout=retry")),
             Self::ConditionalWrites => has_conditions.then(|| WrittenChange::of("if_version=last")),
-            Self::ServerTimestamps => run
+            Self::ServerTimestamps => context
                 .has_command(has_own_timestamp)
                 .then(|| WrittenChange::of("stamps=server")),
-            Self::IncreasingTimestamps => increasing_timestamps(run),
-            Self::SessionToken => session_token(run),
-            Self::AskPrimaryAfterMiss if run.is_miss && run.settings.can_read_at_primary() => {
+            Self::IncreasingTimestamps => increasing_timestamps(context),
+            Self::SessionToken => session_token(context),
+            Self::AskPrimaryAfterMiss
+                if context.is_miss && context.settings.can_read_at_primary() =>
+            {
                 Some(WrittenChange::of("every_client.on_miss=ask_primary"))
             }
-            Self::RetryAfterMiss if run.is_miss && can_wait => Some(WrittenChange::timed(
+            Self::RetryAfterMiss if context.is_miss && can_wait => Some(WrittenChange::timed(
                 "every_client.on_miss={retry_after: {time}}",
                 delay,
             )),
-            Self::StickySessions => {
-                has_client(run, is_spread).then(|| WrittenChange::of("every_client.route=sticky"))
-            }
-            Self::WaitBeforeReading if !run.has_workload() && can_wait => {
+            Self::StickySessions => has_client(context, is_spread)
+                .then(|| WrittenChange::of("every_client.route=sticky")),
+            Self::WaitBeforeReading if !context.has_workload() && can_wait => {
                 Some(WrittenChange::timed("before.read={pause: {time}}", delay))
             }
             Self::ConditionalWritesInOneLocation
@@ -90,12 +91,13 @@ impl ClientChange {
 }
 
 /// Returns true if a client has a policy that `is_wanted` accepts, at any time of the run.
-fn has_client(run: &Circumstances, is_wanted: impl Fn(&ClientPolicy) -> bool) -> bool {
-    run.scenario
+fn has_client(context: &FixContext, is_wanted: impl Fn(&ClientPolicy) -> bool) -> bool {
+    context
+        .scenario
         .clients
         .iter()
         .any(|client| is_wanted(&client.policy))
-        || run
+        || context
             .has_command(|command| policy_set_by(command).is_some_and(|policy| is_wanted(&policy)))
 }
 
@@ -131,45 +133,45 @@ fn has_own_timestamp(command: &Command) -> bool {
 
 /// Clients have no clocks in the simulation. If a key has only one writer, correct clocks at the
 /// servers give its writes the same order as that writer's clock would.
-fn increasing_timestamps(run: &Circumstances) -> Option<WrittenChange> {
-    let writers = run.commands.iter().filter_map(|command| match command {
-        Command::Submit(it) if it.key == run.key && it.action != KeyOperation::Read => {
+fn increasing_timestamps(context: &FixContext) -> Option<WrittenChange> {
+    let writers = context.commands.iter().filter_map(|command| match command {
+        Command::Submit(it) if it.key == context.key && it.action != KeyOperation::Read => {
             Some(it.client)
         }
         _ => None,
     });
-    let has_one_writer = laggard_support::distinct(writers).len() == 1 && !run.has_workload();
-    let change = right_clocks(run).unwrap_or_default();
-    has_one_writer.then(|| change.and_if(run.has_command(has_own_timestamp), "stamps=server"))
+    let has_one_writer = laggard_support::distinct(writers).len() == 1 && !context.has_workload();
+    let change = right_clocks(context).unwrap_or_default();
+    has_one_writer.then(|| change.and_if(context.has_command(has_own_timestamp), "stamps=server"))
 }
 
-fn more_attempts(run: &Circumstances) -> Option<WrittenChange> {
-    let times = run.spent_attempts?.saturating_mul(2);
+fn more_attempts(context: &FixContext) -> Option<WrittenChange> {
+    let times = context.spent_attempts?.saturating_mul(2);
     Some(WrittenChange::of(format!(
         "every_client.on_timeout={{times: {times}, idempotency_key: true}}"
     )))
 }
 
-fn one_write_location(run: &Circumstances, choice: usize) -> Option<WrittenChange> {
-    let has_one_log = run
+fn one_write_location(context: &FixContext, choice: usize) -> Option<WrittenChange> {
+    let has_one_log = context
         .settings
         .regions()
         .is_some_and(|regions| regions.one_log.is_some() || regions.names.len() == 1);
-    if has_one_log || run.writer.is_none() {
+    if has_one_log || context.writer.is_none() {
         return None;
     }
     Some(WrittenChange::naming(
         "writes_at={replica}",
-        run.writers.get(choice)?,
+        context.writers.get(choice)?,
     ))
 }
 
 /// Gives every client the guarantees that were broken, and those that any client has already.
-fn session_token(run: &Circumstances) -> Option<WrittenChange> {
-    if run.broken.is_empty() {
+fn session_token(context: &FixContext) -> Option<WrittenChange> {
+    if context.broken.is_empty() {
         return None;
     }
-    if let Some(log) = run
+    if let Some(log) = context
         .settings
         .regions()
         .and_then(|regions| regions.one_log.as_ref())
@@ -179,20 +181,23 @@ fn session_token(run: &Circumstances) -> Option<WrittenChange> {
             ReadConsistency::Prefix | ReadConsistency::Eventual
         );
         let change = WrittenChange::of("levels=session");
-        return Some(change.and_if(is_weaker, run.in_section("level=session")));
+        return Some(change.and_if(is_weaker, context.in_section("level=session")));
     }
 
     let is_wanted = |guarantee: &SessionGuarantee| {
-        run.broken.contains(guarantee) || has_client(run, |policy| policy.promises(*guarantee))
+        context.broken.contains(guarantee)
+            || has_client(context, |policy| policy.promises(*guarantee))
     };
     let guarantees = SessionGuarantee::ALL.into_iter().filter(is_wanted);
     let names: Vec<&str> = guarantees.map(SessionGuarantee::name).collect();
     // MongoDB gives these guarantees across a failover only with majority concerns.
-    let is_mongodb = run.settings.is_mongodb();
-    let has_other_mechanism = has_client(run, |client| client.mechanism != SessionMechanism::Token);
+    let is_mongodb = context.settings.is_mongodb();
+    let has_other_mechanism = has_client(context, |client| {
+        client.mechanism != SessionMechanism::Token
+    });
     let change = WrittenChange::of(format!("every_client.guarantees=[{}]", names.join(", ")))
         .and("every_client.when_unable=wait")
         .and_if(has_other_mechanism, "every_client.by=token")
         .and_if(is_mongodb, "levels=majority");
-    Some(change.waiting_for_lag(run))
+    Some(change.waiting_for_lag(context))
 }

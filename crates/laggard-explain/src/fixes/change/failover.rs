@@ -10,21 +10,21 @@ use laggard_sim::{
 use laggard_support::{distinct, text::join};
 
 use super::WrittenChange;
-use crate::fixes::circumstances::{Circumstances, Handover};
+use crate::fixes::context::{FixContext, Handover};
 
 /// Promotes the replica that has the write in place of the script's successor. The other servers
 /// follow it, and so do the later steps.
-pub(super) fn promote_holder(run: &Circumstances, handover: &Handover) -> Option<WrittenChange> {
+pub(super) fn promote_holder(context: &FixContext, handover: &Handover) -> Option<WrittenChange> {
     let holder = handover.holder.as_deref()?;
     let assignment = format!("promote_instead_of.{}={{replica}}", handover.successor);
     let mut change = WrittenChange::naming(&assignment, holder);
-    if !handover.is_promotion || !has_one_promotion(run) {
+    if !handover.is_promotion || !has_one_promotion(context) {
         return Some(change);
     }
 
-    let node = |name| run.scenario.node_named(name);
+    let node = |name| context.scenario.node_named(name);
     let roles = RoleSwap {
-        scenario: &run.scenario,
+        scenario: &context.scenario,
         successor: node(&handover.successor)?,
         holder: node(holder)?,
     };
@@ -36,31 +36,31 @@ pub(super) fn promote_holder(run: &Circumstances, handover: &Handover) -> Option
         } else {
             name
         };
-        *name != holder && !is_repointed(run, in_script)
+        *name != holder && !is_repointed(context, in_script)
     };
     let standbys = handover.standbys.iter().map(String::as_str);
     let others: Vec<&str> = standbys.filter(needs_order).collect();
-    if needs_repointing(run) && !others.is_empty() {
+    if needs_repointing(context) && !others.is_empty() {
         change = change.and(repointing(&others, holder));
     }
     Some(change)
 }
 
 /// Repoints the replica that was behind, and each other server that the script leaves behind.
-pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
-    let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
-    if promotion.successor == run.lagging {
+pub(super) fn follow_new_primary(context: &FixContext) -> Option<WrittenChange> {
+    let promotion = context.handover.as_ref().filter(|it| it.is_promotion)?;
+    if promotion.successor == context.lagging {
         return None;
     }
     let others = promotion.standbys.iter().chain(&promotion.read_predecessor);
     let left_behind = others.filter(|name| {
         **name != promotion.successor
-            && needs_repointing(run)
-            && has_one_promotion(run)
-            && !is_repointed(run, name)
+            && needs_repointing(context)
+            && has_one_promotion(context)
+            && !is_repointed(context, name)
     });
     let servers = distinct(
-        std::iter::once(&run.lagging)
+        std::iter::once(&context.lagging)
             .chain(left_behind)
             .map(String::as_str),
     );
@@ -77,26 +77,27 @@ pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
 
 /// Makes a standby of the old primary while it is down. A standby of MariaDB or MySQL would still
 /// take writes, so it also becomes read-only.
-pub(super) fn demote_old_primary(run: &Circumstances) -> Option<WrittenChange> {
-    let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
+pub(super) fn demote_old_primary(context: &FixContext) -> Option<WrittenChange> {
+    let promotion = context.handover.as_ref().filter(|it| it.is_promotion)?;
     let old = promotion.crashed_primary.as_deref()?;
-    let node = run.scenario.node_named(old)?;
-    let returns = run.has_command(|command| *command == Command::Fault(NodeFault::Restart, node));
-    let takes_writes = run
+    let node = context.scenario.node_named(old)?;
+    let returns =
+        context.has_command(|command| *command == Command::Fault(NodeFault::Restart, node));
+    let takes_writes = context
         .settings
         .sql()
         .is_some_and(|it| !it.is_postgres() && !it.mariadb.read_only);
-    (returns && needs_repointing(run)).then(|| WrittenChange {
+    (returns && needs_repointing(context)).then(|| WrittenChange {
         replica: Some(old.to_owned()),
         ..WrittenChange::of(repointing(&[old], &promotion.successor))
-            .and_if(takes_writes, run.in_section("read_only=true"))
+            .and_if(takes_writes, context.in_section("read_only=true"))
     })
 }
 
 /// Takes the old primary down before the promotion. It stays down until the script restarts it, so
 /// the steps that need it running until then are adapted.
 pub(super) fn fence_old_primary(
-    run: &Circumstances,
+    context: &FixContext,
     promotion: &Handover,
 ) -> Option<WrittenChange> {
     let (old, assignment) = match (&promotion.predecessor, &promotion.frozen_primary) {
@@ -104,11 +105,11 @@ pub(super) fn fence_old_primary(
         (None, frozen) => (frozen.as_ref()?, "before.promote={crash: {replica}}"),
     };
     let mut change = WrittenChange::naming(assignment, old);
-    if !has_one_promotion(run) {
+    if !has_one_promotion(context) {
         return Some(change);
     }
-    let old = run.scenario.node_named(old);
-    for (number, step) in steps_from_promotion(&run.scenario) {
+    let old = context.scenario.node_named(old);
+    for (number, step) in steps_from_promotion(&context.scenario) {
         match step_command(step) {
             Some(Command::Fault(fault, node)) if Some(*node) == old => match fault {
                 NodeFault::Crash | NodeFault::Stop | NodeFault::Freeze | NodeFault::Thaw => {
@@ -140,22 +141,25 @@ fn steps_from_promotion(scenario: &Scenario) -> impl Iterator<Item = (usize, &Sc
 }
 
 /// Returns true if the servers do not find a new primary by themselves.
-pub(super) fn needs_repointing(run: &Circumstances) -> bool {
-    let is_manual_sql = run.settings.sql().is_some_and(|it| it.patroni.is_none());
-    is_manual_sql || run.settings.needs_replicaof()
+pub(super) fn needs_repointing(context: &FixContext) -> bool {
+    let is_manual_sql = context
+        .settings
+        .sql()
+        .is_some_and(|it| it.patroni.is_none());
+    is_manual_sql || context.settings.needs_replicaof()
 }
 
 /// Steps are inserted after every promotion, so they fit only a run that has a single one.
-fn has_one_promotion(run: &Circumstances) -> bool {
+fn has_one_promotion(context: &FixContext) -> bool {
     let is_promotion = |command: &&Command| matches!(command, Command::Promote(..));
-    run.commands.iter().filter(is_promotion).count() == 1
+    context.commands.iter().filter(is_promotion).count() == 1
 }
 
 /// Returns true if the run itself gives the server `name` a new primary, at or after the promotion.
-fn is_repointed(run: &Circumstances, name: &str) -> bool {
-    let server = run.scenario.node_named(name);
+fn is_repointed(context: &FixContext, name: &str) -> bool {
+    let server = context.scenario.node_named(name);
     let is_earlier = |command: &&Command| !matches!(command, Command::Promote(..));
-    run.commands.iter().skip_while(is_earlier).any(|command| {
+    context.commands.iter().skip_while(is_earlier).any(|command| {
         matches!(command, Command::Admin(node, order) if Some(*node) == server && order.primary.is_some())
     })
 }

@@ -12,7 +12,7 @@ use super::{
     failover::{demote_old_primary, follow_new_primary},
 };
 use crate::fixes::{
-    circumstances::Circumstances,
+    context::FixContext,
     timers::{outlasting, well_within},
 };
 
@@ -47,57 +47,61 @@ pub(crate) enum SqlChange {
 }
 
 impl SqlChange {
-    pub(super) fn written_for(self, run: &Circumstances) -> Option<WrittenChange> {
-        let policy = run.settings.sql()?;
-        let standbys = run.scenario.replicas.len() - 1;
+    pub(super) fn written_for(self, context: &FixContext) -> Option<WrittenChange> {
+        let policy = context.settings.sql()?;
+        let standbys = context.scenario.replicas.len() - 1;
         if standbys == 0 {
             return None;
         }
         let reads_at_standbys = policy.reads_from != ReadPreference::Primary;
         let has_semi_sync = policy.semi_sync != SemiSyncMode::Off;
         match self {
-            Self::OneSynchronousStandby => synchronous(run, policy, 1),
-            Self::AllStandbysSynchronous if standbys > 1 => synchronous(run, policy, standbys),
-            Self::RemoteApply => Some(remote_apply(run, policy, standbys)),
+            Self::OneSynchronousStandby => synchronous(context, policy, 1),
+            Self::AllStandbysSynchronous if standbys > 1 => synchronous(context, policy, standbys),
+            Self::RemoteApply => Some(remote_apply(context, policy, standbys)),
             Self::StandbyDelay => {
-                let delay = well_within(run.age)?.min(USUAL_STANDBY_DELAY);
+                let delay = well_within(context.age)?.min(USUAL_STANDBY_DELAY);
                 let is_shorter = policy
                     .postgres
                     .max_standby_delay
                     .is_none_or(|own| delay < own);
-                is_shorter.then(|| run.timed_setting("max_standby_streaming_delay={time}", delay))
+                is_shorter
+                    .then(|| context.timed_setting("max_standby_streaming_delay={time}", delay))
             }
-            Self::StandbyFeedback => Some(run.setting("hot_standby_feedback=true")),
-            Self::Slots => Some(run.setting("slots=true")),
+            Self::StandbyFeedback => Some(context.setting("hot_standby_feedback=true")),
+            Self::Slots => Some(context.setting("slots=true")),
             Self::KeepConnecting => policy
                 .connect_attempts
-                .map(|_| run.setting("source_retry_count=0")),
-            Self::FollowNewPrimary => follow_new_primary(run).filter(|own| {
-                demote_old_primary(run).is_none_or(|demotion| !demotion.set.starts_with(&own.set))
+                .map(|_| context.setting("source_retry_count=0")),
+            Self::FollowNewPrimary => follow_new_primary(context).filter(|own| {
+                demote_old_primary(context)
+                    .is_none_or(|demotion| !demotion.set.starts_with(&own.set))
             }),
-            Self::DemoteOldPrimary => demote_old_primary(run),
+            Self::DemoteOldPrimary => demote_old_primary(context),
             Self::PatroniSynchronous => (policy.patroni?.synchronous_mode == PatroniSyncMode::Off)
-                .then(|| run.setting("patroni.synchronous_mode=on")),
-            Self::PatroniStrict => Some(run.setting("patroni.synchronous_mode=strict")),
-            Self::PatroniRewind => Some(run.setting("patroni.use_pg_rewind=true")),
-            Self::PatroniFailsafe => Some(run.setting("patroni.failsafe_mode=true")),
-            Self::SemiSync if !has_semi_sync => Some(after_sync(run, policy)),
+                .then(|| context.setting("patroni.synchronous_mode=on")),
+            Self::PatroniStrict => Some(context.setting("patroni.synchronous_mode=strict")),
+            Self::PatroniRewind => Some(context.setting("patroni.use_pg_rewind=true")),
+            Self::PatroniFailsafe => Some(context.setting("patroni.failsafe_mode=true")),
+            Self::SemiSync if !has_semi_sync => Some(after_sync(context, policy)),
             Self::AfterSync if policy.semi_sync == SemiSyncMode::AfterCommit => {
-                Some(after_sync(run, policy))
+                Some(after_sync(context, policy))
             }
             Self::SemiSyncWithoutTimeout if has_semi_sync => {
-                Some(run.setting(&no_semi_sync_timeout(policy)))
+                Some(context.setting(&no_semi_sync_timeout(policy)))
             }
-            Self::ReadOnlyReplicas => Some(run.setting("read_only=true")),
-            Self::WaitForOwnWrite if reads_at_standbys => {
-                Some(run.setting("wait_for_own_write=true").waiting_for_lag(run))
-            }
+            Self::ReadOnlyReplicas => Some(context.setting("read_only=true")),
+            Self::WaitForOwnWrite if reads_at_standbys => Some(
+                context
+                    .setting("wait_for_own_write=true")
+                    .waiting_for_lag(context),
+            ),
             Self::PrimaryAfterWrite if reads_at_standbys => {
-                let window = outlasting(run.lag).max(SimDuration::secs(2));
-                Some(run.timed_setting("primary_after_write={time}", window))
+                let window = outlasting(context.lag).max(SimDuration::secs(2));
+                Some(context.timed_setting("primary_after_write={time}", window))
             }
             Self::SkipLaggingReplicas if reads_at_standbys => {
-                Some(run.timed_setting("max_lag={time}", USUAL_MAX_LAG))
+                Some(context.timed_setting("max_lag={time}", USUAL_MAX_LAG))
             }
             Self::AllStandbysSynchronous
             | Self::SemiSync
@@ -110,9 +114,10 @@ impl SqlChange {
     }
 }
 
-fn after_sync(run: &Circumstances, policy: &SqlPolicy) -> WrittenChange {
-    run.setting("semi_sync=after_sync")
-        .and(run.in_section(&no_semi_sync_timeout(policy)))
+fn after_sync(context: &FixContext, policy: &SqlPolicy) -> WrittenChange {
+    context
+        .setting("semi_sync=after_sync")
+        .and(context.in_section(&no_semi_sync_timeout(policy)))
 }
 
 fn no_semi_sync_timeout(policy: &SqlPolicy) -> String {
@@ -127,32 +132,34 @@ pub(super) fn semi_sync_timeout_key(policy: &SqlPolicy) -> &'static str {
     }
 }
 
-pub(super) fn standby_names(run: &Circumstances, count: usize) -> String {
-    run.in_section(&format!("synchronous_standby_names=ANY {count} (*)"))
+pub(super) fn standby_names(context: &FixContext, count: usize) -> String {
+    context.in_section(&format!("synchronous_standby_names=ANY {count} (*)"))
 }
 
 /// Makes commits wait for `count` standbys. Patroni chooses the standbys itself.
-fn synchronous(run: &Circumstances, policy: &SqlPolicy, count: usize) -> Option<WrittenChange> {
+fn synchronous(context: &FixContext, policy: &SqlPolicy, count: usize) -> Option<WrittenChange> {
     let ignores_standbys = matches!(
         policy.synchronous_commit,
         SynchronousCommit::Off | SynchronousCommit::Local
     );
-    let change = WrittenChange::of(standby_names(run, count))
-        .and_if(ignores_standbys, run.in_section("synchronous_commit=on"));
+    let change = WrittenChange::of(standby_names(context, count)).and_if(
+        ignores_standbys,
+        context.in_section("synchronous_commit=on"),
+    );
     policy.patroni.is_none().then_some(change)
 }
 
-fn remote_apply(run: &Circumstances, policy: &SqlPolicy, standbys: usize) -> WrittenChange {
-    let change = run.setting("synchronous_commit=remote_apply");
+fn remote_apply(context: &FixContext, policy: &SqlPolicy, standbys: usize) -> WrittenChange {
+    let change = context.setting("synchronous_commit=remote_apply");
     let change = match policy.patroni {
         Some(rules) => change.and_if(
             rules.synchronous_mode == PatroniSyncMode::Off,
-            run.in_section("patroni.synchronous_mode=on"),
+            context.in_section("patroni.synchronous_mode=on"),
         ),
         None => change.and_if(
             usize::from(policy.synchronous_standbys()) < standbys,
-            standby_names(run, standbys),
+            standby_names(context, standbys),
         ),
     };
-    change.waiting_for_lag(run)
+    change.waiting_for_lag(context)
 }

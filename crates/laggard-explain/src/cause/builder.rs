@@ -25,8 +25,8 @@ use crate::narrate::node_of;
 /// Context is left out beyond this number of lines, and details already at one line fewer.
 const MAX_LINES: usize = 5;
 
-pub(super) struct Story<'a> {
-    pub(super) run: RunWords<'a>,
+pub(super) struct CauseBuilder<'a> {
+    pub(super) words: RunWords<'a>,
     pub(super) question: String,
     pub(super) kinds: Vec<CauseKind>,
     pub(super) rule: Option<&'static str>,
@@ -37,10 +37,10 @@ pub(super) struct Story<'a> {
     events: Vec<Event>,
 }
 
-impl<'a> Story<'a> {
+impl<'a> CauseBuilder<'a> {
     pub(super) fn new(timeline: &'a Timeline, key: KeyId) -> Self {
         Self {
-            run: RunWords::new(timeline, key),
+            words: RunWords::new(timeline, key),
             question: String::new(),
             kinds: Vec::new(),
             rule: None,
@@ -87,7 +87,7 @@ impl<'a> Story<'a> {
         {
             return self.last(at..=at, is_wanted);
         }
-        let then = run_at(self.run.timeline, at)?;
+        let then = run_at(self.words.timeline, at)?;
         last_step_facts(&then)
             .find(|fact| is_wanted(&fact.kind))
             .cloned()
@@ -103,7 +103,7 @@ impl<'a> Story<'a> {
 
     /// Returns the fact in which the operation `wanted` ended.
     pub(super) fn answer(&self, wanted: OperationId) -> Option<Fact> {
-        let returned = self.run.timeline.history().operation(wanted)?.returned?;
+        let returned = self.words.timeline.history().operation(wanted)?.returned?;
         self.in_step(
             returned.position,
             |event| matches!(event, EventKind::Answered { op, .. } if *op == wanted),
@@ -150,7 +150,7 @@ impl<'a> Story<'a> {
         position: RunPosition,
         look: impl FnOnce(&Simulation) -> Option<T>,
     ) -> Option<T> {
-        look(run_at(self.run.timeline, position)?.simulation())
+        look(run_at(self.words.timeline, position)?.simulation())
     }
 
     /// Returns an observation if `node` lacked `write` throughout the step of `position`.
@@ -179,9 +179,9 @@ impl<'a> Story<'a> {
         }
     }
 
-    /// Adds a general rule, unless the story has one. A user's program follows no known rule.
+    /// Adds a general rule, unless the cause has one. A user's program follows no known rule.
     pub(super) fn cite(&mut self, rule: &'static str) {
-        if !self.run.has_program() {
+        if !self.words.has_program() {
             self.rule.get_or_insert(rule);
         }
     }
@@ -222,7 +222,7 @@ impl<'a> Story<'a> {
         }
         let lines = bases
             .into_iter()
-            .map(|basis| CauseLine::new(self.run.timeline, basis));
+            .map(|basis| CauseLine::new(self.words.timeline, basis));
         let mut lines: Vec<CauseLine> = lines.collect();
         lines.sort_by_cached_key(|line| {
             let rank = line
@@ -237,7 +237,7 @@ impl<'a> Story<'a> {
     /// Returns the fact that reports a command. It may come later than the command, but only while
     /// no other command could have caused it.
     fn report_of(&self, logged: &LoggedCommand) -> Option<Fact> {
-        let log = self.run.timeline.log();
+        let log = self.words.timeline.log();
         let at = position_after(logged);
         let next = log.iter().find(|next| {
             next.position > logged.position && !matches!(next.command, Command::Submit(_))
@@ -250,7 +250,7 @@ impl<'a> Story<'a> {
         let until = match next {
             _ if !is_unique => at,
             Some(next) => next.position,
-            None => self.run.timeline.position(),
+            None => self.words.timeline.position(),
         };
         self.first(at..=until, |event| reports(event, &logged.command))
             .or_else(|| {

@@ -36,7 +36,7 @@ const DAMAGED_WRITES: [Count; 4] = [
 
 /// A fork of a run, on which reads can be made.
 #[derive(Debug)]
-pub(super) struct LastLook {
+pub(super) struct Probe {
     pub(super) run: Timeline,
 }
 
@@ -59,8 +59,8 @@ impl Damage {
     }
 }
 
-impl LastLook {
-    /// Returns a look at `run` as it is at its playhead.
+impl Probe {
+    /// Returns a probe of `run` as it is at its playhead.
     pub(super) fn now(run: &Timeline) -> Self {
         Self { run: run.fork() }
     }
@@ -80,22 +80,22 @@ impl LastLook {
             !running.any(|node| holds(node, write))
         };
 
-        let mut look = Self::now(ended);
-        look.command(Command::Heal(HealTarget::All));
+        let mut probe = Self::now(ended);
+        probe.command(Command::Heal(HealTarget::All));
         if simulation.is_cache_down() {
-            look.command(Command::Cache(CacheCommand::Restart));
+            probe.command(Command::Cache(CacheCommand::Restart));
         }
         for node in simulation.node_ids() {
             let mut last_copies = kept.iter().filter(|write| holds(node, write));
             if simulation.status(node) == NodeStatus::Frozen {
-                look.command(Command::Fault(NodeFault::Thaw, node));
+                probe.command(Command::Fault(NodeFault::Thaw, node));
             } else if is_down(node) && last_copies.any(|write| is_out_of_reach(write)) {
-                look.command(Command::Fault(NodeFault::Restart, node));
+                probe.command(Command::Fault(NodeFault::Restart, node));
             }
         }
-        look.reach(&RunTarget::rest(&look.run));
-        look.reach(&RunTarget::Time(look.run.position().time + timer));
-        look
+        probe.reach(&RunTarget::rest(&probe.run));
+        probe.reach(&RunTarget::Time(probe.run.position().time + timer));
+        probe
     }
 
     pub(super) fn damage(&self) -> Damage {

@@ -21,7 +21,7 @@ use crate::answers::gave_up_at_once;
 const UNKNOWN_LAG: SimDuration = SimDuration::secs(1);
 
 #[derive(Debug)]
-pub(super) struct Circumstances {
+pub(super) struct FixContext {
     pub(super) scenario: Arc<Scenario>,
     /// The settings at the time of the problem.
     pub(super) settings: ClusterSettings,
@@ -87,17 +87,20 @@ pub(super) struct Handover {
     pub(super) read_predecessor: Option<String>,
 }
 
-impl Circumstances {
-    /// `asked` is the run at the moment of the problem, and `ended` is the same run at its end.
-    pub(super) fn of(problem: &Problem, asked: &Timeline, ended: &Timeline) -> Self {
-        let simulation = asked.simulation();
+impl FixContext {
+    /// `at_problem` is the run at the moment of the problem, and `ended` is the same run at its end.
+    pub(super) fn of(problem: &Problem, at_problem: &Timeline, ended: &Timeline) -> Self {
+        let simulation = at_problem.simulation();
         let name = |node| simulation.names().node(node).to_owned();
-        let record = problem
-            .write
-            .and_then(|write| ended.ledger().find(write).or(asked.ledger().find(write)));
+        let record = problem.write.and_then(|write| {
+            ended
+                .ledger()
+                .find(write)
+                .or(at_problem.ledger().find(write))
+        });
         let written = record.map_or(SimTime::ZERO, |record| record.accepted.time);
         let now = problem.position.time;
-        let earlier = || earlier_commands(asked, problem).iter();
+        let earlier = || earlier_commands(at_problem, problem).iter();
         let fault = earlier()
             .find(|logged| is_fault(logged))
             .map_or(now, |fault| fault.position.time);
@@ -110,8 +113,8 @@ impl Circumstances {
             .map(|record| record.coordinator)
             .into_iter()
             .chain(accepted.filter_map(|write| write.coordinator));
-        let filled = last_fill(asked, problem.key);
-        let operation = problem.op.and_then(|op| asked.history().operation(op));
+        let filled = last_fill(at_problem, problem.key);
+        let operation = problem.op.and_then(|op| at_problem.history().operation(op));
         Self {
             scenario: Arc::clone(simulation.scenario()),
             settings: simulation.settings().clone(),
@@ -139,18 +142,18 @@ impl Circumstances {
             has_met_itself: problem.has_met_itself,
             spent_attempts: operation.and_then(spent_attempts),
             has_given_up: operation.is_some_and(|it| !it.act.is_read() && gave_up_at_once(it)),
-            broken: broken_guarantees(problem, asked),
-            handover: handover(problem, record, asked, ended),
-            failure: Failure::of(problem, asked, ended),
+            broken: broken_guarantees(problem, at_problem),
+            handover: handover(problem, record, at_problem, ended),
+            failure: Failure::of(problem, at_problem, ended),
         }
     }
 }
 
-fn earlier_commands<'a>(asked: &'a Timeline, problem: &Problem) -> &'a [LoggedCommand] {
-    let count = asked
+fn earlier_commands<'a>(at_problem: &'a Timeline, problem: &Problem) -> &'a [LoggedCommand] {
+    let count = at_problem
         .log()
         .partition_point(|logged| logged.position < problem.position);
-    &asked.log()[..count]
+    &at_problem.log()[..count]
 }
 
 fn first_outage(ended: &Timeline) -> Option<SimDuration> {
@@ -184,8 +187,8 @@ fn lag(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> Sim
 }
 
 /// Returns the time at which the cache last stored `key`, or the beginning of the run.
-fn last_fill(asked: &Timeline, key: KeyId) -> SimTime {
-    let last = asked.ledger().cache_steps().rfind(|step| {
+fn last_fill(at_problem: &Timeline, key: KeyId) -> SimTime {
+    let last = at_problem.ledger().cache_steps().rfind(|step| {
         step.event.key == Some(key) && matches!(step.event.kind, CacheEventKind::Stored { .. })
     });
     last.map_or(SimTime::ZERO, |step| step.position.time)
@@ -198,8 +201,11 @@ fn is_fault(logged: &LoggedCommand) -> bool {
     )
 }
 
-fn broken_guarantees(problem: &Problem, asked: &Timeline) -> Vec<SessionGuarantee> {
-    let anomalies = asked.ledger().anomalies().in_step(problem.position.step);
+fn broken_guarantees(problem: &Problem, at_problem: &Timeline) -> Vec<SessionGuarantee> {
+    let anomalies = at_problem
+        .ledger()
+        .anomalies()
+        .in_step(problem.position.step);
     let broken = anomalies.filter_map(|anomaly| match anomaly.kind {
         AnomalyKind::Broken(guarantee) => Some(guarantee),
         _ => None,
@@ -211,12 +217,12 @@ fn broken_guarantees(problem: &Problem, asked: &Timeline) -> Vec<SessionGuarante
 fn handover(
     problem: &Problem,
     record: Option<&WriteRecord>,
-    asked: &Timeline,
+    at_problem: &Timeline,
     ended: &Timeline,
 ) -> Option<Handover> {
     // The first replica begins as the primary, with the initial values.
     let writer = record.map_or(NodeId(0), |record| record.coordinator);
-    let commands = || earlier_commands(asked, problem).iter().rev();
+    let commands = || earlier_commands(at_problem, problem).iter().rev();
     let promotion = commands().find_map(|logged| match logged.command {
         Command::Promote(node, _) => Some((logged, node)),
         _ => None,
@@ -229,7 +235,7 @@ fn handover(
     };
     let (logged, successor) = promotion.or_else(restart)?;
 
-    let mut before = asked.copy(None);
+    let mut before = at_problem.copy(None);
     before.seek(logged.position);
     let simulation = before.simulation();
     let name = |node| simulation.names().node(node).to_owned();
@@ -237,7 +243,7 @@ fn handover(
         |node: &NodeId| *node != successor && simulation.status(*node) == NodeStatus::Up;
     let predecessor = simulation.primaries().find(is_other_and_up);
     let blocks = |from, to| simulation.partitions().first_partition(from, to).is_some();
-    let initial = asked.ledger().initial_version(problem.key);
+    let initial = at_problem.ledger().initial_version(problem.key);
     let version = record.map(|record| &*record.version).or(initial);
     let has_write = |node: &NodeId| {
         version.is_some_and(|version| {

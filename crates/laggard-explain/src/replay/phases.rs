@@ -13,7 +13,7 @@ use super::command_timing::{EarlierWrite, ScriptWait, TimedCommand, has_exact_po
 
 /// One part of repeating a command.
 #[derive(Debug, Clone)]
-pub(super) enum ReplayStage {
+pub(super) enum ReplayPhase {
     Wait(ScriptWait),
     /// Waits until the command has the time, or the gap, that it had in the main run.
     KeepTime,
@@ -27,12 +27,12 @@ pub(super) enum ReplayStage {
     InsertedCommand(Command),
 }
 
-/// Returns the stages that give `command` in place of `timed`, with the steps that `change` inserts.
-pub(super) fn stages(
+/// Returns the phases that give `command` in place of `timed`, with the steps that `change` inserts.
+pub(super) fn phases(
     timed: &TimedCommand,
     command: Option<Command>,
     change: Option<&CommandChange>,
-) -> Vec<ReplayStage> {
+) -> Vec<ReplayPhase> {
     let changed_step = change
         .zip(timed.script_step)
         .and_then(|(change, index)| change.changed_step(index));
@@ -42,7 +42,7 @@ pub(super) fn stages(
         match change {
             Some(change) if is_at_edge_of_entry(timed, placement) => {
                 let steps = change.inserted_steps(placement, anchor);
-                steps.flat_map(inserted_stages).collect()
+                steps.flat_map(inserted_phases).collect()
             }
             _ => Vec::new(),
         }
@@ -50,17 +50,17 @@ pub(super) fn stages(
     let before = inserted(Placement::Before);
     let after = inserted(Placement::After);
 
-    let mut stages: Vec<_> = timed.waits.iter().cloned().map(ReplayStage::Wait).collect();
+    let mut phases: Vec<_> = timed.waits.iter().cloned().map(ReplayPhase::Wait).collect();
     let is_timed_by_script = timed.script_step.is_some()
         && timed.gap == SimDuration::ZERO
         && timed.not_before == SimTime::ZERO
         && step.is_none_or(|step| !has_exact_position(step));
     if !is_timed_by_script {
-        stages.push(ReplayStage::KeepTime);
+        phases.push(ReplayPhase::KeepTime);
     }
-    stages.extend(before);
+    phases.extend(before);
     for client in step.into_iter().flat_map(|step| &step.after_answer_to) {
-        stages.push(ReplayStage::Wait(ScriptWait::LatestOperation(*client)));
+        phases.push(ReplayPhase::Wait(ScriptWait::LatestOperation(*client)));
     }
 
     // A wait for the command's own client can make the other waits needless, so it comes first. A
@@ -69,18 +69,18 @@ pub(super) fn stages(
         .follows
         .iter()
         .partition(|write| Some(write.client) == timed.awaited_client());
-    stages.extend(own.into_iter().map(ReplayStage::Follow));
+    phases.extend(own.into_iter().map(ReplayPhase::Follow));
     let own_client = timed.awaited_client().map(ScriptWait::Answer);
-    stages.extend(own_client.map(ReplayStage::Wait));
-    stages.extend(others.into_iter().map(ReplayStage::Follow));
+    phases.extend(own_client.map(ReplayPhase::Wait));
+    phases.extend(others.into_iter().map(ReplayPhase::Follow));
 
-    stages.push(ReplayStage::Give(command));
+    phases.push(ReplayPhase::Give(command));
     if !after.is_empty() {
         let answer = step.map_or_else(|| answer_to_typed_read(timed), ScriptWait::within);
-        stages.extend(answer.map(ReplayStage::Wait));
-        stages.extend(after);
+        phases.extend(answer.map(ReplayPhase::Wait));
+        phases.extend(after);
     }
-    stages
+    phases
 }
 
 /// Returns false for a command in the middle of a `set` step, which gives one command per setting.
@@ -106,18 +106,18 @@ fn answer_to_typed_read(timed: &TimedCommand) -> Option<ScriptWait> {
     }
 }
 
-fn inserted_stages(step: &ScriptStep) -> Vec<ReplayStage> {
+fn inserted_phases(step: &ScriptStep) -> Vec<ReplayPhase> {
     let mut waits = Vec::from_iter(ScriptWait::before(step));
     let named = step.after_answer_to.iter().copied();
     waits.extend(named.map(ScriptWait::LatestOperation));
     waits.extend(submitted(step).map(|operation| ScriptWait::Answer(operation.client)));
 
-    let mut stages: Vec<_> = waits.into_iter().map(ReplayStage::InsertedWait).collect();
-    stages.extend(
+    let mut phases: Vec<_> = waits.into_iter().map(ReplayPhase::InsertedWait).collect();
+    phases.extend(
         step_command(step)
             .cloned()
-            .map(ReplayStage::InsertedCommand),
+            .map(ReplayPhase::InsertedCommand),
     );
-    stages.extend(ScriptWait::within(step).map(ReplayStage::InsertedWait));
-    stages
+    phases.extend(ScriptWait::within(step).map(ReplayPhase::InsertedWait));
+    phases
 }

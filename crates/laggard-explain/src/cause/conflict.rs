@@ -1,4 +1,4 @@
-//! Finds the two writes of a fork, and says what decided between them.
+//! Finds the two writes of a conflict, and says what decided between them.
 
 use laggard_run::{
     Timeline,
@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::{
-    tiebreak::{Rivals, Tiebreak, stamp_texts},
+    tiebreak::{Tiebreak, WritePair, stamp_texts},
     words::RunWords,
 };
 
@@ -25,42 +25,42 @@ pub struct Conflict<'a> {
     pub loser: &'a WriteRecord,
     /// The number of further siblings beside these two.
     others: usize,
-    run: RunWords<'a>,
+    words: RunWords<'a>,
 }
 
 impl<'a> Conflict<'a> {
     /// Returns the conflict that has arisen since the last write of `key`.
     pub fn latest(timeline: &'a Timeline, key: KeyId) -> Option<Self> {
-        let run = RunWords::new(timeline, key);
-        let settings = run.simulation().settings();
+        let words = RunWords::new(timeline, key);
+        let settings = words.simulation().settings();
         let rule = settings.conflict_resolution(key);
         if settings.is_crdt(key) || rule.uses_log_order() {
             return None;
         }
-        let newest = run.ledger().records(key).last()?;
+        let newest = words.ledger().records(key).last()?;
         if rule.keeps_siblings() {
-            Self::among_siblings(run, rule, newest)
+            Self::among_siblings(words, rule, newest)
         } else {
-            Self::by_timestamps(run, rule, newest)
+            Self::by_timestamps(words, rule, newest)
         }
     }
 
     /// Finds the conflict between `newest` and a sibling, under a rule that keeps concurrent
     /// writes.
     fn among_siblings(
-        run: RunWords<'a>,
+        words: RunWords<'a>,
         rule: ConflictResolution,
         newest: &'a WriteRecord,
     ) -> Option<Self> {
-        let simulation = run.simulation();
+        let simulation = words.simulation();
         let write = newest.version.id;
         let held = simulation
             .node_ids()
-            .map(|node| simulation.held(node, run.key))
+            .map(|node| simulation.held(node, words.key))
             .filter(|held| held.all_versions().len() > 1 && held.contains_id(write))
             .max_by_key(|held| held.all_versions().len())?;
 
-        let record = |write| run.ledger().record(run.key, write);
+        let record = |write| words.ledger().record(words.key, write);
         let mut rivals = held
             .all_versions()
             .iter()
@@ -92,19 +92,19 @@ impl<'a> Conflict<'a> {
             winner,
             loser,
             others: held.all_versions().len() - 2,
-            run,
+            words,
         })
     }
 
     /// Finds the write that was most recently dropped under last-write-wins, and the write that
     /// beat it.
     fn by_timestamps(
-        run: RunWords<'a>,
+        words: RunWords<'a>,
         rule: ConflictResolution,
         newest: &'a WriteRecord,
     ) -> Option<Self> {
-        let key = run.key;
-        let ledger = run.ledger();
+        let key = words.key;
+        let ledger = words.ledger();
         let since = newest.accepted.step;
 
         let is_loser = |record: &&WriteRecord| {
@@ -117,7 +117,7 @@ impl<'a> Conflict<'a> {
         let drop_step =
             |record: &&WriteRecord| record.dropped_for.map(|dropped| dropped.position.step);
         let last_loser = ledger.records(key).filter(is_loser).max_by_key(drop_step)?;
-        let loser = match lost_since(run, since).filter(is_loser) {
+        let loser = match lost_since(words, since).filter(is_loser) {
             Some(lost) => lost,
             None if drop_step(&last_loser) >= Some(since) => last_loser,
             None => return None,
@@ -133,7 +133,7 @@ impl<'a> Conflict<'a> {
             winner = next;
         }
 
-        let simulation = run.simulation();
+        let simulation = words.simulation();
         let is_kept = simulation
             .node_ids()
             .any(|node| simulation.held(node, key).contains_id(winner.version.id));
@@ -145,7 +145,7 @@ impl<'a> Conflict<'a> {
             winner,
             loser,
             others: 0,
-            run,
+            words,
         })
     }
 
@@ -166,18 +166,18 @@ impl<'a> Conflict<'a> {
 
     /// Returns the newest version in the ledger from which both writes descend.
     pub fn ancestor(&self) -> Option<&'a Version> {
-        let ledger = self.run.ledger();
+        let ledger = self.words.ledger();
         let [earlier, later] = self.in_order();
         let is_shared = |version: &&Version| {
             earlier.version.descends_from(version) && later.version.descends_from(version)
         };
         ledger
-            .records(self.run.key)
+            .records(self.words.key)
             .map(|record| &*record.version)
             .take_while(|version| version.id < earlier.version.id)
             .filter(is_shared)
             .last()
-            .or_else(|| ledger.initial_version(self.run.key))
+            .or_else(|| ledger.initial_version(self.words.key))
     }
 
     /// Returns the sentence between the two writes in several forms, the longest first.
@@ -198,7 +198,7 @@ impl<'a> Conflict<'a> {
         if self.is_sequence() {
             return format!("written on top of v{}", earlier.version.number);
         }
-        let limit = self.run.simulation().settings().truncate_at;
+        let limit = self.words.simulation().settings().truncate_at;
         let may_be_truncated = |record: &WriteRecord| {
             let entries = record.version.history().entries().count();
             !self.rule.keeps_revisions() && limit.is_some_and(|limit| entries >= usize::from(limit))
@@ -226,18 +226,22 @@ impl<'a> Conflict<'a> {
             };
         }
 
-        let run = self.run;
-        let write = |record: &WriteRecord| run.write(run.key, record.version.id);
+        let words = self.words;
+        let write = |record: &WriteRecord| words.write(words.key, record.version.id);
         let (Some(winner), Some(loser)) = (&write(self.winner), &write(self.loser)) else {
             return Vec::new();
         };
-        let rivals = Rivals { run, winner, loser };
+        let pair = WritePair {
+            words,
+            winner,
+            loser,
+        };
         let (conjunction, brief) = if self.is_sequence() {
             ("but", ", but stamped earlier")
         } else {
             ("and", "; later timestamp wins")
         };
-        match rivals.tiebreak() {
+        match pair.tiebreak() {
             Tiebreak::Revision(rule) => vec![format!("; {rule}")],
             Tiebreak::EqualStamps => vec![self.tie_rule().to_owned()],
             Tiebreak::LaterStamp { .. } | Tiebreak::SameClient => vec![brief.to_owned()],
@@ -246,7 +250,7 @@ impl<'a> Conflict<'a> {
             | Tiebreak::WrongClock { .. }
             | Tiebreak::InheritedStamp(_) => {
                 vec![
-                    format!(", {conjunction} {}", rivals.reason()),
+                    format!(", {conjunction} {}", pair.reason()),
                     brief.to_owned(),
                 ]
             }
@@ -268,7 +272,7 @@ impl<'a> Conflict<'a> {
     /// enough precision to tell them apart.
     pub fn stamps(&self) -> [String; 2] {
         let stamps = self.in_order().map(|record| record.version.stamp);
-        stamp_texts(stamps, self.run.simulation().settings().clocks)
+        stamp_texts(stamps, self.words.simulation().settings().clocks)
     }
 }
 
@@ -279,14 +283,14 @@ fn was_known(earlier: &WriteRecord, later: &WriteRecord) -> bool {
 }
 
 /// Returns the last write of the key that was lost in or after `step`.
-fn lost_since(run: RunWords<'_>, step: u64) -> Option<&WriteRecord> {
-    let ledger = run.ledger();
+fn lost_since(words: RunWords<'_>, step: u64) -> Option<&WriteRecord> {
+    let ledger = words.ledger();
     let write: WriteId = ledger
         .anomalies()
         .iter()
         .rev()
         .take_while(|anomaly| anomaly.position.step >= step)
-        .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == run.key)?
+        .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == words.key)?
         .write?;
-    ledger.record(run.key, write)
+    ledger.record(words.key, write)
 }
