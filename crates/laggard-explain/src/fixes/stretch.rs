@@ -190,6 +190,7 @@ fn play(
     long: &Timeline,
 ) -> Option<(Timeline, Counterparts)> {
     let simulation = long.simulation();
+    // No key gave these commands, but they must be timed like typed ones.
     let typed = CommandSource::Key("".into());
     let mut run = Timeline::new(Arc::clone(simulation.scenario()), long.seed());
     run.set_quiet_time(QuietTime::PassAll);

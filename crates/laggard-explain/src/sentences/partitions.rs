@@ -6,7 +6,7 @@ use laggard_sim::{
     scenario::ReplicaSpec,
 };
 
-use super::name_list;
+use super::write_words::{MAX_LISTED_NAMES, name_list};
 
 /// Returns `partition 1` for the first partition of a run.
 pub fn partition_name(id: PartitionId) -> String {
@@ -81,7 +81,7 @@ fn client_cut_text(names: &DisplayNames, cut: &ClientCut) -> String {
 
 /// Returns `Ann, Ben and Cid`, or the number of the clients if there are more.
 pub(crate) fn client_list(names: &DisplayNames, clients: &[ClientId]) -> String {
-    if clients.len() > 3 {
+    if clients.len() > MAX_LISTED_NAMES {
         return format!("{} clients", clients.len());
     }
     let all = clients.iter().map(|client| names.person(*client));

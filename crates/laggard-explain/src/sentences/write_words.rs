@@ -7,6 +7,9 @@ use laggard_support::text::capitalize;
 
 use super::{absence::absence_clause, text::short_duration};
 
+/// A list with more names than this gives only their number.
+pub(super) const MAX_LISTED_NAMES: usize = 3;
+
 /// What a write does to its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WriteKind {
@@ -247,7 +250,9 @@ pub fn name_list(names: &[String]) -> String {
     match names {
         [] => "no replica".into(),
         [one] => one.clone(),
-        [first @ .., last] if names.len() <= 3 => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] if names.len() <= MAX_LISTED_NAMES => {
+            format!("{} and {last}", first.join(", "))
+        }
         _ => format!("{} replicas", names.len()),
     }
 }
@@ -270,7 +275,7 @@ pub(crate) fn replicas_subject(names: &[String]) -> String {
 pub(crate) fn introduced_replicas(names: &[String]) -> String {
     match names.len() {
         1 => format!("replica {}", name_list(names)),
-        2 | 3 => format!("replicas {}", name_list(names)),
+        2..=MAX_LISTED_NAMES => format!("replicas {}", name_list(names)),
         _ => name_list(names),
     }
 }

@@ -7,6 +7,8 @@ use super::{
     pooled_figures::FigureEstimates,
 };
 
+const HEADING_LINES: usize = 2;
+
 /// The columns of figures, without the names of the rows. All lines have the same width.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FigureTable {
@@ -78,7 +80,8 @@ impl FigureTable {
     /// Returns a table without notes and intervals, of the harms that occur and the slowest
     /// operations. Columns are dropped from the end until it fits `width`.
     pub fn brief(rows: &[&FigureEstimates], width: usize) -> Self {
-        let mut table = Self::from_lines(vec![String::new(); rows.len() + 2], Vec::new());
+        let mut table =
+            Self::from_lines(vec![String::new(); rows.len() + HEADING_LINES], Vec::new());
         for figure in Figure::all() {
             let shown = cells(figure, rows, Abridgement::AllIntervals);
             let is_wanted = match figure.formula {
@@ -89,9 +92,9 @@ impl FigureTable {
             let column = padded_column(figure, &shown);
             if is_wanted && !is_empty && table.width() + column[0].width() <= width {
                 let lines = table.heading.iter_mut().chain(&mut table.rows);
-                lines
-                    .zip(column)
-                    .for_each(|(line, cell)| line.push_str(&cell));
+                for (line, cell) in lines.zip(column) {
+                    line.push_str(&cell);
+                }
                 table.columns.push(figure);
             }
         }
@@ -135,7 +138,7 @@ impl FigureTable {
     }
 
     fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
-        let mut lines = vec![String::new(); rows.len() + 2];
+        let mut lines = vec![String::new(); rows.len() + HEADING_LINES];
         let mut zero = Vec::new();
         let mut equal = Vec::new();
         let mut columns = Vec::new();
@@ -187,7 +190,7 @@ impl FigureTable {
 
     /// The first two of `lines` are the heading.
     fn from_lines(mut lines: Vec<String>, columns: Vec<Figure>) -> Self {
-        let rows = lines.split_off(2);
+        let rows = lines.split_off(HEADING_LINES);
         Self {
             heading: [lines[0].clone(), lines[1].clone()],
             rows,

@@ -20,6 +20,8 @@ use crate::fixes::{
 const USUAL_STANDBY_DELAY: SimDuration = SimDuration::secs(30);
 /// The usual limit of a health check on the lag.
 const USUAL_MAX_LAG: SimDuration = SimDuration::secs(1);
+/// After a write, its client reads from the primary for at least this long.
+const MIN_PRIMARY_WINDOW: SimDuration = SimDuration::secs(2);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -72,7 +74,8 @@ impl SqlChange {
             Self::Slots => Some(context.setting("slots=true")),
             Self::KeepConnecting => policy
                 .connect_attempts
-                .map(|_| context.setting("source_retry_count=0")),
+                .is_some()
+                .then(|| context.setting("source_retry_count=0")),
             Self::FollowNewPrimary => follow_new_primary(context).filter(|own| {
                 demote_old_primary(context)
                     .is_none_or(|demotion| !demotion.set.starts_with(&own.set))
@@ -97,7 +100,7 @@ impl SqlChange {
                     .waiting_for_lag(context),
             ),
             Self::PrimaryAfterWrite if reads_at_standbys => {
-                let window = outlasting(context.lag).max(SimDuration::secs(2));
+                let window = outlasting(context.lag).max(MIN_PRIMARY_WINDOW);
                 Some(context.timed_setting("primary_after_write={time}", window))
             }
             Self::SkipLaggingReplicas if reads_at_standbys => {
