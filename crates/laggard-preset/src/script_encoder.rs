@@ -68,7 +68,7 @@ impl<'a> ScriptEncoder<'a> {
     pub fn step(&mut self, command: &Command) -> Option<StepConfig> {
         let mut step = StepConfig::default();
         match command.clone() {
-            Command::Submit(operation) => self.submit(operation, &mut step)?,
+            Command::Submit(operation) => return self.operation_step(operation),
             Command::AddKey(name) => {
                 step.new_key = Some(name.to_string());
                 self.keys.push(name);
@@ -79,7 +79,7 @@ impl<'a> ScriptEncoder<'a> {
             }
             Command::Leave(client) => step.leave = Some(self.client(client)?),
             Command::Partition { name, shape } => {
-                self.partition(name.as_deref(), shape, &mut step)?;
+                return self.partition_step(name.as_deref(), shape);
             }
             Command::Heal(HealTarget::All) => step.heal = Some("all".into()),
             Command::Heal(HealTarget::One(id)) => step.heal = Some(format!("#{}", id.0)),
@@ -257,7 +257,8 @@ impl<'a> ScriptEncoder<'a> {
         })
     }
 
-    fn submit(&self, operation: ClientOperation, step: &mut StepConfig) -> Option<()> {
+    fn operation_step(&self, operation: ClientOperation) -> Option<StepConfig> {
+        let mut step = StepConfig::default();
         let by = Some(self.client(operation.client)?);
         let at = operation.node.map(|node| self.node(node));
         let key = self.keys.get(operation.key.index())?.to_string();
@@ -295,7 +296,7 @@ impl<'a> ScriptEncoder<'a> {
                         if_version,
                         if_absent,
                     });
-                    return Some(());
+                    return Some(step);
                 }
                 let wait = operation
                     .wait
@@ -357,7 +358,7 @@ impl<'a> ScriptEncoder<'a> {
                 });
             }
         }
-        Some(())
+        Some(step)
     }
 
     fn write_context(&self, context: &CausalContext) -> Option<file::WriteContext> {

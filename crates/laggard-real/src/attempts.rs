@@ -63,10 +63,12 @@ impl Attempts {
         scenario: &Scenario,
         losses: &ClientLosses,
     ) -> Result<Self, StepError> {
-        let retries = scenario
-            .client(operation.client)
-            .and_then(|client| client.policy.on_timeout.retries())
-            .filter(|_| operation.action != KeyOperation::Read);
+        let retries = match scenario.client(operation.client) {
+            Some(client) if operation.action != KeyOperation::Read => {
+                client.policy.on_timeout.retries()
+            }
+            _ => None,
+        };
         if retries.is_some_and(|retries| retries.has_key || retries.reads_back) {
             return Err(StepError::Unsupported(
                 "the real clients send no idempotency key, and do not read back",

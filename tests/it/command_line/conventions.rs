@@ -157,7 +157,10 @@ fn every_documented_command_parses() {
         let mentions = quoted.captures_iter(&text).map(|found| (found, false));
         let lines = whole_line.captures_iter(&text).map(|found| (found, true));
         let is_code = path.extension().is_some_and(|extension| extension == "rs");
-        for (found, is_whole) in mentions.chain(lines.filter(|_| !is_code)) {
+        for (found, is_whole) in mentions.chain(lines) {
+            if is_whole && is_code {
+                continue;
+            }
             let line = found[1]
                 .replace("--seed N", "--seed 1")
                 .replace("YOUR NAME", "Ann");

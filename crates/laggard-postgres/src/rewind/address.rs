@@ -91,7 +91,11 @@ impl Address {
                 SslMode::Require if roots.is_some() => SslMode::VerifyCa,
                 mode => mode,
             },
-            root_certificates: roots.filter(|_| !trusts_system).map(PathBuf::from),
+            root_certificates: if trusts_system {
+                None
+            } else {
+                roots.map(PathBuf::from)
+            },
             channel_binding: binding.map_err(|_| {
                 StartError::Url("has a channel_binding other than disable, prefer or require")
             })?,
@@ -123,10 +127,11 @@ fn parts(url: &str) -> Result<BTreeMap<&str, String>, StartError> {
     }
     let (login, server) = authority.rsplit_once('@').unwrap_or(("", authority));
     let (user, password) = login.split_once(':').unwrap_or((login, ""));
-    let (host, port) = server
-        .rsplit_once(':')
-        .filter(|_| !server.ends_with(']'))
-        .unwrap_or((server, ""));
+    // The colons of an IPv6 address stand in brackets, and do not begin a port.
+    let (host, port) = match server.rsplit_once(':') {
+        Some(host_and_port) if !server.ends_with(']') => host_and_port,
+        _ => (server, ""),
+    };
 
     let host = host.trim_matches(['[', ']']);
     let mut parts = vec![

@@ -149,10 +149,11 @@ impl Login {
             && data
                 .split(|byte| *byte == 0)
                 .any(|name| name == SCRAM_SHA_256_PLUS.as_bytes());
-        let end_point = self
-            .end_point
-            .take()
-            .filter(|_| address.channel_binding != BindingMode::Disable);
+        let end_point = if address.channel_binding == BindingMode::Disable {
+            None
+        } else {
+            self.end_point.take()
+        };
         let (mechanism, binding) = match end_point {
             Some(hash) if offers_binding => (
                 SCRAM_SHA_256_PLUS,

@@ -209,8 +209,10 @@ impl<'a> Tracker<'a> {
     }
 
     fn is_volatile(&self, statement: &Statement) -> bool {
-        let catalog = self.catalog.as_ref().filter(|_| self.can_trust_catalog);
-        catalog.is_none_or(|loaded| loaded.catalog.may_have_effect(statement))
+        match &self.catalog {
+            Some(loaded) if self.can_trust_catalog => loaded.catalog.may_have_effect(statement),
+            _ => true,
+        }
     }
 
     fn may_change_state(&self, statement: &Statement) -> bool {

@@ -147,7 +147,8 @@ impl Observer {
             .take_if(|_| statement.reads_server_state())
             .map(|_| Reason::ServerState);
         if self.answer == Answer::Stale {
-            self.note_attempt(&compared, case.as_mut().filter(|_| seen.is_some()), log);
+            let seen_case = if seen.is_some() { case.as_mut() } else { None };
+            self.note_attempt(&compared, seen_case, log);
         }
         // The two standbys have already shown both sides of a single held commit.
         let has_states_between = |case: &Case| {

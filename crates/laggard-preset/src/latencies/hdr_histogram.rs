@@ -41,7 +41,10 @@ pub(super) fn read_log(text: &str) -> ReadResult {
         let counts = tags.entry(tag).or_default();
         let buckets_before = counts.len();
         let interval = unpack(&line[start..]).ok_or_else(damaged)?;
-        add_interval(&interval, counts).ok_or_else(damaged)?;
+        for (bounds, amount) in read_interval(&interval).ok_or_else(damaged)? {
+            let count = counts.entry(bounds).or_default();
+            *count = count.checked_add(amount).ok_or_else(damaged)?;
+        }
 
         total_bytes += interval.len();
         total_buckets += counts.len() - buckets_before;
@@ -83,11 +86,11 @@ fn unpack(base64: &str) -> Option<Vec<u8>> {
     decompress_to_vec_zlib_with_limit(compressed.get(8..)?, MAX_INTERVAL_BYTES).ok()
 }
 
-/// Adds the counts of one interval to `counts`. Returns `None` if the interval is damaged.
+/// Returns the counts of one interval, or `None` if it is damaged.
 ///
 /// The counts follow a header of 40 bytes, in zigzag encoding. A negative count stands for that
 /// many empty buckets.
-fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
+fn read_interval(bytes: &[u8]) -> Option<BucketCounts> {
     let (header, body) = bytes.split_first_chunk::<40>()?;
     let body_length = usize::try_from(big_endian(&header[4..8])).ok()?;
     let significant_digits = u32::try_from(big_endian(&header[12..16])).ok()?;
@@ -99,6 +102,7 @@ fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
     // The first 2 × `half` buckets are one unit wide. Then the width doubles every `half` buckets.
     let half = 10_u64.pow(significant_digits).next_power_of_two();
     let mut body = body.get(..body_length)?.iter().copied().peekable();
+    let mut counts = BucketCounts::new();
     let mut index = 0_u64;
     while body.peek().is_some() {
         let zigzag = read_varint(&mut body)?;
@@ -110,12 +114,11 @@ fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
             let width = 1_u64.checked_shl(width_bits)?;
             let low = (index - doublings * half).checked_mul(width)?;
             let high = low.checked_add(width - 1)?;
-            let count = counts.entry((low, high)).or_default();
-            *count = count.checked_add(amount)?;
+            counts.insert((low, high), amount);
         }
         index = index.checked_add(if is_gap { amount } else { 1 })?;
     }
-    Some(())
+    Some(counts)
 }
 
 fn big_endian(bytes: &[u8]) -> u64 {

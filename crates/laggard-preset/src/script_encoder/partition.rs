@@ -9,23 +9,25 @@ use super::ScriptEncoder;
 use crate::file::{PartitionConfig, PartitionStep, StepConfig};
 
 impl ScriptEncoder<'_> {
-    /// Puts a partition into `step`, in its shortest form. Returns `None` for an unknown client.
-    pub(super) fn partition(
+    /// Returns the shortest step for a partition, or `None` for an unknown client.
+    pub(super) fn partition_step(
         &self,
         name: Option<&str>,
         shape: PartitionShape,
-        step: &mut StepConfig,
-    ) -> Option<()> {
+    ) -> Option<StepConfig> {
+        let mut step = StepConfig::default();
         let mut config = self.sides(shape)?;
         config.name = name.map(Into::into);
         if config.name.is_some() && config.name == config.around {
             step.isolate = config.name;
-        } else if let Some(groups) = config.groups.take_if(|_| name.is_none()) {
+        } else if name.is_none()
+            && let Some(groups) = config.groups.take()
+        {
             step.partition = Some(PartitionStep::Groups(groups));
         } else {
             step.partition = Some(PartitionStep::Described(config));
         }
-        Some(())
+        Some(step)
     }
 
     fn sides(&self, shape: PartitionShape) -> Option<PartitionConfig> {

@@ -74,10 +74,11 @@ impl Register {
     fn ask(self, question: &Message, call: &ProgramCall<'_>, result: &mut CallResult) {
         let mut dice =
             Seed(call.seed.into()).stream(RandomPurpose::Workload, [question.id.into(), 0]);
-        let servers = self.servers(call).into_iter().filter(|_| dice.index(4) > 0);
-        result
-            .send
-            .extend(servers.map(|server| question.to(server)));
+        for server in self.servers(call) {
+            if dice.index(4) > 0 {
+                result.send.push(question.to(server));
+            }
+        }
     }
 
     fn answer(self, mut message: Message, state: &mut State) -> Message {

@@ -161,7 +161,11 @@ impl KeyHistory {
     /// Finds out which of the open writes `node` has now.
     fn update_holder(&mut self, node: NodeId, simulation: &Simulation) {
         let held = simulation.held(node, self.key);
-        let purged = self.or_purged(held).filter(|_| self.is_owner(node));
+        let purged = if self.is_owner(node) {
+            self.or_purged(held)
+        } else {
+            None
+        };
         let held = purged.as_ref().unwrap_or(held);
         let mut successors = Successors::NONE;
         let mut writes = mem::take(&mut self.open.writes);

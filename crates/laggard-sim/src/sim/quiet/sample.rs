@@ -33,6 +33,9 @@ pub(super) struct QuietCopy<'a> {
     is_dispensable: IsDispensable<'a>,
 }
 
+/// The copy has done something that a jump must not skip.
+struct NotQuiet;
+
 /// An event that is not the arrival of a message.
 #[derive(Clone)]
 struct PendingTimer {
@@ -99,33 +102,33 @@ impl<'a> QuietCopy<'a> {
         (self.simulation, self.traffic)
     }
 
-    /// Performs the events up to `time`. Returns `None` as soon as one of them is not quiet.
-    fn run_until(&mut self, time: SimTime) -> Option<()> {
+    /// Performs the events up to `time`. Fails as soon as one of them is not quiet.
+    fn run_until(&mut self, time: SimTime) -> Result<(), NotQuiet> {
         let mut facts = Vec::new();
         while self.simulation.next_at().is_some_and(|at| at <= time) {
             self.step(&mut facts)?;
         }
         self.simulation.advance_clock(time);
-        Some(())
+        Ok(())
     }
 
-    fn step(&mut self, facts: &mut Vec<Fact>) -> Option<()> {
-        let (at, event) = self.simulation.queue.pop()?;
+    fn step(&mut self, facts: &mut Vec<Fact>) -> Result<(), NotQuiet> {
+        let (at, event) = self.simulation.queue.pop().ok_or(NotQuiet)?;
         if !self.simulation.may_be_chore(&event) {
             self.rhythmic_steps += 1;
         }
         self.simulation.perform_step(at, &event, facts);
         for fact in facts.drain(..) {
-            let idle = idle_message(&fact.kind)?;
+            let idle = idle_message(&fact.kind).ok_or(NotQuiet)?;
             if !(self.is_dispensable)(&fact.kind) {
-                return None;
+                return Err(NotQuiet);
             }
             if let IdleMessage::Sent(_) = idle {
                 self.sent += 1;
             }
             *self.traffic.entry(idle).or_default() += 1;
         }
-        Some(())
+        Ok(())
     }
 
     fn sample(&self) -> Option<Sample<'a>> {
@@ -157,7 +160,7 @@ impl<'a> QuietCopy<'a> {
             steps_left -= 1;
             let before = copy.sent;
             let pending = copy.simulation.queue.len();
-            copy.step(&mut facts)?;
+            copy.step(&mut facts).ok()?;
             let has_set_timer = copy.simulation.queue.len() + 1 != pending + (copy.sent - before);
             if has_set_timer {
                 return None;
@@ -250,9 +253,9 @@ impl<'a> Cycle<'a> {
     /// Runs `copy` for one `period`. Returns `None` if its state is then not the same.
     pub(super) fn watch(mut copy: QuietCopy<'a>, period: SimDuration) -> Option<Self> {
         let start = copy.simulation.now;
-        copy.run_until(start)?;
+        copy.run_until(start).ok()?;
         let split_start = copy.sample()?.split();
-        copy.run_until(start + period)?;
+        copy.run_until(start + period).ok()?;
         let mut end = copy.sample()?;
         let split_end = end.clone().split();
         if !split_end.has_same_rest(&split_start) {
@@ -339,7 +342,8 @@ impl<'a> Cycle<'a> {
     pub(super) fn jump(&self, periods: u64) -> Option<QuietCopy<'a>> {
         let mut copy = self.land(periods)?;
         let checked = self.checked_periods();
-        copy.run_until(copy.simulation.now + self.period * checked)?;
+        copy.run_until(copy.simulation.now + self.period * checked)
+            .ok()?;
 
         let last = copy.sample()?.split();
         let all = periods + checked;
