@@ -206,8 +206,11 @@ fn command_text(command: &Command, run: &GameRun) -> String {
                         Detail::Brief.assignment(*key, value, &names)
                     )
                 }
-                (KeyOperation::Update(_), _) => format!("{client} changes {key_name}"),
-                _ => format!("{client} {}s {key_name}", action.verb()),
+                _ => format!(
+                    "{client} {} {}",
+                    action.verb_forms().present,
+                    action.object(key_name)
+                ),
             }
         }
         Command::Fault(NodeFault::Crash, node) => format!("{} crashes", names.node(*node)),

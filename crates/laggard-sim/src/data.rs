@@ -9,6 +9,7 @@ mod revision;
 mod siblings;
 mod value;
 mod vector;
+mod verb;
 mod version;
 
 pub use clock::ClockKind;
@@ -22,4 +23,5 @@ pub use value::{CrdtUpdate, Value};
 #[doc(hidden)]
 pub use vector::COMPARISONS;
 pub use vector::{Dot, Timestamp, VersionVector};
+pub use verb::{Operand, UpdateWords, Verb};
 pub use version::{CausalDependencies, CausalOrder, Version, VersionCounts, VersionName};

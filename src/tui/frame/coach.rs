@@ -18,7 +18,7 @@ use laggard_explain::sentences::{mid_sentence, possessive};
 use laggard_explain::{EventCategory, diagnosis::RepairPlan, stage::is_stage};
 use laggard_live::{Snapshot, caption::CaptionKind};
 use laggard_run::{CommandSource, check::Loss};
-use laggard_sim::{NodeId, action::KeyOperation, client_name, data::CrdtUpdate};
+use laggard_sim::{NodeId, action::KeyOperation, client_name};
 use laggard_support::text::{clip, pluralize};
 use laggard_widgets::{
     members::{present_replicas, waits_for_copy},
@@ -406,14 +406,15 @@ fn has_left_tour(snapshot: &Snapshot) -> bool {
     })
 }
 
-/// Returns words such as `write green` or `add 1`.
+/// Returns words such as `write green` or `increment by 1`.
 fn next_write_text(snapshot: &Snapshot) -> String {
-    match next_write(snapshot) {
-        KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),
-        KeyOperation::Update(CrdtUpdate::Increment(amount)) => format!("add {amount}"),
-        KeyOperation::Update(update) => clip_name(&update.to_string()),
-        KeyOperation::Read => "read".to_owned(),
-    }
+    let write = next_write(snapshot);
+    let object = match &write {
+        KeyOperation::Write { value, .. } => value.to_string(),
+        KeyOperation::Update(update) => update.words().short_object(),
+        KeyOperation::Read => return write.verb().to_owned(),
+    };
+    format!("{} {}", write.verb(), clip_name(&object))
 }
 
 /// Returns a lost value, with its key unless that is the shown key.

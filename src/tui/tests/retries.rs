@@ -91,3 +91,14 @@ fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
         assert_eq!(text.matches("has the key").count(), cards, "{text}");
     }
 }
+
+#[test]
+fn an_increment_has_the_same_verb_above_its_card_and_on_its_bar() {
+    let mut stage = Stage::new(scenario(PRESET));
+    stage.keys("w");
+    assert_shows(&mut stage, &["Ann increments by 1"]);
+    stage.wait(500);
+    assert_shows(&mut stage, &["Ann incremented by 1"]);
+    stage.keys("⇥");
+    assert_shows(&mut stage, &["increment by 1"]);
+}

@@ -8,7 +8,7 @@ use laggard_sim::{
     EventKind, KeyId, NodeId, OperationId, OperationOutcome, Phrase, SimTime, WriteId,
     action::{Command, KeyOperation, OperationKind, SettingChange},
     cache::CacheEventKind,
-    data::{CrdtUpdate, Value, Version},
+    data::{CrdtUpdate, Value, Verb, Version},
     phrase,
 };
 use laggard_support::text::pluralize;
@@ -57,40 +57,33 @@ impl<'a> Ended<'a> {
 impl FactWords<'_> {
     /// Names no replica, because a balancer or a driver may find none, and a cache may answer.
     pub(super) fn request(&self, key: KeyId, action: &KeyOperation) -> String {
-        let name = self.names.key(key);
-        match action {
-            KeyOperation::Read => format!("began to read {name}"),
-            KeyOperation::Write {
-                value: Value::Tombstone,
-                ..
-            } => format!("began to delete {name}"),
-            KeyOperation::Write { value, .. } => {
-                format!("began to write {}", self.names.unnumbered_write(key, value))
+        let object = match action {
+            KeyOperation::Write { value, .. } if !value.is_tombstone() => {
+                self.names.unnumbered_write(key, value)
             }
-            KeyOperation::Update(_) => format!("began to update {name}"),
-        }
+            _ => action.object(self.names.key(key)),
+        };
+        format!("began to {} {object}", action.verb())
     }
 
     /// Returns what the client of a write did, such as `wrote x = "jam" (v2)`.
     pub(super) fn writing(&self, op: OperationId, version: &Version) -> Phrase {
         let key = self.names.key(version.key);
-        let updating = |update: &CrdtUpdate| match update {
-            CrdtUpdate::Increment(amount) => format!("incremented {key} by {amount}"),
-            CrdtUpdate::Decrement(amount) => format!("decremented {key} by {amount}"),
-            CrdtUpdate::Add(value) => format!("added {} to {key}", value.literal()),
-            CrdtUpdate::Remove(value) => format!("removed {} from {key}", value.literal()),
+        let updating = |update: &CrdtUpdate| {
+            let words = update.words();
+            format!("{} {}", words.verb.past, words.object(key))
         };
         let text = match (
             &version.value,
             self.operation(op).map(|operation| &*operation.act),
         ) {
-            (Value::Tombstone, _) => format!("deleted {key}"),
+            (Value::Tombstone, _) => format!("{} {key}", Verb::DELETE.past),
             (Value::Update(update), _) => updating(update),
             // A leader logs the result of an update.
             (_, Some(KeyOperation::Update(update))) => {
                 return phrase![updating(update), ", which made ", self.version(version)];
             }
-            _ => return phrase!["wrote ", self.version(version)],
+            _ => return phrase![Verb::WRITE.past, " ", self.version(version)],
         };
         phrase![text, self.unless_brief(format!(" (v{})", version.number))]
     }
@@ -235,17 +228,11 @@ impl FactWords<'_> {
 
     /// Returns the words that follow `Ann's`.
     fn failure(&self, outcome: &OperationOutcome, ended: &Ended<'_>) -> Phrase {
-        let noun = match ended.action {
-            Some(KeyOperation::Read) => "read",
-            Some(KeyOperation::Write {
-                value: Value::Tombstone,
-                ..
-            }) => "deletion",
-            Some(KeyOperation::Write { .. }) => "write",
-            Some(KeyOperation::Update(_)) => "update",
-            None => "request",
+        let key = self.names.key(ended.key);
+        let subject = match ended.action {
+            Some(action) => format!("{} of {} ", action.verb_forms().noun, action.object(key)),
+            None => format!("request of {key} "),
         };
-        let subject = format!("{noun} of {} ", self.names.key(ended.key));
         if outcome.has_met_itself() {
             return phrase![
                 subject,

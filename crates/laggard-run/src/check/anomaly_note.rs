@@ -6,7 +6,7 @@ use std::{borrow::Cow, sync::Arc};
 use laggard_sim::{
     ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, Phrase, RunPosition,
     SimTime, WriteId,
-    action::{KeyOperation, SessionGuarantee, SharedOperation},
+    action::{SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
     phrase,
     protocol::{primary::MongoError, sql::SqlError},
@@ -223,14 +223,15 @@ impl AnomalyNote {
                 let client = names.person(client);
                 let node = names.replica(self.node);
                 let key = names.key(self.key);
-                let verb = verb_of(action);
-                let request = Evidence::new(*asked, sentence!("{client} tried to {verb} {key}"));
+                let object = action.object(key);
+                let verb = action.verb();
+                let request = Evidence::new(*asked, sentence!("{client} tried to {verb} {object}"));
                 let text = if *may_have_happened {
                     sentence!(
                         "{node} could not confirm the write of {key} to {client}, but it may have happened: {why}"
                     )
                 } else {
-                    sentence!("{node} did not {verb} {key} for {client}: {why}")
+                    sentence!("{node} did not {verb} {object} for {client}: {why}")
                 };
                 self.after(Some(request), text)
             }
@@ -494,12 +495,4 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         }
         Outcome::Sql(SqlError::NoServer) => "the balancer offers no server".into(),
     })
-}
-
-fn verb_of(action: &KeyOperation) -> &'static str {
-    match action {
-        KeyOperation::Read => "read",
-        KeyOperation::Write { .. } => "write",
-        KeyOperation::Update(_) => "change",
-    }
 }

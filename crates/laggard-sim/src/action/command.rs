@@ -13,7 +13,7 @@ use super::{
 use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
     cache::CacheCommand,
-    data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
+    data::{CrdtUpdate, Operand, Timestamp, Value, ValueKind, Verb, VersionVector},
     net::{ClientMessage, LinkChange, LinkSelector, PartitionShape},
 };
 
@@ -114,7 +114,7 @@ impl Command {
             Self::Submit(operation) => match &operation.action {
                 KeyOperation::Read => "read",
                 KeyOperation::Write { .. } => "write",
-                KeyOperation::Update(update) => update.verb(),
+                KeyOperation::Update(update) => update.words().verb.base,
             },
             Self::AddKey(_) => "new key",
             Self::Partition { .. } => "partition",
@@ -291,14 +291,23 @@ impl KeyOperation {
 
     /// Returns `read`, `write`, `delete`, `increment`, `decrement`, `add` or `remove`.
     pub fn verb(&self) -> &'static str {
+        self.verb_forms().base
+    }
+
+    /// Returns all forms of the [verb](Self::verb).
+    pub fn verb_forms(&self) -> Verb {
         match self {
-            Self::Read => "read",
-            Self::Write {
-                value: Value::Tombstone,
-                ..
-            } => "delete",
-            Self::Write { .. } => "write",
-            Self::Update(update) => update.verb(),
+            Self::Read => Verb::READ,
+            Self::Write { value, .. } => Verb::for_writing(value),
+            Self::Update(update) => update.words().verb,
+        }
+    }
+
+    /// Returns what follows the verb in a sentence. That is `key`, with the operand of an update.
+    pub fn object(&self, key: &str) -> String {
+        match self {
+            Self::Read | Self::Write { .. } => key.to_owned(),
+            Self::Update(update) => update.words().object(key),
         }
     }
 
@@ -319,12 +328,10 @@ impl KeyOperation {
                 ..
             } => None,
             Self::Write { value, .. } => Some(value.clone()),
-            Self::Update(CrdtUpdate::Increment(amount) | CrdtUpdate::Decrement(amount)) => {
-                Some(Value::Number(i64::from(*amount)))
-            }
-            Self::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)) => {
-                Some(element.clone())
-            }
+            Self::Update(update) => Some(match update.words().operand {
+                Operand::Amount(amount) => Value::Number(amount.into()),
+                Operand::Element(element) => element.clone(),
+            }),
         }
     }
 }

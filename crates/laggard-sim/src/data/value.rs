@@ -90,18 +90,6 @@ impl Value {
     }
 }
 
-impl CrdtUpdate {
-    /// Returns the verb that presets and events use.
-    pub fn verb(&self) -> &'static str {
-        match self {
-            Self::Increment(_) => "increment",
-            Self::Decrement(_) => "decrement",
-            Self::Add(_) => "add",
-            Self::Remove(_) => "remove",
-        }
-    }
-}
-
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -113,17 +101,6 @@ impl fmt::Display for Value {
             }
             Self::Update(update) => write!(f, "{update}"),
             Self::Tombstone => f.write_str("(deleted)"),
-        }
-    }
-}
-
-impl fmt::Display for CrdtUpdate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Increment(amount) => write!(f, "+{amount}"),
-            Self::Decrement(amount) => write!(f, "-{amount}"),
-            Self::Add(value) => write!(f, "add {value}"),
-            Self::Remove(value) => write!(f, "remove {value}"),
         }
     }
 }

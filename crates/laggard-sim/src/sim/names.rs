@@ -7,7 +7,7 @@ use laggard_support::text::capitalize;
 use crate::{
     Phrase,
     base::{ChunkedList, ClientId, KeyId, NodeId},
-    data::{CrdtUpdate, Value, Version, VersionName},
+    data::{Value, Verb, Version, VersionName},
     protocol::{ActorIds, actor_name},
     scenario::{DEFAULT_CLIENT, ReplicaSpec, Scenario},
 };
@@ -176,16 +176,10 @@ impl DisplayNames {
     /// Works like [`Self::write`], but leaves out the number of the version.
     pub fn unnumbered_write(&self, key: KeyId, value: &Value) -> String {
         let key = self.key(key);
+        let noun = Verb::for_writing(value).noun;
         match value {
-            Value::Tombstone => format!("the deletion of {key}"),
-            Value::Update(update) => match &**update {
-                CrdtUpdate::Increment(amount) => format!("the increment of {key} by {amount}"),
-                CrdtUpdate::Decrement(amount) => format!("the decrement of {key} by {amount}"),
-                CrdtUpdate::Add(value) => format!("the addition of {} to {key}", value.literal()),
-                CrdtUpdate::Remove(value) => {
-                    format!("the removal of {} from {key}", value.literal())
-                }
-            },
+            Value::Tombstone => format!("the {noun} of {key}"),
+            Value::Update(update) => format!("the {noun} of {}", update.words().object(key)),
             Value::Number(_) | Value::Text(_) | Value::Set(_) => {
                 format!("{key} = {}", value.literal())
             }

@@ -9,7 +9,7 @@ use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
     ClientId, ClientView, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
     action::{Command, KeyOperation, RoutingPolicy},
-    data::{CrdtUpdate, Value, Version},
+    data::{Operand, UpdateWords, Value, Verb, Version},
     net::ClientMessage,
 };
 use laggard_support::text::clip;
@@ -501,16 +501,22 @@ impl<'a> OperationWords<'a> {
             && !self.operation.act.is_read()
             && outcome.iter().any(|word| word.role == ColourRole::Trouble);
         let is_subject = self.failure().is_some() || (is_terse && is_judged_write);
+        let noun = self.operation.act.verb_forms().noun;
+        // The amount of a counter follows the noun directly: `increment by 1`.
+        let is_amount_next = self.changes_counter() && !self.view.is_one_of_several;
         let action = if !is_subject {
             self.verb_for(&name).to_owned()
         } else if is_terse {
-            format!("{}:", self.noun())
-        } else if chips.is_empty() || detail == Detail::Bare {
-            self.noun().to_owned()
+            format!("{noun}:")
+        } else if chips.is_empty() || detail == Detail::Bare || is_amount_next {
+            noun.to_owned()
         } else {
-            format!("{} of", self.noun())
+            format!("{noun} of")
         };
-        parts.push(self.styles.span(action, role(ColourRole::Text)));
+        let has_sign_for_verb = self.changes_counter() && detail >= Detail::Verdict && !is_terse;
+        if !has_sign_for_verb {
+            parts.push(self.styles.span(action, role(ColourRole::Text)));
+        }
         if !is_terse {
             parts.extend(chips);
         }
@@ -578,15 +584,9 @@ impl<'a> OperationWords<'a> {
         Failure::from_outcome(outcome, &self.view.snapshot)
     }
 
-    fn noun(&self) -> &'static str {
-        match &*self.operation.act {
-            KeyOperation::Read => "read",
-            KeyOperation::Write { value, .. } if value.is_tombstone() => "delete",
-            KeyOperation::Write { .. } => "write",
-            KeyOperation::Update(CrdtUpdate::Add(_)) => "add",
-            KeyOperation::Update(CrdtUpdate::Remove(_)) => "removal",
-            KeyOperation::Update(_) => "count",
-        }
+    fn changes_counter(&self) -> bool {
+        matches!(&*self.operation.act, KeyOperation::Update(update)
+            if matches!(update.words().operand, Operand::Amount(_)))
     }
 
     fn has_succeeded(&self) -> bool {
@@ -603,29 +603,30 @@ impl<'a> OperationWords<'a> {
             return "tried";
         }
 
-        let (third_person, second_person, past) = match &*self.operation.act {
-            KeyOperation::Read if self.is_faded => ("reads", "are reading", "had read"),
-            KeyOperation::Read => ("reads", "are reading", "read"),
-            KeyOperation::Write { value, .. } if value.is_tombstone() => {
-                let past = if self.view.is_one_of_several {
-                    "deleted"
-                } else {
-                    "deleted it"
-                };
-                ("deletes", "delete", past)
-            }
-            KeyOperation::Write { .. } => ("writes", "write", "wrote"),
-            KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "add", "added"),
-            KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "remove", "removed"),
-            KeyOperation::Update(_) => ("counts", "count", "counted"),
-        };
+        let verb = self.operation.act.verb_forms();
         if self.has_succeeded() {
-            past
-        } else if is_second_person(name) {
-            second_person
+            match verb {
+                Verb::READ if self.is_faded => "had read",
+                Verb::DELETE if !self.view.is_one_of_several => "deleted it",
+                _ => verb.past,
+            }
+        } else if !is_second_person(name) {
+            verb.present
+        } else if verb == Verb::READ {
+            // "You read" would look like the past tense.
+            "are reading"
         } else {
-            third_person
+            verb.base
         }
+    }
+
+    fn update_text(&self, words: UpdateWords<'_>, detail: Detail, width: usize) -> String {
+        let (separator, text) = match words.operand {
+            Operand::Amount(_) if detail >= Detail::Verdict => (": ", words.signed()),
+            Operand::Amount(_) => (" ", words.short_object()),
+            Operand::Element(_) => (": ", words.short_object()),
+        };
+        self.view.key_prefix(separator) + &clip(&text, width, "…")
     }
 
     fn chips(&self, detail: Detail) -> Vec<Span<'static>> {
@@ -637,8 +638,6 @@ impl<'a> OperationWords<'a> {
         };
 
         let plain = |text: &str| Span::raw(clip(text, width, "…"));
-        let with_key =
-            |text: String| Span::raw(self.view.key_prefix(": ") + &clip(&text, width, "…"));
         match (&*self.operation.act, &self.operation.answer) {
             (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::from_iter(
                 self.view
@@ -655,10 +654,9 @@ impl<'a> OperationWords<'a> {
                 ]
             }
             (KeyOperation::Write { value, .. }, _) => vec![self.value_chip(value, width)],
-            (KeyOperation::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)), _) => {
-                vec![with_key(element.to_string())]
+            (KeyOperation::Update(update), _) => {
+                vec![Span::raw(self.update_text(update.words(), detail, width))]
             }
-            (KeyOperation::Update(update), _) => vec![with_key(update.to_string())],
             (KeyOperation::Read, Some(OperationOutcome::Found(found))) => {
                 let versions = found.versions();
                 if versions.iter().all(|version| version.value.is_tombstone()) {

@@ -2,10 +2,7 @@
 //! differ.
 
 use laggard_live::{Snapshot, offers};
-use laggard_sim::{
-    KeyId,
-    data::{CrdtUpdate, Value},
-};
+use laggard_sim::{KeyId, data::Value};
 use laggard_support::text::{clip, compact_value};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
@@ -77,7 +74,7 @@ impl ValueLabels {
     pub(super) fn text(&self, value: &Value) -> String {
         let text = match value {
             Value::Tombstone => return "deleted".to_owned(),
-            Value::Update(update) => return update_text(update),
+            Value::Update(update) => return update.words().signed(),
             _ => value.to_string(),
         };
         if let Some(fields) = self.fields(value) {
@@ -115,14 +112,6 @@ impl ValueLabels {
             equal: count - differing.len(),
             differing,
         })
-    }
-}
-
-fn update_text(update: &CrdtUpdate) -> String {
-    match update {
-        CrdtUpdate::Add(element) => format!("+ {element}"),
-        CrdtUpdate::Remove(element) => format!("- {element}"),
-        CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_) => update.to_string(),
     }
 }
 

@@ -2,7 +2,11 @@
 
 use laggard_live::{IncidentKind, Snapshot};
 use laggard_run::check::run_history::{Point, RunOperation};
-use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
+use laggard_sim::{
+    OperationOutcome,
+    action::KeyOperation,
+    data::{Operand, Verb},
+};
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
@@ -60,6 +64,40 @@ struct Caption {
     failure: Option<&'static str>,
 }
 
+impl Caption {
+    fn new(
+        snapshot: &Snapshot,
+        operation: &RunOperation,
+        shown: &[&RunOperation],
+        key: Option<&str>,
+        form: Form,
+    ) -> Self {
+        let mut details = key.map_or_else(String::new, |key| format!(" {key}"));
+        let has_level = does_level_matter(operation, shown, form);
+        if has_level {
+            details = format!("{details} at {}", operation.level);
+        }
+        let is_acknowledged = !operation.act.is_read() && has_succeeded(operation);
+        if has_level && is_acknowledged && shown.iter().any(|other| !has_succeeded(other)) {
+            details += " OK";
+        }
+        let remark = (form == Form::Detailed).then(|| {
+            let mut parts = Vec::new();
+            if !has_level {
+                parts.extend(responders(snapshot, operation));
+            }
+            parts.extend(waiting_time(operation));
+            join(parts.iter().map(|part| format!(" {part}")), "")
+        });
+        Self {
+            verb: operation.act.verb(),
+            details,
+            remark,
+            failure: failure(operation, snapshot),
+        }
+    }
+}
+
 impl<'a> Bar<'a> {
     /// Returns the bar of `operation`, which is one of the `shown` operations.
     pub(crate) fn new(
@@ -68,58 +106,27 @@ impl<'a> Bar<'a> {
         shown: &[&RunOperation],
         form: Form,
     ) -> Self {
-        let (verb, value) = verb_and_value(operation);
         let has_other_keys = shown.iter().any(|other| other.key != snapshot.focus);
         let key = has_other_keys.then(|| snapshot.key_name(operation.key));
-        let mut text = match form {
-            Form::Detailed | Form::Full => value.clone(),
-            Form::Brief | Form::Inline | Form::Flat => clip(&value, LONG_VALUE_WIDTH, "…"),
+        let text = match form {
+            Form::Detailed | Form::Full => value_text(operation),
+            Form::Brief => short_value_text(operation),
+            Form::Inline if does_level_matter(operation, shown, form) => {
+                format!("{} at {}", inline_text(operation, key), operation.level)
+            }
+            Form::Inline => inline_text(operation, key),
+            Form::Flat => flat_text(operation, key),
         };
-        let mut caption = None;
-        if form == Form::Inline {
-            text = match key {
-                Some(key) if verb == "delete" => format!("{verb} {key}"),
-                Some(key) if matches!(*operation.act, KeyOperation::Update(_)) => {
-                    format!("{key}: {verb} {text}")
-                }
-                Some(key) => format!("{verb} {key} = {text}"),
-                None if verb == "delete" => verb.to_owned(),
-                None => format!("{verb} {text}"),
-            };
-            if does_level_matter(operation, shown, form) {
-                text = format!("{text} at {}", operation.level);
+        let caption = match form {
+            Form::Detailed | Form::Full | Form::Brief => {
+                Some(Caption::new(snapshot, operation, shown, key, form))
             }
-        } else if form == Form::Flat {
-            let verb = match verb {
-                "read" => "R",
-                "write" => "W",
-                other => other,
-            };
-            let subject = key.map_or_else(|| text.clone(), |key| format!("{key}={text}"));
-            text = format!("{verb} {subject}");
-        } else {
-            let mut details = key.map_or_else(String::new, |key| format!(" {key}"));
-            let has_level = does_level_matter(operation, shown, form);
-            if has_level {
-                details = format!("{details} at {}", operation.level);
-            }
-            let is_acknowledged = !operation.act.is_read() && has_succeeded(operation);
-            if has_level && is_acknowledged && shown.iter().any(|other| !has_succeeded(other)) {
-                details += " OK";
-            }
-            let remark = (form == Form::Detailed).then(|| {
-                let responders = responders(snapshot, operation).filter(|_| !has_level);
-                let parts = responders.into_iter().chain(waiting_time(operation));
-                join(parts.map(|part| format!(" {part}")), "")
-            });
-            caption = Some(Caption {
-                verb,
-                details,
-                remark,
-                failure: failure(operation, snapshot),
-            });
-        }
-        let failure = failure_word(operation, snapshot);
+            Form::Inline | Form::Flat => None,
+        };
+        let verdict = match caption {
+            Some(_) => None,
+            None => failure_word(operation, snapshot).map(Verdict::alarm),
+        };
         Self {
             operation,
             start: operation.start_among(shown),
@@ -131,7 +138,7 @@ impl<'a> Bar<'a> {
             } else {
                 None
             },
-            verdict: failure.filter(|_| caption.is_none()).map(Verdict::alarm),
+            verdict,
             caption,
             is_faded: false,
         }
@@ -155,7 +162,10 @@ impl<'a> Bar<'a> {
     }
 
     fn verdict_on_body(&self) -> Option<&Verdict> {
-        self.verdict.as_ref().filter(|_| self.caption.is_none())
+        match self.caption {
+            Some(_) => None,
+            None => self.verdict.as_ref(),
+        }
     }
 
     fn tip(&self) -> &'static str {
@@ -267,8 +277,7 @@ pub(crate) fn colour(operation: &RunOperation) -> String {
     {
         return String::new();
     }
-    let (_, value) = verb_and_value(operation);
-    value
+    value_text(operation)
 }
 
 /// Returns what the client of an operation lacks, or lacked when it gave up: `: 1 of 2 answered`.
@@ -302,7 +311,8 @@ fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
 
 /// Returns what a bar shows as a sentence: `Ann: write x, 7. Requested at 0s, answered at 2s.`
 pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
-    let (verb, value) = verb_and_value(operation);
+    let verb = operation.act.verb();
+    let value = value_text(operation);
     let began = operation.invoked.time();
     let end = match operation.returned.map(Point::time) {
         None => String::new(),
@@ -317,24 +327,65 @@ pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String 
     )
 }
 
-/// Returns what a client asked for, and the value that it sent or received.
-fn verb_and_value(operation: &RunOperation) -> (&'static str, String) {
+/// Returns the text of a bar in [`Form::Inline`], without the level.
+fn inline_text(operation: &RunOperation, key: Option<&str>) -> String {
+    let verb = operation.act.verb();
+    if let KeyOperation::Update(update) = &*operation.act {
+        let prefix = key.map_or_else(String::new, |key| format!("{key}: "));
+        let object = clip(&update.words().short_object(), LONG_VALUE_WIDTH, "…");
+        return format!("{prefix}{verb} {object}");
+    }
+    let is_deletion = operation.act.verb_forms() == Verb::DELETE;
+    let value = short_value_text(operation);
+    match key {
+        Some(key) if is_deletion => format!("{verb} {key}"),
+        Some(key) => format!("{verb} {key} = {value}"),
+        None if is_deletion => verb.to_owned(),
+        None => format!("{verb} {value}"),
+    }
+}
+
+/// Returns the text of a bar in [`Form::Flat`].
+fn flat_text(operation: &RunOperation, key: Option<&str>) -> String {
+    let verb = match &*operation.act {
+        KeyOperation::Read => "R",
+        KeyOperation::Write { value, .. } if value.is_tombstone() => Verb::DELETE.base,
+        KeyOperation::Write { .. } => "W",
+        KeyOperation::Update(update) => {
+            let prefix = key.map_or_else(String::new, |key| format!("{key}: "));
+            return prefix + &clip(&update.to_string(), LONG_VALUE_WIDTH, "…");
+        }
+    };
+    let value = short_value_text(operation);
+    match key {
+        Some(key) => format!("{verb} {key}={value}"),
+        None => format!("{verb} {value}"),
+    }
+}
+
+fn short_value_text(operation: &RunOperation) -> String {
+    clip(&value_text(operation), LONG_VALUE_WIDTH, "…")
+}
+
+/// Returns the value that a client sent or received.
+fn value_text(operation: &RunOperation) -> String {
     match &*operation.act {
-        KeyOperation::Read if !has_succeeded(operation) => ("read", "?".to_owned()),
+        KeyOperation::Read if !has_succeeded(operation) => "?".to_owned(),
         KeyOperation::Read => {
             let values = operation.versions().iter().map(|version| &version.value);
             let found: Vec<_> = values.filter(|value| !value.is_tombstone()).collect();
             if found.is_empty() {
-                ("read", "nothing".to_owned())
+                "nothing".to_owned()
             } else {
-                ("read", join(found, " and "))
+                join(found, " and ")
             }
         }
-        KeyOperation::Write { value, .. } if value.is_tombstone() => ("delete", "×".to_owned()),
-        KeyOperation::Write { value, .. } => ("write", value.to_string()),
-        KeyOperation::Update(CrdtUpdate::Add(element)) => ("add", element.to_string()),
-        KeyOperation::Update(CrdtUpdate::Remove(element)) => ("remove", element.to_string()),
-        KeyOperation::Update(update) => ("count", update.to_string()),
+        KeyOperation::Write { value, .. } if value.is_tombstone() => "×".to_owned(),
+        KeyOperation::Write { value, .. } => value.to_string(),
+        KeyOperation::Update(update) => match update.words().operand {
+            Operand::Amount(_) => update.words().signed(),
+            Operand::Element(element) => element.to_string(),
+        },
     }
 }
 

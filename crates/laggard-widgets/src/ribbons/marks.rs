@@ -10,7 +10,7 @@ use laggard_run::check::AnomalyKind;
 use laggard_sim::{
     NodeId, RunPosition, SharedSort,
     action::{NodeStatus, OperationKind},
-    data::{CrdtUpdate, Value},
+    data::{Value, Verb},
 };
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -20,6 +20,9 @@ use super::{
     grid::{Content, Grid, padded},
     scene::Scene,
 };
+
+/// A longer name or operand is clipped.
+const MAX_WORD_WIDTH: usize = 12;
 
 struct Mark {
     position: RunPosition,
@@ -83,7 +86,11 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
         OperationKind::Read => "read".to_owned(),
         OperationKind::Write => "write".to_owned(),
     };
-    let mut who = clip(&scene.snapshot.client_name(mark.client), 12, "…");
+    let mut who = clip(
+        &scene.snapshot.client_name(mark.client),
+        MAX_WORD_WIDTH,
+        "…",
+    );
     let (what, trouble) = match &mark.kind {
         MarkKind::Wrote(value) => (write_verb(value), None),
         MarkKind::Repeated(attempt) => (
@@ -112,17 +119,12 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
 }
 
 fn write_verb(value: &Value) -> String {
-    let short = |value: &Value| clip(&value.to_string(), 12, "…");
-    match value {
-        Value::Tombstone => "deleted".to_owned(),
-        Value::Update(update) => match &**update {
-            CrdtUpdate::Increment(amount) => format!("added {amount}"),
-            CrdtUpdate::Decrement(amount) => format!("subtracted {amount}"),
-            CrdtUpdate::Add(element) => format!("added {}", short(element)),
-            CrdtUpdate::Remove(element) => format!("removed {}", short(element)),
-        },
-        _ => "wrote".to_owned(),
-    }
+    let verb = Verb::for_writing(value).past;
+    let Value::Update(update) = value else {
+        return verb.to_owned();
+    };
+    let object = clip(&update.words().short_object(), MAX_WORD_WIDTH, "…");
+    format!("{verb} {object}")
 }
 
 /// Returns true if a read was stale. Returns false during a question, so as not to give away the
