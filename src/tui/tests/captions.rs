@@ -374,8 +374,10 @@ impl Judge<'_> {
             LinkCut::Incoming => [false, true],
             LinkCut::Both => [true, true],
         };
+        let is_stalled =
+            snapshot.view.settings.protocol.needs_both_directions() && is_cut.contains(&true);
         let blocked = [snapshot.blocks(from, to), snapshot.blocks(to, from)];
-        blocked == is_cut.map(|is_cut| is_cut || snapshot.has_wall(from, to))
+        blocked == is_cut.map(|is_cut| is_cut || is_stalled || snapshot.has_wall(from, to))
     }
 
     fn is_true_of_sides(&self) -> bool {

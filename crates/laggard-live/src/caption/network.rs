@@ -104,8 +104,7 @@ impl Snapshot {
 
     /// Says what passes a link that is cut from `from` to `to`, and leaves room for `other_cuts`.
     fn one_way_text(&self, from: NodeId, to: NodeId, other_cuts: &str) -> String {
-        let partitions = self.run.simulation().partitions();
-        let is_stalled = partitions.blocks(from, to) && partitions.blocks(to, from);
+        let is_stalled = self.blocks(from, to) && self.blocks(to, from);
         let [from, to] = [from, to].map(|node| self.short_replica_name(node));
         let (long, short) = if is_stalled {
             (

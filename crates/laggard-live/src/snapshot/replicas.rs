@@ -75,12 +75,10 @@ impl Snapshot {
         self.replica(node).status == NodeStatus::Up
     }
 
-    /// True if a partition drops the messages from one replica to the other.
+    /// Returns true if a partition stops the messages from one replica to the other. With some
+    /// protocols, a cut in the opposite direction does that too.
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        self.view
-            .partitions
-            .iter()
-            .any(|partition| partition.shape.blocks(from, to))
+        self.run.simulation().partitions().blocks(from, to)
     }
 
     /// Returns true if a message from `from` to `to` is in flight, and no partition will stop it.
