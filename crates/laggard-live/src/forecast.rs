@@ -11,8 +11,8 @@ use laggard_run::{
     script::{RunTarget, TargetState},
 };
 use laggard_sim::{
-    EventKind, Fact, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId,
-    data::Version, protocol::primary::ReplicationEvent,
+    EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime,
+    WriteId, data::Version, protocol::primary::ReplicationEvent,
 };
 
 /// The copy performs at most this many steps, because the user waits for the next frame.
@@ -36,20 +36,31 @@ pub(crate) struct Milestone {
     pub(crate) step: FailoverStep,
 }
 
+/// An answer that is still to come.
+#[derive(Debug)]
+pub(crate) struct FutureAnswer {
+    op: OperationId,
+    pub(crate) time: SimTime,
+    pub(crate) outcome: OperationOutcome,
+}
+
 /// The near future of a run.
 #[derive(Debug, Default)]
 pub(crate) struct Forecast {
     /// The time at which the awaited event happens.
     pub(crate) awaited_at: Option<SimTime>,
-    /// The operations that succeed, each with the time of its answer.
-    pub(crate) answers: Vec<(OperationId, SimTime)>,
-    /// The operations that fail.
-    pub(crate) failures: Vec<OperationId>,
+    /// The answers that clients receive, in the order of time.
+    answers: Vec<FutureAnswer>,
     /// The steps of failovers, in the order of time.
     pub(crate) milestones: Vec<Milestone>,
 }
 
 impl Forecast {
+    /// Returns how and when an operation will end, if the forecast reaches that far.
+    pub(crate) fn answer_to(&self, op: OperationId) -> Option<&FutureAnswer> {
+        self.answers.iter().find(|answer| answer.op == op)
+    }
+
     fn of(timeline: &Timeline, awaited: Option<&RunTarget>) -> Self {
         let limit = awaited.map_or(timeline.position().time + HORIZON, RunTarget::limit);
         let mut forecast = Self::default();
@@ -72,10 +83,11 @@ impl Forecast {
     fn note(&mut self, fact: &Fact) {
         let position = fact.position;
         match &fact.kind {
-            EventKind::Answered { op, outcome } if outcome.is_ok() => {
-                self.answers.push((*op, position.time));
-            }
-            EventKind::Answered { op, .. } => self.failures.push(*op),
+            EventKind::Answered { op, outcome } => self.answers.push(FutureAnswer {
+                op: *op,
+                time: position.time,
+                outcome: outcome.clone(),
+            }),
             EventKind::Replication { node, event } => {
                 let step = match event {
                     ReplicationEvent::BecamePrimary { .. } => FailoverStep::BecomesPrimary,

@@ -160,3 +160,14 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
         assert!(stage.status().contains(says), "{typed}: {}", stage.status());
     }
 }
+
+#[test]
+fn a_write_to_a_cut_off_mongodb_primary_counts_down_to_its_timeout() {
+    let preset = "title: A primary without a majority
+system: mongodb
+cluster: {replicas: [a, b, c], replication: {primary: {timeout: 3s}}}
+data: {x: old}";
+    let mut stage = Stage::new(laggard_testkit::scenario(preset));
+    stage.keys("pw");
+    stage.assert_shows(&["It times out in 3 s."]);
+}

@@ -111,9 +111,11 @@ impl Snapshot {
 
     /// Returns the time until a waiting operation succeeds, or `None` if it is not known to succeed.
     pub fn time_until_success(&self, op: OperationId) -> Option<SimDuration> {
-        let mut answers = self.forecast.answers.iter();
-        let (_, time) = answers.find(|(answered, _)| *answered == op)?;
-        self.time_until(*time)
+        let answer = self.forecast.answer_to(op)?;
+        if !answer.outcome.is_ok() {
+            return None;
+        }
+        self.time_until(answer.time)
     }
 
     /// Returns `None` once the time has come, and while it could give away the answer to a question.

@@ -118,9 +118,10 @@ impl Snapshot {
         // Gossip answers no client, and would make the countdown come and go.
         let may_help =
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
+        let future_answer = self.forecast.answer_to(operation.op);
         let is_stuck = is_lost
             || answers.is_some_and(|answers| answers.too_few.is_some())
-            || self.forecast.failures.contains(&operation.op)
+            || future_answer.is_some_and(|answer| !answer.outcome.is_ok())
             || !self.view.messages.iter().any(may_help);
         let time_left = if !self.has_question()
             && let Some(timeout) = self.timeout_of(operation)
@@ -155,9 +156,22 @@ impl Snapshot {
         Some(simulation.owners(operation.key).filter(counts).count())
     }
 
-    /// Returns the time that the client of an operation waits in all. Returns `None` if more than
-    /// the client's timeout decides it.
+    /// Returns the time from the start of an operation to its timeout, if that is known.
     pub(crate) fn timeout_of(&self, operation: &RunOperation) -> Option<SimDuration> {
+        let policy = &self.view.clients.get(operation.client.index())?.policy;
+        // For a client that retries, the forecast knows only the end of the last attempt.
+        if policy.on_timeout.gives_up()
+            && let Some(answer) = self.forecast.answer_to(operation.op)
+            && matches!(answer.outcome, OperationOutcome::TimedOut { .. })
+        {
+            return Some(answer.time.since(operation.invoked.time()));
+        }
+        self.configured_timeout(operation)
+    }
+
+    /// Returns the client's timeout, or `None` if another limit may end the operation. It serves where
+    /// there is no forecast, such as under a workload.
+    fn configured_timeout(&self, operation: &RunOperation) -> Option<SimDuration> {
         let settings = &self.view.settings;
         let client = self
             .run
