@@ -27,7 +27,7 @@ pub(crate) mod wait;
 use std::{
     cmp::Reverse,
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
 
@@ -56,6 +56,7 @@ use crate::{
     notification::Notification,
     reload_report::ReloadReport,
     snapshot::{
+        availability::ProbedSide,
         cache::{AnswerCache, SnapshotCache},
         client_messages::{ConnectionEvent, connection_events},
         freshness::{ReplicaFreshness, staleness, unconfirmed},
@@ -116,6 +117,8 @@ pub struct Snapshot {
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
     /// See [`Self::cure_of`].
     pub(crate) cures: LazyValue<BTreeMap<OperationId, cure::Cure>>,
+    /// See [`Self::side_availability`].
+    pub(crate) probed_sides: Arc<OnceLock<Vec<ProbedSide>>>,
     /// The latest events as sentences, newest first.
     pub events: Arc<[EventLine]>,
     /// The verdicts of the consistency checks on the newest operations.
@@ -448,6 +451,7 @@ impl Snapshot {
             dropped_messages: on_demand(&run, recent_drops),
             connection_events: on_demand(&run, connection_events),
             cures: on_demand(&run, cure::recent_cures),
+            probed_sides: Arc::default(),
             events: cache.events.of(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,
@@ -504,6 +508,7 @@ impl Snapshot {
             convergence: on_demand(run, move |run| ConvergenceStatus::of(run, focus)),
             preference: on_demand(run, move |run| run.simulation().preference_list(focus)),
             delivery_previews: on_demand(run, move |run| preview_deliveries(run, focus)),
+            probed_sides: Arc::default(),
             comparison: self.comparison.as_deref().map(refocus).map(Arc::new),
             ..self.clone()
         }

@@ -17,6 +17,7 @@
 //! queries      questions about the present state
 //! view         the whole cluster as plain data
 //! convergence  whether replicas agree, and whether anything can still change
+//! probe        what a read or a write would get now
 //! quiet        passes over time in which nothing can change
 //!
 //! clients      operations from request to answer
@@ -40,6 +41,7 @@ mod members;
 mod names;
 mod network;
 mod phrase;
+mod probe;
 mod queries;
 mod queue;
 mod quiet;

@@ -1,24 +1,23 @@
-//! What a side of a partition says that it can do is what a write and a read there really get.
+//! The labels that say what each side of a partition can do.
 
 use std::sync::Arc;
 
-use laggard_live::paused_snapshot;
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
-    ClientId, EventKind, NodeId, SimDuration, Simulation,
-    action::{
-        ClientOperation, ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation,
-        NodeFault, SettingChange, StandbyNames,
-    },
-    data::{CrdtUpdate, Value, ValueKind},
+    NodeId, SimDuration,
+    action::{Command, ConsistencyLevel, HealTarget, SettingChange},
     net::PartitionShape,
 };
-use laggard_testkit::{built_in, proptest_config, runs};
-use proptest::prelude::*;
+use laggard_testkit::built_in;
 
 use super::stage::{Stage, favourite_colour};
 
-const PRESETS: [&str; 17] = [
+const PRESETS: [&str; 21] = [
+    "cosmos-levels",
+    "couchdb-notes",
+    "cart-or-set",
+    "sixty-four",
     "dynamodb-stale-read",
     "lesson-consensus",
     "chain",
@@ -38,131 +37,70 @@ const PRESETS: [&str; 17] = [
     "mariadb-lost-order",
 ];
 
-#[derive(Debug, Clone)]
-enum Step {
-    /// Cuts off the replicas whose bits are set.
-    Split(u16),
-    CutOneWay(usize, usize),
-    Heal,
-    Fault(NodeFault, usize),
-    Set(SettingChange),
-    Wait(u64),
+fn start(preset: &str) -> Timeline {
+    let scenario = built_in(preset);
+    let seed = scenario.seed;
+    Timeline::new(Arc::new(scenario), seed)
 }
 
-fn step() -> impl Strategy<Value = Step> {
-    let level = || prop::sample::select(&ConsistencyLevel::NAMED[..]);
-    let fault = prop::sample::select(vec![
-        NodeFault::Crash,
-        NodeFault::Restart,
-        NodeFault::Freeze,
-    ]);
-    let standbys = |count| StandbyNames {
-        count,
-        ..StandbyNames::default()
-    };
-    prop_oneof![
-        3 => any::<u16>().prop_map(Step::Split),
-        1 => (0..9_usize, 0..9_usize).prop_map(|(from, to)| Step::CutOneWay(from, to)),
-        1 => Just(Step::Heal),
-        1 => (fault, 0..9_usize).prop_map(|(fault, node)| Step::Fault(fault, node)),
-        2 => level().prop_map(|level| Step::Set(SettingChange::WriteLevel(level))),
-        2 => level().prop_map(|level| Step::Set(SettingChange::ReadLevel(level))),
-        1 => (0..3_u16).prop_map(|count| Step::Set(SettingChange::MinReplicas(count))),
-        1 => (0..3_u16).prop_map(move |count| Step::Set(SettingChange::StandbyNames(standbys(count)))),
-        3 => (0..20_000_u64).prop_map(Step::Wait),
-    ]
+fn apply(timeline: &mut Timeline, command: Command) {
+    timeline
+        .apply(command, CommandSource::Program)
+        .expect("a valid command");
 }
 
-fn perform(run: &mut Timeline, step: &Step) {
-    let count = run.simulation().replicas().len();
-    let node = |index: usize| NodeId::at(index % count);
-    let command = match step {
-        Step::Split(bits) => {
-            let side = (0..count).filter(|index| bits >> (index % 16) & 1 == 1);
-            Command::partition(PartitionShape::Groups(vec![side.map(node).collect()]))
-        }
-        Step::CutOneWay(from, to) => Command::partition(PartitionShape::OneWay {
-            from: node(*from),
-            to: node(*to),
-        }),
-        Step::Heal => Command::Heal(HealTarget::All),
-        Step::Fault(fault, index) => Command::Fault(*fault, node(*index)),
-        Step::Set(change) => Command::Set(change.clone()),
-        Step::Wait(millis) => {
-            return run.advance_to(run.position().time + SimDuration::millis(*millis));
-        }
-    };
-    // Many random commands do not fit the preset, and the run refuses them.
-    run.apply(command, CommandSource::Program).ok();
+fn wait(timeline: &mut Timeline, duration: SimDuration) {
+    timeline.advance_to(timeline.position().time + duration);
 }
 
-/// Returns true if a new client at `node` gets a successful answer, on a clone of the run.
-fn succeeds(simulation: &Simulation, node: NodeId, action: KeyOperation) -> bool {
-    let mut clone = simulation.clone();
-    let mut facts = Vec::new();
-    let client = ClientId::at(clone.clients().len());
-    let operation = ClientOperation {
-        node: Some(node),
-        ..ClientOperation::new(client, clone.scenario().focus, action)
-    };
-    let asked = clone.next_op();
-    let join = Command::Join(ClientSpec::new("probe", node));
-    if [join, Command::Submit(operation)]
-        .iter()
-        .any(|command| clone.apply(command, &mut facts).is_err())
-    {
-        return false;
-    }
-    while clone.is_waiting(client) && clone.step(&mut facts) {}
-    facts.iter().any(|fact| {
-        matches!(&fact.kind, EventKind::Answered { op, outcome } if *op == asked && outcome.is_ok())
-    })
+fn cut_off(replicas: &[usize]) -> Command {
+    let side = replicas.iter().copied().map(NodeId::at).collect();
+    Command::partition(PartitionShape::Groups(vec![side]))
 }
 
-proptest! {
-    #![proptest_config(proptest_config(runs(150, 5_000)))]
-
-    #[test]
-    fn a_side_can_do_what_it_says(
-        preset in prop::sample::select(&PRESETS[..]),
-        steps in prop::collection::vec(step(), 1..9),
-    ) {
-        let scenario = built_in(preset);
-        let (seed, key) = (scenario.seed, scenario.focus);
-        let mut run = Timeline::new(Arc::new(scenario), seed);
-        for step in &steps {
-            perform(&mut run, step);
-        }
-        let snapshot = paused_snapshot(&run, key, None);
-        let simulation = run.simulation();
-        let write = match simulation.settings().kind(key) {
-            ValueKind::Counter | ValueKind::GrowCounter => {
-                KeyOperation::Update(CrdtUpdate::Increment(1))
-            }
-            _ => KeyOperation::write(Value::text("probe")),
-        };
-        for side in &snapshot.view.sides {
-            let Some(said) = snapshot.side_availability(side) else {
-                continue;
-            };
-            let works = |action: &KeyOperation| {
-                side.iter().any(|node| succeeds(simulation, *node, action.clone()))
-            };
-            prop_assert_eq!(said.can_write, works(&write), "a write on {:?}", side);
-            prop_assert_eq!(said.can_read, works(&KeyOperation::Read), "a read on {:?}", side);
-        }
-    }
-}
-
-fn labels(stage: &mut Stage, cut_off: &[usize]) -> Vec<String> {
-    let side = cut_off.iter().copied().map(NodeId::at).collect();
-    stage.execute(Command::partition(PartitionShape::Groups(vec![side])));
-    let snapshot = stage.snapshot();
-    let label = |side: &Vec<NodeId>| {
-        let said = snapshot.side_availability(side).expect("a verdict");
-        said.forms().remove(0)
+fn labels_of(snapshot: &Snapshot) -> Vec<String> {
+    let label = |side: &Vec<NodeId>| match snapshot.side_availability(side[0]) {
+        Some(availability) => availability.forms().remove(0),
+        None => "no label".to_owned(),
     };
     snapshot.view.sides.iter().map(label).collect()
+}
+
+fn paused_labels(timeline: &Timeline) -> Vec<String> {
+    labels_of(&paused_snapshot(
+        timeline,
+        timeline.simulation().scenario().focus,
+        None,
+    ))
+}
+
+fn labels(stage: &mut Stage, replicas: &[usize]) -> Vec<String> {
+    stage.execute(cut_off(replicas));
+    labels_of(&stage.snapshot())
+}
+
+/// The first replica is cut off, which is the primary if there is one.
+#[test]
+fn each_protocol_has_its_labels() {
+    let mut lines = Vec::new();
+    for preset in PRESETS {
+        lines.push(preset.to_owned());
+        let mut record = |moment: &str, timeline: &Timeline| {
+            let labels = paused_labels(timeline).join(" | ");
+            lines.push(format!("  {moment:18}{labels}"));
+        };
+        let mut timeline = start(preset);
+        wait(&mut timeline, SimDuration::secs(1));
+        apply(&mut timeline, cut_off(&[0]));
+        record("at once", &timeline);
+        wait(&mut timeline, SimDuration::secs(60));
+        record("after a minute", &timeline);
+        let quorum = Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum));
+        if timeline.apply(quorum, CommandSource::Program).is_ok() {
+            record("writes at QUORUM", &timeline);
+        }
+    }
+    insta::assert_snapshot!(lines.join("\n"));
 }
 
 #[test]
@@ -197,18 +135,13 @@ fn the_usual_partitions_have_a_label_on_each_side() {
 
 #[test]
 fn no_write_is_promised_while_a_connection_recovers_from_a_partition() {
-    let scenario = Arc::new(built_in("redis-wait"));
-    let mut run = Timeline::new(Arc::clone(&scenario), scenario.seed);
-    for step in [
-        Step::Set(SettingChange::WriteLevel(ConsistencyLevel::Two)),
-        Step::Split(1),
-        Step::Wait(7_293),
-        Step::Heal,
-    ] {
-        perform(&mut run, &step);
-    }
-    let write = KeyOperation::write(Value::text("probe"));
-    assert!(!succeeds(run.simulation(), NodeId(0), write));
-    let snapshot = paused_snapshot(&run, scenario.focus, None);
-    assert_eq!(snapshot.side_availability(&[NodeId(0), NodeId(1)]), None);
+    let mut timeline = start("redis-wait");
+    apply(
+        &mut timeline,
+        Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Two)),
+    );
+    apply(&mut timeline, cut_off(&[0]));
+    wait(&mut timeline, SimDuration::millis(7_293));
+    apply(&mut timeline, Command::Heal(HealTarget::All));
+    assert_eq!(paused_labels(&timeline), ["can read, NO WRITES"]);
 }

@@ -213,7 +213,7 @@ impl Snapshot {
         }
         let mut writable = Vec::new();
         for side in &sides {
-            if self.side_availability(side)?.can_write {
+            if self.side_availability(side[0])?.can_write {
                 writable.push(side);
             }
         }

@@ -4,7 +4,8 @@ use laggard_explain::sentences::client_name;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, KeyId, NodeId, NodeStatus, OperationOutcome, ReplicaView, WriteId,
-    action::{SessionGuarantee, SessionMechanism},
+    action::{Membership, Protocol, SessionGuarantee, SessionMechanism},
+    protocol::ReplicaRole,
 };
 
 use crate::snapshot::Snapshot;
@@ -73,6 +74,33 @@ impl Snapshot {
     /// Returns true if the replica handles messages.
     pub fn is_up(&self, node: NodeId) -> bool {
         self.replica(node).status == NodeStatus::Up
+    }
+
+    /// Returns the running replicas that each believe to be the primary of the same replicas, which
+    /// is called split brain. The list is empty, or has at least two entries.
+    pub fn rival_primaries(&self) -> Vec<NodeId> {
+        let protocol = &self.view.settings.protocol;
+        let is_member = |node: &NodeId| self.replica(*node).membership == Membership::Member;
+        let are_rivals = |one: NodeId, other: NodeId| match protocol {
+            Protocol::Primary(policy) => policy.group_of(one) == policy.group_of(other),
+            Protocol::Sql(_) => true,
+            Protocol::Leaderless(_) | Protocol::Chain(_) | Protocol::Program(_) => false,
+        };
+        if protocol.has_no_leader() {
+            return Vec::new();
+        }
+        let members: Vec<NodeId> = self.node_ids().filter(is_member).collect();
+        let leaders = self.leaders_among(&members);
+        let has_rival = |one: &NodeId| {
+            let mut others = leaders.iter().filter(|other| *other != one);
+            others.any(|other| are_rivals(*one, *other))
+        };
+        leaders.iter().copied().filter(has_rival).collect()
+    }
+
+    pub(super) fn leaders_among(&self, nodes: &[NodeId]) -> Vec<NodeId> {
+        let leads = |node: &NodeId| self.replica(*node).role.is_some_and(ReplicaRole::is_leader);
+        nodes.iter().copied().filter(leads).collect()
     }
 
     /// Returns true if a partition stops the messages from one replica to the other. With some

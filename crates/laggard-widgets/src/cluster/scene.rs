@@ -217,7 +217,7 @@ impl<'a> Scene<'a> {
     /// it only counts the side's replicas.
     pub(super) fn side_banner(&self, node: NodeId) -> Banner {
         let side = self.side_of(node);
-        let Some(availability) = self.focus().snapshot.side_availability(side) else {
+        let Some(availability) = self.focus().snapshot.side_availability(node) else {
             let count = format!("{} of {}", side.len(), self.replicas.len());
             return Banner::new(Tone::Quiet, [format!("{count} replicas"), count]);
         };
