@@ -286,7 +286,9 @@ struct Actor {
 }
 
 /// The maximum number of chunks that the network actor performs between two requests.
-const SLICE: usize = 78;
+const SLICE: usize = SLICE_STEPS / CHUNK;
+/// The maximum number of steps in a slice.
+const SLICE_STEPS: usize = 20_000;
 /// The wall time after which a slice ends early.
 const SLICE_TIME: Duration = Duration::from_millis(20);
 /// The number of steps between two readings of the wall clock.
@@ -296,6 +298,9 @@ const MIN_WAIT: Duration = Duration::from_millis(4);
 /// The minimum time between two snapshots during a burst of calls. A class sends thousands of
 /// requests a second, and one snapshot costs as much as many answers.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
+/// During a burst, the time between snapshots is at least this multiple of the time to make one.
+/// Drawing it takes about as long again, and the rest is left for answers.
+const PUBLISH_COST_FACTOR: u32 = 4;
 /// How late a screen may be with its next frame before the network actor continues on its own.
 const FRAME_GRACE: Duration = Duration::from_millis(20);
 /// The period over which the actual speed is measured.
@@ -458,8 +463,9 @@ impl Actor {
 
         self.published = wall();
         self.publish_due = burst_end;
-        // Leave most of the time for answers. Drawing a snapshot takes about as long as making it.
-        self.publish_interval = PUBLISH_INTERVAL.max((self.published - began) * 4);
+
+        self.publish_interval =
+            PUBLISH_INTERVAL.max((self.published - began) * PUBLISH_COST_FACTOR);
     }
 
     /// Handles a request. Returns true if a snapshot, which carries the result, must be published
@@ -474,6 +480,7 @@ impl Actor {
         if request.may_leave_the_run() {
             self.journal.append(&mut self.laboratory);
         }
+        // The result is also the notification in the next snapshot.
         drop(self.laboratory.handle(request));
         self.apply_clock_change();
         self.fast_forward();

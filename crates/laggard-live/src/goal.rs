@@ -102,7 +102,8 @@ impl GoalAttempt {
         is_reached
     }
 
-    /// The attempt up to the playhead. After an undo of the last command, the goal is not reached any more.
+    /// Brings the attempt up to date with the playhead, and returns a copy. After an undo of the last
+    /// command, the goal is no longer reached.
     pub(crate) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
         let given = timeline.applied_commands();
@@ -235,8 +236,12 @@ fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> 
     Ok(())
 }
 
-/// Roughly how many steps of the simulation take as long as one check of the condition.
+/// Estimates how many steps of the simulation take as long as one check of the condition.
 fn check_cost(condition: &Condition, timeline: &Timeline) -> u64 {
+    /// The cost of a condition that looks ahead or runs a checker.
+    const SEARCH_COST: u64 = 100;
+    const COST_PER_OPERATION: u64 = 10;
+
     match condition {
         Condition::All(parts) | Condition::Any(parts) => {
             1 + parts
@@ -245,8 +250,10 @@ fn check_cost(condition: &Condition, timeline: &Timeline) -> u64 {
                 .sum::<u64>()
         }
         Condition::Not(part) => 1 + check_cost(part, timeline),
-        Condition::Settled | Condition::TimeToConsistency { .. } => 100,
-        Condition::History { .. } => 100 + 10 * timeline.history().operations.len() as u64,
+        Condition::Settled | Condition::TimeToConsistency { .. } => SEARCH_COST,
+        Condition::History { .. } => {
+            SEARCH_COST + COST_PER_OPERATION * timeline.history().operations.len() as u64
+        }
         _ => 1,
     }
 }

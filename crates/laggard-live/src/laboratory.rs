@@ -267,7 +267,7 @@ impl Laboratory {
         self.step_result.take()
     }
 
-    /// Tells the diagnoses what the picture shows.
+    /// Tells the diagnoses what the screen shows.
     fn update_question(&mut self) {
         self.diagnoses.reported_read = self.reported_read();
         self.diagnoses.stage_failure = self.stage_failure();

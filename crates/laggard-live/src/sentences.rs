@@ -14,6 +14,7 @@
 //! | `requests` | why an HTTP request has no answer |
 //! | `settings` | a setting of the cluster, and what its value means |
 //! | `status` | the messages of the status line |
+//! | `traffic` | the rates of traffic, and the levels at which it was scored |
 
 mod countdown;
 mod goal;

@@ -43,8 +43,7 @@ use laggard_sim::{
     ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
     Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
     action::{KeyOperation, RoutingPolicy},
-    data::Version,
-    data::{KeyState, VersionVector},
+    data::{KeyState, Version, VersionVector},
     protocol::MessageKind,
     scenario::{Drawing, PhoneAccess, Scenario},
 };
@@ -311,7 +310,6 @@ pub struct ConvergenceStatus {
     pub groups: Vec<(KeyState, Vec<NodeId>)>,
     /// The number of replicas that hold the key.
     pub copies: usize,
-
     /// How far each replica is behind, or `None` for one that is not stale.
     pub staleness: Vec<Option<Staleness>>,
     /// For each replica, whether another replica holds a concurrent write.
@@ -404,7 +402,6 @@ impl ConvergenceStatus {
         Self {
             copies: owners.len(),
             groups,
-
             staleness,
             conflicts,
             unconfirmed,

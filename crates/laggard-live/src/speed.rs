@@ -4,26 +4,28 @@ use std::{fmt, time::Duration};
 
 use laggard_sim::SimDuration;
 
-/// The ratio of virtual time to wall time, in fixed stages from ×1/1000 to ×1000.
+/// The ratio of virtual time to wall time, in fixed levels from ×1/1000 to ×1000.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Speed(i8);
 
-/// The stages of [`Speed`], which holds an index into this list. A negative index means slow
+/// The levels of [`Speed`], which holds an index into this list. A negative index means slow
 /// motion.
 const FACTORS: [u32; 11] = [1, 2, 4, 5, 10, 20, 50, 100, 200, 500, 1000];
 const MAX_INDEX: i8 = 10;
+/// Replaces a duration that overflows. It is small enough to be added to any time of a run.
+const MAX_NANOS: u64 = u64::MAX / 4;
 
 impl Speed {
     /// Virtual time passes as fast as wall time.
     pub const NORMAL: Self = Self(0);
 
-    /// Returns the next faster stage, or the same one at the limit.
+    /// Returns the next faster level, or the same one at the limit.
     #[must_use]
     pub fn faster(self) -> Self {
         Self((self.0 + 1).min(MAX_INDEX))
     }
 
-    /// Returns the next slower stage, or the same one at the limit.
+    /// Returns the next slower level, or the same one at the limit.
     #[must_use]
     pub fn slower(self) -> Self {
         Self((self.0 - 1).max(-MAX_INDEX))
@@ -39,7 +41,7 @@ impl Speed {
     pub fn virtual_span(self, wall: Duration) -> SimDuration {
         let (virtual_part, wall_part) = self.parts();
         let nanos = wall.as_nanos() * u128::from(virtual_part) / u128::from(wall_part);
-        SimDuration(u64::try_from(nanos).unwrap_or(u64::MAX / 4))
+        SimDuration(u64::try_from(nanos).unwrap_or(MAX_NANOS))
     }
 
     /// Returns the wall time in which `span` passes, rounded up.
@@ -47,7 +49,7 @@ impl Speed {
         let (virtual_part, wall_part) = self.parts();
         let nanos = (u128::from(span.as_nanos()) * u128::from(wall_part))
             .div_ceil(u128::from(virtual_part));
-        Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX / 4))
+        Duration::from_nanos(u64::try_from(nanos).unwrap_or(MAX_NANOS))
     }
 }
 

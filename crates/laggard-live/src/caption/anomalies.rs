@@ -215,9 +215,16 @@ impl Snapshot {
             )
         } else if had_write {
             // The answer came from another replica, or was sent before the write arrived.
-            return (relation != MissedWrite::ReadBefore).then(|| {
-                unknown_write_caption(Some(read.op), &client, &value, &words.contact(read))
-            });
+            if relation == MissedWrite::ReadBefore {
+                return None;
+            }
+            let contact = words.contact(read);
+            return Some(unknown_write_caption(
+                Some(read.op),
+                &client,
+                &value,
+                &contact,
+            ));
         } else {
             stale_replica_text(&missed, &replica, copy)
                 .unwrap_or_else(|| self.copy_text(copy, &missed, &replica))
@@ -307,7 +314,7 @@ pub(super) fn unknown_write_caption(
 }
 
 /// Describes the replica that gave a stale answer, and says when the missed write arrives. Returns
-/// `None` unless that write is on its way.
+/// `None` unless that write is in flight.
 fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> Option<String> {
     Some(match copy {
         CopyState::InFlight(left) if missed.kind == WriteKind::Update => format!(

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::snapshot::Snapshot;
 
-/// The most columns of a client's name.
+/// A longer name of a client is clipped.
 const NAME_WIDTH: usize = 12;
 
 const CACHE_IS_DOWN: &str = "The cache is down, so reads go to the store.";
@@ -269,7 +269,7 @@ impl Snapshot {
         format!("The cache serves the old {value} {until}.")
     }
 
-    /// Says that an old value of `key` is on its way into the cache. Returns `None` if the fill may
+    /// Says that an old value of `key` is in flight to the cache. Returns `None` if the fill may
     /// be refused or deleted.
     pub(super) fn stale_fill_text(&self, key: KeyId) -> Option<String> {
         let policy = self.view.settings.cache.as_ref()?;

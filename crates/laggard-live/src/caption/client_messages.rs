@@ -88,13 +88,14 @@ impl Snapshot {
     }
 
     pub(super) fn read_back_caption(&self, operation: &RunOperation) -> Option<Caption> {
-        self.was_read_back(operation).then(|| {
-            let whose = possessive(&self.short_client_name(operation));
-            Caption::new(
-                CaptionKind::ReadBack(operation.op),
-                format!("{whose} retry was refused, so the client read the value back."),
-                "It found its own write and treats that as an OK.",
-            )
-        })
+        if !self.was_read_back(operation) {
+            return None;
+        }
+        let whose = possessive(&self.short_client_name(operation));
+        Some(Caption::new(
+            CaptionKind::ReadBack(operation.op),
+            format!("{whose} retry was refused, so the client read the value back."),
+            "It found its own write and treats that as an OK.",
+        ))
     }
 }

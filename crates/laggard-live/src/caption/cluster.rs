@@ -55,10 +55,10 @@ impl Snapshot {
         let contents = match held.versions() {
             _ if self.view.settings.is_crdt(self.focus) => value(),
             [] => value(),
-            [version] => self
-                .version_number(version.id)
-                .filter(|_| self.view.keys.len() == 1)
-                .map_or_else(value, |number| format!("version {number}")),
+            [version] => match self.version_number(version.id) {
+                Some(number) if self.view.keys.len() == 1 => format!("version {number}"),
+                _ => value(),
+            },
             siblings => format!("the same {} siblings", siblings.len()),
         };
         let all_hold = all_hold(self.convergence.copies, "");
@@ -134,7 +134,7 @@ impl Snapshot {
             NodeFault::Thaw => ("has thawed", ""),
         };
         let lead = format!("{} {event}.", self.short_replica_name(node));
-        // An old primary that comes back has not heard of its successor.
+        // An old primary that comes back does not know that it has been replaced.
         let rest = match self.two_leaders_caption() {
             Some(split_brain) if rest.is_empty() => split_brain.lead,
             _ => self

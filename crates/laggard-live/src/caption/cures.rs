@@ -1,4 +1,4 @@
-//! The captions for what mends or avoids an anomaly: read repair, a session guarantee, gossip, and
+//! The captions for what repairs or avoids an anomaly: read repair, a session guarantee, gossip, and
 //! the merge of a set.
 
 use laggard_explain::{
@@ -100,23 +100,15 @@ impl Snapshot {
         {
             return caption;
         }
-        let done = || {
-            let update = self
-                .last_gossip_update()
-                .filter(|update| update.position.step > step)?;
-            let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
-            let rest = self
-                .detour_text(update)
-                .unwrap_or_else(|| format!("Gossip from {from} has updated {to}."));
-            Some((CaptionKind::Gossiped(update.to), rest))
-        };
         let news = match caption.kind {
-            // Its own forecast names gossip, and its other sentences name an obstacle.
+            // This caption already says how the write reaches the replica, or what stops it.
             CaptionKind::Saved {
                 lagging: Some(_), ..
             } => None,
-            CaptionKind::Link(..) | CaptionKind::Command | CaptionKind::Read(_) => done(),
-            _ => self.coming_gossip().or_else(done),
+            CaptionKind::Link(..) | CaptionKind::Command | CaptionKind::Read(_) => {
+                self.past_gossip(step)
+            }
+            _ => self.coming_gossip().or_else(|| self.past_gossip(step)),
         };
         match news {
             Some((kind, rest)) => Caption {
@@ -126,6 +118,18 @@ impl Snapshot {
             },
             None => caption,
         }
+    }
+
+    /// Describes the last change that gossip has made, if that came after `step`.
+    fn past_gossip(&self, step: u64) -> Option<(CaptionKind, String)> {
+        let update = self
+            .last_gossip_update()
+            .filter(|update| update.position.step > step)?;
+        let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
+        let rest = self
+            .detour_text(update)
+            .unwrap_or_else(|| format!("Gossip from {from} has updated {to}."));
+        Some((CaptionKind::Gossiped(update.to), rest))
     }
 
     /// Forecasts the next gossip in flight that will change a replica of the focused key.

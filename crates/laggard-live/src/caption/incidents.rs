@@ -1,4 +1,4 @@
-//! Tells the operations of an anomaly in their order, and gives it its textbook name.
+//! Describes the operations of an anomaly in their order, and gives it its textbook name.
 
 use laggard_explain::sentences::mid_sentence;
 use laggard_run::check::run_history::RunOperation;
@@ -41,7 +41,7 @@ impl Snapshot {
         caption
     }
 
-    /// Returns `None` unless `read` went back behind the read of another client.
+    /// Returns `None` unless `read` returned an older value than the earlier read of another client.
     pub(super) fn inversion_caption(&self, read: &RunOperation) -> Option<Caption> {
         let incident = self.incident_of(read)?;
         if incident.kind != IncidentKind::Inversion {

@@ -101,7 +101,7 @@ impl Snapshot {
     pub(super) fn latest_event(&self) -> Option<Event<'_>> {
         let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
         let operation = operations.max_by_key(|operation| self.last_news_of(operation));
-        // A fault can end an operation in its own step, and the client's mistake is the news then.
+        // A fault can end an operation in its own step, and what the client believes then matters more.
         let misleading = operation.filter(|operation| self.misleads_client(operation));
 
         // If several events share a step, the last one in this list is reported.
@@ -128,14 +128,17 @@ impl Snapshot {
         if let Some(cure) = self.cure_of(operation) {
             return cure.position.max(position);
         }
-        let waiting = operation.answer.is_none().then_some(operation);
-        let dropped = waiting.and_then(|operation| self.latest_drop(operation));
-        dropped.map_or(position, |dropped| dropped.position.max(position))
+        if operation.answer.is_none()
+            && let Some(dropped) = self.latest_drop(operation)
+        {
+            return dropped.position.max(position);
+        }
+        position
     }
 
     fn latest_command(&self) -> Option<Event<'_>> {
         let applied = &self.run.log()[..self.run.applied_commands()];
-        // The settings with which a new run begins are no news. They belong to no action of this run.
+        // The settings with which a new run begins get no caption, because no action of this run set them.
         let carried = applied
             .iter()
             .take(MAX_LOOKBACK)
@@ -229,7 +232,7 @@ impl Snapshot {
                 ..
             }) if self.view.transfer.is_some() => None,
             Event::Promotion(_) => self.two_leaders_caption().or_else(converged),
-            // If its repair has made the replicas agree, the read remains the news.
+            // If its repair has made the replicas agree, the caption stays with the read.
             Event::Operation(operation) => {
                 self.convergence_caption(self.last_news_of(operation).time)
             }

@@ -47,7 +47,10 @@ impl Snapshot {
         let subject = self.operation_subject(operation);
         let replica = self.words().contact(operation);
         let wait = self.wait_of(operation);
-        let time_left = wait.time_left.map(countdown_text);
+        let timeout = match wait.time_left {
+            Some(left) => format!("It times out in {}.", countdown_text(left)),
+            None => String::new(),
+        };
         let kind = CaptionKind::Waiting(operation.op);
         if let Some(AnswerCount {
             required,
@@ -59,8 +62,7 @@ impl Snapshot {
             let lead = format!(
                 "{subject} needs {required} replicas, and {replica} can reach {only}{reachable}."
             );
-            let timeout =
-                time_left.map_or_else(String::new, |left| format!("It times out in {left}."));
+
             return Caption::new(
                 kind,
                 lead,
@@ -78,7 +80,7 @@ impl Snapshot {
                 count.required, count.received
             )
         });
-        let timeout = time_left.map_or_else(String::new, |left| format!("It times out in {left}."));
+
         let rest = join_sentences(&progress, &timeout);
         Caption::new(
             kind,

@@ -58,10 +58,14 @@ impl CacheRecorder {
         let Some(op) = event.op else {
             return;
         };
-        let end = |dropped, has_effect| WireEnd {
+        let arrived = WireEnd {
             position,
-            dropped,
-            has_effect,
+            dropped: None,
+            has_effect: false,
+        };
+        let dropped = |reason| WireEnd {
+            dropped: Some(reason),
+            ..arrived
         };
         let end = match event.kind {
             CacheEventKind::Loaded { node, ref value }
@@ -80,15 +84,18 @@ impl CacheRecorder {
                 }
                 return;
             }
-            CacheEventKind::Stored { .. } => end(None, true),
-            CacheEventKind::Refused { .. } => end(None, false),
+            CacheEventKind::Stored { .. } => WireEnd {
+                has_effect: true,
+                ..arrived
+            },
+            CacheEventKind::Refused { .. } => arrived,
             CacheEventKind::Dropped {
                 message: CacheMessageKind::Fill,
                 ..
-            } => end(Some(DropReason::Lost), false),
+            } => dropped(DropReason::Lost),
             CacheEventKind::Unreachable {
                 message: CacheMessageKind::Fill,
-            } => end(Some(DropReason::Down), false),
+            } => dropped(DropReason::Down),
             _ => return,
         };
         if let Some(wire) = self.sources.remove(&op) {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use laggard_run::Timeline;
 use laggard_sim::{ClientId, EventKind, NodeId, OperationId, RunPosition};
 
-/// Everything that may have caused an event, as far back as the journal reaches.
+/// Everything that may have caused an event, as far back as the log of facts reaches.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CausalPast {
     /// The last position of each replica that lies in the causal past.

@@ -227,6 +227,8 @@ impl KeyChart {
         }
     }
 
+    /// Keeps only the last holding in each period of `resolution` nanoseconds, apart from the first
+    /// holding and the latest ones.
     fn coarsen(&mut self, resolution: u64) {
         for holdings in self.holdings.iter_mut().chain([&mut self.cache]) {
             let exact = holdings.split_off(holdings.len().saturating_sub(EXACT_HOLDINGS));

@@ -402,8 +402,13 @@ impl Classroom {
                 .participants
                 .iter_mut()
                 .find(|participant| *participant.token == *token);
-            let voter = voter.filter(|participant| is_valid && participant.is_here());
-            voter.is_some_and(|participant| participant.vote.replace(choice) != Some(choice))
+            match voter {
+                Some(voter) if is_valid && voter.is_here() => {
+                    let previous = voter.vote.replace(choice);
+                    previous != Some(choice)
+                }
+                _ => false,
+            }
         });
         is_valid
     }

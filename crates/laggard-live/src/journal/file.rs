@@ -325,6 +325,7 @@ impl JournalFile {
 
     /// Closes the file and removes it.
     pub(crate) fn remove(mut self) {
+        // An empty journal is removed when it is dropped.
         self.length = 0;
     }
 

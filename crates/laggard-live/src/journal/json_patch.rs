@@ -36,8 +36,9 @@ pub(crate) fn diff(
     }
 }
 
-/// Applies a change, or returns `None` if its path does not exist.
-pub(super) fn apply(document: &mut Json, (path, value): JsonChange) -> Option<()> {
+/// Returns the value at `path`, which is added as `null` if only its last part is new. Returns `None`
+/// if the path leads nowhere.
+pub(super) fn find_or_add(document: &mut Json, path: Vec<String>) -> Option<&mut Json> {
     let mut target = document;
     for name in path {
         target = match target {
@@ -52,8 +53,7 @@ pub(super) fn apply(document: &mut Json, (path, value): JsonChange) -> Option<()
             _ => return None,
         };
     }
-    *target = value;
-    Some(())
+    Some(target)
 }
 
 #[cfg(test)]
@@ -79,10 +79,9 @@ mod tests {
             let mut changes = Vec::new();
             diff(Some(old), new, &mut Vec::new(), &mut changes);
             assert_eq!(changes.is_empty(), old == new);
-            changes
-                .into_iter()
-                .try_for_each(|change| apply(&mut patched, change))
-                .expect("valid paths");
+            for (path, value) in changes {
+                *find_or_add(&mut patched, path).expect("a valid path") = value;
+            }
             assert_eq!(patched, *new);
         }
     }

@@ -106,6 +106,9 @@ pub enum JournalReadError {
     InvalidPreset(String),
 }
 
+/// A line of a journal is damaged, or does not fit the lines before it.
+struct InvalidRecord;
+
 impl JournalRecord {
     pub(crate) fn start(scenario: &Scenario, seed: Seed) -> Self {
         let title = scenario.title.clone();
@@ -206,10 +209,8 @@ impl SavedRun {
         };
         for number in 2.. {
             let line = read_line(&mut reader)?;
-            if JournalRecord::parse(&line)
-                .and_then(|record| run.apply(record))
-                .is_none()
-            {
+            let record = JournalRecord::parse(&line).ok_or(InvalidRecord);
+            if record.and_then(|record| run.apply(record)).is_err() {
                 run.damaged_line = line.ends_with(b"\n").then_some(number);
                 break;
             }
@@ -218,14 +219,14 @@ impl SavedRun {
         Ok(run)
     }
 
-    /// Applies a record, or returns `None` if it is invalid at this point.
-    fn apply(&mut self, record: JournalRecord) -> Option<()> {
+    /// Applies a record. Fails if it is invalid at this point.
+    fn apply(&mut self, record: JournalRecord) -> Result<(), InvalidRecord> {
         let after = |last: &LoggedCommand| RunPosition {
             step: last.position.step.saturating_add(1),
             ..last.position
         };
         match record {
-            JournalRecord::Start(_) => return None,
+            JournalRecord::Start(_) => return Err(InvalidRecord),
             JournalRecord::Command(command) => {
                 self.end = after(&command);
                 self.commands.push(command);
@@ -236,12 +237,12 @@ impl SavedRun {
             }
             JournalRecord::End(end) => self.end = end,
             JournalRecord::State(changes) => {
-                changes
-                    .into_iter()
-                    .try_for_each(|change| json_patch::apply(&mut self.state, change))?;
+                for (path, value) in changes {
+                    *json_patch::find_or_add(&mut self.state, path).ok_or(InvalidRecord)? = value;
+                }
             }
         }
-        Some(())
+        Ok(())
     }
 
     /// Returns a warning for the user if the journal had a damaged line.

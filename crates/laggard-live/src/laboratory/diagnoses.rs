@@ -113,9 +113,11 @@ impl ActiveDiagnoses {
 
     /// Returns the failure of a stage if the user has asked about it. It needs no experiments.
     fn asked_failure(&self) -> Option<&StageFailure> {
-        self.stage_failure
-            .as_deref()
-            .filter(|_| self.explains_latest)
+        if self.explains_latest {
+            self.stage_failure.as_deref()
+        } else {
+            None
+        }
     }
 
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {

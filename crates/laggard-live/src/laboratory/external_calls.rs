@@ -193,6 +193,7 @@ impl Laboratory {
     /// Performs the next event, even while the clock is paused. Returns false if there is none.
     pub(crate) fn run_next_event(&mut self) -> bool {
         let at = if self.replay.is_some() {
+            // A replay advances by steps, and ignores the time.
             Some(SimTime::ZERO)
         } else {
             self.timeline.next_at()

@@ -14,7 +14,7 @@ use crate::{snapshot::freshness::staleness, speed::Speed};
 /// another replica and read there.
 const HOLD_LENGTH: Duration = Duration::from_secs(10);
 /// In a larger cluster the write is not held, because it takes long enough to reach the far
-/// replicas, and a hold would hide its wave.
+/// replicas, and a hold would interrupt the view of its spread.
 const MAX_REPLICAS: usize = 16;
 
 impl Laboratory {
@@ -42,8 +42,9 @@ impl Laboratory {
     /// Holds the clock and shows the written key, if the time of the invitation has come and a replica is stale.
     pub(super) fn check_invitation(&mut self) {
         let now = self.timeline.position().time;
-        let is_due =
-            self.stops.invitation_at.take_if(|at| *at <= now) == Some(now) && self.is_newcomer();
+        // An invitation whose time was skipped is dropped.
+        let expired = self.stops.invitation_at.take_if(|at| *at <= now);
+        let is_due = expired == Some(now) && self.is_newcomer();
         let key = self.first_key();
         if is_due && staleness(&self.timeline, key).iter().any(Option::is_some) {
             self.set_focus(key);

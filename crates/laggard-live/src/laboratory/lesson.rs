@@ -350,14 +350,8 @@ impl Laboratory {
         self.refresh_script_view();
     }
 
-    fn finish_step(&mut self, result: StepResult) -> bool {
-        let said = result.said.clone();
-        if said.is_some() {
-            // Stop the clock, because the prompt is only known to be true at this instant.
-            self.script.said.clone_from(&said);
-            self.said_at = self.timeline.position();
-            self.stop();
-        }
+    /// Puts the judged choice and the claim of a step into the view of the script.
+    fn show_verdicts(&mut self, result: &StepResult) {
         if let Some(choice) = &result.judged {
             self.script.judged = Some(JudgedChoice {
                 step: result.step,
@@ -371,10 +365,21 @@ impl Laboratory {
             what: *what,
             holds: verdict.holds(),
         });
+    }
 
+    /// Records a step that has ended. Returns true if the script may go on at once.
+    fn finish_step(&mut self, result: StepResult) -> bool {
+        let said = result.said.clone();
+        if said.is_some() {
+            // Stop the clock, because the prompt is only known to be true at this instant.
+            self.script.said.clone_from(&said);
+            self.said_at = self.timeline.position();
+            self.stop();
+        }
+        self.show_verdicts(&result);
+        let do_claims_hold = result.verdicts.iter().all(|(_, verdict)| verdict.holds());
         // Without captions, nothing else says why the script stops here.
-        let is_changed = failing.is_some() && !self.scenario.has_captions;
-        if is_changed {
+        if !do_claims_hold && !self.scenario.has_captions {
             self.notify(StatusMessage::ClaimChanged { step: result.step });
         }
         // The ending of a stage describes its failure.
@@ -389,7 +394,7 @@ impl Laboratory {
                 why: why.clone(),
             });
         }
-        let is_silent = said.is_none() && failing.is_none() && failure.is_none();
+        let is_silent = said.is_none() && do_claims_hold && failure.is_none();
 
         self.performed_steps.truncate(self.steps_before_playhead);
         let is_passed = self.judge_stage_step(&result);

@@ -71,7 +71,7 @@ impl Laboratory {
         if !is_stage(new) || self.stage_ending().is_none() || self.has_own_commands() {
             return None;
         }
-        let end = Some(new.script.len()).filter(|steps| *steps > 0);
+        let end = (!new.script.is_empty()).then_some(new.script.len());
         let actions = [BeginStep(end), FinishStep, Playhead];
         Some(
             actions

@@ -35,6 +35,7 @@ impl Laboratory {
     pub(super) fn start_replay(&mut self, replay: PendingReplay) {
         self.replay = Some(replay);
         let slice = self.steps_per_slice();
+        // Without a driver that continues the replay in slices, it runs to its end here.
         while self.advance_replay(slice) && self.slice.is_none() {}
     }
 

@@ -20,12 +20,12 @@ impl Laboratory {
         let is_by_script = commands
             .last()
             .is_some_and(|last| matches!(last.cause, CommandSource::Script(_)));
-        let judged = match self
-            .script
-            .said
-            .as_ref()
-            .filter(|said| is_by_script && self.still_says(said))
-        {
+        let prompt = if is_by_script && self.shows_prompt() {
+            self.script.said.as_ref()
+        } else {
+            None
+        };
+        let judged = match prompt {
             Some(LessonPrompt::Question { .. }) => return None,
             Some(LessonPrompt::Text(_)) => self.judged_read(),
             None => None,
@@ -54,19 +54,9 @@ impl Laboratory {
         };
 
         let Some(answer) = recent().find(|performed| expects_answer(step(performed))) else {
-            let claims = recent()
-                .chain([sentence])
-                .filter_map(|performed| step(performed).claim.as_ref());
-            let judges_read = claims
-                .flat_map(simple_conditions)
-                .any(|condition| matches!(condition, Condition::LastRead(_)));
-            if !judges_read {
-                return None;
-            }
-            let last = self.timeline.ledger().last_read.as_ref()?;
-            return ReportedRead::of(&self.timeline, last.op);
+            let steps = recent().chain([sentence]).map(step);
+            return self.last_read_if_claimed(steps);
         };
-
         let client = submitted(step(answer))?.client;
         let read = self
             .timeline
@@ -80,6 +70,21 @@ impl Laboratory {
                     && operation.invoked.position <= answer.position
             })?;
         ReportedRead::of(&self.timeline, read.op)
+    }
+
+    /// Returns the last read if the claim of one of `steps` refers to it.
+    fn last_read_if_claimed<'a>(
+        &self,
+        steps: impl Iterator<Item = &'a ScriptStep>,
+    ) -> Option<ReportedRead> {
+        let mut conditions = steps
+            .filter_map(|step| step.claim.as_ref())
+            .flat_map(simple_conditions);
+        if !conditions.any(|condition| matches!(condition, Condition::LastRead(_))) {
+            return None;
+        }
+        let last = self.timeline.ledger().last_read.as_ref()?;
+        ReportedRead::of(&self.timeline, last.op)
     }
 }
 

@@ -189,7 +189,7 @@ impl Laboratory {
     fn open_visit(&self) -> Option<Visit> {
         let is_latest =
             !self.timeline.is_in_past() && self.timeline.log().last().is_none_or(is_by_user);
-        self.visit.filter(|_| is_latest)
+        if is_latest { self.visit } else { None }
     }
 
     fn continue_action(&mut self, commands: Vec<Command>, source: &CommandSource) {

@@ -64,7 +64,10 @@ impl Laboratory {
             self.stop();
             return true;
         }
-        let Some(mut known) = self.known_ending().filter(|_| self.runs_program()).cloned() else {
+        if !self.runs_program() {
+            return false;
+        }
+        let Some(mut known) = self.known_ending().cloned() else {
             return false;
         };
 
@@ -76,8 +79,7 @@ impl Laboratory {
         known.position = self.timeline.position();
         known.steps_before = self.steps_before_playhead;
         self.ending = Some(known);
-        self.notification.number += 1;
-        self.notification.message = None;
+        self.withdraw_notification();
         true
     }
 

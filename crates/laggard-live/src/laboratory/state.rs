@@ -383,6 +383,11 @@ impl Laboratory {
         self.notification.message = Some(message.into());
     }
 
+    pub(super) fn withdraw_notification(&mut self) {
+        self.notification.number += 1;
+        self.notification.message = None;
+    }
+
     /// Makes `key` the key that the screen shows.
     pub(super) fn set_focus(&mut self, key: KeyId) {
         self.focus = key;

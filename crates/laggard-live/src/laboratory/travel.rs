@@ -37,6 +37,7 @@ impl Laboratory {
     /// Stops the clock and cancels any wait, after the playhead has moved.
     pub(super) fn finish_travel(&mut self) {
         self.run_until = None;
+        // A loss that the playhead has jumped to must not stop the clock later.
         self.take_new_loss();
         self.cache.forget_past();
         self.stop();
@@ -83,8 +84,7 @@ impl Laboratory {
     pub(super) fn seek_end(&mut self) {
         // Withdraw the message that says that the saved session will play.
         if self.notification.message == Some(StatusMessage::SavedSession) {
-            self.notification.message = None;
-            self.notification.number += 1;
+            self.withdraw_notification();
         }
         self.seek(self.timeline.end());
     }
@@ -164,9 +164,10 @@ impl Laboratory {
         if self.timeline.ledger().commanded_stale_reads > 0 {
             self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
-        self.notification.number += 1;
-        self.notification.message =
-            anomalies_text(&self.timeline, position.step).map(StatusMessage::Anomaly);
+        match anomalies_text(&self.timeline, position.step) {
+            Some(text) => self.notify(StatusMessage::Anomaly(text)),
+            None => self.withdraw_notification(),
+        }
     }
 
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
@@ -335,7 +336,7 @@ impl Laboratory {
         self.check_stale_read() || is_new_incident
     }
 
-    /// Stops the clock and returns true at the user's first anomaly of several operations of each kind.
+    /// Stops the clock and returns true the first time that the user causes each kind of [`Incident`].
     fn check_incident(&mut self) -> bool {
         if self.stops.first_stale_read == StaleReadAction::Ignore
             || self.awaited_by_script().is_some()

@@ -3,7 +3,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{
     SimDuration,
-    action::{ClusterSettings, TrafficLevel},
+    action::{ClusterSettings, Protocol, TrafficLevel},
 };
 use laggard_support::text::pluralize;
 
@@ -22,24 +22,21 @@ pub(crate) fn traffic_meaning(level: TrafficLevel) -> String {
 /// Returns the consistency levels of a cluster in a word or two, such as `QUORUM` or `W=ALL R=ONE`.
 /// For a primary, it says what a write waits for. Returns `None` if the protocol has no such choice.
 pub fn level_label(settings: &ClusterSettings) -> Option<String> {
-    let (write, read) = (settings.write_level, settings.read_level);
+    let write = settings.write_level;
+    let read = settings.read_level;
     if read.freshness().is_some() {
         return Some(read.to_string());
     }
-    if let Some(policy) = settings.sql() {
-        return Some(followers_label(policy.synchronous_standbys()));
+    match &settings.protocol {
+        Protocol::Leaderless(_) if write == read => Some(write.to_string()),
+        Protocol::Leaderless(_) => Some(format!("W={write} R={read}")),
+        Protocol::Sql(policy) => Some(followers_label(policy.synchronous_standbys())),
+        Protocol::Primary(policy) if policy.regions.is_none() => {
+            let followers = settings.block_for(write, None).count.saturating_sub(1);
+            Some(followers_label(followers))
+        }
+        Protocol::Primary(_) | Protocol::Chain(_) | Protocol::Program(_) => None,
     }
-    if settings.primary().is_some() && settings.regions().is_none() {
-        return Some(followers_label(
-            settings.block_for(write, None).count.saturating_sub(1),
-        ));
-    }
-    settings.leaderless()?;
-    Some(if write == read {
-        write.to_string()
-    } else {
-        format!("W={write} R={read}")
-    })
 }
 
 fn followers_label(awaited: u16) -> String {

@@ -91,14 +91,13 @@ impl Snapshot {
     /// last, unless a wall has kept the two apart.
     pub fn replica_of_operation(&self, operation: &RunOperation) -> Option<NodeId> {
         let contact = *operation.contacts.last()?;
-        let place = self
-            .lost_message(operation)
-            .and_then(|_| self.replica_of_client(operation.client));
-        Some(
-            place
-                .filter(|place| self.has_wall(*place, contact))
-                .unwrap_or(contact),
-        )
+        if self.lost_message(operation).is_some()
+            && let Some(own) = self.replica_of_client(operation.client)
+            && self.has_wall(own, contact)
+        {
+            return Some(own);
+        }
+        Some(contact)
     }
 
     /// Returns the cuts that separate `client` from replicas without a wall between them.

@@ -4,10 +4,7 @@ use std::sync::Arc;
 
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, Seed, SimDuration, Simulation,
-    action::{
-        AntiEntropy, CausalContext, ClientOperation, Command, DigestKind, KeyOperation,
-        WritePropagation,
-    },
+    action::{AntiEntropy, ClientOperation, Command, DigestKind, KeyOperation, WritePropagation},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
@@ -86,19 +83,8 @@ impl Gossip {
     /// Writes once, and returns the round in which the last replica stores the write.
     fn rounds(self, mut simulation: Simulation, replicas: usize) -> Option<u32> {
         let mut facts = Vec::new();
-        let write = ClientOperation {
-            client: ClientId(0),
-            node: None,
-            key: KeyId(0),
-            action: KeyOperation::Write {
-                value: Value::Number(1),
-                context: CausalContext::Last,
-                stamp: None,
-                ttl: None,
-            },
-            level: None,
-            wait: None,
-        };
+        let write =
+            ClientOperation::new(ClientId(0), KeyId(0), KeyOperation::write(Value::Number(1)));
         simulation.apply(&Command::Submit(write), &mut facts).ok()?;
         let mut reached = 0;
         loop {

@@ -37,7 +37,7 @@ pub struct Incident {
     pub key: KeyId,
     /// The replica at which it appeared.
     pub node: NodeId,
-    /// The operation that gets the word: the wrong read, or the write that is lost, overwrites
+    /// The operation that shows the anomaly: the wrong read, or the write that is lost, overwrites
     /// another or shows too early.
     pub witness: OperationId,
     /// The earlier read or write because of which the witness is wrong.
@@ -355,11 +355,13 @@ fn find_effect_before_cause(
         operations,
         ..read_incident(kind, read, Some(previous), None)?
     };
-    find_violation(run, &incident, causal).map(|_| incident)
+    find_violation(run, &incident, causal)
+        .is_some()
+        .then_some(incident)
 }
 
-/// Returns the incident if `read` went back behind an earlier read. The reads of a workload are left
-/// out, because the checker takes too long for so many.
+/// Returns the incident if `read` returned an older value than an earlier read. The reads of a
+/// workload are left out, because the checker takes too long for so many.
 fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
     if read.by_workload {
         return None;
@@ -377,7 +379,9 @@ fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
         Some(first),
         Some(writer(run, new)?),
     )?;
-    find_violation(run, &incident, VerdictSubject::Linearizable).map(|_| incident)
+    find_violation(run, &incident, VerdictSubject::Linearizable)
+        .is_some()
+        .then_some(incident)
 }
 
 /// Asks the checker whether the operations of `incident` violate `model`. It also gets every write

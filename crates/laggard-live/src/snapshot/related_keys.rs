@@ -15,7 +15,7 @@ const MAX_SHOWN_KEYS: usize = 8;
 impl Snapshot {
     /// Returns the focused key and the keys that are in use, sorted by id.
     ///
-    /// A lesson tells one story after the other, so its script only adds a key that belongs to the
+    /// A lesson shows one example after the other, so its script only adds a key that belongs to the
     /// focused one. A workload adds its keys only if all of them can be shown.
     pub fn shown_keys(&self) -> Vec<KeyId> {
         let run = &self.run;

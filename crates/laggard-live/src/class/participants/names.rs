@@ -47,6 +47,7 @@ impl TakenNames {
 /// Returns true for the characters of names: letters with their combining marks, digits, `-` and
 /// `_`.
 pub fn is_name_char(c: char) -> bool {
+    // Zero-width characters between the soft hyphen and the block of punctuation are combining marks.
     let is_combining = c > '\u{ad}' && c < '\u{2000}' && c.width() == Some(0);
     c.is_alphanumeric() || matches!(c, '-' | '_') || is_combining
 }

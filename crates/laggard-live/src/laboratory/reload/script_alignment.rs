@@ -4,6 +4,8 @@ use laggard_sim::scenario::ScriptStep;
 
 /// If the changed parts have more possible pairs than this, their steps are simply paired in order.
 const MAX_PAIRS: usize = 250_000;
+/// A pair of prompts counts as much as this many pairs of other steps.
+const PROMPT_WEIGHT: usize = 10;
 
 /// Returns the index in `new` of each step of `old`, or `None` for a deleted step. The indexes
 /// ascend.
@@ -63,7 +65,7 @@ fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
 /// than other steps. A prompt and a step without one score 0.
 fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
     let weight = match (old.prompt(), new.prompt()) {
-        (Some(_), Some(_)) => 10,
+        (Some(_), Some(_)) => PROMPT_WEIGHT,
         (None, None) => 1,
         _ => return 0,
     };
@@ -76,7 +78,8 @@ fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
         .zip(new[head..].iter().rev())
         .take_while(|(a, b)| a == b)
         .count();
-    weight * (1 + 100 * (head + tail) / old.len().max(new.len()).max(1))
+    let common_percent = 100 * (head + tail) / old.len().max(new.len()).max(1);
+    weight * (1 + common_percent)
 }
 
 fn words(step: &ScriptStep) -> &str {
