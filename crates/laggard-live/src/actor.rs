@@ -189,8 +189,8 @@ impl ActorHandle {
 
     /// Replaces the current run by replaying a journal, and continues to write to its file.
     /// Snapshots show the progress.
-    pub fn resume(&self, run: Arc<SavedRun>, file: JournalFile) {
-        drop(self.messages.send(ActorMessage::Resume(run, file)));
+    pub fn resume(&self, saved: Arc<SavedRun>, file: JournalFile) {
+        drop(self.messages.send(ActorMessage::Resume(saved, file)));
     }
 
     /// Asks for the snapshot of one frame of an animation, and returns when it is published. The
@@ -262,10 +262,10 @@ struct Actor {
     journal: JournalWriter,
     clock: VirtualClock,
     /// The time at which the network actor's timer last woke it.
-    woke: Instant,
+    woke_at: Instant,
     /// True if there is more work than fits into a slice, so that virtual time lags behind wall
     /// time.
-    behind: bool,
+    is_behind: bool,
     /// The moment at which the current measurement of the speed began.
     speed_measured_from: ClockReading,
     actual_speed: Option<f64>,
@@ -273,7 +273,7 @@ struct Actor {
     /// Results wait here until the snapshot is published, because a caller may read it at once.
     answers: Vec<CallAnswer>,
     command_results: Vec<(Responder<()>, Result<(), CallError>)>,
-    published: Instant,
+    published_at: Instant,
     /// The deadline for the next snapshot, if calls have changed the run since the last one.
     publish_due: Option<Instant>,
     /// The time between two snapshots during a burst of calls.
@@ -286,15 +286,15 @@ struct Actor {
 }
 
 /// The maximum number of chunks that the network actor performs between two requests.
-const SLICE: usize = SLICE_STEPS / CHUNK;
+const CHUNKS_PER_SLICE: usize = SLICE_STEPS / STEPS_PER_CHUNK;
 /// The maximum number of steps in a slice.
 const SLICE_STEPS: usize = 20_000;
 /// The wall time after which a slice ends early.
 const SLICE_TIME: Duration = Duration::from_millis(20);
 /// The number of steps between two readings of the wall clock.
-const CHUNK: usize = 256;
+const STEPS_PER_CHUNK: usize = 256;
 /// The shortest sleep, however many events are due.
-const MIN_WAIT: Duration = Duration::from_millis(4);
+const MIN_SLEEP: Duration = Duration::from_millis(4);
 /// The minimum time between two snapshots during a burst of calls. A class sends thousands of
 /// requests a second, and one snapshot costs as much as many answers.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
@@ -306,20 +306,20 @@ const FRAME_GRACE: Duration = Duration::from_millis(20);
 /// The period over which the actual speed is measured.
 const SPEED_WINDOW: Duration = Duration::from_millis(500);
 /// The longest time that a request waits for the network actor to catch up on idle gossip.
-const MAX_WAIT: Duration = Duration::from_millis(500);
+const MAX_CATCH_UP_TIME: Duration = Duration::from_millis(500);
 
 #[expect(
     clippy::disallowed_methods,
     reason = "the one function that reads the wall clock"
 )]
-fn wall() -> Instant {
+fn wall_now() -> Instant {
     Instant::now()
 }
 
 impl Actor {
     fn new(mut laboratory: Laboratory, journal: JournalWriter) -> Self {
         let (time, speed) = laboratory.take_clock_change().unwrap_or_default();
-        let now = wall();
+        let now = wall_now();
         Self {
             laboratory,
             journal,
@@ -328,14 +328,14 @@ impl Actor {
                 time,
                 speed,
             },
-            woke: now,
-            behind: false,
+            woke_at: now,
+            is_behind: false,
             speed_measured_from: ClockReading { wall: now, time },
             actual_speed: None,
             pending_calls: Vec::new(),
             answers: Vec::new(),
             command_results: Vec::new(),
-            published: now,
+            published_at: now,
             publish_due: None,
             publish_interval: PUBLISH_INTERVAL,
             last_call: None,
@@ -379,10 +379,10 @@ impl Actor {
                                 continue;
                             }
                             () = asleep => {
-                                self.woke = wall();
+                                self.woke_at = wall_now();
                                 self.catch_up();
-                                let is_due = self.publish_due.is_none_or(|at| at <= self.woke);
-            let waits_for_frame = self.behind && self.expects_frame();
+                                let is_due = self.publish_due.is_none_or(|at| at <= self.woke_at);
+            let waits_for_frame = self.is_behind && self.expects_frame();
             is_due && !waits_for_frame
                             }
                         };
@@ -391,11 +391,11 @@ impl Actor {
             let failure = self.journal.failure.clone();
             self.journal.append(&mut self.laboratory);
             let must_publish = must_publish || failure != self.journal.failure;
-            if must_publish || self.publish_due.is_some_and(|at| at <= wall()) {
+            if must_publish || self.publish_due.is_some_and(|at| at <= wall_now()) {
                 self.publish(&publish);
             } else {
                 self.publish_due
-                    .get_or_insert(self.published + self.publish_interval);
+                    .get_or_insert(self.published_at + self.publish_interval);
             }
             self.send_results();
             // Other tasks on this thread get a turn, however much there is to do.
@@ -449,7 +449,7 @@ impl Actor {
             self.laboratory.advance_diagnoses();
         }
 
-        let began = wall();
+        let began = wall_now();
         self.measure_speed();
         let actual_speed = self.actual_speed;
         let journal_failure = self.journal.failure.clone();
@@ -461,11 +461,11 @@ impl Actor {
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
 
-        self.published = wall();
+        self.published_at = wall_now();
         self.publish_due = burst_end;
 
         self.publish_interval =
-            PUBLISH_INTERVAL.max((self.published - began) * PUBLISH_COST_FACTOR);
+            PUBLISH_INTERVAL.max((self.published_at - began) * PUBLISH_COST_FACTOR);
     }
 
     /// Handles a request. Returns true if a snapshot, which carries the result, must be published
@@ -489,19 +489,19 @@ impl Actor {
 
     /// Returns false during a burst of calls if the last snapshot is still new enough.
     fn may_publish_frame(&self) -> bool {
-        self.burst_ends_at().is_none() || self.published + self.publish_interval <= wall()
+        self.burst_ends_at().is_none() || self.published_at + self.publish_interval <= wall_now()
     }
 
     /// Returns true if a screen is about to ask for a snapshot, so that one made now would be wasted.
     fn expects_frame(&self) -> bool {
-        self.laboratory.is_running() && self.next_frame_by.is_some_and(|at| wall() < at)
+        self.laboratory.is_running() && self.next_frame_by.is_some_and(|at| wall_now() < at)
     }
 
     /// Returns the time at which the current burst of calls ends if no further call arrives.
     fn burst_ends_at(&self) -> Option<Instant> {
         self.last_call
             .map(|at| at + self.publish_interval)
-            .filter(|end| *end > wall())
+            .filter(|end| *end > wall_now())
     }
 
     /// Handles a message. Returns true if a snapshot must be published at once. A new client
@@ -535,7 +535,7 @@ impl Actor {
                 true
             }
             ActorMessage::FrameSnapshot(interval, responder) => {
-                self.next_frame_by = Some(wall() + interval + FRAME_GRACE);
+                self.next_frame_by = Some(wall_now() + interval + FRAME_GRACE);
                 self.command_results.push((responder, Ok(())));
                 self.may_publish_frame()
             }
@@ -547,10 +547,10 @@ impl Actor {
                 self.journal.set_state(part, state);
                 false
             }
-            ActorMessage::Resume(run, file) => {
+            ActorMessage::Resume(saved, file) => {
                 self.journal.append(&mut self.laboratory);
-                self.journal.resume(Arc::clone(&run), file);
-                self.laboratory.resume(run);
+                self.journal.resume(Arc::clone(&saved), file);
+                self.laboratory.resume(saved);
                 true
             }
         };
@@ -559,7 +559,7 @@ impl Actor {
     }
 
     fn submit_call(&mut self, call: ExternalCall, responder: Responder<RunOperation>) {
-        self.last_call = Some(wall());
+        self.last_call = Some(wall_now());
 
         // Reads continue while the disk is full, because they promise no durability.
         let reserved = if call.action == KeyOperation::Read {
@@ -598,8 +598,8 @@ impl Actor {
 
     /// Advances virtual time for the calls that drive the clock themselves, for at most one slice.
     fn run_for_callers(&mut self) {
-        let end = wall() + SLICE_TIME;
-        while self.has_clock_advancing_call() && wall() < end {
+        let end = wall_now() + SLICE_TIME;
+        while self.has_clock_advancing_call() && wall_now() < end {
             self.collect_call_results();
             if self.has_clock_advancing_call() && !self.laboratory.run_next_event() {
                 for (call, _) in &mut self.pending_calls {
@@ -631,16 +631,19 @@ impl Actor {
 
     fn apply_clock_change(&mut self) {
         if let Some((time, speed)) = self.laboratory.take_clock_change() {
-            self.behind = false;
+            self.is_behind = false;
             self.actual_speed = None;
-            self.speed_measured_from = ClockReading { wall: wall(), time };
+            self.speed_measured_from = ClockReading {
+                wall: wall_now(),
+                time,
+            };
             self.countdown_due = if self.laboratory.is_holding() {
-                self.countdown_due.or(Some(wall() + COUNTDOWN_STEP))
+                self.countdown_due.or(Some(wall_now() + COUNTDOWN_STEP))
             } else {
                 None
             };
             self.clock = VirtualClock {
-                wall: wall(),
+                wall: wall_now(),
                 time,
                 speed,
             };
@@ -651,11 +654,11 @@ impl Actor {
     fn measure_speed(&mut self) {
         let start = self.speed_measured_from;
         let now = ClockReading {
-            wall: wall(),
+            wall: wall_now(),
             time: self.laboratory.timeline().position().time,
         };
         let elapsed = now.wall - start.wall;
-        if !self.behind {
+        if !self.is_behind {
             if self.actual_speed.is_some() {
                 info!("the simulation has caught up with the wall clock");
             }
@@ -677,16 +680,17 @@ impl Actor {
     /// Returns the time at which there is work to do, or `None` to sleep until the next request.
     fn wake_at(&self) -> Option<Instant> {
         let is_diagnosing = self.publish_due.is_none() && self.laboratory.is_diagnosing();
-        let is_travelling = self.laboratory.fast_forward_to().is_some();
-        if is_travelling || self.behind || is_diagnosing || self.has_clock_advancing_call() {
-            return Some(wall());
+        let is_fast_forwarding = self.laboratory.fast_forward_to().is_some();
+        if is_fast_forwarding || self.is_behind || is_diagnosing || self.has_clock_advancing_call()
+        {
+            return Some(wall_now());
         }
 
         let next = match self.publish_due {
             Some(_) => self.laboratory.next_at(),
             None => self.laboratory.next_visible_at(),
         };
-        let mut earliest = self.woke + MIN_WAIT;
+        let mut earliest = self.woke_at + MIN_SLEEP;
         // Only a waiting caller needs an event sooner than the next frame does.
         if let Some(frame) = self.next_frame_by
             && self.pending_calls.is_empty()
@@ -702,11 +706,11 @@ impl Actor {
 
     /// Performs a slice of the steps due by `until`. Returns true if more are due.
     fn advance(&mut self, until: SimTime) -> bool {
-        let end = wall() + SLICE_TIME;
+        let end = wall_now() + SLICE_TIME;
         let mut more = true;
-        for _ in 0..SLICE {
-            more = self.laboratory.advance(until, CHUNK);
-            if !more || wall() > end {
+        for _ in 0..CHUNKS_PER_SLICE {
+            more = self.laboratory.advance(until, STEPS_PER_CHUNK);
+            if !more || wall_now() > end {
                 break;
             }
         }
@@ -722,7 +726,7 @@ impl Actor {
 
     /// Counts a hold down by the seconds that have passed.
     fn count_down(&mut self) {
-        while let Some(due) = self.countdown_due.filter(|due| *due <= wall()) {
+        while let Some(due) = self.countdown_due.filter(|due| *due <= wall_now()) {
             self.countdown_due = Some(due + COUNTDOWN_STEP);
             self.laboratory.count_down();
             self.apply_clock_change();
@@ -734,8 +738,8 @@ impl Actor {
         self.count_down();
         self.fast_forward();
         if self.laboratory.is_running() {
-            let passed = self.clock.speed.virtual_span(wall() - self.clock.wall);
-            self.behind = self.advance(self.clock.time + passed);
+            let passed = self.clock.speed.virtual_span(wall_now() - self.clock.wall);
+            self.is_behind = self.advance(self.clock.time + passed);
         }
     }
 
@@ -743,11 +747,11 @@ impl Actor {
     /// and the network actor performs all of it, so that the command gets the right time. If other
     /// events are due, the actor performs only one slice before it handles the request.
     fn catch_up_fully(&mut self) {
-        let deadline = wall() + MAX_WAIT;
+        let deadline = wall_now() + MAX_CATCH_UP_TIME;
         // During a burst the actor has not slept, and the check would take longer than the answer.
         let was_idle = self.publish_due.is_none() && self.laboratory.is_idle();
         self.catch_up();
-        while was_idle && self.behind && wall() < deadline {
+        while was_idle && self.is_behind && wall_now() < deadline {
             self.catch_up();
         }
     }

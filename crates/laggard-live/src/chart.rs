@@ -6,18 +6,18 @@
 //! follower         a second simulation that repeats the run and extends the chart
 //! cache_recorder   the part of the follower that charts the cache
 //! services         the part of the follower that notes when replicas serve operations
-//! cone             the causal past of an event
+//! causal_past      the causal past of an event
 //! ```
 
 mod cache_recorder;
-mod cone;
+mod causal_past;
 mod follower;
 mod key_chart;
 mod services;
 #[cfg(test)]
 mod tests;
 
-pub use cone::CausalPast;
+pub use causal_past::CausalPast;
 pub use follower::MAX_CHARTS;
 pub(crate) use follower::{ChartCache, Detail};
 pub use key_chart::{

@@ -115,7 +115,7 @@ fn is_eventful(timeline: &Timeline) -> bool {
 
 /// What a forecast depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Premises {
+struct ForecastInputs {
     generation: u64,
     commands: usize,
     /// The limit of the wait, which tells one wait from the next.
@@ -125,7 +125,7 @@ struct Premises {
 /// Keeps a forecast for as long as it holds.
 #[derive(Debug, Default)]
 pub(crate) struct Forecaster {
-    premises: Option<Premises>,
+    inputs: Option<ForecastInputs>,
     made_at: RunPosition,
     forecast: Arc<Forecast>,
 }
@@ -141,19 +141,19 @@ impl Forecaster {
                 RunTarget::Condition { .. } | RunTarget::Event { .. }
             )
         });
-        let premises = Some(Premises {
+        let inputs = Some(ForecastInputs {
             generation: timeline.generation(),
             commands: timeline.pruned_commands() + timeline.applied_commands(),
             deadline: awaited.map(RunTarget::limit),
         });
-        if premises != self.premises || timeline.position() < self.made_at {
+        if inputs != self.inputs || timeline.position() < self.made_at {
             let last = timeline.log()[..timeline.applied_commands()].last();
             let is_typed = last.is_some_and(|last| matches!(last.cause, CommandSource::Key(_)));
             let is_by_program = last.is_some_and(|last| last.cause == CommandSource::Program);
             let is_wanted = !timeline.simulation().workload_running()
                 && !is_by_program
                 && (awaited.is_some() || is_typed && is_eventful(timeline));
-            self.premises = premises;
+            self.inputs = inputs;
             self.made_at = timeline.position();
             self.forecast = if is_wanted {
                 Arc::new(Forecast::of(timeline, awaited))
@@ -167,7 +167,7 @@ impl Forecaster {
 
 /// What the forecast of an arrival depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct ArrivalPremises {
+struct ArrivalInputs {
     generation: u64,
     commands: usize,
     write: WriteId,
@@ -177,7 +177,7 @@ struct ArrivalPremises {
 /// Keeps the time at which a write reaches a replica for as long as it holds.
 #[derive(Debug, Default)]
 pub(crate) struct ArrivalForecaster {
-    premises: Option<ArrivalPremises>,
+    inputs: Option<ArrivalInputs>,
     made_at: RunPosition,
     arrival: Option<SimTime>,
 }
@@ -191,16 +191,16 @@ impl ArrivalForecaster {
         node: NodeId,
     ) -> Option<SimTime> {
         let now = timeline.position();
-        let premises = Some(ArrivalPremises {
+        let inputs = Some(ArrivalInputs {
             generation: timeline.generation(),
             commands: timeline.pruned_commands() + timeline.log().len(),
             write: version.id,
             node,
         });
         let has_passed = self.arrival.is_some_and(|time| time < now.time);
-        if premises != self.premises || now < self.made_at || has_passed {
+        if inputs != self.inputs || now < self.made_at || has_passed {
             *self = Self {
-                premises,
+                inputs,
                 made_at: now,
                 arrival: arrival_time(timeline, version, node),
             };

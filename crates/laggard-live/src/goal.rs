@@ -29,7 +29,7 @@ pub struct GoalAttempt {
     /// The generation of the timeline at the last call of [`Self::at_playhead`].
     generation: u64,
     /// Set once no action is left.
-    outlook: Option<Outlook>,
+    waiting_result: Option<WaitingResult>,
 }
 
 /// Where the user reached the goal, and after how many commands.
@@ -42,7 +42,7 @@ struct Success {
 /// Records whether waiting alone reaches the goal. The result is valid for one generation of the
 /// timeline.
 #[derive(Debug, Clone, Copy)]
-struct Outlook {
+struct WaitingResult {
     generation: u64,
     waiting_helps: bool,
 }
@@ -68,15 +68,15 @@ impl GoalAttempt {
             reached: None,
             reached_later: None,
             generation: 0,
-            outlook: None,
+            waiting_result: None,
         }
     }
 
     /// Returns how far the attempt has come.
     pub fn progress(&self) -> GoalProgress {
-        match (self.reached, self.outlook) {
+        match (self.reached, self.waiting_result) {
             (Some(success), _) => GoalProgress::Reached(success.commands),
-            (None, Some(outlook)) if outlook.waiting_helps => GoalProgress::NeedsTime,
+            (None, Some(waiting_result)) if waiting_result.waiting_helps => GoalProgress::NeedsTime,
             (None, Some(_)) => GoalProgress::Missed,
             (None, None) => {
                 GoalProgress::ActionsLeft(self.goal.actions.saturating_sub(self.commands_given))
@@ -108,9 +108,9 @@ impl GoalAttempt {
         let here = timeline.position();
         let given = timeline.applied_commands();
         let generation = timeline.generation();
-        self.outlook = self
-            .outlook
-            .filter(|outlook| outlook.generation == generation && given == self.commands_given);
+        self.waiting_result = self.waiting_result.filter(|waiting_result| {
+            waiting_result.generation == generation && given == self.commands_given
+        });
         self.commands_given = given;
 
         // Seeking does not check the goal, so a success is kept until the history changes.
@@ -125,9 +125,9 @@ impl GoalAttempt {
             .reached
             .filter(|success| success.position <= here && success.commands <= given);
 
-        if !self.allows_command(timeline) && self.outlook.is_none() {
+        if !self.allows_command(timeline) && self.waiting_result.is_none() {
             let waiting_helps = is_reached_by_waiting(&self.goal, timeline);
-            self.outlook = Some(Outlook {
+            self.waiting_result = Some(WaitingResult {
                 generation,
                 waiting_helps,
             });

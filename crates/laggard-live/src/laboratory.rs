@@ -59,7 +59,7 @@ use laggard_explain::{EventLine, is_quiescent};
 /// The number of new operations after which the consistency checker must run. A run keeps 1,000
 /// operations and the checker examines 256 consecutive ones together, so at this limit the run
 /// still has every operation that the checker needs.
-const MAX_UNJUDGED_OPERATIONS: u64 = 512;
+const MAX_UNCHECKED_OPERATIONS: u64 = 512;
 
 /// The result of a request: an optional message for the user, or the reason why the request failed.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
@@ -77,7 +77,7 @@ impl Laboratory {
             self.deferred_requests.push(request);
         } else {
             self.execute(request);
-            self.finish_reached_run();
+            self.finish_wait_if_over();
         }
         self.result_since(before)
     }
@@ -87,7 +87,7 @@ impl Laboratory {
     pub fn advance(&mut self, until: SimTime, steps: usize) -> bool {
         let more = self.run_due_steps(self.limit_to_invitation(until), steps);
         self.check_invitation();
-        self.finish_reached_run();
+        self.finish_wait_if_over();
         more && !self.clock_changed
     }
 
@@ -143,7 +143,7 @@ impl Laboratory {
             self.run_due_steps(until, steps);
             left = left.saturating_sub((self.timeline.position().step - began.step).max(1));
             on_slice(self);
-            self.finish_reached_run();
+            self.finish_wait_if_over();
         }
         self.result_since(before)
     }
@@ -174,16 +174,16 @@ impl Laboratory {
         self.end_comparison_if_pruned();
         // Allow several slices, because a fast run performs that many steps between two snapshots.
         self.advance_comparison(self.steps_per_slice().saturating_mul(3));
-        let other_run = self.comparison.as_mut().filter(|run| !run.lags);
+        let other_run = self.comparison.as_mut().filter(|other| !other.lags);
         let comparison =
-            other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
+            other_run.map(|other| Arc::new(other.snapshot(&self.timeline, self.focus, self.clock)));
         if self.clock == ClockState::Stopped {
             self.timeline.share_state();
         }
 
         let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
-        let run = &instant.run;
-        self.update_judge(run);
+        let timeline = &instant.run;
+        self.update_checker(timeline);
         let explanation = self.diagnoses.explanation(&self.timeline, self.clock);
         let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
         Snapshot {
@@ -214,7 +214,7 @@ impl Laboratory {
             reload_report: self.reload_report.clone(),
             restarts: self.restarts_view(),
             breakpoint: self.stops.breakpoint.map(Breakpoint::target),
-            verdicts: crate::snapshot::verdicts_on_demand(run, self.judge.clone()),
+            verdicts: crate::snapshot::verdicts_on_demand(timeline, self.checker.clone()),
             notification: self.notification.clone(),
             comparison,
             ..instant
@@ -239,17 +239,20 @@ impl Laboratory {
     ///
     /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. The
     /// newest operations are checked only when somebody reads the verdicts.
-    fn update_judge(&mut self, run: &Timeline) {
-        let operations = &run.history().operations;
+    fn update_checker(&mut self, timeline: &Timeline) {
+        let operations = &timeline.history().operations;
         let count = operations.forgotten() + operations.len() as u64;
         let can_wait =
-            self.is_running() && count.abs_diff(self.judged_operations) < MAX_UNJUDGED_OPERATIONS;
-        if run.is_in_past() || can_wait {
+            self.is_running() && count.abs_diff(self.checked_operations) < MAX_UNCHECKED_OPERATIONS;
+        if timeline.is_in_past() || can_wait {
             return;
         }
-        self.judge
-            .follow(run.history(), run.generation(), run.simulation());
-        self.judged_operations = count;
+        self.checker.follow(
+            timeline.history(),
+            timeline.generation(),
+            timeline.simulation(),
+        );
+        self.checked_operations = count;
     }
 
     /// Returns the run.
@@ -387,7 +390,7 @@ impl Laboratory {
                 self.speed = speed;
                 self.clock_changed = true;
             }
-            Request::Step => self.step_on(),
+            Request::Step => self.step_forward(),
             Request::StepBack => self.step_back(),
             Request::Seek(position) => self.seek(position),
             Request::SeekTime(time) => self.seek_time(time),
@@ -399,9 +402,9 @@ impl Laboratory {
                 self.stop();
                 self.fast_forward_to = Some(self.timeline.position().time + span);
             }
-            Request::RunUntil(goal, key) => self.run_until(goal, key, ClockState::Stopped),
-            Request::RunThrough(goal) => self.run_until(goal, self.focus, self.chosen_clock),
-            Request::RunTo(goal) => self.run_to(goal),
+            Request::RunUntil(awaited, key) => self.run_until(awaited, key, ClockState::Stopped),
+            Request::RunThrough(awaited) => self.run_until(awaited, self.focus, self.chosen_clock),
+            Request::RunTo(awaited) => self.run_to(awaited),
             Request::SeekAnomaly(position) => self.seek_anomaly(position),
             Request::SearchAnomaly(kind) => self.search_anomaly(kind),
             Request::NextAnomaly => self.next_anomaly(),
@@ -432,7 +435,7 @@ impl Laboratory {
             Request::Open(scenario, seed) => self.load_and_play(scenario, seed, OldRun::Keep),
             Request::ChangeSettings(commands, source) => self.change_settings(commands, &source),
             Request::LeaveSettings { back_to } => self.leave_settings(back_to.as_ref()),
-            Request::Restart(run) => self.restart(run),
+            Request::Restart(new_run) => self.restart(new_run),
         }
     }
 
@@ -442,7 +445,7 @@ impl Laboratory {
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
-        let loss = self.loss_of_program(&scenario);
+        let loss = self.missing_program_message(&scenario);
         self.load(scenario, options, old_run);
         if let Some(message) = loss {
             self.notify(message);

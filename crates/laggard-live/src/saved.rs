@@ -104,10 +104,10 @@ pub fn encode_session(
 
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     let keys = to_inline_yaml(&keys);
-    let world = session_world(&scenario.text);
+    let base = session_world(&scenario.text);
     let Seed(number) = seed;
     let text = format!(
-        "{world}\nseed: {number}\nkeys: {keys}\nscript:\n\
+        "{base}\nseed: {number}\nkeys: {keys}\nscript:\n\
          {INDENT}# A saved session. Each step comes at its very moment: change one, and the later ones may mean\n\
          {INDENT}# something else. What the preset expected and claimed of its own script is left out.\n\
          {steps}"
@@ -170,31 +170,35 @@ fn check_replay(
     seed: Seed,
     log: &[LoggedCommand],
 ) -> Result<(), EncodeSessionError> {
-    let read = laggard_preset::parse("the saved session", text.as_bytes()).map_err(|problems| {
-        let first = problems.list().first();
-        let step = first.and_then(|problem| step_at_line(text, problem.range?.line));
-        let problem = first.map_or("", |problem| &problem.message).to_owned();
-        match step.and_then(|step| log.get(step)) {
-            Some(logged) => EncodeSessionError::InvalidStep {
-                command: logged.command.name(),
-                at: logged.position.time,
-                problem,
-            },
-            None => EncodeSessionError::InvalidPreset { problem },
-        }
-    })?;
-    let read = read.with_program_of(scenario).map_err(|reason| {
+    let parsed =
+        laggard_preset::parse("the saved session", text.as_bytes()).map_err(|problems| {
+            let first = problems.list().first();
+            let step = first.and_then(|problem| step_at_line(text, problem.range?.line));
+            let problem = first.map_or("", |problem| &problem.message).to_owned();
+            match step.and_then(|step| log.get(step)) {
+                Some(logged) => EncodeSessionError::InvalidStep {
+                    command: logged.command.name(),
+                    at: logged.position.time,
+                    problem,
+                },
+                None => EncodeSessionError::InvalidPreset { problem },
+            }
+        })?;
+    let parsed = parsed.with_program_of(scenario).map_err(|reason| {
         let problem = reason.to_string();
         EncodeSessionError::InvalidPreset { problem }
     })?;
-    for (step, logged) in read.script.iter().zip(log) {
+    for (step, logged) in parsed.script.iter().zip(log) {
         let is_same = matches!(&step.timing, StepTiming::AtPosition(at) if *at == logged.position)
             && matches!(&step.action, StepAction::Do(command) if *command == logged.command);
         if !is_same {
             return Err(unsupported_command(logged));
         }
     }
-    if read.script.len() == log.len() + 1 && read.seed == seed && is_same_world(&read, scenario) {
+    if parsed.script.len() == log.len() + 1
+        && parsed.seed == seed
+        && has_same_setup(&parsed, scenario)
+    {
         Ok(())
     } else {
         Err(EncodeSessionError::NotExtensible)
@@ -202,7 +206,7 @@ fn check_replay(
 }
 
 /// Compares everything that determines a run, except the seed and the commands.
-fn is_same_world(a: &Scenario, b: &Scenario) -> bool {
+fn has_same_setup(a: &Scenario, b: &Scenario) -> bool {
     a.title == b.title
         && a.focus == b.focus
         && a.replicas == b.replicas

@@ -36,12 +36,12 @@ pub struct JournalWriter {
     /// The state of the screen and of the server.
     parts: BTreeMap<StatePart, Json>,
     /// The number of the laboratory's run.
-    run: u64,
+    run_number: u64,
     /// `None` until the run has something worth keeping.
     journal: Option<RunJournal>,
     /// The journals of earlier runs with the numbers of these runs, the oldest first. They stay
     /// open, because undo may return to them, and their locks mark the session as running.
-    left: VecDeque<(u64, RunJournal)>,
+    earlier: VecDeque<(u64, RunJournal)>,
     /// The journal of a run that the current one has replaced, as in a reload. It is removed once
     /// the current run is on disk, so that an hour of editing does not push out all other runs.
     superseded: Option<JournalFile>,
@@ -91,8 +91,8 @@ impl JournalWriter {
     }
 
     /// Continues this file as soon as the laboratory has replayed it.
-    pub(crate) fn resume(&mut self, run: Arc<SavedRun>, file: JournalFile) {
-        self.resuming = Some((run, file));
+    pub(crate) fn resume(&mut self, saved: Arc<SavedRun>, file: JournalFile) {
+        self.resuming = Some((saved, file));
     }
 
     /// Reserves disk space for the records of one more request.
@@ -148,19 +148,22 @@ impl JournalWriter {
 
     /// Returns the session of the journal that was open last.
     fn session(&self) -> Option<u64> {
-        let mut left = self
-            .left
+        let mut earlier = self
+            .earlier
             .iter()
             .rev()
             .filter_map(|(_, journal)| journal.file.as_ref());
-        Some(self.superseded.as_ref().or(left.next())?.session)
+        Some(self.superseded.as_ref().or(earlier.next())?.session)
     }
 
     /// Continues the journal that the current run had before it was left.
-    fn take_up_left_journal(&mut self) {
-        let index = self.left.iter().position(|(run, _)| *run == self.run);
+    fn reopen_earlier_journal(&mut self) {
+        let index = self
+            .earlier
+            .iter()
+            .position(|(number, _)| *number == self.run_number);
         self.journal = index
-            .and_then(|index| self.left.remove(index))
+            .and_then(|index| self.earlier.remove(index))
             .map(|(_, journal)| journal);
         let Some(journal) = &mut self.journal else {
             return;
@@ -187,25 +190,26 @@ impl JournalWriter {
         } else {
             self.resuming.take()
         };
-        if self.run == laboratory.run_number {
+        if self.run_number == laboratory.run_number {
             return;
         }
 
         if let Some(journal) = self.journal.take() {
-            if laboratory.superseded_run == Some(self.run) {
+            if laboratory.superseded_run == Some(self.run_number) {
                 self.superseded = journal.file.or(self.superseded.take());
             } else {
-                self.left.push_back((self.run, journal));
+                self.earlier.push_back((self.run_number, journal));
             }
         }
-        self.run = laboratory.run_number;
-        self.take_up_left_journal();
-        if self.left.len() >= KEPT_RUNS {
-            self.left.pop_front();
+        self.run_number = laboratory.run_number;
+        self.reopen_earlier_journal();
+        if self.earlier.len() >= KEPT_RUNS {
+            self.earlier.pop_front();
         }
 
         let scenario = laboratory.timeline().simulation().scenario();
-        let Some((run, mut file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
+        let Some((saved, mut file)) =
+            resumed.filter(|(saved, _)| Arc::ptr_eq(&saved.scenario, scenario))
         else {
             return;
         };
@@ -214,14 +218,14 @@ impl JournalWriter {
         }
 
         self.class
-            .restore(run.state(StatePart::Class).unwrap_or_default());
+            .restore(saved.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again after it has restored the saved one.
         self.parts.remove(&StatePart::Screen);
         let mut journal = RunJournal {
             file: Some(file),
-            commands: run.commands.len(),
-            end: run.end,
-            state: run.state.clone(),
+            commands: saved.commands.len(),
+            end: saved.end,
+            state: saved.state.clone(),
             ..RunJournal::default()
         };
         for (part, state) in &self.parts {

@@ -49,18 +49,18 @@ impl Snapshot {
             return format!("{whose} retry did not reach {replica}.");
         }
         let cause = self.latest_drop(operation).and_then(|lost| lost.partition);
-        let is_walled = self.walls().any(|wall| Some(wall.id) == cause);
-        let fate = if is_walled {
+        let is_partitioned = self.walls().any(|wall| Some(wall.id) == cause);
+        let clause = if is_partitioned {
             format!("{subject} was kept from {replica} by a partition")
         } else {
             format!("{subject} did not reach {replica}")
         };
         if operation.act.is_read() {
-            return format!("{fate}.");
+            return format!("{clause}.");
         }
         first_fitting(
-            format!("{fate}, so nothing was written."),
-            format!("{fate}."),
+            format!("{clause}, so nothing was written."),
+            format!("{clause}."),
         )
     }
 

@@ -37,7 +37,7 @@ impl Snapshot {
     pub(super) fn cure_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let cure = self.cure_of(operation)?;
         let words = self.words();
-        let (noun, deed) = match operation.found() {
+        let (noun, action) = match operation.found() {
             Some(found) => (
                 "read",
                 format!("read {}", words.held_text(operation.key, found)),
@@ -45,7 +45,7 @@ impl Snapshot {
             None => ("write", words.write_words(operation)?.saved()),
         };
         let client = self.short_client_name(operation);
-        let lead = format!("{client} {deed} at {}.", words.contact(operation));
+        let lead = format!("{client} {action} at {}.", words.contact(operation));
         let behind = self.replica_list(&cure.nodes);
         let (long, short) = match cure.kind {
             CureKind::Repaired => {
@@ -80,7 +80,7 @@ impl Snapshot {
     /// Names gossip in the second row, if it has changed a replica after `step` or is about to,
     /// and the row has nothing more urgent to say.
     pub(super) fn with_gossip(&self, caption: Caption, step: u64) -> Caption {
-        let is_free = match caption.kind {
+        let is_row_free = match caption.kind {
             CaptionKind::Healed => {
                 self.view.partitions.is_empty() && self.conflicting_writes_where(|_| true).is_none()
             }
@@ -93,14 +93,14 @@ impl Snapshot {
         };
         // The response to a command must first be seen.
         let is_new = self.run.position().step == step;
-        if !is_free
+        if !is_row_free
             || is_new
             || self.convergence.copies > MAX_NAMED_COPIES
             || self.view.settings.anti_entropy.is_none()
         {
             return caption;
         }
-        let news = match caption.kind {
+        let gossip = match caption.kind {
             // This caption already says how the write reaches the replica, or what stops it.
             CaptionKind::Saved {
                 lagging: Some(_), ..
@@ -110,7 +110,7 @@ impl Snapshot {
             }
             _ => self.coming_gossip().or_else(|| self.past_gossip(step)),
         };
-        match news {
+        match gossip {
             Some((kind, rest)) => Caption {
                 kind,
                 rest,

@@ -100,7 +100,7 @@ impl Snapshot {
 
     pub(super) fn latest_event(&self) -> Option<Event<'_>> {
         let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
-        let operation = operations.max_by_key(|operation| self.last_news_of(operation));
+        let operation = operations.max_by_key(|operation| self.last_change_of(operation));
         // A fault can end an operation in its own step, and what the client believes then matters more.
         let misleading = operation.filter(|operation| self.misleads_client(operation));
 
@@ -117,13 +117,13 @@ impl Snapshot {
             .into_iter()
             .flatten()
             .max_by_key(|event| match event {
-                Event::Operation(operation) => self.last_news_of(operation).step,
+                Event::Operation(operation) => self.last_change_of(operation).step,
                 _ => event.position().step,
             })
     }
 
     /// Returns when an operation last changed, which includes the loss of its answer and a repair.
-    fn last_news_of(&self, operation: &RunOperation) -> RunPosition {
+    fn last_change_of(&self, operation: &RunOperation) -> RunPosition {
         let position = Event::Operation(operation).position();
         if let Some(cure) = self.cure_of(operation) {
             return cure.position.max(position);
@@ -234,7 +234,7 @@ impl Snapshot {
             Event::Promotion(_) => self.two_leaders_caption().or_else(converged),
             // If its repair has made the replicas agree, the caption stays with the read.
             Event::Operation(operation) => {
-                self.convergence_caption(self.last_news_of(operation).time)
+                self.convergence_caption(self.last_change_of(operation).time)
             }
             Event::Command(_) | Event::Fault(_) => converged(),
         }

@@ -71,7 +71,7 @@ impl Snapshot {
         }
 
         if let Some(left) = self.time_until_success(operation.op) {
-            return self.hopeful_wait_caption(operation, wait.answers, left);
+            return self.successful_wait_caption(operation, wait.answers, left);
         }
 
         let progress = wait.answers.map_or_else(String::new, |count| {
@@ -90,7 +90,7 @@ impl Snapshot {
     }
 
     /// Returns the caption of an operation that will succeed after the time `left`.
-    fn hopeful_wait_caption(
+    fn successful_wait_caption(
         &self,
         operation: &RunOperation,
         answers: Option<AnswerCount>,

@@ -90,12 +90,12 @@ impl Snapshot {
     /// Names the next step of a failover with its countdown, if one will happen by itself.
     pub fn failover_text(&self) -> Option<String> {
         let now = self.run.position();
-        let is_news = |milestone: &&Milestone| {
+        let is_upcoming = |milestone: &&Milestone| {
             milestone.position.step > now.step
                 && (milestone.step != FailoverStep::BecomesReplica
                     || self.is_leader(milestone.node))
         };
-        let next = self.forecast.milestones.iter().find(is_news)?;
+        let next = self.forecast.milestones.iter().find(is_upcoming)?;
         let left = countdown_text(self.time_until(next.position.time)?);
         let replica = self.short_replica_name(next.node);
         let has_monitors = self.view.settings.primary()?.monitors().is_some();

@@ -81,10 +81,10 @@ const MAX_COMMANDS: usize = 10_000;
 const READER: &str = "@class.reader";
 
 impl ClassCopy {
-    /// Performs `call` in a copy of `run`, whose playhead must be at its end.
+    /// Performs `call` in a copy of `main_timeline`, whose playhead must be at its end.
     pub(crate) fn answer(
         &mut self,
-        run: &Timeline,
+        main_timeline: &Timeline,
         call: CopyCall,
     ) -> Result<RunOperation, CallError> {
         let CopyCall {
@@ -94,8 +94,8 @@ impl ClassCopy {
         } = call;
         match operation {
             CopyOperation::Read(key) => {
-                let key = find_key(run, &key).ok_or(CommandError::NoSuchKey)?;
-                let mut fork = run.fork();
+                let key = find_key(main_timeline, &key).ok_or(CommandError::NoSuchKey)?;
+                let mut fork = main_timeline.fork();
                 let client = find_or_join(&mut fork, READER, self.reads)?;
                 self.reads += 1;
                 let action = KeyOperation::Read;
@@ -116,11 +116,12 @@ impl ClassCopy {
                 action,
                 class,
             } => {
-                self.cluster.take_if(|cluster| !cluster.can_follow(run));
+                self.cluster
+                    .take_if(|cluster| !cluster.can_follow(main_timeline));
                 let cluster = self
                     .cluster
-                    .get_or_insert_with(|| OwnKeyCluster::new(run, &class));
-                cluster.follow(run);
+                    .get_or_insert_with(|| OwnKeyCluster::new(main_timeline, &class));
+                cluster.follow(main_timeline);
                 let timeline = &mut cluster.timeline;
                 let name = unique_name(&owner);
                 let client = find_or_join(timeline, &name, owner.number as usize)?;
@@ -144,8 +145,8 @@ impl ClassCopy {
 impl OwnKeyCluster {
     /// Builds a cluster in which every replica holds the last acknowledged write of each
     /// participant.
-    fn new(run: &Timeline, class: &ClassState) -> Self {
-        let preset = Scenario::clone(run.simulation().scenario());
+    fn new(main_timeline: &Timeline, class: &ClassState) -> Self {
+        let preset = Scenario::clone(main_timeline.simulation().scenario());
         let mut scenario = Scenario {
             workload: None,
             script: Vec::new(),
@@ -159,25 +160,25 @@ impl OwnKeyCluster {
                 scenario.keys.push(unique_name(participant));
             }
         }
-        let timeline = Timeline::new(Arc::new(scenario), run.seed());
+        let timeline = Timeline::new(Arc::new(scenario), main_timeline.seed());
         Self {
             timeline,
-            generation: run.generation(),
+            generation: main_timeline.generation(),
             followed_commands: 0,
             followed_until: SimTime::ZERO,
         }
     }
 
     /// Returns false if the past of the run has changed, or if this cluster is full.
-    fn can_follow(&self, run: &Timeline) -> bool {
-        self.generation == run.generation()
+    fn can_follow(&self, main_timeline: &Timeline) -> bool {
+        self.generation == main_timeline.generation()
             && self.timeline.log().len() < MAX_COMMANDS
             && self.timeline.simulation().clients().len() < MAX_CLIENTS
     }
 
     /// Repeats the run's new faults and settings, and lets as much time pass as the run did.
-    fn follow(&mut self, run: &Timeline) {
-        let new = run.log().iter().skip(self.followed_commands);
+    fn follow(&mut self, main_timeline: &Timeline) {
+        let new = main_timeline.log().iter().skip(self.followed_commands);
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
             self.pass_time_until(logged.position.time);
             // A refusal is harmless. It can happen because this cluster may have a different
@@ -186,8 +187,8 @@ impl OwnKeyCluster {
                 .timeline
                 .apply(logged.command.clone(), CommandSource::Program);
         }
-        self.pass_time_until(run.position().time);
-        self.followed_commands = run.log().len();
+        self.pass_time_until(main_timeline.position().time);
+        self.followed_commands = main_timeline.log().len();
     }
 
     /// Lets as much time pass as the main run needed to reach `time`.

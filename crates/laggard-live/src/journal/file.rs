@@ -104,7 +104,7 @@ impl JournalFolder {
             sessions.entry(journal.session).or_default().push(journal);
         }
         for runs in sessions.values_mut() {
-            runs.sort_by_key(|journal| Reverse(journal.run));
+            runs.sort_by_key(|journal| Reverse(journal.run_number));
         }
         sessions
     }
@@ -112,8 +112,8 @@ impl JournalFolder {
     /// Returns the journals of each ended session, the most recently written session first.
     fn ended(&self) -> Vec<Vec<JournalEntry>> {
         let mut sessions: Vec<_> = self.sessions().into_values().rev().collect();
-        sessions.retain(|runs| runs.iter().all(|run| open_ended(&run.path).is_ok()));
-        sessions.sort_by_key(|runs| Reverse(runs.iter().map(|run| run.modified).max()));
+        sessions.retain(|runs| runs.iter().all(|entry| open_ended(&entry.path).is_ok()));
+        sessions.sort_by_key(|runs| Reverse(runs.iter().map(|entry| entry.modified).max()));
         sessions
     }
 
@@ -122,13 +122,15 @@ impl JournalFolder {
     }
 
     fn next_run(&self, session: u64) -> u64 {
-        self.runs_of(session).first().map_or(1, |last| last.run + 1)
+        self.runs_of(session)
+            .first()
+            .map_or(1, |last| last.run_number + 1)
     }
 
-    fn path_of(&self, session: u64, run: u64) -> PathBuf {
-        self.0.join(match run {
+    fn path_of(&self, session: u64, run_number: u64) -> PathBuf {
+        self.0.join(match run_number {
             1 => format!("session-{session}.{JOURNAL_ENDING}"),
-            _ => format!("session-{session}-{run}.{JOURNAL_ENDING}"),
+            _ => format!("session-{session}-{run_number}.{JOURNAL_ENDING}"),
         })
     }
 
@@ -159,15 +161,15 @@ impl JournalFolder {
     /// error no file is left behind.
     pub(crate) fn create(&self, own: Option<u64>, text: &str) -> io::Result<JournalFile> {
         fs::create_dir_all(&self.0)?;
-        let (mut session, mut run) = match own {
+        let (mut session, mut run_number) = match own {
             Some(session) => (session, self.next_run(session)),
             None => (self.sessions().into_keys().next_back().unwrap_or(0) + 1, 1),
         };
         let mut journal = loop {
-            let path = self.path_of(session, run);
+            let path = self.path_of(session, run_number);
             match create_private(&path) {
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => match own {
-                    Some(_) => run += 1,
+                    Some(_) => run_number += 1,
                     None => session += 1,
                 },
                 file => {
@@ -202,7 +204,7 @@ impl JournalFolder {
 struct JournalEntry {
     modified: Option<SystemTime>,
     session: u64,
-    run: u64,
+    run_number: u64,
     path: PathBuf,
 }
 
@@ -236,12 +238,12 @@ fn journal_entry(entry: &fs::DirEntry) -> Option<JournalEntry> {
         .strip_prefix("session-")?
         .strip_suffix(JOURNAL_ENDING)?
         .strip_suffix('.')?;
-    let (session, run) = number.split_once('-').unwrap_or((number, "1"));
+    let (session, run_number) = number.split_once('-').unwrap_or((number, "1"));
     let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
     Some(JournalEntry {
         modified: metadata.modified().ok(),
         session: session.parse::<u32>().ok()?.into(),
-        run: run.parse::<u32>().ok()?.into(),
+        run_number: run_number.parse::<u32>().ok()?.into(),
         path: entry.path(),
     })
 }
@@ -282,19 +284,19 @@ impl EndedSession {
     /// Fails if another process has the journal, or if [`SavedRun::read`] fails.
     pub fn open(&self) -> Result<(SavedRun, JournalFile), JournalReadError> {
         let file = open_unlocked(&self.path)?;
-        let run = SavedRun::read(BufReader::new(&file))?;
-        if run.damaged_line.is_some() {
+        let saved = SavedRun::read(BufReader::new(&file))?;
+        if saved.damaged_line.is_some() {
             save_copy(&file, &self.path.with_extension("damaged"))?;
         }
-        file.set_len(run.length)?;
+        file.set_len(saved.length)?;
         let journal = JournalFile {
             session: self.number,
             path: self.path.clone(),
             file,
-            length: run.length,
-            reserved: run.length,
+            length: saved.length,
+            reserved: saved.length,
         };
-        Ok((run, journal))
+        Ok((saved, journal))
     }
 }
 

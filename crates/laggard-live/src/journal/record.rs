@@ -196,7 +196,7 @@ impl SavedRun {
         let (header, length) = read_header(&mut reader)?;
         let scenario = laggard_preset::parse("the journal", header.preset.as_bytes())
             .map_err(|problems| JournalReadError::InvalidPreset(problems.to_string()))?;
-        let mut run = Self {
+        let mut saved = Self {
             scenario: Arc::new(Scenario {
                 seed: Seed(header.seed),
                 ..scenario
@@ -210,13 +210,13 @@ impl SavedRun {
         for number in 2.. {
             let line = read_line(&mut reader)?;
             let record = JournalRecord::parse(&line).ok_or(InvalidRecord);
-            if record.and_then(|record| run.apply(record)).is_err() {
-                run.damaged_line = line.ends_with(b"\n").then_some(number);
+            if record.and_then(|record| saved.apply(record)).is_err() {
+                saved.damaged_line = line.ends_with(b"\n").then_some(number);
                 break;
             }
-            run.length += line.len() as u64;
+            saved.length += line.len() as u64;
         }
-        Ok(run)
+        Ok(saved)
     }
 
     /// Applies a record. Fails if it is invalid at this point.
@@ -271,7 +271,7 @@ impl SavedRun {
             format!("keys={}", to_inline_yaml(&keys)),
             format!("seed={}", self.scenario.seed.0),
         ];
-        let world = self
+        let base = self
             .scenario
             .with_changes(&changes)
             .map_err(|error| JournalReadError::InvalidPreset(error.to_string()))?;
@@ -286,7 +286,7 @@ impl SavedRun {
         let script = steps.map(|(index, (position, action))| session_step(index, position, action));
         Ok(Scenario {
             script: script.collect(),
-            ..world
+            ..base
         })
     }
 }

@@ -161,7 +161,7 @@ impl Laboratory {
         if let Some(clients) = participant {
             clients.insert(client);
         }
-        self.finish_reached_run();
+        self.finish_wait_if_over();
         let logged = self.timeline.log()[self.timeline.applied_commands() - 1].clone();
         Ok(PendingCall {
             logged,
@@ -186,7 +186,7 @@ impl Laboratory {
             return Err(CallError::Replaying);
         }
         self.apply_commands(commands, cause)?;
-        self.finish_reached_run();
+        self.finish_wait_if_over();
         Ok(())
     }
 
@@ -200,7 +200,7 @@ impl Laboratory {
         };
         let Some(at) = at else { return false };
         self.run_due_steps(at, 1);
-        self.finish_reached_run();
+        self.finish_wait_if_over();
         true
     }
 

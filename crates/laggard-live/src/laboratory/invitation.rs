@@ -63,7 +63,7 @@ impl Laboratory {
     /// Returns true if the user has given exactly one command by keyboard, and has not touched the
     /// clock.
     fn is_newcomer(&self) -> bool {
-        self.stops.stale_read_awaited == StaleReadAction::Invite
+        self.stops.pending_stale_read_action == StaleReadAction::Invite
             && matches!(self.timeline.log(), [only] if matches!(only.cause, CommandSource::Key(_)))
             && self.is_running()
             && !self.timeline.simulation().workload_running()

@@ -76,7 +76,7 @@ impl Laboratory {
         let is_lesson = self.scenario.lesson.is_some() && advance == ScriptAdvance::Sentence;
         if is_lesson || matches!(advance, ScriptAdvance::To(_)) {
             // A lesson explains its stale reads itself.
-            self.stops.stale_read_awaited = StaleReadAction::Ignore;
+            self.stops.pending_stale_read_action = StaleReadAction::Ignore;
         }
         self.script_advance = advance;
         if self.is_before_script() {
@@ -103,7 +103,7 @@ impl Laboratory {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
         if is_untouched
-            || is_prepared(log, self.scenario.phones)
+            || should_continue_run(log, self.scenario.phones)
             || self.timeline.pruned().is_some()
         {
             return;
@@ -216,7 +216,7 @@ impl Laboratory {
         self.script = view;
         self.follow_step_key();
         self.update_lesson_comparison();
-        self.said_at = self.timeline.position();
+        self.prompt_position = self.timeline.position();
         self.refresh_script_view();
         true
     }
@@ -373,7 +373,7 @@ impl Laboratory {
         if said.is_some() {
             // Stop the clock, because the prompt is only known to be true at this instant.
             self.script.said.clone_from(&said);
-            self.said_at = self.timeline.position();
+            self.prompt_position = self.timeline.position();
             self.stop();
         }
         self.show_verdicts(&result);
@@ -488,7 +488,7 @@ impl Laboratory {
             phones: self.phone_access(),
             ..self.script.clone()
         };
-        view.said = view.said.filter(|said| self.still_says(said));
+        view.said = view.said.filter(|said| self.is_still_shown(said));
         view.stage_ending = self.stage_ending();
         if view.stage_ending.is_some() {
             view.next = view.steps;
@@ -517,7 +517,7 @@ impl Laboratory {
     /// Returns true if the script's last prompt is on the screen.
     pub(super) fn shows_prompt(&self) -> bool {
         let said = self.script.said.as_ref();
-        said.is_some_and(|said| self.still_says(said))
+        said.is_some_and(|said| self.is_still_shown(said))
     }
 
     /// Returns true if a prompt is still shown.
@@ -525,24 +525,24 @@ impl Laboratory {
     /// A sentence may be true only at its own instant, so it disappears when time or the script
     /// advances, or when the user does more than read. A question stays even if the user gives
     /// commands.
-    pub(super) fn still_says(&self, said: &LessonPrompt) -> bool {
+    pub(super) fn is_still_shown(&self, said: &LessonPrompt) -> bool {
         let here = self.timeline.position();
-        let said_at = self.said_at;
-        if here.time != said_at.time {
+        let prompt_position = self.prompt_position;
+        if here.time != prompt_position.time {
             return false;
         }
 
         let newest = self.timeline.log()[..self.timeline.applied_commands()]
             .iter()
             .rev();
-        let mut since = newest.take_while(|logged| logged.position.step >= said_at.step);
+        let mut since = newest.take_while(|logged| logged.position.step >= prompt_position.step);
         if let LessonPrompt::Question { .. } = said {
-            here.step >= said_at.step && since.all(is_by_user)
+            here.step >= prompt_position.step && since.all(is_by_user)
         } else {
             let reads = since
                 .take_while(|logged| is_by_user(logged) && is_read(&logged.command))
                 .count();
-            here.step == said_at.step + reads as u64
+            here.step == prompt_position.step + reads as u64
         }
     }
 
@@ -581,7 +581,7 @@ fn is_read(command: &Command) -> bool {
 
 /// Returns true if the script should continue this run instead of restarting it. That is so if the
 /// user has only changed settings, or if a class shares the run by phone.
-fn is_prepared(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
+fn should_continue_run(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
     use Command::{Join, Set, SetClient, SetLink};
     let commands = || log.iter().map(|logged| &logged.command);
     let is_setting =

@@ -7,7 +7,7 @@ use super::{request::LaboratoryRequest, state::Laboratory};
 use crate::sentences::StatusMessage;
 
 /// A look ahead ends without a result after this many steps, because each may call the program.
-const MAX_STEPS_AHEAD: usize = 4_000;
+const MAX_LOOK_AHEAD_STEPS: usize = 4_000;
 
 impl Laboratory {
     pub(super) fn runs_program(&self) -> bool {
@@ -67,7 +67,7 @@ impl Laboratory {
         let span = ProgramPolicy::REST_LIMIT;
         let limit = self.timeline.position().time + span;
         let mut copy = self.timeline.copy(None);
-        for _ in 0..MAX_STEPS_AHEAD {
+        for _ in 0..MAX_LOOK_AHEAD_STEPS {
             if copy.meets(condition) || copy.simulation().is_halted() {
                 break;
             }
@@ -80,7 +80,7 @@ impl Laboratory {
 
     /// Returns the message that says that `next`, such as a practice problem, lacks the program of
     /// this run.
-    pub(super) fn loss_of_program(&self, next: &Scenario) -> Option<StatusMessage> {
+    pub(super) fn missing_program_message(&self, next: &Scenario) -> Option<StatusMessage> {
         let name = self.scenario.settings.program()?.program.name();
         let is_lost = next.settings.program().is_none();
         is_lost.then(|| StatusMessage::WithoutProgram(name.to_owned()))

@@ -346,7 +346,7 @@ impl Laboratory {
 
         let ledger = self.timeline.ledger();
         if ledger.commanded_stale_reads == 0 {
-            self.stops.stale_read_awaited = old.stops.stale_read_awaited;
+            self.stops.pending_stale_read_action = old.stops.pending_stale_read_action;
         }
         self.stops.breakpoint = old.stops.breakpoint.map(|breakpoint| Breakpoint {
             count: ledger.anomalies().count(),

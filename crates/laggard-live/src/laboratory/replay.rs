@@ -105,7 +105,7 @@ impl Laboratory {
 
     /// Applies the commands of a journal again, and lets the script repeat its steps between them.
     fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
-        let SavedRun { commands, end, .. } = &*replay.run;
+        let SavedRun { commands, end, .. } = &*replay.saved;
         // Compare by time, because a step from before an undo has the right time but a wrong step
         // number.
         let step = replay
@@ -252,7 +252,7 @@ impl Laboratory {
                         )
                     }
                     ReplaySource::Journal(journal) => {
-                        ("as it ended", given, journal.run.commands.len())
+                        ("as it ended", given, journal.saved.commands.len())
                     }
                     #[cfg(feature = "reload")]
                     ReplaySource::Reload(plan) => {
@@ -359,9 +359,9 @@ impl Laboratory {
     }
 
     /// Replays a journal to its end, and stops the clock there. The script continues where it was.
-    pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
-        let script: ScriptProgress = run.state(StatePart::Script).unwrap_or_default();
-        let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
+    pub(crate) fn resume(&mut self, saved: Arc<SavedRun>) {
+        let script: ScriptProgress = saved.state(StatePart::Script).unwrap_or_default();
+        let mut fresh = Self::for_replay(Arc::clone(&saved.scenario), saved.scenario.seed);
         if script.is_attempt {
             fresh.begin_goal_attempt();
         } else {
@@ -369,7 +369,7 @@ impl Laboratory {
             fresh.chosen_clock = ClockState::Running;
         }
         let source = ReplaySource::Journal(JournalReplay {
-            run,
+            saved,
             script,
             steps: 0,
         });
@@ -403,7 +403,7 @@ impl Laboratory {
             clock: ClockState::Stopped,
         };
         self.load(Arc::clone(&self.scenario), start, OldRun::Forget);
-        self.stops.stale_read_awaited = StaleReadAction::Ignore;
+        self.stops.pending_stale_read_action = StaleReadAction::Ignore;
         self.goal_attempt = Some(GoalAttempt::new(goal));
     }
 }

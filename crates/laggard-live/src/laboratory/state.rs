@@ -149,7 +149,7 @@ pub(super) enum ReplaySource {
 
 #[derive(Debug)]
 pub(super) struct JournalReplay {
-    pub(super) run: Arc<SavedRun>,
+    pub(super) saved: Arc<SavedRun>,
     pub(super) script: ScriptProgress,
     /// The number of script steps that have been repeated so far.
     pub(super) steps: usize,
@@ -209,7 +209,7 @@ pub struct Laboratory {
     pub(super) performed_steps: Vec<PerformedStep>,
     pub(super) steps_before_playhead: usize,
     /// The position of the script's last prompt. The screen shows the prompt only there.
-    pub(super) said_at: RunPosition,
+    pub(super) prompt_position: RunPosition,
     /// The result of the last step, until [`Self::take_step_result`] takes it.
     pub(super) step_result: Option<StepResult>,
     /// See [`Self::known_ending`].
@@ -226,9 +226,9 @@ pub struct Laboratory {
     pub(super) diagnoses: ActiveDiagnoses,
     pub(super) forecaster: Forecaster,
     pub(super) comparison: Option<ComparisonRun>,
-    pub(super) judge: ConsistencyChecker,
-    /// The number of operations that the run had when `judge` last checked it.
-    pub(super) judged_operations: u64,
+    pub(super) checker: ConsistencyChecker,
+    /// The number of operations that the run had when `checker` last checked it.
+    pub(super) checked_operations: u64,
     pub(super) cache: SnapshotCache,
 
     // Replays.
@@ -249,7 +249,7 @@ pub(super) struct AutomaticStops {
     /// The configured action, which also applies to the next scenario that is loaded.
     pub(super) first_stale_read: StaleReadAction,
     /// The action that is still pending. It becomes `Ignore` after the first stale read.
-    pub(super) stale_read_awaited: StaleReadAction,
+    pub(super) pending_stale_read_action: StaleReadAction,
     /// The kinds of incidents that have stopped the clock, which each does only once.
     pub(super) seen_incidents: Vec<IncidentKind>,
     /// The number of lost writes at the last check.
@@ -320,7 +320,7 @@ impl Laboratory {
             script_advance: ScriptAdvance::Step,
             performed_steps: Vec::new(),
             steps_before_playhead: 0,
-            said_at: RunPosition::default(),
+            prompt_position: RunPosition::default(),
             step_result: None,
             ending: None,
             run_until: None,
@@ -330,12 +330,12 @@ impl Laboratory {
             restarts: Restarts::default(),
             diagnoses: ActiveDiagnoses::default(),
             notification: Notification::default(),
-            judge: ConsistencyChecker::default(),
-            judged_operations: 0,
+            checker: ConsistencyChecker::default(),
+            checked_operations: 0,
             stops: AutomaticStops {
                 breakpoint: None,
                 first_stale_read: start.first_stale_read,
-                stale_read_awaited: start.first_stale_read,
+                pending_stale_read_action: start.first_stale_read,
                 seen_losses: 0,
                 seen_incidents: Vec::new(),
                 invitation_at: None,

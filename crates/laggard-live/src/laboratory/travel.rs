@@ -51,7 +51,7 @@ impl Laboratory {
     }
 
     /// Pauses, and goes to the next visible event.
-    pub(super) fn step_on(&mut self) {
+    pub(super) fn step_forward(&mut self) {
         self.pause();
         let is_over = is_quiescent(&self.timeline);
         self.travel(|timeline| {
@@ -162,7 +162,7 @@ impl Laboratory {
     fn report_anomalies_at(&mut self, position: RunPosition) {
         // The user has now seen a stale read, so the clock need not stop for the first one.
         if self.timeline.ledger().commanded_stale_reads > 0 {
-            self.stops.stale_read_awaited = StaleReadAction::Ignore;
+            self.stops.pending_stale_read_action = StaleReadAction::Ignore;
         }
         match anomalies_text(&self.timeline, position.step) {
             Some(text) => self.notify(StatusMessage::Anomaly(text)),
@@ -403,13 +403,15 @@ impl Laboratory {
     /// Returns true exactly once, after the first stale read.
     fn take_first_stale_read(&mut self) -> bool {
         self.timeline.ledger().commanded_stale_reads > 0
-            && mem::replace(&mut self.stops.stale_read_awaited, StaleReadAction::Ignore)
-                != StaleReadAction::Ignore
+            && mem::replace(
+                &mut self.stops.pending_stale_read_action,
+                StaleReadAction::Ignore,
+            ) != StaleReadAction::Ignore
     }
 
     /// If the awaited event has happened or can no longer happen, reports that or continues the
     /// script.
-    pub(super) fn finish_reached_run(&mut self) {
+    pub(super) fn finish_wait_if_over(&mut self) {
         if self.replay.is_some() || self.stop_at_failure() {
             return;
         }

@@ -11,9 +11,13 @@ impl Snapshot {
         let mut answers = self.answers();
         answers.at_end.take_if(|known| !self.ends_in(known));
         let end = answers.at_end.get_or_insert_with(|| {
-            let mut run = self.run.copy(None);
-            run.seek(run.end());
-            Box::new(Self::of(&run, self.focus, &mut SnapshotCache::default()))
+            let mut timeline = self.run.copy(None);
+            timeline.seek(timeline.end());
+            Box::new(Self::of(
+                &timeline,
+                self.focus,
+                &mut SnapshotCache::default(),
+            ))
         });
         let forgotten = |snapshot: &Self| snapshot.operations.operations.forgotten();
         (forgotten(end) == forgotten(self)).then(|| end.with_focus(self.focus))

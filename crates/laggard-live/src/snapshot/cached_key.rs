@@ -174,8 +174,8 @@ impl TraceStep {
 }
 
 /// A step of a trace, with the moment at which it happened.
-struct DatedStep {
-    date: StepDate,
+struct OrderedStep {
+    order: StepOrder,
     step: TraceStep,
     /// True if the cache has answered a read from its entry.
     is_hit: bool,
@@ -183,7 +183,7 @@ struct DatedStep {
 
 /// The order of the steps of a trace, in which a message in flight comes last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum StepDate {
+enum StepOrder {
     /// The step of the simulation.
     Past(u64),
     Pending,
@@ -302,31 +302,34 @@ impl Snapshot {
         }
         for side in [TraceSide::Reader, TraceSide::Writer] {
             keep_latest_operations(&mut steps, side);
-            let is_at_cache = |dated: &DatedStep| {
-                dated.step.side == side && dated.step.target == TraceTarget::Cache
+            let is_at_cache = |ordered: &OrderedStep| {
+                ordered.step.side == side && ordered.step.target == TraceTarget::Cache
             };
-            let is_at_store = |dated: &DatedStep| dated.step.side == side && !is_at_cache(dated);
+            let is_at_store =
+                |ordered: &OrderedStep| ordered.step.side == side && !is_at_cache(ordered);
             keep_last(&mut steps, 1, is_at_store);
-            keep_last(&mut steps, 1, |dated| is_at_cache(dated) && dated.is_hit);
+            keep_last(&mut steps, 1, |ordered| {
+                is_at_cache(ordered) && ordered.is_hit
+            });
             keep_last(&mut steps, MAX_STEPS_AT_CACHE, is_at_cache);
         }
         let numbered = (1..).zip(steps);
         numbered
-            .map(|(number, dated)| TraceStep {
+            .map(|(number, ordered)| TraceStep {
                 number,
-                ..dated.step
+                ..ordered.step
             })
             .collect()
     }
 
     /// Returns the step of the run at which the focused key was last evicted.
-    fn last_eviction(&self) -> Option<StepDate> {
+    fn last_eviction(&self) -> Option<StepOrder> {
         let mut events = self.cache_events(self.focus).rev();
         let eviction = events.find(|step| matches!(step.event.kind, CacheEventKind::Evicted(_)))?;
-        Some(StepDate::Past(eviction.position.step))
+        Some(StepOrder::Past(eviction.position.step))
     }
 
-    fn past_steps(&self) -> Vec<DatedStep> {
+    fn past_steps(&self) -> Vec<OrderedStep> {
         let mut steps = Vec::new();
         for CacheStep { position, event } in self.cache_events(self.focus) {
             if let Some(step) = self.step_of_event(&event.kind, event.op) {
@@ -335,8 +338,8 @@ impl Snapshot {
                     client: event.client,
                     ..step
                 };
-                steps.push(DatedStep {
-                    date: StepDate::Past(position.step),
+                steps.push(OrderedStep {
+                    order: StepOrder::Past(position.step),
                     step,
                     is_hit: matches!(event.kind, CacheEventKind::Hit(_)),
                 });
@@ -407,10 +410,10 @@ impl Snapshot {
 
     /// Returns the commit of the last write if the store has not acknowledged it. The cache has no
     /// event for such a write.
-    fn unanswered_commit(&self, past: &[DatedStep]) -> Option<DatedStep> {
+    fn unanswered_commit(&self, past: &[OrderedStep]) -> Option<OrderedStep> {
         let write = self.last_operation_of(TraceSide::Writer)?;
         let op = Some(write.op);
-        let is_known = past.iter().any(|dated| dated.step.op == op)
+        let is_known = past.iter().any(|ordered| ordered.step.op == op)
             || self.cache_messages().iter().any(|message| message.op == op);
         if is_known || write.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
             return None;
@@ -421,14 +424,14 @@ impl Snapshot {
             progress: self.progress_at_store(op),
             ..TraceStep::at_store(CacheMessageKind::Commit, *write.contacts.last()?)
         };
-        Some(DatedStep {
-            date: StepDate::Past(write.invoked.position.step),
+        Some(OrderedStep {
+            order: StepOrder::Past(write.invoked.position.step),
             step,
             is_hit: false,
         })
     }
 
-    fn steps_in_flight(&self) -> Vec<DatedStep> {
+    fn steps_in_flight(&self) -> Vec<OrderedStep> {
         let mut messages: Vec<&CacheMessage> = self.cache_messages().iter().collect();
         messages.retain(|message| message.key == self.focus);
         messages.shared_sort_by_key(|message| (message.is_held, message.arrives));
@@ -438,7 +441,7 @@ impl Snapshot {
             .collect()
     }
 
-    fn step_in_flight(&self, message: &CacheMessage) -> DatedStep {
+    fn step_in_flight(&self, message: &CacheMessage) -> OrderedStep {
         let progress = if message.is_held {
             TraceProgress::Held
         } else {
@@ -455,8 +458,8 @@ impl Snapshot {
             progress,
             ..TraceStep::of_message(message.kind, message.value.is_some())
         };
-        DatedStep {
-            date: StepDate::Pending,
+        OrderedStep {
+            order: StepOrder::Pending,
             step,
             is_hit: false,
         }
@@ -479,48 +482,52 @@ impl Snapshot {
     }
 }
 
-impl DatedStep {
+impl OrderedStep {
     fn belongs_to(&self, operations: &[OperationId]) -> bool {
         self.step.op.is_some_and(|op| operations.contains(&op))
     }
 }
 
 /// Removes the operations that were over at `since`, unless nothing has happened after it.
-fn keep_operations_after(steps: &mut Vec<DatedStep>, since: StepDate) {
-    let later = || steps.iter().filter(|dated| dated.date > since);
+fn keep_operations_after(steps: &mut Vec<OrderedStep>, since: StepOrder) {
+    let later = || steps.iter().filter(|ordered| ordered.order > since);
     if later().next().is_none() {
         return;
     }
-    let recent: Vec<OperationId> = later().filter_map(|dated| dated.step.op).collect();
-    steps.retain(|dated| dated.date > since || dated.belongs_to(&recent));
+    let recent: Vec<OperationId> = later().filter_map(|ordered| ordered.step.op).collect();
+    steps.retain(|ordered| ordered.order > since || ordered.belongs_to(&recent));
 }
 
 /// Removes the operations of a side that were over before its last miss, or its last write, began.
-fn keep_latest_operations(steps: &mut Vec<DatedStep>, side: TraceSide) {
-    steps.shared_sort_by_key(|dated| dated.date);
-    let of_side = || steps.iter().filter(|dated| dated.step.side == side);
+fn keep_latest_operations(steps: &mut Vec<OrderedStep>, side: TraceSide) {
+    steps.shared_sort_by_key(|ordered| ordered.order);
+    let of_side = || steps.iter().filter(|ordered| ordered.step.side == side);
     let latest = of_side()
-        .filter(|dated| side == TraceSide::Writer || dated.step.target != TraceTarget::Cache)
-        .map(|dated| dated.step.op)
+        .filter(|ordered| side == TraceSide::Writer || ordered.step.target != TraceTarget::Cache)
+        .map(|ordered| ordered.step.op)
         .max();
-    let Some(first) = of_side().find(|dated| Some(dated.step.op) == latest) else {
+    let Some(first) = of_side().find(|ordered| Some(ordered.step.op) == latest) else {
         return;
     };
-    let since = first.date;
+    let since = first.order;
     let recent: Vec<OperationId> = of_side()
-        .filter(|dated| dated.date >= since)
-        .filter_map(|dated| dated.step.op)
+        .filter(|ordered| ordered.order >= since)
+        .filter_map(|ordered| ordered.step.op)
         .collect();
-    steps.retain(|dated| {
-        dated.step.side != side || dated.date >= since || dated.belongs_to(&recent)
+    steps.retain(|ordered| {
+        ordered.step.side != side || ordered.order >= since || ordered.belongs_to(&recent)
     });
 }
 
 /// Removes all but the last `count` of the steps that `is_counted` selects.
-fn keep_last(steps: &mut Vec<DatedStep>, count: usize, is_counted: impl Fn(&DatedStep) -> bool) {
-    let mut left = steps.iter().filter(|dated| is_counted(dated)).count();
-    steps.retain(|dated| {
-        if !is_counted(dated) {
+fn keep_last(
+    steps: &mut Vec<OrderedStep>,
+    count: usize,
+    is_counted: impl Fn(&OrderedStep) -> bool,
+) {
+    let mut left = steps.iter().filter(|ordered| is_counted(ordered)).count();
+    steps.retain(|ordered| {
+        if !is_counted(ordered) {
             return true;
         }
         left -= 1;

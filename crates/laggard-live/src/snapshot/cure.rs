@@ -62,11 +62,11 @@ impl Snapshot {
 }
 
 /// Returns the last cure of each recent operation.
-pub(crate) fn recent_cures(run: &Timeline) -> BTreeMap<OperationId, Cure> {
+pub(crate) fn recent_cures(timeline: &Timeline) -> BTreeMap<OperationId, Cure> {
     let mut cures = BTreeMap::new();
     // The facts come newest first, so a change comes before the repair that made it.
     let mut changed = None;
-    for fact in run.fact_log().facts().rev().take(SEARCHED_FACTS) {
+    for fact in timeline.fact_log().facts().rev().take(SEARCHED_FACTS) {
         let position = fact.position;
         let (op, node, kind) = match fact.kind {
             EventKind::Stored { node, .. } => {

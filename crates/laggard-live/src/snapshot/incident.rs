@@ -101,15 +101,15 @@ impl Snapshot {
     /// Returns the incident of which `operation` is the witness. The loss or the order of a write
     /// is found only among the latest anomalies.
     pub fn incident_of(&self, operation: &RunOperation) -> Option<Incident> {
-        let run = &*self.run;
+        let timeline = &*self.run;
         if operation.act.is_read() {
-            return judge_read(run, operation);
+            return judge_read(timeline, operation);
         }
-        let anomaly = recent_anomalies(run).find(|anomaly| match anomaly.op {
+        let anomaly = recent_anomalies(timeline).find(|anomaly| match anomaly.op {
             Some(op) => op == operation.op,
             None => anomaly.write.is_some() && anomaly.write == operation.write(),
         })?;
-        group(run, anomaly)
+        incident_of_anomaly(timeline, anomaly)
     }
 
     /// Returns the last commanded operation as a problem if it is an inversion, and no command's
@@ -132,16 +132,16 @@ impl Snapshot {
 
     /// Returns the latest incident of any client.
     pub fn latest_incident(&self) -> Option<Incident> {
-        let run = &*self.run;
-        let logged = recent_anomalies(run).next().and_then(|last| {
-            let mut in_step = run.ledger().anomalies().in_step(last.position.step);
+        let timeline = &*self.run;
+        let logged = recent_anomalies(timeline).next().and_then(|last| {
+            let mut in_step = timeline.ledger().anomalies().in_step(last.position.step);
             let loss = in_step.find(|anomaly| anomaly.kind == AnomalyKind::LostWrite);
-            group(run, loss.map_or(last, Arc::as_ref))
+            incident_of_anomaly(timeline, loss.map_or(last, Arc::as_ref))
         });
         let since = logged.as_ref().map(|incident| incident.position);
-        commanded_operations(run)
+        commanded_operations(timeline)
             .filter(|read| read.returned.map(|end| end.position) > since)
-            .find_map(|read| find_inversion(run, read))
+            .find_map(|read| find_inversion(timeline, read))
             .or(logged)
     }
 
@@ -155,46 +155,47 @@ impl Snapshot {
 
 /// Returns the incident that the last step has completed, if the user has typed its witness. It is
 /// cheap enough to be asked after every step.
-pub(crate) fn new_typed_incident(run: &Timeline) -> Option<Incident> {
-    let step = run.position().step;
+pub(crate) fn new_typed_incident(timeline: &Timeline) -> Option<Incident> {
+    let step = timeline.position().step;
     let is_typed = |op| {
-        run.logged_op(op)
+        timeline
+            .logged_op(op)
             .is_some_and(|logged| matches!(logged.cause, CommandSource::Key(_)))
     };
-    if let Some(read) = &run.ledger().last_read
+    if let Some(read) = &timeline.ledger().last_read
         && read.position.step == step
         && is_typed(read.op)
     {
-        return judge_read(run, run.history().operation(read.op)?);
+        return judge_read(timeline, timeline.history().operation(read.op)?);
     }
-    if run.simulation().workload_running() {
+    if timeline.simulation().workload_running() {
         return None;
     }
-    let in_step = run.ledger().anomalies().in_step(step);
+    let in_step = timeline.ledger().anomalies().in_step(step);
     in_step
-        .filter(|anomaly| is_reported(run, anomaly))
-        .filter_map(|anomaly| group(run, anomaly))
+        .filter(|anomaly| is_reported(timeline, anomaly))
+        .filter_map(|anomaly| incident_of_anomaly(timeline, anomaly))
         .find(|incident| is_typed(incident.witness))
 }
 
 /// Returns the latest operations that a command has submitted, the newest first.
-pub(crate) fn commanded_operations(run: &Timeline) -> impl Iterator<Item = &RunOperation> {
-    let applied = run.log()[..run.applied_commands()].iter().rev();
+pub(crate) fn commanded_operations(timeline: &Timeline) -> impl Iterator<Item = &RunOperation> {
+    let applied = timeline.log()[..timeline.applied_commands()].iter().rev();
     applied
         .take(MAX_LOOKBACK)
         .filter(|logged| matches!(logged.command, Command::Submit(_)))
-        .filter_map(|logged| run.history().operation(logged.op))
+        .filter_map(|logged| timeline.history().operation(logged.op))
 }
 
 /// Returns false for the anomalies that are shown as a failed operation or as two leaders, and for
 /// those that nobody can notice.
-pub(crate) fn is_reported(run: &Timeline, anomaly: &Anomaly) -> bool {
+pub(crate) fn is_reported(timeline: &Timeline, anomaly: &Anomaly) -> bool {
     match (anomaly.kind, anomaly.dependency) {
         (AnomalyKind::Unavailable | AnomalyKind::SplitBrain, _) => false,
         // A write replaces an earlier one of its key anyway. Only a client that asked for their
         // order has reason to complain.
         (AnomalyKind::Broken(guarantee), Some((key, _))) if key == anomaly.key => {
-            let simulation = run.simulation();
+            let simulation = timeline.simulation();
             let policy = anomaly
                 .client
                 .map(|client| simulation.client_policy(client));
@@ -205,31 +206,32 @@ pub(crate) fn is_reported(run: &Timeline, anomaly: &Anomaly) -> bool {
     }
 }
 
-fn recent_anomalies(run: &Timeline) -> impl Iterator<Item = &Anomaly> {
-    let newest_first = run.ledger().anomalies().iter().rev().map(Arc::as_ref);
+fn recent_anomalies(timeline: &Timeline) -> impl Iterator<Item = &Anomaly> {
+    let newest_first = timeline.ledger().anomalies().iter().rev().map(Arc::as_ref);
     newest_first
         .take(MAX_LOOKBACK)
-        .filter(|anomaly| is_reported(run, anomaly))
+        .filter(|anomaly| is_reported(timeline, anomaly))
 }
 
 /// Returns the incident that `anomaly` belongs to, or `None` if its witness is forgotten.
-fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
-    let write = anomaly.write.and_then(|write| writer(run, write));
+fn incident_of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
+    let write = anomaly.write.and_then(|write| find_writer(timeline, write));
     let witness = match anomaly.op {
-        Some(op) => run.history().operation(op)?,
+        Some(op) => timeline.history().operation(op)?,
         None => write?,
     };
     if witness.act.is_read() {
-        return judge_read(run, witness);
+        return judge_read(timeline, witness);
     }
     let (kind, premise, other) = match anomaly.kind {
         AnomalyKind::LostWrite => {
-            let record = run.ledger().record(anomaly.key, anomaly.write?);
-            let winner = record.and_then(|record| writer(run, record.dropped_for?.winner));
+            let record = timeline.ledger().record(anomaly.key, anomaly.write?);
+            let winner =
+                record.and_then(|record| find_writer(timeline, record.dropped_for?.winner));
             (IncidentKind::LostWrite, None, [winner, None])
         }
         AnomalyKind::LostUpdate => {
-            let last_read = |update| own_reads_before(run, update, anomaly.key).next();
+            let last_read = |update| own_reads_before(timeline, update, anomaly.key).next();
             (
                 IncidentKind::LostUpdate,
                 last_read(witness),
@@ -237,17 +239,19 @@ fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
             )
         }
         AnomalyKind::CountedTwice => {
-            let times = run
+            let times = timeline
                 .ledger()
                 .times_counted(witness.op)
                 .or(anomaly.times_counted())?;
             (IncidentKind::Counted(times), None, [None; 2])
         }
         AnomalyKind::Broken(guarantee) => {
-            let cause = anomaly.dependency.and_then(|(_, write)| writer(run, write));
+            let cause = anomaly
+                .dependency
+                .and_then(|(_, write)| find_writer(timeline, write));
             let premise = match anomaly.dependency {
                 Some((key, write)) if guarantee == SessionGuarantee::WritesFollowReads => {
-                    own_reads_before(run, witness, key).find(|read| has_returned(read, write))
+                    own_reads_before(timeline, witness, key).find(|read| has_returned(read, write))
                 }
                 _ => cause,
             };
@@ -267,10 +271,10 @@ fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
 }
 
 /// Returns what is wrong with a read. Of several anomalies, that with the most operations is chosen.
-fn judge_read(run: &Timeline, read: &RunOperation) -> Option<Incident> {
+fn judge_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
     let step = read.returned?.position.step;
     let broken = |guarantee| {
-        let mut in_step = run.ledger().anomalies().in_step(step);
+        let mut in_step = timeline.ledger().anomalies().in_step(step);
         let wanted = (Some(read.op), AnomalyKind::Broken(guarantee));
         in_step
             .find(|anomaly| (anomaly.op, anomaly.kind) == wanted)?
@@ -278,21 +282,22 @@ fn judge_read(run: &Timeline, read: &RunOperation) -> Option<Incident> {
     };
     if let Some(seen) = broken(SessionGuarantee::MonotonicReads) {
         let kind = IncidentKind::Broken(SessionGuarantee::MonotonicReads);
-        let first = own_reads_before(run, read, read.key).find(|read| has_returned(read, seen));
-        return read_incident(kind, read, first, writer(run, seen));
+        let first =
+            own_reads_before(timeline, read, read.key).find(|read| has_returned(read, seen));
+        return read_incident(kind, read, first, find_writer(timeline, seen));
     }
     if let Some(own) = broken(SessionGuarantee::ReadYourWrites) {
         let kind = IncidentKind::Broken(SessionGuarantee::ReadYourWrites);
-        return read_incident(kind, read, writer(run, own), None);
+        return read_incident(kind, read, find_writer(timeline, own), None);
     }
     let Some(staleness) = &read.staleness else {
-        return find_inversion(run, read);
+        return find_inversion(timeline, read);
     };
-    find_effect_before_cause(run, read, &staleness.missing).or_else(|| {
+    find_effect_before_cause(timeline, read, &staleness.missing).or_else(|| {
         let missed = staleness
             .missing
             .last()
-            .and_then(|write| writer(run, *write));
+            .and_then(|write| find_writer(timeline, *write));
         read_incident(IncidentKind::StaleRead, read, missed, None)
     })
 }
@@ -317,26 +322,28 @@ fn read_incident(
 /// Returns the incident if the client's previous read, of another key, returned a write that
 /// depends on one of the writes that `read` has `missed`.
 fn find_effect_before_cause(
-    run: &Timeline,
+    timeline: &Timeline,
     read: &RunOperation,
     missed: &[WriteId],
 ) -> Option<Incident> {
     if read.by_workload {
         return None;
     }
-    let previous =
-        ended_before(run, read).find(|other| other.client == read.client && !other.by_workload)?;
+    let previous = ended_before(timeline, read)
+        .find(|other| other.client == read.client && !other.by_workload)?;
     if previous.key == read.key {
         return None;
     }
-    let effect = writer(run, previous.found()?.single_write()?)?;
-    let (link, cause) = ended_before(run, effect).find_map(|link| {
-        let write = link.versions().first()?.id;
-        (link.client == effect.client && missed.contains(&write)).then_some((link, write))
-    })?;
+    let effect = find_writer(timeline, previous.found()?.single_write()?)?;
+    let (earlier_operation, cause) =
+        ended_before(timeline, effect).find_map(|earlier_operation| {
+            let write = earlier_operation.versions().first()?.id;
+            (earlier_operation.client == effect.client && missed.contains(&write))
+                .then_some((earlier_operation, write))
+        })?;
     let operations = sorted_ids(&[
-        writer(run, cause),
-        Some(link),
+        find_writer(timeline, cause),
+        Some(earlier_operation),
         Some(effect),
         Some(previous),
         Some(read),
@@ -355,19 +362,19 @@ fn find_effect_before_cause(
         operations,
         ..read_incident(kind, read, Some(previous), None)?
     };
-    find_violation(run, &incident, causal)
+    find_violation(timeline, &incident, causal)
         .is_some()
         .then_some(incident)
 }
 
 /// Returns the incident if `read` returned an older value than an earlier read. The reads of a
 /// workload are left out, because the checker takes too long for so many.
-fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
+fn find_inversion(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
     if read.by_workload {
         return None;
     }
     let old = read.found()?.newest();
-    let (first, new) = ended_before(run, read)
+    let (first, new) = ended_before(timeline, read)
         .take(MAX_LOOKBACK)
         .find_map(|first| {
             let new = first.found()?.single_write()?;
@@ -377,9 +384,9 @@ fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
         IncidentKind::Inversion,
         read,
         Some(first),
-        Some(writer(run, new)?),
+        Some(find_writer(timeline, new)?),
     )?;
-    find_violation(run, &incident, VerdictSubject::Linearizable)
+    find_violation(timeline, &incident, VerdictSubject::Linearizable)
         .is_some()
         .then_some(incident)
 }
@@ -387,11 +394,11 @@ fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
 /// Asks the checker whether the operations of `incident` violate `model`. It also gets every write
 /// that could explain one of their reads, so its verdict holds for the whole run.
 fn find_violation(
-    run: &Timeline,
+    timeline: &Timeline,
     incident: &Incident,
     model: VerdictSubject,
 ) -> Option<PropertyVerdict> {
-    let history = run.history();
+    let history = timeline.history();
     let mut ids = incident.operations.clone();
     for read in incident
         .operations
@@ -401,7 +408,7 @@ fn find_violation(
         let Some(found) = read.found() else {
             continue;
         };
-        let initial = run.ledger().initial_version(read.key);
+        let initial = timeline.ledger().initial_version(read.key);
         if found.shows_nothing() {
             if history.operations.forgotten() > 0 {
                 return None;
@@ -412,7 +419,7 @@ fn find_violation(
                 .filter(|other| other.key == read.key && other.write().is_some());
             ids.extend(writes.map(|write| write.op));
         } else if !initial.is_some_and(|initial| found.contains(initial)) {
-            ids.push(writer(run, found.single_write()?)?.op);
+            ids.push(find_writer(timeline, found.single_write()?)?.op);
         }
     }
     if ids.len() > MAX_LOOKBACK {
@@ -424,7 +431,7 @@ fn find_violation(
     for operation in ids.iter().filter_map(|op| history.operation(*op)) {
         part.operations.push(operation.clone());
     }
-    let verdicts = ConsistencyChecker::default().follow(&part, 0, run.simulation());
+    let verdicts = ConsistencyChecker::default().follow(&part, 0, timeline.simulation());
     verdicts
         .into_iter()
         .find(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
@@ -442,9 +449,9 @@ fn sorted_ids(operations: &[Option<&RunOperation>]) -> Vec<OperationId> {
 }
 
 /// Returns the operation that made `write`, if the run still remembers it.
-fn writer(run: &Timeline, write: WriteId) -> Option<&RunOperation> {
-    let history = run.history();
-    match run.ledger().find(write) {
+fn find_writer(timeline: &Timeline, write: WriteId) -> Option<&RunOperation> {
+    let history = timeline.history();
+    match timeline.ledger().find(write) {
         Some(record) => history.operation(record.op),
         None => history
             .operations
@@ -455,10 +462,10 @@ fn writer(run: &Timeline, write: WriteId) -> Option<&RunOperation> {
 
 /// Returns the operations that had ended when `later` began, the newest first.
 fn ended_before<'a>(
-    run: &'a Timeline,
+    timeline: &'a Timeline,
     later: &'a RunOperation,
 ) -> impl Iterator<Item = &'a RunOperation> {
-    let operations = &run.history().operations;
+    let operations = &timeline.history().operations;
     (0..operations.partition_point(|other| other.op < later.op))
         .rev()
         .filter_map(|index| operations.get(index))
@@ -467,11 +474,11 @@ fn ended_before<'a>(
 
 /// Returns the successful reads of `key` that the client of `later` made before it, the newest first.
 fn own_reads_before<'a>(
-    run: &'a Timeline,
+    timeline: &'a Timeline,
     later: &'a RunOperation,
     key: KeyId,
 ) -> impl Iterator<Item = &'a RunOperation> {
-    ended_before(run, later).filter(move |read| {
+    ended_before(timeline, later).filter(move |read| {
         (read.client, read.key) == (later.client, key) && read.found().is_some()
     })
 }

@@ -8,7 +8,7 @@ use crate::snapshot::Snapshot;
 /// The number of recent operations in which a write relates two keys.
 const RECENT_OPERATIONS: usize = 8;
 /// The number of recent commands, and of recent operations of a workload, whose keys are in use.
-const SEARCHED: usize = 256;
+const MAX_LOOKBACK: usize = 256;
 /// A card has no rows for more keys.
 const MAX_SHOWN_KEYS: usize = 8;
 
@@ -18,27 +18,27 @@ impl Snapshot {
     /// A lesson shows one example after the other, so its script only adds a key that belongs to the
     /// focused one. A workload adds its keys only if all of them can be shown.
     pub fn shown_keys(&self) -> Vec<KeyId> {
-        let run = &self.run;
-        let count = run.simulation().keys().len();
+        let timeline = &self.run;
+        let count = timeline.simulation().keys().len();
         let is_lesson = self.scenario.lesson.is_some();
-        let commands = run.log()[..run.applied_commands()]
+        let commands = timeline.log()[..timeline.applied_commands()]
             .iter()
             .rev()
-            .take(SEARCHED);
+            .take(MAX_LOOKBACK);
         let commanded = commands.filter_map(|logged| match (&logged.command, &logged.cause) {
             (_, CommandSource::Script(_)) if is_lesson => None,
             (Command::Submit(operation), _) => Some(operation.key),
             _ => None,
         });
-        let operations = self.operations.operations.iter().rev().take(SEARCHED);
-        let loaded = operations
+        let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let of_workload = operations
             .filter(|operation| operation.by_workload && count <= MAX_SHOWN_KEYS)
             .map(|operation| operation.key);
         let mut keys = vec![self.focus];
-        for key in related_key(run, self.focus)
+        for key in related_key(timeline, self.focus)
             .into_iter()
             .chain(commanded)
-            .chain(loaded)
+            .chain(of_workload)
         {
             if keys.len() == count.min(MAX_SHOWN_KEYS) {
                 break;

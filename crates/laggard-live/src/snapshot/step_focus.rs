@@ -47,21 +47,21 @@ impl StepFocus {
     /// `compare` step shows that comparison.
     pub fn of(scenario: &Scenario, step: usize) -> Self {
         let script = &scenario.script;
-        let Some(this) = script.get(step) else {
+        let Some(current) = script.get(step) else {
             return Self::default();
         };
         let request = focused_request(scenario, step);
-        let is_sentence = matches!(this.action, StepAction::Say(_));
+        let is_sentence = matches!(current.action, StepAction::Say(_));
         let endpoints = if is_sentence { None } else { request };
         let drawing = if is_about_history(script, step) {
-            this.show.or(Some(Drawing::Operations))
+            current.show.or(Some(Drawing::Operations))
         } else {
             script[..=step].iter().rev().find_map(|step| step.show)
         };
         Self {
             step,
             key: asked_key(script, step)
-                .or_else(|| named_key(this))
+                .or_else(|| named_key(current))
                 .or(request.map(|request| request.key)),
             endpoints: endpoints.map(|request| Endpoints {
                 client: request.client,
@@ -81,7 +81,7 @@ fn focused_request(scenario: &Scenario, step: usize) -> Option<Request> {
     let after = || script[step..].iter().find_map(request);
     match &script[step].action {
         StepAction::Do(_) | StepAction::Request { .. } => request(&script[step]),
-        StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before(),
+        StepAction::Predict { .. } if judged_conditions(script.get(step + 1)).is_some() => before(),
         StepAction::Predict { .. } => after().or_else(before),
         StepAction::Say(_) => before().or_else(after),
         StepAction::Until(..)
@@ -131,7 +131,7 @@ fn asked_key(script: &[ScriptStep], step: usize) -> Option<KeyId> {
 }
 
 /// Returns the conditions of a `judge` step, or `None` for any other step.
-fn judges(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>> {
+fn judged_conditions(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>> {
     let StepAction::Judge { choices, .. } = &step?.action else {
         return None;
     };
@@ -146,7 +146,7 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         StepAction::Say(_) => step.saturating_sub(1),
         _ => step,
     };
-    judges(script.get(judge))
+    judged_conditions(script.get(judge))
         .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History { .. })))
 }
 

@@ -30,8 +30,8 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     }
     // A restart with other replicas drops the script, but its values still suit the key.
     let first = snapshot.restarts.first_scenario.as_ref();
-    let mut fresh =
-        scripted(first.unwrap_or(&snapshot.scenario), key).chain(similar_values.iter().cloned());
+    let mut fresh = scripted_values(first.unwrap_or(&snapshot.scenario), key)
+        .chain(similar_values.iter().cloned());
     // If every suggestion is in use, a number is appended to one.
     let turn = snapshot.view.next_write.0 as usize;
     let numbered = || {
@@ -54,7 +54,7 @@ pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
     let values = initial(scenario, key)
         .cloned()
-        .chain(scripted(scenario, key));
+        .chain(scripted_values(scenario, key));
     distinct(values.chain(similar_values(&shown(snapshot, key))))
         .into_iter()
         .take(limit)
@@ -66,7 +66,7 @@ pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
 pub fn traffic_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
     let known: Vec<Value> = initial(scenario, key)
         .cloned()
-        .chain(scripted(scenario, key))
+        .chain(scripted_values(scenario, key))
         .collect();
     let mut values = similar_values(&known.iter().collect::<Vec<_>>());
     values.retain(|value| matches!(value, Value::Text(_)));
@@ -142,7 +142,7 @@ pub fn format_typed(snapshot: &Snapshot, key: KeyId, text: &str) -> String {
 }
 
 /// Returns the values that the script writes to the key.
-fn scripted(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = Value> {
+fn scripted_values(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = Value> {
     let operations = scenario
         .script
         .iter()

@@ -10,7 +10,7 @@ const PROMPT_WEIGHT: usize = 10;
 /// Returns the index in `new` of each step of `old`, or `None` for a deleted step. The indexes
 /// ascend.
 pub(crate) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
-    let is_same = |(a, b): &(&ScriptStep, &ScriptStep)| words(a) == words(b);
+    let is_same = |(a, b): &(&ScriptStep, &ScriptStep)| step_text(a) == step_text(b);
     let head = old.iter().zip(new).take_while(is_same).count();
     let tail = old[head..]
         .iter()
@@ -69,8 +69,8 @@ fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
         (None, None) => 1,
         _ => return 0,
     };
-    let old = words(old).as_bytes();
-    let new = words(new).as_bytes();
+    let old = step_text(old).as_bytes();
+    let new = step_text(new).as_bytes();
     let head = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let tail = old[head..]
         .iter()
@@ -82,6 +82,6 @@ fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
     weight * (1 + common_percent)
 }
 
-fn words(step: &ScriptStep) -> &str {
+fn step_text(step: &ScriptStep) -> &str {
     step.prompt().unwrap_or(&step.text)
 }
