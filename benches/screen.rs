@@ -53,14 +53,14 @@ fn main() {
 }
 
 /// The actor, the screen, and a clock that only the benchmark moves.
-struct Stage {
+struct Driver {
     runtime: tokio::runtime::Runtime,
     handle: ActorHandle,
     ui: Ui,
     screen: Screen,
 }
 
-impl Stage {
+impl Driver {
     fn new(scenario: Scenario, size: Size) -> Self {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
@@ -185,26 +185,26 @@ fn measure_frames(frames: usize) {
     for replicas in [6, 64, 1_000] {
         for size in SIZES {
             for view in VIEWS {
-                let mut stage = Stage::new(slow(replicas), size);
-                stage.turn_to(view);
-                stage.act(Action::Write);
-                stage.wait(1_000);
-                stage.ask(LaboratoryRequest::Frame);
-                stage.draw();
+                let mut driver = Driver::new(slow(replicas), size);
+                driver.turn_to(view);
+                driver.act(Action::Write);
+                driver.wait(1_000);
+                driver.ask(LaboratoryRequest::Frame);
+                driver.draw();
                 let mut still = Times::default();
                 for _ in 0..frames {
-                    assert_eq!(still.take(|| stage.draw()), 0, "nothing has changed");
+                    assert_eq!(still.take(|| driver.draw()), 0, "nothing has changed");
                 }
                 let mut moving = Times::default();
                 let mut snapshot = Times::default();
                 let mut bytes = 0;
                 for number in 0..frames {
                     if number % 50 == 0 {
-                        stage.act(Action::Write);
+                        driver.act(Action::Write);
                     }
-                    stage.wait(50);
-                    snapshot.take(|| stage.ask(LaboratoryRequest::Frame));
-                    bytes += moving.take(|| stage.draw());
+                    driver.wait(50);
+                    snapshot.take(|| driver.ask(LaboratoryRequest::Frame));
+                    bytes += moving.take(|| driver.draw());
                 }
                 println!(
                     "{replicas:>8} {:>8} {:12} {:>16} {:>16} {:>16} {:>8}",
@@ -248,18 +248,18 @@ fn measure_seeks(seeks: usize) {
         "view", "random instant", "one event back", "a column back"
     );
     for view in [View::Replicas, View::Timeline, View::Events] {
-        let mut stage = Stage::new(busy(), Size::new(120, 36));
-        stage.act(Action::PauseOrRun);
+        let mut driver = Driver::new(busy(), Size::new(120, 36));
+        driver.act(Action::PauseOrRun);
         let mut until = SimTime::ZERO;
-        while stage.snapshot().end.step < SEEK_STEPS {
+        while driver.snapshot().end.step < SEEK_STEPS {
             until = until + SimDuration::millis(100);
-            stage.ask(LaboratoryRequest::SeekTime(until));
-            while stage.snapshot().view.position.time < until {
-                stage.wait(1);
+            driver.ask(LaboratoryRequest::SeekTime(until));
+            while driver.snapshot().view.position.time < until {
+                driver.wait(1);
             }
         }
-        stage.turn_to(view);
-        let head = stage.snapshot().end;
+        driver.turn_to(view);
+        let head = driver.snapshot().end;
         let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);
         let mut random = Times::default();
         for _ in 0..seeks {
@@ -268,21 +268,21 @@ fn measure_seeks(seeks: usize) {
                 as u64
                 * 1_000;
             random.take(|| {
-                stage.ask(LaboratoryRequest::SeekTime(SimTime(to)));
-                stage.draw()
+                driver.ask(LaboratoryRequest::SeekTime(SimTime(to)));
+                driver.draw()
             });
         }
         let mut press = |action| {
-            stage.act(Action::ToLatest);
-            stage.draw();
+            driver.act(Action::ToLatest);
+            driver.draw();
             let mut times = Times::default();
             for _ in 0..seeks {
                 times.take(|| {
-                    stage.act(action);
-                    stage.draw()
+                    driver.act(action);
+                    driver.draw()
                 });
             }
-            assert!(stage.snapshot().is_in_past(), "the keys go back");
+            assert!(driver.snapshot().is_in_past(), "the keys go back");
             times.summary()
         };
         let back = press(Action::StepBack);

@@ -50,15 +50,15 @@ const REST_LIMIT: SimDuration = SimDuration::secs(3_600);
 /// ```
 #[derive(Debug)]
 pub struct Player {
-    stage: Stage,
-    /// The point that the run must reach before its stage goes on. It is always still pending.
+    state: PlayerState,
+    /// The point that the run must reach before the player goes on. It is always still pending.
     target: Option<RunTarget>,
     /// The most steps of the simulation in one move.
     stride: usize,
 }
 
 #[derive(Debug)]
-enum Stage {
+enum PlayerState {
     Script(ScriptRunner),
     /// The workload is stopped, and the run settles.
     Settling,
@@ -86,22 +86,22 @@ impl Player {
     /// Creates a player at the start of the script of `timeline`.
     pub fn of_script(timeline: &Timeline) -> Self {
         let runner = ScriptRunner::new(Arc::clone(timeline.simulation().scenario()));
-        Self::new(Stage::Script(runner))
+        Self::new(PlayerState::Script(runner))
     }
 
     /// Creates a player that goes on with the script where `runner` is.
     pub fn resuming(runner: ScriptRunner) -> Self {
-        Self::new(Stage::Script(runner))
+        Self::new(PlayerState::Script(runner))
     }
 
     /// Creates a player that plays only the end of a run, and begins by stopping the workload.
     pub fn ending() -> Self {
-        Self::new(Stage::Settling)
+        Self::new(PlayerState::Settling)
     }
 
-    fn new(stage: Stage) -> Self {
+    fn new(state: PlayerState) -> Self {
         Self {
-            stage,
+            state,
             target: None,
             stride: 1,
         }
@@ -128,9 +128,9 @@ impl Player {
 
     /// Returns the index of the next step of the script, or `None` once the script has ended.
     pub fn next_step(&self) -> Option<usize> {
-        match &self.stage {
-            Stage::Script(runner) => Some(runner.next()),
-            Stage::Settling | Stage::Answers | Stage::Ended => None,
+        match &self.state {
+            PlayerState::Script(runner) => Some(runner.next()),
+            PlayerState::Settling | PlayerState::Answers | PlayerState::Ended => None,
         }
     }
 
@@ -163,8 +163,8 @@ impl Player {
             }
             return Progress::Moved;
         }
-        match &mut self.stage {
-            Stage::Script(runner) => match runner.poll(timeline) {
+        match &mut self.state {
+            PlayerState::Script(runner) => match runner.poll(timeline) {
                 RunnerPoll::Pending(target) => self.target = Some(target),
                 RunnerPoll::StepDone(result) => return Progress::StepDone(result),
                 RunnerPoll::Finished => {
@@ -172,22 +172,22 @@ impl Player {
                     return Progress::ScriptEnded;
                 }
             },
-            Stage::Settling => {
+            PlayerState::Settling => {
                 if timeline.simulation().workload_running() {
                     let stop = Command::Workload(WorkloadSwitch::Stop);
                     // If the log is full, the workload runs on until the target is missed.
                     drop(timeline.apply(stop, CommandSource::Program));
                 }
                 self.wait_for(RunTarget::rest(timeline), timeline);
-                self.stage = Stage::Answers;
+                self.state = PlayerState::Answers;
             }
-            Stage::Answers => {
+            PlayerState::Answers => {
                 if !expects_answers(timeline) || !timeline.step_within(SimTime::MAX) {
-                    self.stage = Stage::Ended;
+                    self.state = PlayerState::Ended;
                     return Progress::Ended;
                 }
             }
-            Stage::Ended => return Progress::Ended,
+            PlayerState::Ended => return Progress::Ended,
         }
         Progress::Moved
     }
@@ -196,15 +196,15 @@ impl Player {
     /// what is left of the end of the run.
     pub fn give_up_waiting(&mut self, timeline: &Timeline) {
         let had_target = self.target.take().is_some();
-        match self.stage {
-            Stage::Script(_) => self.end_script(timeline),
-            Stage::Answers if !had_target => self.stage = Stage::Ended,
-            Stage::Settling | Stage::Answers | Stage::Ended => {}
+        match self.state {
+            PlayerState::Script(_) => self.end_script(timeline),
+            PlayerState::Answers if !had_target => self.state = PlayerState::Ended,
+            PlayerState::Settling | PlayerState::Answers | PlayerState::Ended => {}
         }
     }
 
     fn end_script(&mut self, timeline: &Timeline) {
-        self.stage = Stage::Settling;
+        self.state = PlayerState::Settling;
         if let Some(end) = RunTarget::end_of_workload(timeline) {
             self.wait_for(end, timeline);
         }
@@ -215,7 +215,8 @@ impl Player {
     }
 
     fn is_waiting(&self, timeline: &Timeline) -> bool {
-        self.target.is_some() || (matches!(self.stage, Stage::Answers) && expects_answers(timeline))
+        self.target.is_some()
+            || (matches!(self.state, PlayerState::Answers) && expects_answers(timeline))
     }
 }
 

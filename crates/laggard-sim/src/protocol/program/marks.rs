@@ -47,7 +47,7 @@ impl VersionSet {
     pub(super) fn readable(&self, text: &str, seed: Seed) -> String {
         let mut readable = String::new();
         let mut copied = 0;
-        for Mark { write, range } in marks(text, seed) {
+        for WriteMark { write, range } in marks(text, seed) {
             if range.start >= copied
                 && let Some(version) = self.get(write)
             {
@@ -102,7 +102,7 @@ fn permute(
     (right << 16) | left
 }
 
-struct Mark {
+struct WriteMark {
     write: WriteId,
     /// Its bytes in the text, with both delimiters.
     range: Range<usize>,
@@ -110,7 +110,7 @@ struct Mark {
 
 /// Returns everything in `text` that looks like a mark. Two marks may share a delimiter, because a
 /// value may itself end in one.
-fn marks(text: &str, seed: Seed) -> impl Iterator<Item = Mark> {
+fn marks(text: &str, seed: Seed) -> impl Iterator<Item = WriteMark> {
     text.match_indices(DELIMITER).filter_map(move |(start, _)| {
         let rest = &text[start + 1..];
         let length = rest.bytes().take_while(u8::is_ascii_digit).count();
@@ -118,6 +118,6 @@ fn marks(text: &str, seed: Seed) -> impl Iterator<Item = Mark> {
         let range = start..start + length + 2;
         rest[length..]
             .starts_with(DELIMITER)
-            .then_some(Mark { write, range })
+            .then_some(WriteMark { write, range })
     })
 }

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use super::transfer_state::{KeyMove, Stage, Transfer, TransferKind};
+use super::transfer_state::{KeyMove, Transfer, TransferKind, TransferPhase};
 use crate::{
     action::{Membership, NodeFault, NodeStatus},
     base::{KeyId, NodeId, SimDuration},
@@ -56,7 +56,7 @@ impl Simulation {
             kind,
             copy_begins: self.now,
             moves: Vec::new(),
-            stage: Stage::Waiting,
+            phase: TransferPhase::Waiting,
             first_step: self.step,
             wakes_at: None,
         };
@@ -135,15 +135,15 @@ impl Simulation {
         };
         transfer.wakes_at = None;
         let node = transfer.node;
-        match transfer.stage {
-            Stage::Lingering => return self.finish_leaving(node),
-            Stage::Waiting => {
-                transfer.stage = Stage::Copying;
+        match transfer.phase {
+            TransferPhase::Lingering => return self.finish_leaving(node),
+            TransferPhase::Waiting => {
+                transfer.phase = TransferPhase::Copying;
                 if !transfer.moves.is_empty() {
                     self.announce(node, MembershipEvent::CopyBegan);
                 }
             }
-            Stage::Copying => {}
+            TransferPhase::Copying => {}
         }
 
         let is_copied = transfer.moves.iter().all(|key_move| key_move.is_copied);
@@ -249,7 +249,7 @@ impl Simulation {
             TransferKind::Decommission => {
                 self.switch_rings();
                 self.announce(node, MembershipEvent::HandedOver);
-                transfer.stage = Stage::Lingering;
+                transfer.phase = TransferPhase::Lingering;
                 self.wake_transfer(&mut transfer, self.transfer_delay());
                 self.transfer = Some(transfer);
             }
@@ -276,7 +276,7 @@ impl Simulation {
         for key_move in &mut transfer.moves {
             let has_lost_copy =
                 is_down(key_move.to) && self.nodes[key_move.to.index()].has_blank_disk;
-            if has_lost_copy && transfer.stage != Stage::Lingering {
+            if has_lost_copy && transfer.phase != TransferPhase::Lingering {
                 key_move.is_copied = false;
             }
         }

@@ -24,7 +24,7 @@ pub(in crate::sim) struct Transfer {
     pub(super) copy_begins: SimTime,
     /// The keys to copy, sorted by key.
     pub(super) moves: Vec<KeyMove>,
-    pub(super) stage: Stage,
+    pub(super) phase: TransferPhase,
     /// The step at which the change began. Batches from earlier steps belong to an earlier change.
     pub(super) first_step: u64,
     /// The time of the next step, or `None` while only a command can let the change go on.
@@ -32,7 +32,7 @@ pub(in crate::sim) struct Transfer {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum TransferPhase {
     Waiting,
     Copying,
     /// The keys have changed owners, and the leaving node still answers.
