@@ -513,10 +513,11 @@ impl StatefulWidget for Ribbons<'_> {
             chart: &chart,
             layout: &layout,
             end: self.end(),
-            hidden: snapshot
-                .hides_cache()
-                .then_some(KeyChart::CACHE)
-                .or(snapshot.hidden_replica()),
+            hidden: if snapshot.hides_cache() {
+                Some(KeyChart::CACHE)
+            } else {
+                snapshot.hidden_replica()
+            },
             causes: past.as_ref(),
             key_name: None,
         };

@@ -85,19 +85,19 @@ enum Details<'a> {
 impl<'a> BelowCards<'a> {
     /// Divides the rows of `area` among the layers.
     pub(super) fn new(above: Above<'a>, area: Rect) -> Self {
-        let plain = Self::arrange(above, area, false);
+        let plain = Self::arrange(above, area, 0);
         if plain.remarks.is_empty() || !plain.layers.remarks.is_empty() {
             return plain;
         }
-        Self::arrange(above, area, true)
+        Self::arrange(above, area, 1)
     }
 
-    fn arrange(above: Above<'a>, area: Rect, has_remarks: bool) -> Self {
+    fn arrange(above: Above<'a>, area: Rect, remark_rows: u16) -> Self {
         let scene = above.scene;
         let mut budget = RowBudget { left: area.height };
         let box_end = budget.take(row_if(!above.zones.is_empty()));
         let sides = budget.take(row_if(scene.has_walls()));
-        let mut remarks = budget.take(row_if(has_remarks));
+        let mut remarks = budget.take(remark_rows);
         let read = budget.take(row_if(above.has_read_quorum));
         // The blank row keeps the fork's chips from the cards or the wires.
         let has_room_for_both = area.height >= MIN_HEIGHT_FOR_WIRES_AND_FORK;
@@ -111,8 +111,11 @@ impl<'a> BelowCards<'a> {
         let mut wires = read + budget.take((MIN_WIRE_HEIGHT - read) * row_if(wants_wires));
         // Without wires, a blank row keeps the chips of the details from the cards.
         let mut detail_gap = row_if(wires == 0);
-        let details =
-            Details::of(above, budget.left.saturating_sub(detail_gap)).filter(|_| fork == 0);
+        let details = if fork == 0 {
+            Details::of(above, budget.left.saturating_sub(detail_gap))
+        } else {
+            None
+        };
         detail_gap = budget.take(detail_gap * row_if(details.is_some()));
         let mut detail_rows = budget.take_up_to(details.as_ref().map_or(0, Details::least_height));
         if sides + remarks + fork == 0

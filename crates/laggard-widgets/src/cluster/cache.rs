@@ -339,17 +339,18 @@ impl<'a> CacheAndStore<'a> {
     /// Returns the word for what has removed the last entry, unless a reader has missed since.
     fn removal(view: &KeyView) -> Option<&'static str> {
         let snapshot = &view.snapshot;
-        let mut events = snapshot.cache_events(snapshot.focus).rev();
-        let last = events.find_map(|step| match step.event.kind {
-            CacheEventKind::Deleted { value: Some(_), .. } => Some(Some("deleted")),
-            CacheEventKind::Expired(_) => Some(Some("expired")),
-            CacheEventKind::Evicted(_) => Some(Some("evicted")),
-            CacheEventKind::Miss { .. }
-            | CacheEventKind::Stored { .. }
-            | CacheEventKind::Restored(_) => Some(None),
-            _ => None,
-        });
-        last.flatten()
+        for step in snapshot.cache_events(snapshot.focus).rev() {
+            match step.event.kind {
+                CacheEventKind::Deleted { value: Some(_), .. } => return Some("deleted"),
+                CacheEventKind::Expired(_) => return Some("expired"),
+                CacheEventKind::Evicted(_) => return Some("evicted"),
+                CacheEventKind::Miss { .. }
+                | CacheEventKind::Stored { .. }
+                | CacheEventKind::Restored(_) => return None,
+                _ => {}
+            }
+        }
+        None
     }
 }
 

@@ -1,6 +1,6 @@
 //! One replica as a block in the colour of its value, with its version in the footer.
 
-use laggard_support::text::clip;
+use laggard_support::text::{clip, join};
 use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
@@ -22,6 +22,12 @@ use super::{
 };
 use crate::spacing::split_top;
 
+/// The columns of a sibling in a card of one row.
+const MIN_SIBLING_WIDTH: u16 = 8;
+/// An outlined card needs this many rows above its footer for block letters.
+const MIN_ROWS_FOR_OUTLINED_LETTERS: u16 = 6;
+/// From this width on, the name of the selected card has blanks around it.
+const MIN_WIDTH_FOR_PADDED_NAME: u16 = 14;
 /// At most this many siblings get a band of their own.
 const MAX_BANDS: usize = 3;
 /// In a picture of more cards, block letters would hide the pattern of the colours.
@@ -250,13 +256,13 @@ impl Card {
         match &self.face {
             Face::Value(text) => text.clone(),
             Face::Absent(word) => (*word).to_owned(),
-            Face::Fields(fields) => joined(fields.differing.iter().map(|(_, value)| value), ", "),
-            Face::Siblings(siblings) => joined(siblings.iter().map(|sibling| &sibling.text), " | "),
+            Face::Fields(fields) => join(fields.differing.iter().map(|(_, value)| value), ", "),
+            Face::Siblings(siblings) => join(siblings.iter().map(|sibling| &sibling.text), " | "),
             Face::Set(elements) => {
                 let present = elements
                     .iter()
                     .filter(|element| element.change != Some(SetChange::Removed));
-                format!("{{{}}}", joined(present.map(|element| &element.text), ", "))
+                format!("{{{}}}", join(present.map(|element| &element.text), ", "))
             }
             Face::Unknown => "?".to_owned(),
             Face::NoCopy => "no copy".to_owned(),
@@ -266,13 +272,6 @@ impl Card {
     fn short_version(&self) -> String {
         self.version.shortest_form().unwrap_or_default()
     }
-}
-
-fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> String {
-    texts
-        .map(String::as_str)
-        .collect::<Vec<_>>()
-        .join(separator)
 }
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words` and
@@ -297,7 +296,8 @@ pub(super) fn draw_cards(
     words.push("?".to_owned());
     // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
     // outline takes up a row.
-    let lacks_blocks = (!styles.has_fills() && room.height < 6) || styles.glyphs.is_ascii();
+    let lacks_blocks = (!styles.has_fills() && room.height < MIN_ROWS_FOR_OUTLINED_LETTERS)
+        || styles.glyphs.is_ascii();
     if lacks_blocks || cards.len() > MAX_LETTERED_CARDS {
         room = Size::ZERO;
     }
@@ -331,12 +331,19 @@ impl CardName<'_> {
             _ => String::new(),
         };
         if self.is_selected {
-            lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
+            lead.insert_str(
+                0,
+                if width >= MIN_WIDTH_FOR_PADDED_NAME {
+                    " ► "
+                } else {
+                    "►"
+                },
+            );
         }
 
         let room = usize::from(width).saturating_sub(lead.width());
         let mut name = clip(self.name, room, "…");
-        if self.is_selected && width >= 14 && name.width() < room {
+        if self.is_selected && width >= MIN_WIDTH_FOR_PADDED_NAME && name.width() < room {
             name.push(' ');
         }
         let mut spans = [
@@ -582,7 +589,11 @@ impl CardWidget<'_> {
     /// Draws a band for each sibling: one below the other, or side by side in a card of one row.
     fn render_siblings(&self, siblings: &[Sibling], area: Rect, buffer: &mut Buffer) {
         let is_low = area.height < 2;
-        let room = if is_low { area.width / 8 } else { area.height };
+        let room = if is_low {
+            area.width / MIN_SIBLING_WIDTH
+        } else {
+            area.height
+        };
         let room = usize::from(room).max(1);
         let shown = if siblings.len() <= room.min(MAX_BANDS) {
             siblings.len()

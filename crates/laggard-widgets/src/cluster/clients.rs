@@ -473,7 +473,11 @@ impl<'a> OperationWords<'a> {
         let snapshot = &view.snapshot;
         let is_faded = is_outdated(view, operation, node);
         let is_judged = operation.act.is_read() && !is_faded && !snapshot.has_question();
-        let incident = is_judged.then(|| snapshot.incident_of(operation)).flatten();
+        let incident = if is_judged {
+            snapshot.incident_of(operation)
+        } else {
+            None
+        };
         Self {
             view,
             operation,
@@ -718,8 +722,15 @@ impl<'a> OperationWords<'a> {
                 words = vec![loss];
             }
         }
-        let times = snapshot.run.ledger().times_counted(operation.op);
-        let times = times.filter(|_| !snapshot.has_question()).map(times_label);
+        let times = if snapshot.has_question() {
+            None
+        } else {
+            snapshot
+                .run
+                .ledger()
+                .times_counted(operation.op)
+                .map(times_label)
+        };
         let lost = is_lost(snapshot, operation).then_some("LOST");
         for verdict in lost.into_iter().chain(times) {
             if detail >= Detail::Verdict {

@@ -32,6 +32,8 @@ use unicode_width::UnicodeWidthStr;
 
 use super::labels::ValueLabels;
 
+/// A narrow fork leaves out its ancestor before it clips a value further than this.
+const MIN_VALUE_WIDTH: usize = 6;
 /// A value on a chip is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 18;
 /// In a cluster up to this size, version vectors also list the replicas that have written nothing.
@@ -155,7 +157,7 @@ impl<'a> Fork<'a> {
                 measure.gap = 1;
             } else if measure.has_labels {
                 measure.has_labels = false;
-            } else if measure.value_width > 6 {
+            } else if measure.value_width > MIN_VALUE_WIDTH {
                 measure.value_width -= 1;
             } else if measure.has_ancestor {
                 measure.has_ancestor = false;

@@ -167,17 +167,21 @@ impl<'a> Legend<'a> {
 
     /// Adds the banner of the latest anomaly, if the cards are too small to announce it.
     pub(super) fn with_verdict(mut self, is_needed: bool) -> Self {
-        let newest = self.scene.verdicts.first();
-        let verdict = newest.filter(|verdict| is_needed && verdict.place != VerdictPlace::Cache);
-        self.verdict = verdict.map(|verdict| &verdict.banner);
+        if is_needed
+            && let Some(newest) = self.scene.verdicts.first()
+            && newest.place != VerdictPlace::Cache
+        {
+            self.verdict = Some(&newest.banner);
+        }
         self
     }
 
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) {
         let is_column = area.height >= MIN_COLUMN_HEIGHT;
         // The only row of a legend goes to the operation, which names its verdict.
-        let Some(banner) = self.verdict.filter(|_| area.height > 1) else {
-            return self.draw_entries(area, is_column, self.touches_cards, buffer);
+        let banner = match self.verdict {
+            Some(banner) if area.height > 1 => banner,
+            _ => return self.draw_entries(area, is_column, self.touches_cards, buffer),
         };
         let styles = self.scene.styles;
         let room = Size::new(
@@ -387,14 +391,12 @@ impl<'a> Legend<'a> {
             .iter()
             .take(tried)
             .map(|form| format!("{name} {form}"));
-        let texts = named.find(fits).map_or_else(
-            || {
-                std::iter::once(name.to_owned())
-                    .chain(banner.forms.iter().find(|form| fits(form)).cloned())
-                    .collect()
-            },
-            |text| vec![text],
-        );
+        let texts: Vec<String> = if let Some(text) = named.find(fits) {
+            vec![text]
+        } else {
+            let second_row = banner.forms.iter().find(|form| fits(form)).cloned();
+            std::iter::once(name.to_owned()).chain(second_row).collect()
+        };
         let style = banner.style(self.scene.styles);
         let row = |text: String| {
             if is_column || banner.tone == Tone::Alarm {

@@ -107,6 +107,16 @@ pub(super) struct Wire<'a> {
     pub(super) latency: Option<LatencyRange>,
 }
 
+/// How much a line matters, from the least to the most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum LineRank {
+    Plain,
+    Unusual,
+    CarriesWrite,
+    Cut,
+    Picked,
+}
+
 /// The wires and walls of one picture.
 pub(super) struct Network<'a> {
     pub(super) scene: &'a Scene<'a>,
@@ -134,7 +144,7 @@ impl Network<'_> {
         for ((rank, style), wire) in lines {
             if let Some(source) = wire.link.source() {
                 let dim = self.scene.styles.style(ColourRole::Dim);
-                let style = if rank == 0 { dim } else { style };
+                let style = if rank == LineRank::Plain { dim } else { style };
                 surface.draw_tip(&wire.route_from(source), style);
             }
         }
@@ -175,22 +185,24 @@ impl Network<'_> {
         layout
     }
 
-    /// Returns the style of a link's line, with a rank that is higher if the line matters more.
-    fn line_style(&self, link: &Link) -> (u8, Style) {
+    /// Returns the rank and the style of a link's line.
+    fn line_style(&self, link: &Link) -> (LineRank, Style) {
         let styles = self.scene.styles;
         let plain = |role| styles.style(role).remove_modifier(Modifier::BOLD);
         if link.is_picked {
-            return (4, plain(ColourRole::Accent));
+            return (LineRank::Picked, plain(ColourRole::Accent));
         }
         match link.state {
-            LinkState::Cut | LinkState::OneWay { .. } => return (3, plain(ColourRole::Trouble)),
-            LinkState::Walled => return (0, plain(ColourRole::Border)),
+            LinkState::Cut | LinkState::OneWay { .. } => {
+                return (LineRank::Cut, plain(ColourRole::Trouble));
+            }
+            LinkState::Walled => return (LineRank::Plain, plain(ColourRole::Border)),
             LinkState::Open => {}
         }
         match traffic::colour_on(link, self.scene) {
-            Some(colour) => (2, styles.ink(&colour)),
-            None if link.is_unusual() => (1, plain(ColourRole::Dim)),
-            None => (0, plain(ColourRole::Border)),
+            Some(colour) => (LineRank::CarriesWrite, styles.ink(&colour)),
+            None if link.is_unusual() => (LineRank::Unusual, plain(ColourRole::Dim)),
+            None => (LineRank::Plain, plain(ColourRole::Border)),
         }
     }
 

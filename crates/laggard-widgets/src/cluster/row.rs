@@ -189,10 +189,12 @@ impl<'a> CardRow<'a> {
                 x += width + gap;
             }
             x += border_gap - gap;
-            zones.extend(scene.has_zones().then(|| Stop {
-                nodes: group.to_vec(),
-                area: row_along(&columns[first..], area.y).outer(Margin::new(margin, 0)),
-            }));
+            if scene.has_zones() {
+                zones.push(Stop {
+                    nodes: group.to_vec(),
+                    area: row_along(&columns[first..], area.y).outer(Margin::new(margin, 0)),
+                });
+            }
         }
         // A strip must have a cell for each replica, because any of them may have a client.
         let needs_strip = nodes.len() < scene.replicas.len();

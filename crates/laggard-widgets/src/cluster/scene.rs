@@ -253,8 +253,11 @@ impl<'a> Scene<'a> {
             }
         } else {
             // A role that has no room beside the name must not vanish.
-            let role = label.and_then(|_| self.leading_role(node));
-            card.badges.extend(role.map(|role| vec![Line::from(role)]));
+            if label.is_some()
+                && let Some(role) = self.leading_role(node)
+            {
+                card.badges.push(vec![Line::from(role)]);
+            }
             card.badges.truncate(1);
         }
         card
@@ -351,11 +354,12 @@ impl<'a> Scene<'a> {
         };
         let card_at = |view: &KeyView, index: usize| {
             let node = placements[index].node;
-            self.card(
-                view,
-                node,
-                labels.get(&node).filter(|_| view.key() == labelled.key()),
-            )
+            let label = if view.key() == labelled.key() {
+                labels.get(&node)
+            } else {
+                None
+            };
+            self.card(view, node, label)
         };
         rows.draw(&areas, least_width, card_at, buffer);
         self.drawn_keys

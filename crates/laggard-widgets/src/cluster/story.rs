@@ -65,9 +65,10 @@ impl Story {
         if let Some((_, witness)) = stage_witness(&scene.views) {
             return Self::from_stage_witness(scene, witness);
         }
-        let (_, latest) = recent_operations(&scene.views)
-            .next()
-            .filter(|(_, latest)| !latest.by_workload && snapshot.stage_witness().is_none())?;
+        let (_, latest) = recent_operations(&scene.views).next()?;
+        if latest.by_workload || snapshot.stage_witness().is_some() {
+            return None;
+        }
         let mut incidents = scene
             .verdicts
             .iter()
@@ -164,9 +165,12 @@ impl Story {
         names_guarantee: bool,
         styles: Styles<'_>,
     ) -> Vec<Line<'static>> {
-        let guarantee = self.guarantee.as_ref().filter(|_| names_guarantee);
-        let ending = guarantee
-            .map(|name| Line::from(styles.span(format!("breaks {name}"), ColourRole::Trouble)));
+        let ending = match &self.guarantee {
+            Some(name) if names_guarantee => Some(Line::from(
+                styles.span(format!("breaks {name}"), ColourRole::Trouble),
+            )),
+            _ => None,
+        };
         for skipped in 0..self.steps.len() {
             for ending in [ending.as_ref(), None] {
                 for places in [Places::All, Places::OfReads, Places::None] {

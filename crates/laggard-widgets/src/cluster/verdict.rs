@@ -78,11 +78,11 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
     let own = own_operation(snapshot).map(|own| own.op);
     // In a busy run, banners would flash faster than anybody can read them.
     let is_busy = snapshot.is_running() && snapshot.has_fast_workload();
-    let latest = snapshot
-        .operations
-        .operations
-        .last()
-        .filter(|_| !is_busy && own.is_none());
+    let latest = if is_busy || own.is_some() {
+        None
+    } else {
+        snapshot.operations.operations.last()
+    };
     let is_current = |operation: &RunOperation| match latest {
         Some(latest) => {
             operation.op == latest.op || operation.returned.is_none_or(|end| end > latest.invoked)
@@ -251,9 +251,10 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
 /// Returns the incident of an operation, apart from the loss of its write. A write is out of order
 /// only until its replica has the earlier one too.
 fn standing_incident(snapshot: &Snapshot, operation: &RunOperation) -> Option<Incident> {
-    let incident = snapshot
-        .incident_of(operation)
-        .filter(|_| !snapshot.has_question())?;
+    if snapshot.has_question() {
+        return None;
+    }
+    let incident = snapshot.incident_of(operation)?;
     let is_missing = |op: &OperationId| {
         let write = snapshot
             .operations
@@ -281,8 +282,10 @@ fn of_cure(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
         .faults
         .last()
         .map(|fault| fault.position);
-    let is_shown = !snapshot.has_question() && operation.returned > last_fault;
-    let Some(cure) = snapshot.cure_of(operation).filter(|_| is_shown) else {
+    if snapshot.has_question() || operation.returned <= last_fault {
+        return Vec::new();
+    }
+    let Some(cure) = snapshot.cure_of(operation) else {
         return Vec::new();
     };
     let subject = match cure.kind {

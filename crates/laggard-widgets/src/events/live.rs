@@ -30,6 +30,8 @@ use super::{
     sentence::is_routine,
 };
 
+/// A row shows at most this many siblings of an answer.
+const MAX_SIBLINGS: usize = 4;
 /// The width that most verdicts need.
 const VERDICT_WIDTH: u16 = 24;
 /// The width of `STALE, breaks read your writes`.
@@ -512,7 +514,7 @@ fn operation_cell(operation: &RunOperation) -> TableCell {
         if held.versions().is_empty() {
             cell.extend(plain("nothing".to_owned(), Dim));
         }
-        for version in held.versions().iter().take(4) {
+        for version in held.versions().iter().take(MAX_SIBLINGS) {
             // A counter or a set combines many writes, so its chip has no version number.
             cell.push(match held.as_crdt() {
                 Some(_) => chip(version, truncated(&version.value)),

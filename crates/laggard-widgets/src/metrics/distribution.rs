@@ -49,7 +49,10 @@ impl Plot {
     /// Returns a plot whose last tick lies beyond `longest`, or `None` if `area` is too narrow.
     fn new(area: Rect, longest: SimDuration) -> Option<Self> {
         let columns = area.width.checked_sub(1)?;
-        let max_ticks = Some(columns / TICK_DISTANCE).filter(|ticks| *ticks > 0)?;
+        let max_ticks = columns / TICK_DISTANCE;
+        if max_ticks == 0 {
+            return None;
+        }
         let span = longest.as_nanos().max(MILLISECOND);
         let step = tick_step(span / u64::from(max_ticks) + 1);
         let ticks = u16::try_from(span / step + 1).ok()?;

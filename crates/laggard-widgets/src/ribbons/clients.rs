@@ -101,9 +101,11 @@ impl<'a> Clients<'a> {
                 rows: Vec::new(),
             });
         }
-        let incident = snapshot
-            .latest_incident()
-            .filter(|_| !snapshot.has_question());
+        let incident = if snapshot.has_question() {
+            None
+        } else {
+            snapshot.latest_incident()
+        };
         let mut story = Story::choose(snapshot, source, incident.as_ref(), room);
 
         let mut add = |client: ClientId, limit: usize| {

@@ -65,9 +65,10 @@ impl<'a> ClockLabels<'a> {
     /// Returns `None` unless clocks are asked for, and the events are few enough to be labelled.
     pub(super) fn of(scene: Scene<'a>) -> Option<Self> {
         let drawing = scene.snapshot.drawing();
-        let mut events = drawing
-            .has_clocks()
-            .then(|| clocked_events(scene.chart))??;
+        if !drawing.has_clocks() {
+            return None;
+        }
+        let mut events = clocked_events(scene.chart)?;
         events.retain(|event| event.position.step <= scene.playhead().step);
         if events.len() > scene.capacity() {
             return None;

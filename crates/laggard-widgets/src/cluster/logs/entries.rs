@@ -17,6 +17,8 @@ use unicode_width::UnicodeWidthStr;
 use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LogStrip, MAX_VALUE_WIDTH};
 use crate::cluster::labels::ValueLabels;
 
+/// A discarded branch shows at most this many entries.
+const MAX_BRANCH_ENTRIES: usize = 3;
 /// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;
 /// A discarded branch is shown for at least this long, and after that until the replica has a newer
@@ -113,7 +115,7 @@ impl EntryChips<'_> {
         ]);
 
         let mut shown = 0;
-        for entry in branch.entries.iter().take(3) {
+        for entry in branch.entries.iter().take(MAX_BRANCH_ENTRIES) {
             let entry = self.entry(entry);
             let chip = |value_width| {
                 let label = entry.label(value_width, key_names);

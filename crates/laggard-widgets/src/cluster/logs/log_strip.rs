@@ -1,4 +1,4 @@
-//! Lays out the last entries of a log as a row of chips. It serves simulated and real logs alike.
+//! Lays out the last entries of a log as a row of chips.
 
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
@@ -116,7 +116,11 @@ impl LogStrip<'_> {
         }
         let mut anchors = Vec::new();
 
-        let commit_point = self.committed.filter(|_| width >= COMMIT_POINT_WIDTH);
+        let commit_point = if width >= COMMIT_POINT_WIDTH {
+            self.committed
+        } else {
+            None
+        };
         let reserved = commit_point.map_or(0, |_| COMMIT_POINT.width() + 1);
         let mut free = (width + 1).saturating_sub(line.width() + reserved);
         let settled = self.applied.min(self.committed.unwrap_or(self.applied));

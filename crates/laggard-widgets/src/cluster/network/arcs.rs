@@ -54,6 +54,14 @@ struct Arc<'a> {
     lane: u16,
 }
 
+/// Where an arc goes from one of its stems, with its lane.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum StemOrder {
+    ToLeft(u16),
+    Through,
+    ToRight(Reverse<u16>),
+}
+
 impl Arc<'_> {
     /// Returns the index of the leftmost stop that the arc meets.
     fn left(&self) -> usize {
@@ -66,13 +74,13 @@ impl Arc<'_> {
     }
 
     /// Returns the key that sorts the stems of the stop at `index` from left to right.
-    fn stem_order(&self, index: usize) -> (u8, i32) {
+    fn stem_order(&self, index: usize) -> StemOrder {
         if self.right() == index {
-            (0, i32::from(self.lane))
+            StemOrder::ToLeft(self.lane)
         } else if self.left() == index {
-            (2, -i32::from(self.lane))
+            StemOrder::ToRight(Reverse(self.lane))
         } else {
-            (1, 0)
+            StemOrder::Through
         }
     }
 

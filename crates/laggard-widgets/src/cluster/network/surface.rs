@@ -61,8 +61,10 @@ impl<'a> Surface<'a> {
     /// Draws a text if it would cover only lines. Returns its area in that case.
     pub(crate) fn put_if_clear(&mut self, at: Position, text: &Line<'_>) -> Option<Rect> {
         let spot = Rect::new(at.x, at.y, cells(text.width()), 1);
-        self.is_clear(spot, fill_of(text))
-            .then(|| self.put(at, text))
+        if !self.is_clear(spot, fill_of(text)) {
+            return None;
+        }
+        Some(self.put(at, text))
     }
 
     /// Draws a text if it would neither cover nor touch anything, not even a line. Returns its area
