@@ -13,13 +13,13 @@
 //! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
 mod acting_client;
+mod anomaly_steps;
 mod banner;
 mod below_cards;
 mod cache;
 mod canvas;
 mod capitals;
 mod card;
-mod census;
 mod chips;
 mod client_notes;
 mod clients;
@@ -46,9 +46,9 @@ mod scene;
 mod sides;
 mod slide;
 mod stack;
-mod story;
 mod strip;
 mod transfer;
+mod value_groups;
 mod verdict;
 mod zones;
 

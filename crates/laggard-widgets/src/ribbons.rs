@@ -2,7 +2,7 @@
 //! each client has a lane with its operations.
 //!
 //! ```text
-//! Ann    ·········[write green]·······················      clients, story
+//! Ann    ·········[write green]·······················      clients, chosen_bars
 //! Ben    ·········│················[read blue] STALE ·
 //!                 ▼                     ▲                   stems
 //! oslo    blue v1 ▓ green v2 ▓▓▓▓▓▓▓▓▓▓▓│▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
@@ -14,6 +14,7 @@
 
 mod axis;
 mod bands;
+mod chosen_bars;
 mod clients;
 mod clocks;
 mod grid;
@@ -23,7 +24,6 @@ mod rows;
 mod ruler;
 mod scene;
 mod stems;
-mod story;
 mod time_row;
 mod walls;
 mod wires;
@@ -54,6 +54,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use axis::TimeAxis;
+use chosen_bars::ChosenBars;
 use clients::Clients;
 use clocks::ClockLabels;
 use grid::{Content, Grid};
@@ -63,7 +64,6 @@ pub use ruler::Bookmark;
 pub use scene::RibbonsLayout;
 use scene::{Scene, shown_failure};
 use stems::Stem;
-use story::Story;
 pub use time_row::{TimeRow, TimeRowLayout};
 
 const MIN_AXIS_WIDTH: u16 = 12;
@@ -228,7 +228,7 @@ impl<'a> Ribbons<'a> {
     fn extent(
         &self,
         keys: &[ChartedKey],
-        story: Option<&Story<'_>>,
+        chosen_bars: Option<&ChosenBars<'_>>,
     ) -> (SimTime, Vec<Range<SimTime>>) {
         let end = self.end();
         let mut last = end.time;
@@ -247,7 +247,7 @@ impl<'a> Ribbons<'a> {
             }
             busy.push(wire.sent.time..last);
         }
-        if let Some(story) = story {
+        if let Some(chosen_bars) = chosen_bars {
             if let Some(from) = self.recent_traffic() {
                 let to = from + TRAFFIC_SPAN + TRAFFIC_SPAN;
                 busy.retain(|period| period.start > to && !has_workload);
@@ -255,10 +255,10 @@ impl<'a> Ribbons<'a> {
             }
             if shown_failure(self.snapshot).is_some() {
                 busy.clear();
-                let first = story.operations().map(|it| it.invoked.time()).min();
+                let first = chosen_bars.operations().map(|it| it.invoked.time()).min();
                 busy.extend(first.map(|first| first..last));
             }
-            for operation in story.operations() {
+            for operation in chosen_bars.operations() {
                 let points = operation.returned.into_iter().chain([operation.invoked]);
                 busy.extend(points.map(|point| point.time()..point.time()));
             }
@@ -270,8 +270,8 @@ impl<'a> Ribbons<'a> {
 
     /// Returns the keys that should have a row in each ribbon. Each chart repeats the run, so a busy run
     /// has only one.
-    fn wanted_keys(&self, chart: &KeyChart, story: &Story<'_>) -> Vec<KeyId> {
-        let mut keys = story.keys(self.snapshot.focus);
+    fn wanted_keys(&self, chart: &KeyChart, chosen_bars: &ChosenBars<'_>) -> Vec<KeyId> {
+        let mut keys = chosen_bars.keys(self.snapshot.focus);
         keys.retain(|key| key.index() < self.snapshot.view.keys.len());
         if keys.len() > MAX_CHARTS || chart.marks.is_none() || self.recent_traffic().is_some() {
             return vec![self.snapshot.focus];
@@ -288,7 +288,7 @@ impl<'a> Ribbons<'a> {
     ) -> (Rows, Vec<ChartedKey>) {
         let mut rows = self.rows(chart, 1, room.clone());
         if let Some(clients) = clients {
-            let keys = self.wanted_keys(chart, &clients.story);
+            let keys = self.wanted_keys(chart, &clients.chosen_bars);
             let nodes: Vec<NodeId> = rows.lanes.iter().map(|lane| lane.nodes[0]).collect();
             let wall = self.walls(chart).next_back();
             rows = clients.arrange(room, &nodes, wall, |room| {
@@ -310,10 +310,10 @@ impl<'a> Ribbons<'a> {
         (rows, vec![focus])
     }
 
-    /// Draws the wires and the marks of one key beside the bars of `story`.
-    fn draw_details(&self, scene: Scene<'_>, story: &Story<'_>, grid: &mut Grid<'_>) {
+    /// Draws the wires and the marks of one key beside `chosen_bars`.
+    fn draw_details(&self, scene: Scene<'_>, chosen_bars: &ChosenBars<'_>, grid: &mut Grid<'_>) {
         let has_bar = |wire: &Wire| {
-            story
+            chosen_bars
                 .operations()
                 .any(|operation| operation.write() == Some(wire.version.id))
         };
@@ -337,8 +337,9 @@ impl<'a> Ribbons<'a> {
         clients: Option<&Clients<'_>>,
         buffer: &mut Buffer,
     ) {
-        let story = clients.map(|clients| &clients.story);
-        let names_keys = story.is_some_and(|story| story.keys(self.snapshot.focus).len() > 1);
+        let chosen_bars = clients.map(|clients| &clients.chosen_bars);
+        let names_keys =
+            chosen_bars.is_some_and(|chosen_bars| chosen_bars.keys(self.snapshot.focus).len() > 1);
         let scenes: Vec<Scene<'_>> = keys
             .iter()
             .map(|ChartedKey { snapshot, chart }| Scene {
@@ -349,7 +350,9 @@ impl<'a> Ribbons<'a> {
             })
             .collect();
         let ids: Vec<KeyId> = keys.iter().map(|key| key.snapshot.focus).collect();
-        let stems = story.map_or_else(Vec::new, |story| stems::stems(scene, story, &ids));
+        let stems = chosen_bars.map_or_else(Vec::new, |chosen_bars| {
+            stems::stems(scene, chosen_bars, &ids)
+        });
         let mut notes = draw_ribbons(&scenes, &stems, buffer);
 
         let mut grid = Grid::new(scene.layout.area, &scene.layout.rows, buffer);
@@ -362,12 +365,12 @@ impl<'a> Ribbons<'a> {
             wall.draw(scene, &mut grid);
         }
         let clocks = ClockLabels::of(scene);
-        match (&clocks, story) {
+        match (&clocks, chosen_bars) {
             _ if scene.layout.rows.gap == 0 => {}
             (Some(clocks), _) => clocks.draw(&mut grid),
-            (None, Some(story)) => {
+            (None, Some(chosen_bars)) => {
                 for scene in scenes {
-                    self.draw_details(scene, story, &mut grid);
+                    self.draw_details(scene, chosen_bars, &mut grid);
                 }
             }
             (None, None) => {
@@ -383,7 +386,7 @@ impl<'a> Ribbons<'a> {
         }
         notes.extend(match clocks {
             Some(clocks) => Some(clocks.note()),
-            None if story.is_none() && scene.chart.marks.is_none() => {
+            None if chosen_bars.is_none() && scene.chart.marks.is_none() => {
                 Some("too much has happened to mark each operation".to_owned())
             }
             None => disagreement_note(scene),
@@ -489,11 +492,11 @@ impl StatefulWidget for Ribbons<'_> {
         let [drawn, legend_area] =
             Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
 
-        let (last, busy) = self.extent(&keys, clients.as_ref().map(|clients| &clients.story));
+        let (last, busy) = self.extent(&keys, clients.as_ref().map(|clients| &clients.chosen_bars));
         let axis_of = |width| TimeAxis::new(width, chart.beginning()..last, &busy);
         let (axis, bars, instants) = match &clients {
             Some(clients) => {
-                let (axis, columns) = clients.story.fit(plot.width, last, axis_of);
+                let (axis, columns) = clients.chosen_bars.fit(plot.width, last, axis_of);
                 (axis, clients.areas(&columns.bars, plot.x), columns.instants)
             }
             None => (axis_of(plot.width), BTreeMap::new(), Vec::new()),

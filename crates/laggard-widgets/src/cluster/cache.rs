@@ -33,6 +33,7 @@ use ratatui::{
 
 use super::{
     MAX_OWNER_CARDS,
+    anomaly_steps::AnomalySteps,
     canvas::first_fitting,
     card::{Card, CardName, CardVersion, Face},
     clients::operation_line,
@@ -42,7 +43,6 @@ use super::{
     placement::Placement,
     row::CARD_HEIGHT,
     scene::Scene,
-    story::Story,
     verdict::VerdictPlace,
 };
 use crate::spacing::{RowBudget, row_if, split_top};
@@ -159,18 +159,21 @@ impl<'a> CacheAndStore<'a> {
             1 => card_width,
             count => count.saturating_mul(card_width + REPLICA_MARGIN),
         };
-        let stage =
+        let centre =
             area.centered_horizontally(Length(store_width.max(card_width + 2 * SIDE_WIDTH)));
         let cache_rows = cache_height(area.height);
         let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
-        let [stage, order] = split_top(stage, stage.height - order_rows);
-        let anomaly = Story::of(self.scene).filter(Story::is_long);
-        let anomaly =
-            anomaly.and_then(|story| story.rows(order.as_size(), false, self.scene.styles).pop());
+        let [centre, order] = split_top(centre, centre.height - order_rows);
+        let anomaly = AnomalySteps::of(self.scene).filter(AnomalySteps::is_long);
+        let anomaly = anomaly.and_then(|anomaly| {
+            anomaly
+                .rows(order.as_size(), false, self.scene.styles)
+                .pop()
+        });
         if let Some(line) = anomaly.or_else(|| self.order_line(order.width)) {
             line.centered().render(order, buffer);
         }
-        let [top, store] = split_top(stage, cache_rows - order_rows + LINK_HEIGHT);
+        let [top, store] = split_top(centre, cache_rows - order_rows + LINK_HEIGHT);
         let cache = Rect {
             height: top.height - LINK_HEIGHT,
             ..top.centered_horizontally(Length(card_width))

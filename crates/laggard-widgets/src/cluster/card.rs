@@ -59,7 +59,7 @@ pub(super) struct Card {
     /// True if the replica runs a user's program, of which nothing survives a crash.
     pub(super) is_diskless: bool,
     /// Why the replica answers no reads of this key although it may hold it.
-    pub(super) standing: Option<Standing>,
+    pub(super) non_serving_role: Option<NonServingRole>,
 }
 
 /// The key of one row in a picture of several keys.
@@ -123,7 +123,7 @@ impl CardVersion {
 
 /// The relation to a key of a replica that answers no reads of it. Its card is a grey outline.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum NonServingRole {
     /// It gets new writes, and will own the key once it has the old data.
     FutureOwner,
     /// It counts as an owner, but is new and does not have its copy yet.
@@ -132,7 +132,7 @@ pub(super) enum Standing {
     FormerOwner,
 }
 
-impl Standing {
+impl NonServingRole {
     /// Returns the forms of the lines below the value, the longest first.
     fn forms(self) -> [&'static [&'static str]; 4] {
         match self {
@@ -390,7 +390,7 @@ impl CardWidget<'_> {
         let card = self.card;
         let fits = cells(key.name.width() + card.summary().width()).saturating_add(3) <= area.width;
         match card.face {
-            _ if card.is_crashed || card.standing.is_some() => false,
+            _ if card.is_crashed || card.non_serving_role.is_some() => false,
             Face::Siblings(_) => false,
             _ if area.height == 1 || key.is_compact => true,
             Face::Fields(_) | Face::Set(_) => fits && area.height == 2,
@@ -409,8 +409,8 @@ impl CardWidget<'_> {
         ]));
         if self.card.is_crashed {
             self.render_crashed(area, buffer);
-        } else if let Some(standing) = self.card.standing {
-            return self.render_standing(standing, area, buffer);
+        } else if let Some(non_serving_role) = self.card.non_serving_role {
+            return self.render_non_serving(non_serving_role, area, buffer);
         } else if let Face::Siblings(siblings) = &self.card.face {
             self.render_siblings(siblings, area, buffer);
         } else if area.height == 1 || self.card.key.as_ref().is_some_and(|key| key.is_compact) {
@@ -651,14 +651,24 @@ impl CardWidget<'_> {
     }
 
     /// Draws a replica that answers no reads: a grey outline around what it holds.
-    fn render_standing(&self, standing: Standing, area: Rect, buffer: &mut Buffer) {
+    fn render_non_serving(
+        &self,
+        non_serving_role: NonServingRole,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
         let inner = self.render_outline(ColourRole::Dim, area, buffer);
         let fits = |form: &&[&str]| {
             form.len() < usize::from(inner.height)
                 && form.iter().all(|text| cells(text.width()) <= inner.width)
         };
         let mut lines = vec![self.value_chip(inner.width)];
-        for text in standing.forms().into_iter().find(fits).unwrap_or_default() {
+        for text in non_serving_role
+            .forms()
+            .into_iter()
+            .find(fits)
+            .unwrap_or_default()
+        {
             lines.push(Line::from(self.styles.span(*text, ColourRole::Dim)));
         }
         let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));

@@ -15,7 +15,7 @@ use super::key_view::{KeyView, colour_of, find_version};
 
 const MAX_VALUE_WIDTH: usize = 12;
 /// With more chips than this, the picture would be crowded, so only the most relevant are kept.
-const CROWD: usize = 20;
+const MAX_CHIPS: usize = 20;
 
 /// The player's move on a message, which is drawn beside its chip.
 #[derive(Debug, Clone)]
@@ -52,7 +52,7 @@ impl ChipLabel {
 
 /// What a chip stands for, which decides its look.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cargo {
+pub(super) enum Payload {
     /// A write on its way to a replica.
     Write,
     /// A write that anti-entropy passes on.
@@ -71,14 +71,14 @@ struct Waiting {
     /// The writes of the open operations.
     writes: BTreeSet<WriteId>,
     /// True if each coordinator collects the replies to its own operations.
-    are_equals: bool,
+    is_leaderless: bool,
 }
 
 impl Waiting {
     /// Under a workload nobody counts as waiting, because the requests could not be followed.
     fn of(snapshot: &Snapshot) -> Self {
         let mut waiting = Self {
-            are_equals: snapshot.view.settings.protocol.has_no_leader(),
+            is_leaderless: snapshot.view.settings.protocol.has_no_leader(),
             ..Self::default()
         };
         if snapshot.has_fast_workload() {
@@ -107,7 +107,7 @@ impl Waiting {
         match message.kind {
             Read | ConfirmLeader => self.readers.contains(&message.from),
             ReadReply | Digest | RepairAck | LeaderConfirmed => self.readers.contains(&message.to),
-            WriteAck if self.are_equals => {
+            WriteAck if self.is_leaderless => {
                 let is_open = |write| self.writes.contains(&write);
                 self.writers.contains(&message.to) && message.carries.is_none_or(is_open)
             }
@@ -128,19 +128,19 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             Some(note) if note.message == message.id => Some(note.text.clone()),
             _ => message.held_since().map(|_| "held".to_owned()),
         };
-        let is_shown = match cargo(message.kind, message.carries) {
+        let is_shown = match payload(message.kind, message.carries) {
             // A reply to a read could give away the answer to a question.
-            Cargo::Answer if snapshot.has_question() => false,
+            Payload::Answer if snapshot.has_question() => false,
             _ if note.is_some() => true,
             // It would look like a surviving copy of a write that its sender may have lost.
             _ if !snapshot.is_up(message.from) && snapshot.blocks(message.from, message.to) => {
                 false
             }
-            Cargo::Write => !is_resent_in_vain(snapshot, message),
-            Cargo::Gossip => true,
+            Payload::Write => !is_redundant_resend(snapshot, message),
+            Payload::Gossip => true,
             // Only the program knows which of its messages matter.
-            Cargo::Signal(_) if message.kind == MessageKind::Program => true,
-            Cargo::Answer | Cargo::Signal(_) => waiting.includes(message),
+            Payload::Signal(_) if message.kind == MessageKind::Program => true,
+            Payload::Answer | Payload::Signal(_) => waiting.includes(message),
         };
         if is_shown && message.from != message.to {
             chips.push(Chip {
@@ -152,29 +152,29 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
     chips.shared_sort_by_key(|Chip { message, .. }| {
         (message.held_since().is_some(), message.arrives, message.id)
     });
-    remove_gossip_in_vain(&mut chips, snapshot);
+    remove_redundant_gossip(&mut chips, snapshot);
     chips
 }
 
 /// Removes the periodic gossip that will change no replica, because it cannot get there or because its
 /// write arrives earlier. `chips` must be in the order of their arrival.
-fn remove_gossip_in_vain(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
+fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
     if snapshot.view.settings.anti_entropy.is_none() {
         return;
     }
     let mut delivered = BTreeSet::new();
     chips.retain(|chip| {
         let message = &chip.message;
-        let is_copy = matches!(chip.cargo(), Cargo::Write | Cargo::Gossip);
+        let is_copy = matches!(chip.payload(), Payload::Write | Payload::Gossip);
         let arrives = message.blocked_by.is_none() && snapshot.is_up(message.to);
         let is_first = is_copy && arrives && delivered.insert((message.to, message.carries));
-        is_first || chip.cargo() != Cargo::Gossip || chip.note.is_some()
+        is_first || chip.payload() != Payload::Gossip || chip.note.is_some()
     });
 }
 
 /// Returns true if a log is sent again to a follower that has the write already. The chip would
 /// suggest that the follower lacks it.
-fn is_resent_in_vain(snapshot: &Snapshot, message: &MessageView) -> bool {
+fn is_redundant_resend(snapshot: &Snapshot, message: &MessageView) -> bool {
     let is_log = snapshot.view.settings.protocol.leader_role().is_some()
         && message.kind != MessageKind::Forward;
     let record = || snapshot.run.ledger().find(message.carries?);
@@ -185,7 +185,7 @@ fn is_resent_in_vain(snapshot: &Snapshot, message: &MessageView) -> bool {
 
 /// If there are too many chips, keeps only the writes of the shown keys and the chips with a note.
 pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView]) {
-    if chips.len() <= CROWD {
+    if chips.len() <= MAX_CHIPS {
         return;
     }
     chips.retain(|chip| {
@@ -199,7 +199,7 @@ pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView
     });
 }
 
-fn cargo(kind: MessageKind, carries: Option<WriteId>) -> Cargo {
+fn payload(kind: MessageKind, carries: Option<WriteId>) -> Payload {
     use MessageKind::{
         Forward, ForwardReply, FullResync, Hint, HintAck, PartialResync, Read, ReadReply,
         RegionAck, RegionWrites, Repair, RepairAck, Stream, StreamAck, Sync, SyncReply, Write,
@@ -207,42 +207,42 @@ fn cargo(kind: MessageKind, carries: Option<WriteId>) -> Cargo {
     };
     let has_data = carries.is_some();
     match kind {
-        FullResync => Cargo::Write,
+        FullResync => Payload::Write,
         Write | Hint | PartialResync | Stream | Forward | Repair | RegionWrites if has_data => {
-            Cargo::Write
+            Payload::Write
         }
-        MessageKind::Program if has_data => Cargo::Write,
-        Sync | SyncReply if has_data => Cargo::Gossip,
-        ReadReply | ForwardReply => Cargo::Answer,
-        WriteAck | HintAck | StreamAck | RepairAck | RegionAck => Cargo::Signal("ok"),
-        Read => Cargo::Signal("read?"),
-        _ => Cargo::Signal(kind.name()),
+        MessageKind::Program if has_data => Payload::Write,
+        Sync | SyncReply if has_data => Payload::Gossip,
+        ReadReply | ForwardReply => Payload::Answer,
+        WriteAck | HintAck | StreamAck | RepairAck | RegionAck => Payload::Signal("ok"),
+        Read => Payload::Signal("read?"),
+        _ => Payload::Signal(kind.name()),
     }
 }
 
 /// Returns the messages with data that have just been dropped. A question hides them.
 pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &DroppedMessage> {
     snapshot.dropped_messages.iter().filter(|dropped| {
-        let matters = match cargo(dropped.kind, dropped.carries) {
-            Cargo::Write | Cargo::Answer => true,
+        let matters = match payload(dropped.kind, dropped.carries) {
+            Payload::Write | Payload::Answer => true,
             // Periodic gossip that does not arrive has had no chip.
-            Cargo::Gossip => {
+            Payload::Gossip => {
                 dropped.reason != DropReason::Down && snapshot.view.settings.anti_entropy.is_none()
             }
-            Cargo::Signal(_) => false,
+            Payload::Signal(_) => false,
         };
         matters && !snapshot.has_question()
     })
 }
 
 impl Chip {
-    pub(super) fn cargo(&self) -> Cargo {
-        cargo(self.message.kind, self.message.carries)
+    pub(super) fn payload(&self) -> Payload {
+        payload(self.message.kind, self.message.carries)
     }
 
     /// Returns true if the chip has data or a note, and no cut stands in its way.
     pub(super) fn is_arriving(&self, snapshot: &Snapshot) -> bool {
-        let is_signal = matches!(self.cargo(), Cargo::Signal(_)) && self.note.is_none();
+        let is_signal = matches!(self.payload(), Payload::Signal(_)) && self.note.is_none();
         !is_signal && !snapshot.blocks(self.message.from, self.message.to)
     }
 
@@ -268,7 +268,7 @@ impl Chip {
             colour: String::new(),
             forms: vec![clip(text, MAX_VALUE_WIDTH, "…"), clip(text, 5, "…")],
         };
-        if let Cargo::Signal(word) = self.cargo() {
+        if let Payload::Signal(word) = self.payload() {
             let content = self.message.content.as_deref();
             return grey(content.and_then(|text| text.lines().next()).unwrap_or(word));
         }
@@ -307,7 +307,7 @@ impl Chip {
 
             _ => None,
         };
-        if self.cargo() == Cargo::Gossip {
+        if self.payload() == Payload::Gossip {
             let word = match snapshot.view.settings.anti_entropy {
                 Some(_) => "gossip",
                 None => "repair",

@@ -23,7 +23,7 @@ use super::{
 pub(super) use draw::{AnchoredLine, draw_lines};
 pub(super) use line::{ClientLine, is_balanced, operation_line};
 pub(super) use relevance::{is_outdated, own_operation, recent_operations, stage_witness};
-pub(super) use words::deed;
+pub(super) use words::verb_and_value;
 pub(crate) use words::waiting_time;
 
 /// Returns at most one line for each replica, the newest first. The `acting` client may have

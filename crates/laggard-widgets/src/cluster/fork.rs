@@ -1,5 +1,5 @@
 //! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the
-//! fate of each.
+//! outcome of each.
 //!
 //! ```text
 //!             ╭─►  green v2   stamped 2.1 s   Ann, at lima   LOST
@@ -51,7 +51,7 @@ pub struct Fork<'a> {
     /// The facts about both writes, the most important first.
     columns: Vec<Column>,
     /// What became of each write, such as `kept` or `LOST`.
-    fates: [Span<'static>; 2],
+    outcomes: [Span<'static>; 2],
     /// The sentence between the writes, the longest form first.
     sentences: Vec<String>,
 }
@@ -73,7 +73,7 @@ struct Column {
 
 /// The widths and options with which a fork fits its area.
 #[derive(Clone, Copy)]
-struct Measure {
+struct Dimensions {
     value_width: usize,
     has_labels: bool,
     has_ancestor: bool,
@@ -96,9 +96,13 @@ impl Chip {
 }
 
 impl Column {
-    fn width(&self, measure: Measure) -> usize {
-        let label = if measure.has_labels { self.label } else { "" };
-        measure.gap + label.width() + self.cell_width()
+    fn width(&self, dimensions: Dimensions) -> usize {
+        let label = if dimensions.has_labels {
+            self.label
+        } else {
+            ""
+        };
+        dimensions.gap + label.width() + self.cell_width()
     }
 
     fn cell_width(&self) -> usize {
@@ -131,15 +135,15 @@ impl<'a> Fork<'a> {
             writes: records.map(|record| Chip::of(&record.version, &labels)),
             is_sequence: conflict.is_sequence(),
             columns: columns(&conflict, snapshot),
-            fates: records.map(|record| fate(record, &conflict, snapshot, styles)),
+            outcomes: records.map(|record| outcome(record, &conflict, snapshot, styles)),
             sentences: conflict.sentences(),
         })
     }
 
-    /// Returns the most spacious `Measure` with which the chips, the first column and the fates fit
+    /// Returns the most spacious `Dimensions` with which the chips, the first column and the outcomes fit
     /// into `width`.
-    fn measure(&self, width: usize) -> Measure {
-        let mut measure = Measure {
+    fn dimensions(&self, width: usize) -> Dimensions {
+        let mut dimensions = Dimensions {
             value_width: MAX_VALUE_WIDTH,
             has_labels: true,
             has_ancestor: true,
@@ -149,51 +153,56 @@ impl<'a> Fork<'a> {
             let first_column = self
                 .columns
                 .first()
-                .map_or(0, |column| column.width(measure));
-            if self.fixed_width(measure) + first_column <= width {
-                return measure;
+                .map_or(0, |column| column.width(dimensions));
+            if self.fixed_width(dimensions) + first_column <= width {
+                return dimensions;
             }
-            if measure.gap > 1 {
-                measure.gap = 1;
-            } else if measure.has_labels {
-                measure.has_labels = false;
-            } else if measure.value_width > MIN_VALUE_WIDTH {
-                measure.value_width -= 1;
-            } else if measure.has_ancestor {
-                measure.has_ancestor = false;
+            if dimensions.gap > 1 {
+                dimensions.gap = 1;
+            } else if dimensions.has_labels {
+                dimensions.has_labels = false;
+            } else if dimensions.value_width > MIN_VALUE_WIDTH {
+                dimensions.value_width -= 1;
+            } else if dimensions.has_ancestor {
+                dimensions.has_ancestor = false;
             } else {
-                return measure;
+                return dimensions;
             }
         }
     }
 
     /// Returns the width of everything but the columns.
-    fn fixed_width(&self, measure: Measure) -> usize {
-        let fate = self.fates[0].width().max(self.fates[1].width());
+    fn fixed_width(&self, dimensions: Dimensions) -> usize {
+        let outcome = self.outcomes[0].width().max(self.outcomes[1].width());
         let arrow = "╭─► ".width();
-        self.trunk(measure).width() + arrow + self.label_width(measure) + 2 + measure.gap + fate
+        self.trunk(dimensions).width()
+            + arrow
+            + self.label_width(dimensions)
+            + 2
+            + dimensions.gap
+            + outcome
     }
 
-    fn label_width(&self, measure: Measure) -> usize {
+    fn label_width(&self, dimensions: Dimensions) -> usize {
         let widths = self
             .writes
             .iter()
-            .map(|chip| chip.label(measure.value_width).width());
+            .map(|chip| chip.label(dimensions.value_width).width());
         widths.max().unwrap_or(0)
     }
 
     /// Returns the ancestor and the line that leaves it.
-    fn trunk(&self, measure: Measure) -> Line<'static> {
-        if !measure.has_ancestor {
+    fn trunk(&self, dimensions: Dimensions) -> Line<'static> {
+        if !dimensions.has_ancestor {
             return Line::default();
         }
         let chip = match &self.ancestor {
             Some(chip) => self
                 .styles
-                .chip(&chip.value, chip.label(measure.value_width)),
+                .chip(&chip.value, chip.label(dimensions.value_width)),
             None => self.styles.grey_chip("nothing"),
         };
-        let wire = if measure.gap > 1 { " ──" } else { "─" };
+        let wire = if dimensions.gap > 1 { " ──" } else { "─" };
         Line::from(vec![chip, self.wire(wire)])
     }
 
@@ -201,27 +210,35 @@ impl<'a> Fork<'a> {
         self.styles.span(text, ColourRole::Border)
     }
 
-    /// Returns the chip of one write, the columns that fit into `width`, and its fate.
-    fn write_spans(&self, index: usize, measure: Measure, width: usize) -> Vec<Span<'static>> {
+    /// Returns the chip of one write, the columns that fit into `width`, and its outcome.
+    fn write_spans(
+        &self,
+        index: usize,
+        dimensions: Dimensions,
+        width: usize,
+    ) -> Vec<Span<'static>> {
         let chip = &self.writes[index];
-        let label = padded(&chip.label(measure.value_width), self.label_width(measure));
-        let gap = Span::raw(" ".repeat(measure.gap));
+        let label = padded(
+            &chip.label(dimensions.value_width),
+            self.label_width(dimensions),
+        );
+        let gap = Span::raw(" ".repeat(dimensions.gap));
         let mut spans = vec![self.styles.chip(&chip.value, label)];
-        let mut free = width.saturating_sub(self.fixed_width(measure));
+        let mut free = width.saturating_sub(self.fixed_width(dimensions));
         for column in &self.columns {
-            let Some(left) = free.checked_sub(column.width(measure)) else {
+            let Some(left) = free.checked_sub(column.width(dimensions)) else {
                 continue;
             };
             free = left;
             spans.push(gap.clone());
-            if measure.has_labels {
+            if dimensions.has_labels {
                 spans.push(self.styles.span(column.label, ColourRole::Dim));
             }
             let cell = padded(&column.cells[index], column.cell_width());
             spans.push(self.styles.span(cell, column.role));
         }
         spans.push(gap);
-        spans.push(self.fates[index].clone());
+        spans.push(self.outcomes[index].clone());
         spans
     }
 
@@ -239,8 +256,8 @@ impl<'a> Fork<'a> {
 
     /// Returns the five rows of the full form.
     fn lines(&self, width: usize) -> [Line<'static>; 5] {
-        let measure = self.measure(width);
-        let trunk = self.trunk(measure);
+        let dimensions = self.dimensions(width);
+        let trunk = self.trunk(dimensions);
         let indent = Line::raw(" ".repeat(trunk.width()));
         let row = |start: &Line<'static>, wire: &str, rest: Vec<Span<'static>>| {
             let mut line = start.clone();
@@ -248,8 +265,8 @@ impl<'a> Fork<'a> {
             line.extend(rest);
             line
         };
-        let first = self.write_spans(0, measure, width);
-        let second = self.write_spans(1, measure, width);
+        let first = self.write_spans(0, dimensions, width);
+        let second = self.write_spans(1, dimensions, width);
         let sentence =
             |wire: &str| vec![self.sentence(width.saturating_sub(trunk.width() + wire.width()))];
         if self.is_sequence {
@@ -261,7 +278,11 @@ impl<'a> Fork<'a> {
                 row(&indent, "    ", second),
             ]
         } else {
-            let junction = if measure.gap > 1 { "┤    " } else { "┤ " };
+            let junction = if dimensions.gap > 1 {
+                "┤    "
+            } else {
+                "┤ "
+            };
             [
                 row(&indent, "╭─► ", first),
                 row(&indent, "│", Vec::new()),
@@ -295,7 +316,7 @@ fn padded(text: &str, width: usize) -> String {
 }
 
 /// Returns the word for what has become of one of the two writes.
-fn fate(
+fn outcome(
     record: &WriteRecord,
     conflict: &Conflict<'_>,
     snapshot: &Snapshot,

@@ -23,8 +23,8 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    canvas::Canvas, census::Census, legend::Legend, placement::Placement, quorum::Quorums,
-    scene::Scene, sides::Sides,
+    canvas::Canvas, legend::Legend, placement::Placement, quorum::Quorums, scene::Scene,
+    sides::Sides, value_groups::ValueGroups,
 };
 use crate::spacing::row_if;
 use cell::{Cells, is_card};
@@ -52,20 +52,20 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         legend_area.height -= ribbons.height + 1;
     }
     let square = Square::new(scene, room);
-    let census = Census::of(scene);
+    let value_groups = ValueGroups::of(scene);
     let quorums = Quorums::of(scene);
     let sides = Sides::of(scene);
 
     let cells = Cells {
         scene,
-        census: &census,
+        value_groups: &value_groups,
         quorums: &quorums,
         sides: &sides,
         are_cards: square.cells.iter().any(|cell| is_card(cell.area)),
         cut_links: scene.cut_links(),
     };
     cells.draw(&square, buffer);
-    flights::draw(scene, &census, &square, buffer);
+    flights::draw(scene, &value_groups, &square, buffer);
     let mut canvas = Canvas::new(room, buffer);
     for &(y, node) in &square.zones {
         let name = clip(scene.zone_name(node), MAX_ZONE_WIDTH, "…");
@@ -76,7 +76,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
     let clients: Vec<_> = scene.clients.iter().collect();
     let legend = Legend::new(scene, &clients, &quorums, &sides);
     legend
-        .with_counts(&census, square.members)
+        .with_counts(&value_groups, square.members)
         .with_verdict(true)
         .touching_cards(legend_area.y == room.bottom())
         .draw(legend_area, buffer);

@@ -14,7 +14,9 @@ use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{
-    card::{Card, CardVersion, Face, MAX_KEY_WIDTH, SetChange, SetElement, Sibling, Standing},
+    card::{
+        Card, CardVersion, Face, MAX_KEY_WIDTH, NonServingRole, SetChange, SetElement, Sibling,
+    },
     labels::ValueLabels,
 };
 use crate::{absence::absence_word, members::waits_for_copy};
@@ -148,12 +150,13 @@ impl KeyView {
         let mut card = if self.is_owner(node) {
             Card {
                 note: self.note(node),
-                standing: waits_for_copy(&self.snapshot, node).then_some(Standing::Copying),
+                non_serving_role: waits_for_copy(&self.snapshot, node)
+                    .then_some(NonServingRole::Copying),
                 ..self.card_of_state(&self.shown(node))
             }
         } else if self.takes_writes(node) {
             Card {
-                standing: Some(Standing::FutureOwner),
+                non_serving_role: Some(NonServingRole::FutureOwner),
                 ..self.card_of_state(self.held(node))
             }
         } else if self.snapshot.replica(node).membership == Membership::Left {
@@ -164,7 +167,7 @@ impl KeyView {
             }
         } else if !self.held(node).is_empty() {
             Card {
-                standing: Some(Standing::FormerOwner),
+                non_serving_role: Some(NonServingRole::FormerOwner),
                 ..self.card_of_state(self.held(node))
             }
         } else {

@@ -21,9 +21,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     ClusterPicture,
+    anomaly_steps::AnomalySteps,
     banner::{Banner, Tone},
     canvas::first_fitting,
-    census::{Census, Class},
     clients::ClientLine,
     cuts,
     ink::without_fills,
@@ -32,8 +32,8 @@ use super::{
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
     sides::Sides,
-    story::Story,
     transfer::Transfer,
+    value_groups::{ValueGroup, ValueGroups},
     verdict::VerdictPlace,
 };
 use crate::{flow::wrap_spans, role_label::RoleLabel, spacing::split_top};
@@ -103,7 +103,7 @@ pub(super) struct Legend<'a> {
 
 #[derive(Clone, Copy)]
 struct GridCounts<'a> {
-    census: &'a Census,
+    value_groups: &'a ValueGroups,
     /// The number of replicas that share a cell.
     members: usize,
 }
@@ -155,8 +155,11 @@ impl<'a> Legend<'a> {
     }
 
     /// Adds what a grid needs: how many replicas hold each value, and who they are.
-    pub(super) fn with_counts(mut self, census: &'a Census, members: usize) -> Self {
-        self.counts = Some(GridCounts { census, members });
+    pub(super) fn with_counts(mut self, value_groups: &'a ValueGroups, members: usize) -> Self {
+        self.counts = Some(GridCounts {
+            value_groups,
+            members,
+        });
         self
     }
 
@@ -249,9 +252,13 @@ impl<'a> Legend<'a> {
         self.add_sides(&mut entries, is_column);
         self.add_quorums(&mut entries);
         self.add_printed_line(&mut entries);
-        if let Some(GridCounts { census, members }) = self.counts {
-            self.add_counts(census, members, is_column, &mut entries);
-            self.add_replicas(census, &mut entries);
+        if let Some(GridCounts {
+            value_groups,
+            members,
+        }) = self.counts
+        {
+            self.add_counts(value_groups, members, is_column, &mut entries);
+            self.add_replicas(value_groups, &mut entries);
         }
         if let Some(transfer) = Transfer::of(self.scene)
             && ClusterPicture::is_grid(self.scene.snapshot)
@@ -274,10 +281,10 @@ impl<'a> Legend<'a> {
     /// next row.
     fn add_operations(&self, entries: &mut Entries, is_column: bool) {
         let latest = self.scene.clients.first().and_then(|line| line.operation);
-        let story = Story::of(self.scene).filter(Story::is_long);
-        let earlier = story
+        let anomaly = AnomalySteps::of(self.scene).filter(AnomalySteps::is_long);
+        let earlier = anomaly
             .iter()
-            .flat_map(|story| &story.steps)
+            .flat_map(|anomaly| &anomaly.steps)
             .filter(|step| Some(step.operation) != latest);
         for step in earlier.clone() {
             entries.add(Topic::EarlierSteps, vec![step.line()]);
@@ -447,28 +454,37 @@ impl<'a> Legend<'a> {
     }
 
     /// Adds the number of replicas that hold each value, the newest value first.
-    fn add_counts(&self, census: &Census, members: usize, has_bars: bool, entries: &mut Entries) {
-        let (valued, grey): (Vec<&Class>, Vec<&Class>) = census
-            .classes
+    fn add_counts(
+        &self,
+        value_groups: &ValueGroups,
+        members: usize,
+        has_bars: bool,
+        entries: &mut Entries,
+    ) {
+        let (valued, grey): (Vec<&ValueGroup>, Vec<&ValueGroup>) = value_groups
+            .groups
             .iter()
-            .partition(|class| class.value.is_some());
+            .partition(|group| group.value.is_some());
         let total = self.scene.replicas.len();
         let styles = self.scene.styles;
         let digits = total.to_string().len();
-        let captions = census.classes.iter().map(|class| class.caption().width());
+        let captions = value_groups
+            .groups
+            .iter()
+            .map(|group| group.caption().width());
         let caption_width = captions.max().unwrap_or(0);
         let room = usize::from(entries.width).saturating_sub(caption_width + digits + 2);
-        for (index, class) in valued.into_iter().rev().chain(grey).enumerate() {
-            let value = class.value.as_deref().unwrap_or_default();
-            let caption = class.caption();
-            let count = class.count;
+        for (index, group) in valued.into_iter().rev().chain(grey).enumerate() {
+            let value = group.value.as_deref().unwrap_or_default();
+            let caption = group.caption();
+            let count = group.count;
             let line = if has_bars {
                 let width = caption_width - caption.width() + digits + 1;
                 Span::styled(caption, styles.ink(value).bold())
                     + self.span(format!("{count:>width$} "), ColourRole::Title)
                     + Span::styled(bar(count, total, room), styles.bar(value))
             } else {
-                let chip = match &class.value {
+                let chip = match &group.value {
                     Some(value) => styles.chip(value, caption),
                     None => styles.grey_chip(caption),
                 };
@@ -492,7 +508,7 @@ impl<'a> Legend<'a> {
     }
 
     /// Names the primaries and the selected replica, and counts the replicas that are not up.
-    fn add_replicas(&self, census: &Census, entries: &mut Entries) {
+    fn add_replicas(&self, value_groups: &ValueGroups, entries: &mut Entries) {
         let scene = self.scene;
         for &node in &scene.replicas {
             let role = scene.snapshot.replica(node).role;
@@ -510,7 +526,7 @@ impl<'a> Legend<'a> {
         ] {
             let nodes = scene.replicas.iter();
             let count = nodes
-                .filter(|node| census.statuses[node.index()] == status)
+                .filter(|node| value_groups.statuses[node.index()] == status)
                 .count();
             if count > 0 {
                 let text = format!("{sign} {count} {word}");
@@ -523,7 +539,7 @@ impl<'a> Legend<'a> {
         if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node)) {
             let name =
                 self.span("► ", ColourRole::Accent) + self.span(self.name(node), ColourRole::Title);
-            let content = format!(" has {}", census.class_of(node).caption());
+            let content = format!(" has {}", value_groups.group_of(node).caption());
             let forms = vec![name.clone() + self.span(content, ColourRole::Dim), name];
             entries.add(Topic::Selection, forms);
         }

@@ -16,14 +16,14 @@ pub(super) const BOTH: &str = "&";
 pub(super) const CUT: &str = "/";
 
 /// A word or a sign about a replica, beside its name.
-pub(super) struct Mark {
+pub(super) struct ReplicaMark {
     /// The forms, the longest first.
     pub(super) forms: Vec<String>,
     /// The style of a mark that does not take the colours of its cell.
     pub(super) style: Option<Style>,
 }
 
-impl Mark {
+impl ReplicaMark {
     pub(super) fn new(forms: &[&str], style: Option<Style>) -> Self {
         let forms = forms.iter().map(|form| (*form).to_owned()).collect();
         Self { forms, style }

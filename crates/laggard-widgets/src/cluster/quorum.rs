@@ -168,8 +168,10 @@ fn draw_members(
     let are_joined = |left: &Placement, right: &Placement| {
         is_member(left) && is_member(right) && !scene.has_wall_between(left.node, right.node)
     };
-    let runs = cards.chunk_by(are_joined).filter(|run| is_member(&run[0]));
-    let mut pieces: Vec<Rect> = runs.map(|run| row_along(run, y)).collect();
+    let groups = cards
+        .chunk_by(are_joined)
+        .filter(|group| is_member(&group[0]));
+    let mut pieces: Vec<Rect> = groups.map(|group| row_along(group, y)).collect();
     pieces.shared_sort_by_key(|piece| Reverse(piece.width));
     let short = Banner::new(banner.tone, banner.forms.last());
     for (index, piece) in pieces.into_iter().enumerate() {

@@ -232,11 +232,11 @@ impl<'a> KeyRing<'a> {
         let name = |node: &NodeId| snapshot.replica_name(*node);
         let owns = |node: &&NodeId| snapshot.replica(**node).owns[key.index()];
         let will_own = |node: &&NodeId| snapshot.replica(**node).will_own[key.index()];
-        let giver = holders.iter().find(|node| !will_own(node));
-        let taker = holders.iter().find(|node| !owns(node));
-        if let Some(taker) = taker {
-            let from = giver.map_or("", name);
-            let forms = [format!("{from} → {}", name(taker)), "moves".to_owned()];
+        let old_owner = holders.iter().find(|node| !will_own(node));
+        let new_owner = holders.iter().find(|node| !owns(node));
+        if let Some(new_owner) = new_owner {
+            let from = old_owner.map_or("", name);
+            let forms = [format!("{from} → {}", name(new_owner)), "moves".to_owned()];
             return forms
                 .map(|text| line(text.trim().to_owned(), ColourRole::Title))
                 .into();
@@ -244,7 +244,7 @@ impl<'a> KeyRing<'a> {
         let transfer = snapshot.view.transfer.as_ref();
         let is_ring_changing =
             transfer.is_some_and(|transfer| transfer.kind != TransferKind::Replacement);
-        if is_ring_changing && giver.is_none() {
+        if is_ring_changing && old_owner.is_none() {
             return vec![line("stays".to_owned(), ColourRole::Dim)];
         }
         let names = || holders.iter().map(name);
@@ -271,12 +271,12 @@ fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
     if rules.any(|rule| rule.kind == MoveKind::AddEmpty) {
         return view.rings.first();
     }
-    // A story about a single key is not about its place on the ring, and needs the rows.
-    let is_told =
+    // A script about a single key is not about its place on the ring, and needs the rows.
+    let is_prompt =
         |step: &ScriptStep| matches!(step.action, StepAction::Say(_) | StepAction::Predict { .. });
-    let has_story =
-        snapshot.scenario.level.is_some() || snapshot.scenario.script.iter().any(is_told);
-    if view.keys.len() < 2 && has_story {
+    let is_narrated =
+        snapshot.scenario.level.is_some() || snapshot.scenario.script.iter().any(is_prompt);
+    if view.keys.len() < 2 && is_narrated {
         return None;
     }
 

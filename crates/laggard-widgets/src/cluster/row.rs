@@ -25,6 +25,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    anomaly_steps::AnomalySteps,
     banner::{Banner, Tone},
     below_cards::{Above, BelowCards},
     canvas::{Canvas, first_fitting, middle},
@@ -38,7 +39,6 @@ use super::{
     quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
-    story::Story,
     strip::{STRIP_HEIGHT, Strip, strip_cells},
     verdict::VerdictPlace,
     zones::draw_boxes,
@@ -352,7 +352,7 @@ impl<'a> CardRow<'a> {
             ),
         };
         let lines = draw_clients(scene, anchors, &walls, client_rows, buffer);
-        self.draw_story(&lines, anchors, client_rows, buffer);
+        self.draw_anomaly_steps(&lines, anchors, client_rows, buffer);
         self.draw_balancer(&lines, anchors, areas.balancer, buffer);
 
         for place in self.sliding(areas.names) {
@@ -381,8 +381,8 @@ impl<'a> CardRow<'a> {
         places
     }
 
-    /// Replaces the clients' `lines` with the story of an anomaly, unless they tell it already.
-    fn draw_story(
+    /// Replaces the clients' `lines` with the steps of an anomaly, unless they show them already.
+    fn draw_anomaly_steps(
         &self,
         lines: &[ClientLine],
         anchors: &[Placement],
@@ -390,22 +390,22 @@ impl<'a> CardRow<'a> {
         buffer: &mut Buffer,
     ) {
         let scene = self.scene;
-        let Some(story) = Story::of(scene) else {
+        let Some(anomaly) = AnomalySteps::of(scene) else {
             return;
         };
         let has_line = |op| lines.iter().any(|line| line.operation == Some(op));
-        if !story.is_long() && story.steps.iter().all(|step| has_line(step.operation)) {
+        if !anomaly.is_long() && anomaly.steps.iter().all(|step| has_line(step.operation)) {
             return;
         }
         let names_guarantee = self.least_width < MIN_WIDTH_FOR_GUARANTEE || scene.views.len() > 2;
-        let rows = story.rows(area.as_size(), names_guarantee, scene.styles);
+        let rows = anomaly.rows(area.as_size(), names_guarantee, scene.styles);
         let Some(width) = rows.iter().map(Line::width).max() else {
             return;
         };
         Clear.render(area, buffer);
         let mut canvas = Canvas::new(area, buffer);
         let x = canvas.centred_on(
-            anchor_of(anchors, story.node).unwrap_or(middle(area)),
+            anchor_of(anchors, anomaly.node).unwrap_or(middle(area)),
             width,
         );
         for (y, row) in (area.y..).zip(rows) {

@@ -385,16 +385,16 @@ impl<'a> Scene<'a> {
         }
         let mut name = self.name(node, area.width);
         // The name makes room for a fault, for the error of the clock, or else for a leading role.
-        let mut vital = self.fault(node);
-        if vital.is_empty() {
-            vital.extend(self.skew(node).pop());
+        let mut essential = self.fault(node);
+        if essential.is_empty() {
+            essential.extend(self.skew(node).pop());
         }
-        if vital.is_empty() && !has_role_banner && self.leading_role(node).is_some() {
-            vital = self.role(node);
+        if essential.is_empty() && !has_role_banner && self.leading_role(node).is_some() {
+            essential = self.role(node);
         }
-        let vital_width = vital.last().map_or(0, Line::width);
-        if vital_width > 0 && name.width() + vital_width >= usize::from(area.width) {
-            name = self.name(node, area.width.saturating_sub(cells(vital_width + 1)));
+        let essential_width = essential.last().map_or(0, Line::width);
+        if essential_width > 0 && name.width() + essential_width >= usize::from(area.width) {
+            name = self.name(node, area.width.saturating_sub(cells(essential_width + 1)));
         }
         let free = area.width.saturating_sub(cells(name.width() + 1));
         name.render(area, buffer);

@@ -8,7 +8,7 @@ use ratatui::layout::Rect;
 use super::placement::Placement;
 
 /// The progress of a slide is counted in this many parts.
-const WHOLE_WAY: u32 = 1_000;
+const FULL_PROGRESS: u32 = 1_000;
 
 /// Where the cards come from, and how far they have got.
 #[derive(Debug, Clone)]
@@ -30,8 +30,10 @@ impl From<Vec<Rect>> for Slide {
 impl Slide {
     /// Moves the cards to where they are after `elapsed` of the slide's `duration`.
     pub fn set_progress(&mut self, elapsed: Duration, duration: Duration) {
-        let progress = elapsed.as_millis() * u128::from(WHOLE_WAY) / duration.as_millis().max(1);
-        self.progress = u32::try_from(progress).map_or(WHOLE_WAY, |parts| parts.min(WHOLE_WAY));
+        let progress =
+            elapsed.as_millis() * u128::from(FULL_PROGRESS) / duration.as_millis().max(1);
+        self.progress =
+            u32::try_from(progress).map_or(FULL_PROGRESS, |parts| parts.min(FULL_PROGRESS));
     }
 
     /// Returns the present places of cards that are bound for `targets`. Those with the longest way
@@ -50,8 +52,8 @@ impl Slide {
         let mut ways: Vec<(u16, Placement)> = origins.into_iter().zip(targets).collect();
         ways.shared_sort_by_key(|(origin, card)| origin.abs_diff(card.area.x));
         let moved = |(origin, mut card): (u16, Placement)| {
-            let left = u32::from(origin) * (WHOLE_WAY - self.progress);
-            let x = (left + u32::from(card.area.x) * self.progress) / WHOLE_WAY;
+            let left = u32::from(origin) * (FULL_PROGRESS - self.progress);
+            let x = (left + u32::from(card.area.x) * self.progress) / FULL_PROGRESS;
             card.area.x = u16::try_from(x).unwrap_or(card.area.x);
             card
         };

@@ -17,7 +17,7 @@ use super::{
     fork::Fork,
     ink::without_fills,
     legend::Legend,
-    marks::Mark,
+    marks::ReplicaMark,
     placement::Placement,
     quorum::Quorums,
     scene::Scene,
@@ -109,11 +109,11 @@ impl<'a> CardStack<'a> {
         let mut bodies = Vec::new();
         for &Placement { node, area } in &self.cards {
             let name = Rect { height: 1, ..area };
-            let mark = match Mark::of_verdict(scene, node) {
+            let mark = match ReplicaMark::of_verdict(scene, node) {
                 Some(verdict) if lacks_banners => Some(verdict),
-                _ => Mark::of_quorums(&quorums, node, scene.styles),
+                _ => ReplicaMark::of_quorums(&quorums, node, scene.styles),
             };
-            let marks = mark.map(Mark::lines).unwrap_or_default();
+            let marks = mark.map(ReplicaMark::lines).unwrap_or_default();
             scene.draw_name(Placement { node, area: name }, marks, buffer);
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
             bodies.push(Placement { node, area });

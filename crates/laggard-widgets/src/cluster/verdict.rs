@@ -100,10 +100,10 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
     let losses = views
         .iter()
         .filter_map(|view| of_lost_write(view, latest.is_some()));
-    let is_news = |loss: &DatedVerdict| {
+    let is_recent = |loss: &DatedVerdict| {
         latest.is_some_and(|latest| latest.invoked.position.step <= loss.step)
     };
-    dated.extend(losses.filter(|loss| loss.verdict.key == focus.key() || is_news(loss)));
+    dated.extend(losses.filter(|loss| loss.verdict.key == focus.key() || is_recent(loss)));
     // A loss outweighs the repair that has caused it.
     dated
         .shared_sort_by_key(|dated| (dated.verdict.banner.tone == Tone::Cure, Reverse(dated.step)));
@@ -145,7 +145,7 @@ fn of_witness(view: &KeyView, witness: &RunOperation) -> Option<Verdict> {
 /// Returns the word for what is wrong with the operation that fails a stage.
 pub(super) fn witness_word(snapshot: &Snapshot, witness: &RunOperation) -> Option<&'static str> {
     outcome_word(snapshot, witness)
-        .or_else(|| Some(standing_incident(snapshot, witness)?.kind.word()))
+        .or_else(|| Some(current_incident(snapshot, witness)?.kind.word()))
         .or(witness.act.is_read().then_some(WRONG))
 }
 
@@ -212,7 +212,7 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
     let (word, incident) = if let Some(word) = outcome_word(snapshot, operation) {
         (word, None)
     } else {
-        let incident = standing_incident(snapshot, operation)?;
+        let incident = current_incident(snapshot, operation)?;
         (incident.kind.word(), Some(incident))
     };
     if is_outdated(view, operation, contact) {
@@ -224,7 +224,7 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
         _ => VerdictPlace::Replica(snapshot.replica_of_operation(operation)?),
     };
     let mut subject = subject(view, operation, contact);
-    // With more than two operations, the story above the cards names the value.
+    // With more than two operations, the steps above the cards name the value.
     if let Some(incident) = &incident
         && let Some(name) = incident.kind.guarantee()
         && (subject.is_empty() || incident.operations.len() > 2)
@@ -250,7 +250,7 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
 
 /// Returns the incident of an operation, apart from the loss of its write. A write is out of order
 /// only until its replica has the earlier one too.
-fn standing_incident(snapshot: &Snapshot, operation: &RunOperation) -> Option<Incident> {
+fn current_incident(snapshot: &Snapshot, operation: &RunOperation) -> Option<Incident> {
     if snapshot.has_question() {
         return None;
     }

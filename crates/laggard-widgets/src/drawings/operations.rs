@@ -65,7 +65,7 @@ pub fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
     });
     let mut first = latest.len().saturating_sub(MAX_BARS);
     if !is_one_history(&snapshot.scenario.script) {
-        first = first.max(start_of_story(&latest, snapshot.focus));
+        first = first.max(count_unrelated_prefix(&latest, snapshot.focus));
     }
     latest.split_off(first)
 }
@@ -114,7 +114,7 @@ fn is_one_history(script: &[ScriptStep]) -> bool {
 
 /// Returns the number of operations at the start whose keys were all done with before `key` was
 /// first used.
-fn start_of_story(operations: &[&RunOperation], key: KeyId) -> usize {
+fn count_unrelated_prefix(operations: &[&RunOperation], key: KeyId) -> usize {
     let first_use = operations
         .iter()
         .position(|operation| operation.key == key)
@@ -235,13 +235,13 @@ impl<'a> Chart<'a> {
 
     fn lines(&self) -> Vec<Line<'static>> {
         let usual_rows = self.height.saturating_sub(CARD_ROWS).min(USUAL_ROWS);
-        let is_airy = self.rows() + self.lanes.len() < usual_rows;
+        let has_blank_rows = self.rows() + self.lanes.len() < usual_rows;
         let mut lines = Vec::new();
         if self.rows() < self.height {
             lines.push(self.styles.span(self.note(), ColourRole::Dim).into());
         }
         for lane in &self.lanes {
-            if is_airy {
+            if has_blank_rows {
                 lines.push(Line::default());
             }
             if self.form != Form::Flat {

@@ -137,7 +137,7 @@ impl<'a> TimeChart<'a> {
         };
         let plot = Plot {
             width,
-            run: run
+            scores: run
                 .ledger()
                 .score_columns(width, min_length, run.simulation()),
         };
@@ -162,7 +162,7 @@ impl<'a> TimeChart<'a> {
     }
 
     fn bars(&self, measure: Measure, plot: &Plot, rows: usize) -> Vec<Line<'static>> {
-        let columns = &plot.run.columns;
+        let columns = &plot.scores.columns;
         let scale = measure.scale(columns);
         let heights: Vec<usize> = columns
             .iter()
@@ -238,15 +238,15 @@ fn bar_height(value: u64, scale: u64, rows: usize) -> usize {
 struct Plot {
     /// The room for columns. The run may fill only a part of it.
     width: usize,
-    run: ScoreColumns,
+    scores: ScoreColumns,
 }
 
 impl Plot {
     fn column_of(&self, time: SimTime) -> usize {
-        let elapsed = time.max(self.run.start).since(self.run.start);
-        usize::try_from(elapsed.whole(self.run.length))
+        let elapsed = time.max(self.scores.start).since(self.scores.start);
+        usize::try_from(elapsed.whole(self.scores.length))
             .unwrap_or(usize::MAX)
-            .min(self.run.columns.len() - 1)
+            .min(self.scores.columns.len() - 1)
     }
 
     /// Returns for each column the label of the last phase in it that has one.
@@ -255,12 +255,12 @@ impl Plot {
         phases: &[Phase],
         label_of: impl Fn(&Phase) -> Option<String>,
     ) -> Vec<Option<String>> {
-        let mut labels = vec![None; self.run.columns.len()];
+        let mut labels = vec![None; self.scores.columns.len()];
         for (index, phase) in phases.iter().enumerate() {
             let end = phases
                 .get(index + 1)
                 .map_or(SimTime::MAX, |next| next.start.time);
-            if end >= self.run.start
+            if end >= self.scores.start
                 && let Some(label) = label_of(phase)
             {
                 labels[self.column_of(phase.start.time)..=self.column_of(end)].fill(Some(label));
@@ -322,16 +322,16 @@ impl Plot {
 
     /// Returns the row of the axis and that of its labels.
     fn axis(&self) -> [String; 2] {
-        let last = self.run.columns.len() - 1;
+        let last = self.scores.columns.len() - 1;
         let mut axis = vec!['─'; self.width];
         let mut labels = vec![' '; self.width + TOTAL_WIDTH];
         axis[last] = '┬';
         write_at(&mut labels, last, NOW);
 
-        let length = self.run.length.as_nanos();
+        let length = self.scores.length.as_nanos();
         let step = tick_step(length.saturating_mul(TICK_DISTANCE));
-        let ticks =
-            (self.run.start.as_nanos().div_ceil(step)..).map_while(|tick| tick.checked_mul(step));
+        let ticks = (self.scores.start.as_nanos().div_ceil(step)..)
+            .map_while(|tick| tick.checked_mul(step));
         for time in ticks {
             let column = self.column_of(SimTime(time));
             let label = tick_label(time, step);

@@ -29,10 +29,10 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    chosen_bars::{ChosenBars, Room},
     grid::{Content, Grid},
     rows::Rows,
     scene::{Scene, shown_failure},
-    story::{Room, Story},
     walls,
 };
 use crate::lanes::{
@@ -50,7 +50,7 @@ const MIN_RIBBON_ROWS: usize = 5;
 pub(super) struct Clients<'a> {
     /// The snapshot from which the operations are taken. After a rewind, it may lie in the future.
     pub(super) source: &'a Snapshot,
-    pub(super) story: Story<'a>,
+    pub(super) chosen_bars: ChosenBars<'a>,
     incident: Option<Incident>,
     acting: Option<ClientId>,
     /// The number of clients that have operations but no lane.
@@ -94,7 +94,7 @@ impl<'a> Clients<'a> {
         if let Some(failure) = shown_failure(snapshot) {
             return Some(Self {
                 source,
-                story: Story::of_failure(source, failure, room),
+                chosen_bars: ChosenBars::of_failure(source, failure, room),
                 incident: None,
                 acting: None,
                 hidden: 0,
@@ -106,11 +106,13 @@ impl<'a> Clients<'a> {
         } else {
             snapshot.latest_incident()
         };
-        let mut story = Story::choose(snapshot, source, incident.as_ref(), room);
+        let mut chosen_bars = ChosenBars::choose(snapshot, source, incident.as_ref(), room);
 
         let mut add = |client: ClientId, limit: usize| {
-            if story.rows() < limit && story.lanes.iter().all(|lane| lane.client != client) {
-                story.lanes.push(Lane::empty(source, client));
+            if chosen_bars.rows() < limit
+                && chosen_bars.lanes.iter().all(|lane| lane.client != client)
+            {
+                chosen_bars.lanes.push(Lane::empty(source, client));
             }
         };
         if let Some(client) = acting {
@@ -133,11 +135,11 @@ impl<'a> Clients<'a> {
                 height.saturating_sub(Rows::full_height(ribbons) + 1),
             );
         }
-        story.lanes.shared_sort_by_key(|lane| lane.client);
-        users.retain(|client| story.lanes.iter().all(|lane| lane.client != *client));
+        chosen_bars.lanes.shared_sort_by_key(|lane| lane.client);
+        users.retain(|client| chosen_bars.lanes.iter().all(|lane| lane.client != *client));
         Some(Self {
             source,
-            story,
+            chosen_bars,
             incident,
             acting,
             hidden: users.len(),
@@ -154,8 +156,8 @@ impl<'a> Clients<'a> {
         wall: Option<&Cut>,
         ribbons_in: impl Fn(Range<u16>) -> Rows,
     ) -> Rows {
-        let lanes = &self.story.lanes;
-        let is_airy = self.story.form != Form::Brief
+        let lanes = &self.chosen_bars.lanes;
+        let has_blank_rows = self.chosen_bars.form != Form::Brief
             && 2 * lanes.len() + Rows::full_height(nodes.len()) <= room.len();
         let (below, above): (Vec<usize>, Vec<usize>) = (0..lanes.len()).partition(|lane| {
             wall.is_some_and(|wall| self.is_beyond(lanes[*lane].client, wall, nodes))
@@ -164,7 +166,9 @@ impl<'a> Clients<'a> {
         let mut rows = vec![0; lanes.len()];
         let mut stack = |group: &[usize], mut y: u16| {
             for (place, &lane) in group.iter().enumerate() {
-                y += u16::from(self.story.has_captions(&lanes[lane]) || (is_airy && place > 0));
+                y += u16::from(
+                    self.chosen_bars.has_captions(&lanes[lane]) || (has_blank_rows && place > 0),
+                );
                 rows[lane] = y;
                 y += 1;
             }
@@ -201,7 +205,7 @@ impl<'a> Clients<'a> {
     /// Returns the area of each bar, given their columns from `left` on.
     pub(super) fn areas(&self, columns: &[Range<usize>], left: u16) -> BTreeMap<OperationId, Rect> {
         let mut areas = BTreeMap::new();
-        for (lane, y) in self.story.lanes.iter().zip(&self.rows) {
+        for (lane, y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
             for &index in &lane.bars {
                 let area = Rect::new(
                     left + cells(columns[index].start),
@@ -209,7 +213,7 @@ impl<'a> Clients<'a> {
                     cells(columns[index].len()),
                     1,
                 );
-                areas.insert(self.story.bars[index].operation.op, area);
+                areas.insert(self.chosen_bars.bars[index].operation.op, area);
             }
         }
         areas
@@ -217,7 +221,7 @@ impl<'a> Clients<'a> {
 
     /// Fades the bars that begin after the playhead, or outside the highlighted causal past.
     pub(super) fn fade(&mut self, scene: Scene<'_>) {
-        for bar in &mut self.story.bars {
+        for bar in &mut self.chosen_bars.bars {
             let mut contacts = bar.operation.contacts.iter();
             bar.is_faded =
                 contacts.all(|node| scene.is_faded(*node, bar.operation.invoked.position));
@@ -225,7 +229,7 @@ impl<'a> Clients<'a> {
     }
 
     pub(super) fn draw_names(&self, styles: Styles<'_>, area: Rect, buffer: &mut Buffer) {
-        for (lane, y) in self.story.lanes.iter().zip(&self.rows) {
+        for (lane, y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
             let (mark, role) = if self.acting == Some(lane.client) {
                 (ACTING_MARK, ColourRole::Accent)
             } else {
@@ -243,7 +247,7 @@ impl<'a> Clients<'a> {
     pub(super) fn draw(&self, scene: Scene<'_>, grid: &mut Grid<'_>) {
         let Scene { layout, styles, .. } = scene;
         let mut first_rows = BTreeMap::new();
-        for (lane, &y) in self.story.lanes.iter().zip(&self.rows) {
+        for (lane, &y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
             first_rows.entry(lane.client).or_insert(y);
             for x in layout.area.x..=layout.x(scene.end.time) {
                 grid.put(
@@ -253,7 +257,7 @@ impl<'a> Clients<'a> {
                     Content::Free,
                 );
             }
-            for bar in lane.bars.iter().map(|index| &self.story.bars[*index]) {
+            for bar in lane.bars.iter().map(|index| &self.chosen_bars.bars[*index]) {
                 let area = layout.bars[&bar.operation.op];
                 grid.text(area.x, y, &bar.body(area.width.into(), styles));
                 grid.text(
@@ -288,7 +292,7 @@ impl<'a> Clients<'a> {
     fn cure_heading(&self, scene: Scene<'_>) -> Option<String> {
         let snapshot = scene.snapshot;
         let latest = snapshot.operations.operation(
-            self.story
+            self.chosen_bars
                 .operations()
                 .map(|operation| operation.op)
                 .max()?,
@@ -355,13 +359,13 @@ impl<'a> Clients<'a> {
         };
         if let Some(failure) = shown_failure(scene.snapshot) {
             let forms = match (
-                failure.operations.len() - self.story.bars.len(),
+                failure.operations.len() - self.chosen_bars.bars.len(),
                 failure.kind,
             ) {
                 (0, Requirement::History(model)) => [
                     format!(
                         "These {} operations are not {}",
-                        self.story.bars.len(),
+                        self.chosen_bars.bars.len(),
                         model.name()
                     ),
                     format!("not {}", model.name()),
@@ -407,7 +411,7 @@ impl<'a> Clients<'a> {
         if self.hidden > 0 {
             let hidden = format!("{} not shown", pluralize(self.hidden as u64, "client"));
             vec![format!("{legend} · {hidden}"), hidden]
-        } else if self.source.operations.operations.len() > self.story.bars.len() {
+        } else if self.source.operations.operations.len() > self.chosen_bars.bars.len() {
             vec![legend.to_owned()]
         } else {
             Vec::new()

@@ -24,7 +24,7 @@ use super::{
 /// A longer name or operand is clipped.
 const MAX_WORD_WIDTH: usize = 12;
 
-struct Mark {
+struct RibbonMark {
     position: RunPosition,
     node: NodeId,
     /// The name of the client. It is empty for a mark without a client.
@@ -43,7 +43,7 @@ pub(super) fn draw(
     grid: &mut Grid<'_>,
 ) {
     let operations = scene.chart.marks.as_deref().unwrap_or_default();
-    let mut marks: Vec<Mark> = Vec::new();
+    let mut marks: Vec<RibbonMark> = Vec::new();
     for (index, mark) in operations.iter().enumerate() {
         if !is_wanted(mark) {
             continue;
@@ -60,7 +60,7 @@ pub(super) fn draw(
     }
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
-    marks.extend(promotions(&scene.snapshot.run).map(|promotion| Mark {
+    marks.extend(promotions(&scene.snapshot.run).map(|promotion| RibbonMark {
         position: promotion.position,
         node: promotion.node,
         who: String::new(),
@@ -81,7 +81,7 @@ pub(super) fn draw(
     }
 }
 
-fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
+fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
     let noun = |kind| match kind {
         OperationKind::Read => "read".to_owned(),
         OperationKind::Write => "write".to_owned(),
@@ -109,7 +109,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
     ) {
         who = possessive(&who);
     }
-    Mark {
+    RibbonMark {
         position: mark.position,
         node: mark.node,
         who,
@@ -153,7 +153,7 @@ fn times_counted(scene: Scene<'_>, attempt: &OperationMark) -> Option<usize> {
     anomalies.find_map(|anomaly| anomaly.times_counted())
 }
 
-fn losses(scene: Scene<'_>) -> Vec<Mark> {
+fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
     let snapshot = scene.snapshot;
     let anomalies = snapshot.run.known_anomalies();
     let has_losses = anomalies.of(AnomalyKind::LostWrite).is_some();
@@ -166,7 +166,7 @@ fn losses(scene: Scene<'_>) -> Vec<Mark> {
             let number = anomaly
                 .write
                 .and_then(|write| snapshot.version_number(write));
-            marks.push(Mark {
+            marks.push(RibbonMark {
                 position: anomaly.position,
                 node: anomaly.node,
                 who: String::new(),
@@ -178,13 +178,13 @@ fn losses(scene: Scene<'_>) -> Vec<Mark> {
     marks
 }
 
-fn freezes(scene: Scene<'_>) -> Vec<Mark> {
+fn freezes(scene: Scene<'_>) -> Vec<RibbonMark> {
     let mut marks = Vec::new();
     for lane in &scene.layout.rows.lanes {
         let node = lane.nodes[0];
         for pair in scene.chart.holdings_of(node).windows(2) {
             if pair[1].status == NodeStatus::Frozen && pair[0].status != NodeStatus::Frozen {
-                marks.push(Mark {
+                marks.push(RibbonMark {
                     position: pair[1].from,
                     node,
                     who: String::new(),
@@ -198,7 +198,7 @@ fn freezes(scene: Scene<'_>) -> Vec<Mark> {
 }
 
 /// Returns the texts of a mark, the longest first.
-fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
+fn texts(scene: Scene<'_>, mark: &RibbonMark) -> [Vec<Span<'static>>; 3] {
     let is_faded = scene.is_faded(mark.node, mark.position);
     let span = |text: &str, role| {
         let role = if is_faded { ColourRole::Dim } else { role };
@@ -224,7 +224,7 @@ fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
 
 /// Draws a mark above or below its ribbon. Each further attempt uses a shorter text, or may cover
 /// more of the wires. A text leaves room for the arrows of the marks that are still `waiting`.
-fn place(scene: Scene<'_>, mark: &Mark, waiting: &[Mark], grid: &mut Grid<'_>) {
+fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut Grid<'_>) {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
         return;

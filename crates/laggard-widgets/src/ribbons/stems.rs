@@ -7,9 +7,9 @@ use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Position};
 
 use super::{
+    chosen_bars::ChosenBars,
     grid::{Content, Grid},
     scene::Scene,
-    story::Story,
     walls::Wall,
 };
 use crate::junction::{DOWN, UP};
@@ -29,9 +29,9 @@ pub(super) struct Stem {
 }
 
 /// Returns the stems of all bars. `keys` has the key of each row of a ribbon.
-pub(super) fn stems(scene: Scene<'_>, story: &Story<'_>, keys: &[KeyId]) -> Vec<Stem> {
+pub(super) fn stems(scene: Scene<'_>, chosen_bars: &ChosenBars<'_>, keys: &[KeyId]) -> Vec<Stem> {
     let mut stems = Vec::new();
-    for operation in story.operations() {
+    for operation in chosen_bars.operations() {
         let services = scene
             .chart
             .services

@@ -48,18 +48,18 @@ pub struct TimeRowLayout {
     /// The cells of the track.
     pub area: Rect,
     axis: TimeAxis,
-    marks: Vec<Mark>,
+    marks: Vec<TrackMark>,
 }
 
 #[derive(Debug, Clone)]
-struct Mark {
+struct TrackMark {
     position: RunPosition,
     text: String,
     role: ColourRole,
     columns: Range<u16>,
 }
 
-impl Mark {
+impl TrackMark {
     fn new(position: RunPosition, text: &str, role: ColourRole) -> Self {
         Self {
             position,
@@ -73,8 +73,8 @@ impl Mark {
 impl TimeRowLayout {
     /// Gives the marks columns of their own, as words or else as initials. If even those are too many,
     /// a mark covers the earlier ones of its column.
-    fn new(mut marks: Vec<Mark>, period: Range<SimTime>, area: Rect) -> Self {
-        let time_columns = |marks: &[Mark]| {
+    fn new(mut marks: Vec<TrackMark>, period: Range<SimTime>, area: Rect) -> Self {
+        let time_columns = |marks: &[TrackMark]| {
             let needed = marks
                 .iter()
                 .map(|mark| mark.text.width() + 1)
@@ -131,7 +131,7 @@ impl TimeRowLayout {
 
 impl TimeRow<'_> {
     /// Returns the marks in their order. An anomaly replaces the command in whose step it appeared.
-    fn marks(&self) -> Vec<Mark> {
+    fn marks(&self) -> Vec<TrackMark> {
         let run = &self.snapshot.run;
         let mut marks = Vec::new();
         // Traffic has so many anomalies that the latest would tell nothing about the others.
@@ -142,7 +142,7 @@ impl TimeRow<'_> {
                     AnomalyKind::LostWrite => IncidentKind::LostWrite,
                     _ => continue,
                 };
-                marks.push(Mark::new(
+                marks.push(TrackMark::new(
                     anomaly.position,
                     kind.word(),
                     ColourRole::Trouble,
@@ -173,7 +173,7 @@ impl TimeRow<'_> {
                     step: logged.position.step + 1,
                     ..logged.position
                 };
-                marks.push(Mark::new(after, name, ColourRole::Title));
+                marks.push(TrackMark::new(after, name, ColourRole::Title));
             }
         }
         marks.retain(|mark| mark.position > run.beginning());

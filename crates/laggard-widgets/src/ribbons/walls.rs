@@ -37,7 +37,7 @@ pub(super) fn walls(scene: Scene<'_>) -> Vec<Wall<'_>> {
             && !lines.is_empty()
             && !lines.iter().any(|row| rows.is_ribbon(*row));
         // Without gaps between the ribbons, the line lies on the axis.
-        if rows.gap == 0 && !has_gaps && parts_replicas(scene, cut) {
+        if rows.gap == 0 && !has_gaps && separates_replicas(scene, cut) {
             lines.retain(|row| cut.shape.is_wall() && !rows.is_ribbon(*row));
             lines.push(rows.all.end);
         }
@@ -60,7 +60,7 @@ fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
 }
 
 /// Returns false for a cut that concerns only clients.
-fn parts_replicas(scene: Scene<'_>, cut: &Cut) -> bool {
+fn separates_replicas(scene: Scene<'_>, cut: &Cut) -> bool {
     matches!(
         cut.shape,
         PartitionShape::Link(..) | PartitionShape::OneWay { .. }

@@ -53,7 +53,7 @@ impl Detail {
 }
 
 /// Returns the verb and the value of an operation, however old it is: `read green`.
-pub(in crate::cluster) fn deed(
+pub(in crate::cluster) fn verb_and_value(
     view: &KeyView,
     operation: &RunOperation,
     node: NodeId,

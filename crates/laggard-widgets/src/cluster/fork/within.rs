@@ -14,7 +14,7 @@ use super::Fork;
 
 /// From this width on, a fork has its usual form.
 const MIN_WIDE_FORK: u16 = 38;
-/// The columns of a narrow row beside its value: the wire, the version and the fate.
+/// The columns of a narrow row beside its value: the wire, the version and the outcome.
 const NARROW_ROW_OVERHEAD: usize = 15;
 
 impl Fork<'_> {
@@ -44,7 +44,7 @@ impl Fork<'_> {
         lines
     }
 
-    /// Returns the row of the write at `index`, with its fate.
+    /// Returns the row of the write at `index`, with its outcome.
     fn narrow_row(&self, wire: &str, index: usize, width: u16) -> Line<'static> {
         let value_width = usize::from(width).saturating_sub(NARROW_ROW_OVERHEAD);
         let write = &self.writes[index];
@@ -52,7 +52,7 @@ impl Fork<'_> {
             self.wire(wire),
             self.styles.chip(&write.value, write.label(value_width)),
             Span::raw(" "),
-            self.fates[index].clone(),
+            self.outcomes[index].clone(),
         ])
     }
 }

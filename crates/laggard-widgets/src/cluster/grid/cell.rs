@@ -20,12 +20,12 @@ use crate::{
     cluster::{
         canvas::middle,
         card::{Face, MAX_LETTERED_CARDS},
-        census::Census,
-        marks::{self, Mark},
+        marks::{self, ReplicaMark},
         placement::Placement,
         quorum::Quorums,
         scene::Scene,
         sides::Sides,
+        value_groups::ValueGroups,
     },
     members::{membership_words, waits_for_copy},
     outage_label::OutageLabel,
@@ -48,7 +48,7 @@ const MIN_WIDTH_FOR_MARGINS: u16 = 9;
 /// What the cells of one frame are drawn from.
 pub(super) struct Cells<'a> {
     pub(super) scene: &'a Scene<'a>,
-    pub(super) census: &'a Census,
+    pub(super) value_groups: &'a ValueGroups,
     pub(super) quorums: &'a Quorums<'a>,
     pub(super) sides: &'a Sides,
     /// True if the cells have room for cards.
@@ -111,18 +111,18 @@ impl Cells<'_> {
     }
 
     fn has_verdict(&self, node: NodeId) -> bool {
-        Mark::of_verdict(self.scene, node).is_some()
+        ReplicaMark::of_verdict(self.scene, node).is_some()
     }
 
     fn is_crashed(&self, node: NodeId) -> bool {
-        self.census.statuses[node.index()] == NodeStatus::Crashed
+        self.value_groups.statuses[node.index()] == NodeStatus::Crashed
     }
 
     fn fill(&self, node: NodeId) -> Style {
         if self.is_crashed(node) {
             return Style::new();
         }
-        self.census.class_of(node).fill(self.scene.styles)
+        self.value_groups.group_of(node).fill(self.scene.styles)
     }
 
     /// Returns the style of a card's name. Above a card that is an outline or has several colours,
@@ -150,7 +150,7 @@ impl Cells<'_> {
 
     fn draw_tile(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
         buffer.set_style(area, self.fill(node));
-        let label = &self.census.class_of(node).label;
+        let label = &self.value_groups.group_of(node).label;
         let first_row = Rect { height: 1, ..area };
         if area.height == 1 && area.width >= MIN_WIDTH_FOR_NAME {
             let text = format!("{label} {}", self.scene.snapshot.replica_name(node));
@@ -162,7 +162,7 @@ impl Cells<'_> {
         let name = self.scene.snapshot.replica_name(node);
         let room = usize::from(area.width) - 1;
         let name = format!(" {}", clip(name, room, "…"));
-        if let Some(style) = Mark::of_verdict(self.scene, node).and_then(|mark| mark.style) {
+        if let Some(style) = ReplicaMark::of_verdict(self.scene, node).and_then(|mark| mark.style) {
             buffer.set_style(first_row, style);
         }
         Span::raw(name).render(first_row, buffer);
@@ -216,16 +216,17 @@ impl Cells<'_> {
     }
 
     /// Returns the marks of a replica, the most important first.
-    fn marks(&self, node: NodeId) -> Vec<Mark> {
+    fn marks(&self, node: NodeId) -> Vec<ReplicaMark> {
         let snapshot = self.scene.snapshot;
         let replica = snapshot.replica(node);
         let styles = self.scene.styles;
-        let mark =
-            |forms: &[&str], role: Option<_>| Mark::new(forms, role.map(|role| styles.style(role)));
+        let mark = |forms: &[&str], role: Option<_>| {
+            ReplicaMark::new(forms, role.map(|role| styles.style(role)))
+        };
         let mut marks = Vec::new();
         // A card has a banner instead.
         if !self.are_cards {
-            marks.extend(Mark::of_verdict(self.scene, node));
+            marks.extend(ReplicaMark::of_verdict(self.scene, node));
         }
         if let Some(outage) = OutageLabel::of_replica(replica)
             && !(snapshot.is_up(node) && waits_for_copy(snapshot, node))
@@ -251,7 +252,7 @@ impl Cells<'_> {
             let name = RoleLabel::of(role).name;
             marks.push(mark(&[&name, &name[..1]], Some(ColourRole::Selected)));
         }
-        marks.extend(Mark::of_quorums(self.quorums, node, styles));
+        marks.extend(ReplicaMark::of_quorums(self.quorums, node, styles));
         if self.cut_links.iter().any(|ends| ends.contains(&node)) {
             marks.push(mark(&[marks::CUT], Some(ColourRole::Trouble)));
         }
@@ -266,17 +267,17 @@ impl Cells<'_> {
     /// replicas, and two replicas get half of the cell each.
     fn draw_sign(&self, cell: &Cell, buffer: &mut Buffer) {
         let styles = self.scene.styles;
-        let Some(class) = self.census.oldest_of(&cell.nodes) else {
+        let Some(group) = self.value_groups.oldest_of(&cell.nodes) else {
             return;
         };
-        let fill = class.fill(styles);
+        let fill = group.fill(styles);
         let is_crashed = cell.nodes.iter().any(|node| self.is_crashed(*node));
         let trouble = styles.style(ColourRole::Trouble);
         buffer.set_style(cell.area, if is_crashed { trouble } else { fill });
 
         let sign = cell.nodes.iter().find_map(|node| self.sign(*node));
-        if sign.is_none() && cells(class.label.width()) < cell.area.width {
-            return Line::raw(&class.label)
+        if sign.is_none() && cells(group.label.width()) < cell.area.width {
+            return Line::raw(&group.label)
                 .right_aligned()
                 .render(cell.area, buffer);
         }
@@ -307,8 +308,12 @@ impl Cells<'_> {
 
 /// Chooses a form for as many marks as fit into `width` beside a text of `text_width` columns, of
 /// which two must remain. The most important mark comes last, so that it stands at the edge.
-fn fitted(marks: Vec<Mark>, width: usize, text_width: usize) -> Vec<(String, Option<Style>)> {
-    let shortest = |mark: &Mark| mark.forms.last().map_or(0, |form| form.width());
+fn fitted(
+    marks: Vec<ReplicaMark>,
+    width: usize,
+    text_width: usize,
+) -> Vec<(String, Option<Style>)> {
+    let shortest = |mark: &ReplicaMark| mark.forms.last().map_or(0, |form| form.width());
     let mut free = width.saturating_sub(text_width.min(2));
     let mut kept = Vec::new();
     for mark in marks {

@@ -18,9 +18,9 @@ use ratatui::{
 use super::{cell::is_card, square::Square};
 use crate::{
     cluster::{
-        census::Census,
         key_view::{colour_of, find_version},
         scene::Scene,
+        value_groups::ValueGroups,
     },
     spacing::row_if,
 };
@@ -46,7 +46,12 @@ enum Purpose {
     Answer,
 }
 
-pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: &mut Buffer) {
+pub(super) fn draw(
+    scene: &Scene<'_>,
+    value_groups: &ValueGroups,
+    square: &Square,
+    buffer: &mut Buffer,
+) {
     let styles = scene.styles;
     let flights = next_flights(scene);
     let now = scene.snapshot.view.position.time;
@@ -60,7 +65,7 @@ pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: 
         let has_row = square.gap.height > wall_rows && below.y < square.area.bottom();
         let has_lip = has_row && !is_card(area) && styles.has_half_blocks();
         if has_lip && scene.snapshot.is_up(node) {
-            let own = census.class_of(node).fill(styles).bg;
+            let own = value_groups.group_of(node).fill(styles).bg;
             fill_with(below, "▀", Style::new().fg(own.unwrap_or_default()), buffer);
         }
 

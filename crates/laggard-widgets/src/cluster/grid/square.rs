@@ -38,7 +38,7 @@ pub(super) struct Cell {
 }
 
 /// The replicas of each cell, row by row.
-struct Seating {
+struct CellAssignment {
     cells: Vec<Vec<NodeId>>,
     columns: usize,
 }
@@ -52,13 +52,13 @@ impl Square {
             ..area
         };
         if scene.has_zones()
-            && let Some(mut square) = Self::arrange(Seating::by_zone(scene), beside_zones)
+            && let Some(mut square) = Self::arrange(CellAssignment::by_zone(scene), beside_zones)
         {
             square.zones = square.zone_rows(scene);
             return square;
         }
-        Self::arrange(Seating::by_id(scene), area)
-            .or_else(|| Self::arrange(Seating::packed(&scene.replicas, area)?, area))
+        Self::arrange(CellAssignment::by_id(scene), area)
+            .or_else(|| Self::arrange(CellAssignment::packed(&scene.replicas, area)?, area))
             .unwrap_or_else(|| Self::empty(area))
     }
 
@@ -82,9 +82,9 @@ impl Square {
     }
 
     /// Returns `None` if the area lacks a character for each cell.
-    fn arrange(seating: Seating, area: Rect) -> Option<Self> {
-        let columns = cells(seating.columns);
-        let rows = cells(seating.cells.len().div_ceil(seating.columns));
+    fn arrange(assignment: CellAssignment, area: Rect) -> Option<Self> {
+        let columns = cells(assignment.columns);
+        let rows = cells(assignment.cells.len().div_ceil(assignment.columns));
         if rows == 0 || columns > area.width || rows > area.height {
             return None;
         }
@@ -104,17 +104,22 @@ impl Square {
             _ => (1, 0),
         };
 
-        let members = seating.cells.iter().map(Vec::len).max()?;
+        let members = assignment.cells.iter().map(Vec::len).max()?;
         let place = |(index, nodes)| {
-            let x = area.x + cells(index % seating.columns) * (width + gap_x);
-            let y = area.y + cells(index / seating.columns) * pitch;
+            let x = area.x + cells(index % assignment.columns) * (width + gap_x);
+            let y = area.y + cells(index / assignment.columns) * pitch;
             let area = Rect::new(x, y, width, pitch - gap_y);
             Cell { area, nodes }
         };
         Some(Self {
             area,
-            cells: seating.cells.into_iter().enumerate().map(place).collect(),
-            columns: seating.columns,
+            cells: assignment
+                .cells
+                .into_iter()
+                .enumerate()
+                .map(place)
+                .collect(),
+            columns: assignment.columns,
             gap: Size::new(gap_x, gap_y),
             members,
             zones: Vec::new(),
@@ -131,7 +136,7 @@ impl Square {
     }
 }
 
-impl Seating {
+impl CellAssignment {
     /// Seats the replicas as on the square that decides their latencies. A replica that joins a
     /// large cluster later does not change the number of columns.
     fn by_id(scene: &Scene<'_>) -> Self {

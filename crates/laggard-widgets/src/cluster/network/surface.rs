@@ -15,7 +15,7 @@ use crate::cluster::canvas::{Canvas, is_junction};
 /// A chip makes way for others by its own width and this many cells, before it gets shorter.
 const PUSH: usize = 6;
 /// Positions along a route are given in this many parts.
-pub(crate) const WHOLE_WAY: u16 = 1_000;
+pub(crate) const FULL_PROGRESS: u16 = 1_000;
 
 pub(crate) struct Surface<'a> {
     canvas: Canvas<'a>,
@@ -128,8 +128,8 @@ impl<'a> Surface<'a> {
     }
 
     /// Draws the first of a chip's `forms` that finds room near its place on a route. The chip has
-    /// covered `progress` parts of [`WHOLE_WAY`], but stays before the cell `limit`.
-    pub(crate) fn put_traveller(
+    /// covered `progress` parts of [`FULL_PROGRESS`], but stays before the cell `limit`.
+    pub(crate) fn put_moving_chip(
         &mut self,
         route: &Route,
         forms: &[Line<'_>],
@@ -140,7 +140,7 @@ impl<'a> Surface<'a> {
             let Some((first, last)) = self.way_of(route, form) else {
                 continue;
             };
-            let covered = (last - first) * usize::from(progress) / usize::from(WHOLE_WAY);
+            let covered = (last - first) * usize::from(progress) / usize::from(FULL_PROGRESS);
             let is_last = number == forms.len();
             let reached = first + covered;
             let aim = Aim {

@@ -19,11 +19,11 @@ use super::{
     Network, NetworkLayout, Wire,
     links::{Link, LinkState},
     route::{Heading, Route},
-    surface::{Aim, Surface, WHOLE_WAY, fill_of},
+    surface::{Aim, FULL_PROGRESS, Surface, fill_of},
 };
 use crate::cluster::{
     canvas::middle,
-    chips::{Cargo, Chip, recent_drops},
+    chips::{Chip, Payload, recent_drops},
     scene::Scene,
 };
 
@@ -48,7 +48,7 @@ pub(super) fn colour_on(link: &Link, scene: &Scene<'_>) -> Option<String> {
         return None;
     }
     let chip = scene.chips.iter().rfind(|chip| {
-        chip.cargo() == Cargo::Write && link.joins(chip.message.from, chip.message.to)
+        chip.payload() == Payload::Write && link.joins(chip.message.from, chip.message.to)
     })?;
     let colour = chip.label(&scene.views).colour;
     (!colour.is_empty()).then_some(colour)
@@ -65,15 +65,20 @@ impl Traffic<'_, '_> {
         let now = scene.snapshot.view.position.time;
         let mut chips: Vec<&Chip> = scene.chips.iter().collect();
         chips.shared_sort_by_key(|chip| {
-            let progress = chip.covered(WHOLE_WAY, now);
-            let has_left_lately = progress < WHOLE_WAY / 2;
+            let progress = chip.covered(FULL_PROGRESS, now);
+            let has_left_lately = progress < FULL_PROGRESS / 2;
             let sent = has_left_lately.then_some(Reverse(chip.message.id));
-            let is_minor = chip.cargo() != Cargo::Write && chip.note.is_none();
+            let is_minor = chip.payload() != Payload::Write && chip.note.is_none();
             let wire = self
                 .network
                 .wire_between(chip.message.from, chip.message.to);
             let length = wire.map(|wire| wire.route.track.len());
-            (is_minor, length, progress.min(WHOLE_WAY - progress), sent)
+            (
+                is_minor,
+                length,
+                progress.min(FULL_PROGRESS - progress),
+                sent,
+            )
         });
         let mut announced = Vec::new();
         for chip in chips {
@@ -138,8 +143,8 @@ impl Traffic<'_, '_> {
                 fill_of(form).is_some() || form.width() == 1 || !scene.styles.has_fills()
             });
         }
-        let progress = chip.covered(WHOLE_WAY, now);
-        let Some(spot) = self.surface.put_traveller(route, &forms, progress, limit) else {
+        let progress = chip.covered(FULL_PROGRESS, now);
+        let Some(spot) = self.surface.put_moving_chip(route, &forms, progress, limit) else {
             return;
         };
         self.layout.chips.push((message.id, spot));
@@ -164,14 +169,14 @@ impl Traffic<'_, '_> {
                 .iter()
                 .any(|(id, spot)| *id == copy.message.id && spot.y == row)
         };
-        chip.cargo() != Cargo::Gossip && chip.note.is_none() && copies.any(is_drawn)
+        chip.payload() != Payload::Gossip && chip.note.is_none() && copies.any(is_drawn)
     }
 
     fn dot(&self, chip: &Chip) -> Span<'static> {
         let scene = self.network.scene;
-        let sign = match chip.cargo() {
-            Cargo::Write => "●",
-            Cargo::Gossip | Cargo::Answer | Cargo::Signal(_) => "○",
+        let sign = match chip.payload() {
+            Payload::Write => "●",
+            Payload::Gossip | Payload::Answer | Payload::Signal(_) => "○",
         };
         Span::styled(sign, scene.styles.ink(&chip.label(&scene.views).colour))
     }
@@ -201,13 +206,17 @@ impl Traffic<'_, '_> {
         if scene.chips.len() > MAX_LONG_CHIPS && scene.views.len() == 1 {
             let room = width / CROWDED_CHIPS_IN_A_ROW;
             let fitting = label.forms.iter().position(|form| form.len() <= room);
-            let shortest = if chip.cargo() == Cargo::Gossip { 2 } else { 1 };
+            let shortest = if chip.payload() == Payload::Gossip {
+                2
+            } else {
+                1
+            };
             let longest_kept = texts.len().saturating_sub(shortest);
             texts.drain(..fitting.unwrap_or(longest_kept).min(longest_kept));
         }
 
         let mut forms = Vec::new();
-        if chip.cargo() != Cargo::Gossip {
+        if chip.payload() != Payload::Gossip {
             forms.extend(
                 texts
                     .iter()
@@ -218,7 +227,7 @@ impl Traffic<'_, '_> {
         let unfilled = texts.iter().map(|text| format!(" {text} "));
         let unfilled = unfilled.chain(label.forms.last().cloned());
         forms.extend(unfilled.map(|text| Line::from(Span::styled(text, ink))));
-        if chip.cargo() != Cargo::Gossip {
+        if chip.payload() != Payload::Gossip {
             forms.push(self.dot(chip).into());
         }
         forms

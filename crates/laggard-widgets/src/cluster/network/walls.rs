@@ -42,8 +42,8 @@ impl Walls {
                 for column in x.saturating_sub(1)..=x + 1 {
                     surface.erase_wire(Position::new(column, y));
                 }
-                let brick = scene.styles.span("┃", ColourRole::Trouble);
-                surface.canvas().put_behind_text(x, y, brick);
+                let wall_cell = scene.styles.span("┃", ColourRole::Trouble);
+                surface.canvas().put_behind_text(x, y, wall_cell);
             }
         }
     }
@@ -55,11 +55,11 @@ impl Walls {
             let x = surface.canvas().centred_on(wall, word.width());
             for y in (rows.top()..rows.bottom()).rev() {
                 let at = Position::new(wall, y);
-                let brick = std::mem::take(&mut surface.canvas().buffer[at]);
+                let wall_cell = std::mem::take(&mut surface.canvas().buffer[at]);
                 if surface.put_if_blank(Position::new(x, y), &word).is_some() {
                     break;
                 }
-                surface.canvas().buffer[at] = brick;
+                surface.canvas().buffer[at] = wall_cell;
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Sorts the replicas into classes by what they hold of the shown key.
+//! Sorts the replicas into groups by what they hold of the shown key.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use super::{
 /// A value in the legend is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 10;
 
-/// What a replica shows. Classes are ordered from the oldest content to the newest.
+/// What a replica shows. Groups are ordered from the oldest content to the newest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
     Empty,
@@ -30,8 +30,8 @@ enum Content {
 }
 
 /// The replicas that hold the same content.
-pub(super) struct Class {
-    /// The value that gives the class its colour, or `None` for a grey class.
+pub(super) struct ValueGroup {
+    /// The value that gives the group its colour, or `None` for a grey group.
     pub(super) value: Option<String>,
     /// The words of the legend before the version.
     name: String,
@@ -42,17 +42,17 @@ pub(super) struct Class {
     pub(super) count: usize,
 }
 
-/// The classes of all replicas.
-pub(super) struct Census {
-    /// The classes, the oldest content first. Those that show no content come last.
-    pub(super) classes: Vec<Class>,
-    /// The index of each replica's class.
-    class_of: Vec<usize>,
+/// The groups of all replicas.
+pub(super) struct ValueGroups {
+    /// The groups, the oldest content first. Those that show no content come last.
+    pub(super) groups: Vec<ValueGroup>,
+    /// The index of each replica's group.
+    group_of: Vec<usize>,
     /// The status of each replica.
     pub(super) statuses: Vec<NodeStatus>,
 }
 
-impl Census {
+impl ValueGroups {
     pub(super) fn of(scene: &Scene<'_>) -> Self {
         let view = scene.focus();
         let snapshot = &view.snapshot;
@@ -76,9 +76,9 @@ impl Census {
             members.entry(content).or_default().push(node);
         }
 
-        let mut census = Self {
-            classes: Vec::new(),
-            class_of: vec![0; simulation.node_ids().count()],
+        let mut value_groups = Self {
+            groups: Vec::new(),
+            group_of: vec![0; simulation.node_ids().count()],
             statuses: simulation
                 .node_ids()
                 .map(|node| simulation.status(node))
@@ -86,31 +86,31 @@ impl Census {
         };
         for (content, nodes) in members {
             for node in &nodes {
-                census.class_of[node.index()] = census.classes.len();
+                value_groups.group_of[node.index()] = value_groups.groups.len();
             }
             let count = nodes.len();
-            census.classes.push(match content {
-                Content::Empty => Class::grey("nothing", "○", count),
-                Content::Hidden => Class::grey("?", "?", count),
-                Content::NoCopy => Class::grey("no copy", "·", count),
-                Content::Versions { .. } => Class::holding(&view.shown(nodes[0]), count, view),
+            value_groups.groups.push(match content {
+                Content::Empty => ValueGroup::grey("nothing", "○", count),
+                Content::Hidden => ValueGroup::grey("?", "?", count),
+                Content::NoCopy => ValueGroup::grey("no copy", "·", count),
+                Content::Versions { .. } => ValueGroup::holding(&view.shown(nodes[0]), count, view),
             });
         }
-        census
+        value_groups
     }
 
-    pub(super) fn class_of(&self, node: NodeId) -> &Class {
-        &self.classes[self.class_of[node.index()]]
+    pub(super) fn group_of(&self, node: NodeId) -> &ValueGroup {
+        &self.groups[self.group_of[node.index()]]
     }
 
-    /// Returns the class with the oldest content among `nodes`.
-    pub(super) fn oldest_of(&self, nodes: &[NodeId]) -> Option<&Class> {
-        let index = nodes.iter().map(|node| self.class_of[node.index()]).min()?;
-        Some(&self.classes[index])
+    /// Returns the group with the oldest content among `nodes`.
+    pub(super) fn oldest_of(&self, nodes: &[NodeId]) -> Option<&ValueGroup> {
+        let index = nodes.iter().map(|node| self.group_of[node.index()]).min()?;
+        Some(&self.groups[index])
     }
 }
 
-impl Class {
+impl ValueGroup {
     /// Returns the value with its version: `green v2`.
     pub(super) fn caption(&self) -> String {
         let name = clip(&self.name, MAX_VALUE_WIDTH, "…");

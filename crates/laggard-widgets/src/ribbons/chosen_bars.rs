@@ -39,7 +39,7 @@ pub(super) struct Room {
 }
 
 /// The operations that have a bar, in a form that fits.
-pub(super) struct Story<'a> {
+pub(super) struct ChosenBars<'a> {
     pub(super) form: Form,
     pub(super) bars: Vec<Bar<'a>>,
     pub(super) lanes: Vec<Lane>,
@@ -81,7 +81,7 @@ impl<'a> Judged<'a> {
     }
 }
 
-impl<'a> Story<'a> {
+impl<'a> ChosenBars<'a> {
     /// Chooses among the operations of `source`, which may lie after the playhead of `snapshot`.
     pub(super) fn choose(
         snapshot: &Snapshot,
@@ -111,7 +111,7 @@ impl<'a> Story<'a> {
         wanted.extend(earlier.chain(later).take(MAX_BARS));
 
         let mut chosen = Vec::new();
-        let mut story = Self::new(source, &chosen, Form::Inline);
+        let mut chosen_bars = Self::new(source, &chosen, Form::Inline);
         for (rank, operation) in wanted.into_iter().enumerate() {
             if chosen
                 .iter()
@@ -121,8 +121,10 @@ impl<'a> Story<'a> {
             }
             chosen.push(Judged::new(snapshot, source, operation, incident));
             let first_fit = |forms: &[Form], free: usize, rows: usize| {
-                let mut stories = forms.iter().map(|form| Self::new(source, &chosen, *form));
-                stories.find(|story| story.rows() <= rows && story.width() + free <= room.width)
+                let mut candidates = forms.iter().map(|form| Self::new(source, &chosen, *form));
+                candidates.find(|chosen_bars| {
+                    chosen_bars.rows() <= rows && chosen_bars.width() + free <= room.width
+                })
             };
             let free = (room.width / TIME_SHARE).max(MIN_TIME_COLUMNS);
             let mut longer = first_fit(&[Form::Inline, Form::Brief], free, room.rows);
@@ -134,15 +136,15 @@ impl<'a> Story<'a> {
                 );
             }
             match longer {
-                Some(longer) => story = longer,
+                Some(longer) => chosen_bars = longer,
                 None if rank < important => drop(chosen.pop()),
                 None => break,
             }
         }
-        story
+        chosen_bars
     }
 
-    /// Returns the story of only the operations that show the failure of a stage. If they do not all
+    /// Returns bars for only the operations that show the failure of a stage. If they do not all
     /// fit, the earliest give way.
     pub(super) fn of_failure(snapshot: &'a Snapshot, failure: &StageFailure, room: Room) -> Self {
         let mut chosen = Vec::new();
@@ -169,13 +171,14 @@ impl<'a> Story<'a> {
         }
         chosen.shared_sort_by_key(|judged| failure.witness == Some(judged.operation.op));
 
-        let mut stories = (0..chosen.len()).flat_map(|first| {
+        let mut candidates = (0..chosen.len()).flat_map(|first| {
             [Form::Inline, Form::Brief, Form::Flat]
                 .map(|form| Self::new(snapshot, &chosen[first..], form))
         });
-        stories
-            .find(|story| {
-                story.rows() <= room.max_rows && story.width() + MIN_TIME_COLUMNS <= room.width
+        candidates
+            .find(|chosen_bars| {
+                chosen_bars.rows() <= room.max_rows
+                    && chosen_bars.width() + MIN_TIME_COLUMNS <= room.width
             })
             .unwrap_or_else(|| Self::new(snapshot, &[], Form::Inline))
     }

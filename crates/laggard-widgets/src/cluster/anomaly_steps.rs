@@ -15,7 +15,7 @@ use ratatui::{
 
 use super::{
     acting_client::MAX_NAME_WIDTH,
-    clients::{deed, recent_operations, stage_witness},
+    clients::{recent_operations, stage_witness, verb_and_value},
     key_view::KeyView,
     scene::Scene,
     verdict::witness_word,
@@ -25,7 +25,7 @@ use super::{
 const SEPARATOR: &str = "· ";
 
 /// An anomaly of several operations.
-pub(super) struct Story {
+pub(super) struct AnomalySteps {
     pub(super) steps: Vec<Step>,
     /// The replica at which the anomaly has appeared.
     pub(super) node: NodeId,
@@ -37,19 +37,19 @@ pub(super) struct Story {
     conjunction: Option<&'static str>,
 }
 
-/// One operation of a [`Story`].
+/// One operation of an anomaly.
 pub(super) struct Step {
     pub(super) operation: OperationId,
     client: ClientId,
     is_read: bool,
     name: Span<'static>,
     /// The verb, the value and the verdict.
-    deed: Line<'static>,
+    verb_and_value: Line<'static>,
     /// The replica, which is empty for the operation whose card has the banner.
     place: Span<'static>,
 }
 
-/// The steps of a story that name their replicas.
+/// The steps that name their replicas.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Places {
     All,
@@ -57,9 +57,9 @@ enum Places {
     None,
 }
 
-impl Story {
-    /// Returns the story of the newest verdict that the latest operation is a part of. The failure
-    /// of a stage hides all other stories.
+impl AnomalySteps {
+    /// Returns the steps of the newest verdict that the latest operation is a part of. The failure
+    /// of a stage hides all other anomalies.
     pub(super) fn of(scene: &Scene<'_>) -> Option<Self> {
         let snapshot = scene.snapshot;
         if let Some((_, witness)) = stage_witness(&scene.views) {
@@ -90,7 +90,7 @@ impl Story {
         let witness = steps
             .iter_mut()
             .find(|step| step.operation == incident.witness)?;
-        witness.deed += scene
+        witness.verb_and_value += scene
             .styles
             .span(format!(" {}", incident.kind.word()), ColourRole::Trouble);
         if latest.contacts.last() == Some(&incident.node) {
@@ -141,7 +141,7 @@ impl Story {
         }
         let mut last = Step::new(scene, witness, names_keys)?;
         let word = witness_word(snapshot, witness)?;
-        last.deed += scene.styles.span(format!(" {word}"), ColourRole::Trouble);
+        last.verb_and_value += scene.styles.span(format!(" {word}"), ColourRole::Trouble);
         last.place = Span::default();
         Some(Self {
             steps: vec![first, last],
@@ -198,7 +198,9 @@ impl Story {
         let mut previous: Option<&Step> = None;
         for step in &self.steps[skipped..] {
             let (joint, mut piece) = match previous.replace(step) {
-                Some(previous) if previous.client == step.client => ("then ", step.deed.clone()),
+                Some(previous) if previous.client == step.client => {
+                    ("then ", step.verb_and_value.clone())
+                }
                 Some(previous) if previous.is_read && step.is_read => {
                     (self.conjunction.unwrap_or("then "), step.line())
                 }
@@ -233,7 +235,7 @@ impl Step {
             client: operation.client,
             is_read: operation.act.is_read(),
             name: styles.span(name, ColourRole::Title),
-            deed: deed(&view, operation, node, styles),
+            verb_and_value: verb_and_value(&view, operation, node, styles),
             place: styles.span(format!(" at {place}"), ColourRole::Dim),
         })
     }
@@ -241,7 +243,7 @@ impl Step {
     /// Returns the client, the verb and the value.
     pub(super) fn line(&self) -> Line<'static> {
         let mut line = self.name.clone() + Span::raw(" ");
-        line.extend(self.deed.spans.iter().cloned());
+        line.extend(self.verb_and_value.spans.iter().cloned());
         line
     }
 }
