@@ -147,14 +147,14 @@ impl RunLink {
         let log = snapshot.commands_so_far()?;
         let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
 
-        let (world, steps) = session.split_at(saved::session_world(&scenario.text).len());
+        let (world, steps) = session.split_at(saved::base_preset(&scenario.text).len());
         let moment = steps
             .split_inclusive('\n')
             .filter(|line| !line.trim_start().starts_with('#'))
             .collect();
         Ok(Self {
             moment: Some(moment),
-            ..Self::of_text(world, |builtin| saved::session_world(builtin) == world)
+            ..Self::of_text(world, |builtin| saved::base_preset(builtin) == world)
         })
     }
 
@@ -173,7 +173,7 @@ impl RunLink {
             .as_deref()
             .or_else(|| self.words.iter().find_map(|word| builtin_text(word)));
         let preset = preset.ok_or(LinkError::NoPreset)?;
-        Ok(Some(saved::session_world(preset) + moment))
+        Ok(Some(saved::base_preset(preset) + moment))
     }
 }
 

@@ -7,7 +7,7 @@ use std::{
 };
 
 use clap::CommandFactory as _;
-use laggard_live::{JOURNAL_ENDING, JournalReadError, SavedRun};
+use laggard_live::{JOURNAL_EXTENSION, JournalReadError, SavedRun};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     problem::{nearest, quoted},
@@ -106,7 +106,7 @@ pub(super) fn load_with_seed(
 }
 
 pub(super) fn is_journal(argument: &str) -> bool {
-    has_extension(argument, &[JOURNAL_ENDING])
+    has_extension(argument, &[JOURNAL_EXTENSION])
 }
 
 /// Loads the run of a journal as a saved session.

@@ -159,7 +159,7 @@ impl From<CallError> for HttpError {
             CallError::InPast
             | CallError::ClockPaused
             | CallError::Replaying
-            | CallError::StoryBegan
+            | CallError::ScriptStarted
             | CallError::Closed => {
                 return Self::temporary(error.to_string(), error.advice());
             }

@@ -9,7 +9,7 @@ use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use axum::http::StatusCode;
 use laggard_live::class::participants::{
-    ClassState, FEW_SLOTS, SessionSlot, SlotKind, count_by_address,
+    ClassState, GUARANTEED_SLOTS, SessionSlot, SlotKind, count_by_address,
 };
 use laggard_sim::scenario::limits::MAX_CLIENTS;
 
@@ -17,7 +17,7 @@ use crate::problem::HttpError;
 
 /// The slots of each kind that one address may have. This is enough for a class behind one router.
 const MAX_SLOTS: usize = 100;
-/// After this time an unused slot ends, unless it is among the newest [`FEW_SLOTS`] of its address.
+/// After this time an unused slot ends, unless it is among the newest [`GUARANTEED_SLOTS`] of its address.
 const UNUSED_SECS: u64 = 2 * 60;
 /// If no slot is free, a newcomer may take a slot that has had no request for this long.
 const IDLE_SECS: u64 = 10 * 60;
@@ -151,7 +151,7 @@ impl SlotLimits {
 
         // The address with the most slots gives one up.
         let counts = count_by_address(class.slots());
-        let fair_share = FEW_SLOTS.max(counts.get(&address).map_or(1, |count| count + 1));
+        let fair_share = GUARANTEED_SLOTS.max(counts.get(&address).map_or(1, |count| count + 1));
         let candidates = class
             .slots()
             .filter(|slot| is_spare(slot) || counts[&slot.address] > fair_share);
@@ -219,7 +219,7 @@ impl SlotLimits {
                 && let Some(address) = slot.address
             {
                 let newer = unused.entry(address).or_default();
-                if *newer >= FEW_SLOTS {
+                if *newer >= GUARANTEED_SLOTS {
                     lifetime = UNUSED_SECS;
                 }
                 *newer += 1;
@@ -343,7 +343,7 @@ mod tests {
         let open_pages = test.visit(0..10);
         test.visit(10..60);
         assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(Some(60)));
-        assert_eq!(test.wait(UNUSED_SECS), 60 + FEW_SLOTS);
+        assert_eq!(test.wait(UNUSED_SECS), 60 + GUARANTEED_SLOTS);
         assert_eq!(test.wait(PARTICIPANT_SECS), 10);
         drop(open_pages);
         assert_eq!(test.wait(PARTICIPANT_SECS), 0);
@@ -367,8 +367,8 @@ mod tests {
     #[test]
     fn in_a_full_class_the_largest_crowd_gives_way() {
         let mut test = TestClass::default();
-        test.join(1, 0..FEW_SLOTS);
-        let _few = test.visit(0..FEW_SLOTS);
+        test.join(1, 0..GUARANTEED_SLOTS);
+        let _few = test.visit(0..GUARANTEED_SLOTS);
         assert_eq!(
             test.gives_way(9, ClusterRoom::Full),
             Err(SlotRefusal::ClassFull)

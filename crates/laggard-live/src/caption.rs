@@ -11,7 +11,7 @@
 //! | `client_messages` | a request or an answer that is lost, and what the client does about it |
 //! | `anomalies` | stale reads, lost writes and broken guarantees |
 //! | `incidents` | the order and the textbook name of an anomaly of several operations |
-//! | `cures` | read repair, redirected operations, gossip and merges |
+//! | `mitigations` | read repair, redirected operations, gossip and merges |
 //! | `cluster` | convergence, conflicts, leaders, and replicas that fail, join or leave |
 //! | `network` | partitions and single links |
 //! | `commands` | changes of settings, clocks and links, and other commands |
@@ -27,9 +27,9 @@ mod cache;
 mod client_messages;
 mod cluster;
 mod commands;
-mod cures;
 mod incidents;
 mod latest;
+mod mitigations;
 mod network;
 mod operations;
 mod outlook;
@@ -113,7 +113,7 @@ pub enum CaptionKind {
     /// The second read is not stale, but returned an older value than the first.
     Inversion([OperationId; 2]),
     /// This operation has repaired a replica, or was redirected or delayed to keep a guarantee.
-    Cure(OperationId),
+    Mitigation(OperationId),
     /// Gossip is carrying a write to a replica.
     Gossiping {
         /// The write.

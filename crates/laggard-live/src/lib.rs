@@ -94,7 +94,7 @@ pub use class::{
 pub use comparison::CompareWith;
 pub use goal::{GoalAttempt, GoalProgress, check_goal};
 pub use journal::{
-    file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
+    file::{EndedSession, JOURNAL_EXTENSION, JournalFile, JournalFolder},
     record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},
 };
 pub use laboratory::{
@@ -114,14 +114,14 @@ pub use snapshot::{
     Snapshot, StageEnding,
     availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
-    cure::{Cure, CureKind},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     incident::{Incident, IncidentKind},
-    question_outcome::outcome,
+    mitigation::{Mitigation, MitigationKind},
+    question_outcome::correct_answer,
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
-    suggested_values::{format_typed, next_value, offers, traffic_values},
+    suggested_values::{format_typed, next_value, suggest_values, traffic_values},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;

@@ -104,7 +104,7 @@ pub fn encode_session(
 
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     let keys = to_inline_yaml(&keys);
-    let base = session_world(&scenario.text);
+    let base = base_preset(&scenario.text);
     let Seed(number) = seed;
     let text = format!(
         "{base}\nseed: {number}\nkeys: {keys}\nscript:\n\
@@ -147,7 +147,7 @@ pub fn is_complete(session: &str) -> bool {
 
 /// Returns the part of a preset that a saved session keeps, which is everything but `script`,
 /// `expect`, `seed`, `keys` and `play`.
-pub fn session_world(text: &str) -> String {
+pub fn base_preset(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
         if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {

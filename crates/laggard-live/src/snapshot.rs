@@ -10,11 +10,11 @@ mod branch_end;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod client_messages;
-pub(crate) mod cure;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
 pub(crate) mod incident;
+pub(crate) mod mitigation;
 mod program;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
@@ -114,8 +114,8 @@ pub struct Snapshot {
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
     /// What has last happened between the client and the replica of each recent operation.
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
-    /// See [`Self::cure_of`].
-    pub(crate) cures: LazyValue<BTreeMap<OperationId, cure::Cure>>,
+    /// See [`Self::mitigation_of`].
+    pub(crate) mitigations: LazyValue<BTreeMap<OperationId, mitigation::Mitigation>>,
     /// See [`Self::side_availability`].
     pub(crate) probed_sides: Arc<OnceLock<Vec<ProbedSide>>>,
     /// The latest events as sentences, newest first.
@@ -447,7 +447,7 @@ impl Snapshot {
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
             connection_events: on_demand(&run, connection_events),
-            cures: on_demand(&run, cure::recent_cures),
+            mitigations: on_demand(&run, mitigation::recent_mitigations),
             probed_sides: Arc::default(),
             events: cache.events.of(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),

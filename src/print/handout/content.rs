@@ -5,7 +5,7 @@ use std::{iter::Zip, slice::Iter, sync::Arc};
 
 use laggard_explain::{EventLine, Narrator};
 use laggard_live::{
-    Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, outcome,
+    Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, correct_answer,
 };
 use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{
@@ -331,7 +331,7 @@ impl HandoutContent {
                 .find(|judged| judged.step == index);
             snapshot.script.judged = judged.cloned();
 
-            let Some(state) = outcome(&snapshot, first_step) else {
+            let Some(state) = correct_answer(&snapshot, first_step) else {
                 continue;
             };
             if let AnswerState::Known(answer) = state {

@@ -5,7 +5,7 @@ use std::{mem, sync::Arc};
 use laggard_live::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
     class::participants::{AnswerState, NameVisibility, ScreenSummary},
-    outcome,
+    correct_answer,
     sentences::Refusal,
 };
 use laggard_run::script::LessonPrompt;
@@ -305,7 +305,11 @@ impl Ui {
         match class.question.as_ref().map(|question| &question.answer) {
             Some(AnswerState::Open) if !is_asking => self.class.withdraw(),
             Some(AnswerState::Pending) => {
-                if let Some(answer) = self.question.step.and_then(|step| outcome(snapshot, step)) {
+                if let Some(answer) = self
+                    .question
+                    .step
+                    .and_then(|step| correct_answer(snapshot, step))
+                {
                     self.reveal(answer, snapshot.view.position.time, snapshot);
                 }
             }

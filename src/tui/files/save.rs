@@ -8,7 +8,7 @@ use std::{
 };
 
 use laggard_live::{
-    JOURNAL_ENDING, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
+    JOURNAL_EXTENSION, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
 };
 use laggard_practice::SheetError;
 use laggard_support::{
@@ -83,7 +83,7 @@ pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String
         Ok(preset) => ("yaml", preset),
         Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
         Err(_) => (
-            JOURNAL_ENDING,
+            JOURNAL_EXTENSION,
             encode_journal(scenario, snapshot.seed, log, end),
         ),
     };

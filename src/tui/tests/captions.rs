@@ -8,7 +8,7 @@ use laggard_explain::{
     sentences::{CopyState, name_list, short_duration, values_text},
 };
 use laggard_live::{
-    CureKind, LinkCut, Snapshot,
+    LinkCut, MitigationKind, Snapshot,
     caption::{CaptionKind, LaggingReplica, MissedWrite},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
@@ -542,18 +542,21 @@ impl Judge<'_> {
             && !self.is_stale(second.op)
     }
 
-    fn is_true_of_cure(&self, operation: &RunOperation) -> bool {
-        let cure = self.snapshot.cure_of(operation).expect("a cure");
+    fn is_true_of_mitigation(&self, operation: &RunOperation) -> bool {
+        let mitigation = self
+            .snapshot
+            .mitigation_of(operation)
+            .expect("a mitigation");
         self.is_acknowledged(operation.op)
-            && cure.nodes.iter().all(|node| match cure.kind {
-                CureKind::Repaired => {
+            && mitigation.nodes.iter().all(|node| match mitigation.kind {
+                MitigationKind::Repaired => {
                     operation.asked.contains(node)
                         && self.has_stored(*node, operation.invoked.position.step)
                 }
-                CureKind::Redirected(_) => {
+                MitigationKind::Redirected(_) => {
                     operation.contacts.len() > 1 && operation.contacts.contains(node)
                 }
-                CureKind::Waited(_) => operation.contacts.contains(node),
+                MitigationKind::Waited(_) => operation.contacts.contains(node),
             })
     }
 
@@ -626,7 +629,7 @@ impl Judge<'_> {
                 self.have_converged() && self.is_true_of_cache(key)
             }
             CaptionKind::Inversion(reads) => self.is_true_of_inversion(reads),
-            CaptionKind::Cure(op) => self.is_true_of_cure(self.operation(op)),
+            CaptionKind::Mitigation(op) => self.is_true_of_mitigation(self.operation(op)),
             CaptionKind::Gossiping { write, lagging } => self.is_true_of_copy(write, lagging),
             CaptionKind::Gossiped(node) => {
                 snapshot.view.settings.anti_entropy.is_some()

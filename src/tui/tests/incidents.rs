@@ -1,4 +1,4 @@
-//! An anomaly of several operations stops the clock and gets its textbook name, and a cure is told.
+//! An anomaly of several operations stops the clock and gets its textbook name, and a mitigation is shown.
 
 use laggard_live::{IncidentKind, Snapshot};
 use laggard_run::check::{AnomalyKind, Verdict, VerdictSubject};

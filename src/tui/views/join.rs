@@ -4,7 +4,7 @@
 use laggard_live::{
     ServerInfo, Snapshot,
     class::participants::{
-        ClassState, FEW_SLOTS, NameVisibility, SlotKind, client_named, count_by_address,
+        ClassState, GUARANTEED_SLOTS, NameVisibility, SlotKind, client_named, count_by_address,
     },
     sentences::Refusal,
 };
@@ -74,7 +74,7 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
                 return Some(ui.refuse_action("nobody has joined"));
             };
             let client = if let Some(participant) = class.by_token(slot.secret) {
-                ui.class.take_out(slot.name);
+                ui.class.remove_participant(slot.name);
                 participant.client(&snapshot.view)
             } else {
                 ui.class.end_session(slot.name);
@@ -295,5 +295,5 @@ fn crowd_text(class: &ClassState) -> Option<String> {
     let (count, address) = counts
         .filter_map(|(address, count)| Some((count, address?)))
         .max()?;
-    (count > FEW_SLOTS).then(|| format!("{count} of them come from {address}"))
+    (count > GUARANTEED_SLOTS).then(|| format!("{count} of them come from {address}"))
 }

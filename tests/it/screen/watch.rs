@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use laggard_live::JOURNAL_ENDING;
+use laggard_live::JOURNAL_EXTENSION;
 use laggard_program::TEMPLATE;
 
 use super::{Home, shows};
@@ -114,5 +114,5 @@ fn a_saved_program_gets_the_same_keys_even_after_a_mistake() {
         .into_iter()
         .flatten();
     let mut files = state.map(|entry| entry.expect("an entry").path());
-    assert!(!files.any(|path| path.extension() == Some(JOURNAL_ENDING.as_ref())));
+    assert!(!files.any(|path| path.extension() == Some(JOURNAL_EXTENSION.as_ref())));
 }

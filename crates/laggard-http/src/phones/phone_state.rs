@@ -8,7 +8,7 @@ use laggard_live::{
     class::participants::{
         AnswerState, ClassQuestion, ClassState, NameVisibility, Participant, ParticipantStatus,
     },
-    offers,
+    suggest_values,
 };
 use laggard_run::check::run_history::{OperationStatus, RunOperation};
 use laggard_sim::{
@@ -117,7 +117,7 @@ pub(super) fn phone_state<'a>(
         ValueKind::GrowCounter => vec!["+1".into()],
         ValueKind::Counter => vec!["+1".into(), "-1".into()],
         ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => {
-            offers(snapshot, key, MAX_SUGGESTIONS)
+            suggest_values(snapshot, key, MAX_SUGGESTIONS)
                 .iter()
                 .map(short_text)
                 .collect()

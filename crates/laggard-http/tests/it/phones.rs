@@ -12,7 +12,7 @@ use laggard_live::{
     AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     Snapshot, StaleReadAction,
     class::participants::{AnswerState, Classroom, ScreenSummary},
-    outcome, spawn,
+    correct_answer, spawn,
 };
 use laggard_sim::{
     RunPosition, Seed, SimDuration,
@@ -229,7 +229,7 @@ fn step_state(snapshot: &Snapshot) -> StepState {
         .collect();
     StepState {
         position: snapshot.view.position,
-        answer: question.and_then(|step| outcome(snapshot, step + 1)),
+        answer: question.and_then(|step| correct_answer(snapshot, step + 1)),
         claim: script.claim_result.as_ref().map(|claim| claim.holds),
         rest: format!(
             "{:?}",

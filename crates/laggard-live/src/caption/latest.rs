@@ -125,8 +125,8 @@ impl Snapshot {
     /// Returns when an operation last changed, which includes the loss of its answer and a repair.
     fn last_change_of(&self, operation: &RunOperation) -> RunPosition {
         let position = Event::Operation(operation).position();
-        if let Some(cure) = self.cure_of(operation) {
-            return cure.position.max(position);
+        if let Some(mitigation) = self.mitigation_of(operation) {
+            return mitigation.position.max(position);
         }
         if operation.answer.is_none()
             && let Some(dropped) = self.latest_drop(operation)

@@ -29,7 +29,7 @@ impl Snapshot {
             .or_else(|| self.read_back_caption(operation))
             .or_else(|| self.retry_caption(operation))
             .or_else(|| self.inversion_caption(operation))
-            .or_else(|| self.cure_caption(operation));
+            .or_else(|| self.mitigation_caption(operation));
         if let Some(caption) = special {
             return caption;
         }

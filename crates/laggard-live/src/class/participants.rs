@@ -25,7 +25,7 @@ use laggard_sim::{
 pub use names::{NAME_PREFIX, is_name_char, looks_like_name};
 use names::{TakenNames, normalize_name};
 use serde::{Deserialize, Serialize};
-pub use slots::{FEW_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
+pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 
 /// The length of the list of participants from which a newcomer displaces the oldest removed one.
@@ -218,7 +218,7 @@ impl Classroom {
     }
 
     /// Marks the participant called `name` as removed, which the participant's phone then shows.
-    pub fn take_out(&self, name: &str) {
+    pub fn remove_participant(&self, name: &str) {
         self.change_for_phones(|class| {
             let found = class
                 .participants
@@ -324,7 +324,7 @@ impl Classroom {
     /// Reveals the answer, and which reads were stale up to `now`.
     pub fn reveal(&self, answer: AnswerState, now: SimTime) {
         self.answer(answer);
-        self.show_truth(now);
+        self.reveal_stale_reads(now);
     }
 
     fn answer(&self, answer: AnswerState) {
@@ -345,7 +345,7 @@ impl Classroom {
     }
 
     /// Lets phones show which reads were stale up to now.
-    fn show_truth(&self, now: SimTime) {
+    fn reveal_stale_reads(&self, now: SimTime) {
         self.change_for_phones(|class| class.revealed.replace(now) != Some(now));
     }
 
@@ -613,12 +613,12 @@ mod tests {
         );
         assert!(!class.vote("ben", 2), "there is no such answer");
         assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 2]);
-        class.take_out("@ben");
+        class.remove_participant("@ben");
         class.vote("ben", 1);
         assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 1]);
         class.end_vote(&[]);
         assert!(!class.vote("ada", 0), "it is over");
-        class.take_out("@ada");
+        class.remove_participant("@ada");
         class.leave("cyn");
         class.reveal(AnswerState::Unspecified, SimTime::ZERO);
         assert_eq!(
@@ -641,11 +641,11 @@ mod tests {
         };
         class.join(None, "ada", "secret").expect("a slot");
         assert!(has_changed());
-        class.take_out("@ben");
+        class.remove_participant("@ben");
         class.withdraw();
         class.show(ScreenSummary::default());
         assert!(!has_changed());
-        class.take_out("@ada");
+        class.remove_participant("@ada");
         assert!(has_changed());
         assert_eq!(
             class.state().by_token("secret").map(|person| person.status),

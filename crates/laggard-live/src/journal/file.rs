@@ -17,7 +17,7 @@ use laggard_support::files::{create_private, state_folder};
 use super::record::{JournalReadError, SavedRun, read_header};
 
 /// The file name extension of journals, without the dot.
-pub const JOURNAL_ENDING: &str = "journal";
+pub const JOURNAL_EXTENSION: &str = "journal";
 /// The number of ended sessions to keep. Older ones are removed when a new session begins.
 const KEPT_SESSIONS: usize = 20;
 /// The number of runs of one session whose journals are kept.
@@ -129,8 +129,8 @@ impl JournalFolder {
 
     fn path_of(&self, session: u64, run_number: u64) -> PathBuf {
         self.0.join(match run_number {
-            1 => format!("session-{session}.{JOURNAL_ENDING}"),
-            _ => format!("session-{session}-{run_number}.{JOURNAL_ENDING}"),
+            1 => format!("session-{session}.{JOURNAL_EXTENSION}"),
+            _ => format!("session-{session}-{run_number}.{JOURNAL_EXTENSION}"),
         })
     }
 
@@ -236,7 +236,7 @@ fn journal_entry(entry: &fs::DirEntry) -> Option<JournalEntry> {
     let name = entry.file_name().into_string().ok()?;
     let number = name
         .strip_prefix("session-")?
-        .strip_suffix(JOURNAL_ENDING)?
+        .strip_suffix(JOURNAL_EXTENSION)?
         .strip_suffix('.')?;
     let (session, run_number) = number.split_once('-').unwrap_or((number, "1"));
     let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;

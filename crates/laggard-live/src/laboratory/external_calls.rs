@@ -114,7 +114,7 @@ impl Laboratory {
             return Err(CallError::Replaying);
         }
         if caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
-            return Err(CallError::StoryBegan);
+            return Err(CallError::ScriptStarted);
         }
         if self.is_blocked_by_pause(when_paused) {
             return Err(CallError::ClockPaused);

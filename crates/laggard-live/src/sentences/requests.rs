@@ -25,7 +25,7 @@ pub enum CallError {
     Replaying,
     /// A script has restarted the run since the request was sent.
     #[error("A script has just started on the screen. Nothing was done.")]
-    StoryBegan,
+    ScriptStarted,
     /// The copy of the run that served the request stopped without an answer.
     #[error("The cluster gave no answer.")]
     NoAnswer,
@@ -82,7 +82,7 @@ impl CallError {
                 "Resume the cluster (press Space on its screen) and retry, or send the header \
                  Prefer: wait=60 to wait for it."
             }
-            Self::Replaying | Self::StoryBegan => "Try again in a moment.",
+            Self::Replaying | Self::ScriptStarted => "Try again in a moment.",
             Self::InvalidText => {
                 "Use visible text on one line. Pasted text may hide U+FEFF or U+2028."
             }

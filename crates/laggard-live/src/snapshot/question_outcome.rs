@@ -14,7 +14,7 @@ use crate::{
 
 /// Returns the correct answer to the question just before script step `after`, or `None` until the
 /// operation has ended. An answer that equals one of the choices has that choice's wording.
-pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
+pub fn correct_answer(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let script = &snapshot.scenario.script;
     if let Some(index) = find_judge_step(script, after) {
         let judged = snapshot.script.judged.as_ref()?;

@@ -50,7 +50,7 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
 
 /// Returns at most `limit` values to choose from: the initial value, those of the script, and
 /// similar ones.
-pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
+pub fn suggest_values(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
     let values = initial(scenario, key)
         .cloned()

@@ -32,7 +32,7 @@ pub(super) enum Tone {
     /// Something went wrong.
     Alarm,
     /// A mechanism has prevented or repaired something.
-    Cure,
+    Mitigation,
     /// A role or the quorum of a write.
     Strong,
     /// The quorum of a read.
@@ -67,7 +67,7 @@ impl Banner {
 
     /// Returns true if the banner announces something that has happened.
     pub(super) fn is_event(&self) -> bool {
-        matches!(self.tone, Tone::Alarm | Tone::Cure)
+        matches!(self.tone, Tone::Alarm | Tone::Mitigation)
     }
 
     /// Returns the rows that the banner takes if `room` is free. Only an event takes more than one.
@@ -96,7 +96,7 @@ impl Banner {
                 (false, _) => cell.set_style(style),
                 (true, Tone::Alarm) => cell.set_char('▒'),
                 (true, Tone::Quiet) => cell.set_char('─'),
-                (true, Tone::Cure | Tone::Strong | Tone::Accent) => cell.set_char('═'),
+                (true, Tone::Mitigation | Tone::Strong | Tone::Accent) => cell.set_char('═'),
             };
         }
 
@@ -152,7 +152,7 @@ impl Banner {
     pub(super) fn style(&self, styles: Styles<'_>) -> Style {
         match self.tone {
             Tone::Alarm => styles.alarm(),
-            Tone::Cure | Tone::Strong => styles.style(ColourRole::Selected),
+            Tone::Mitigation | Tone::Strong => styles.style(ColourRole::Selected),
             Tone::Accent => styles.style(ColourRole::Accent).reversed(),
             Tone::Quiet if styles.has_fills() => styles.fill("").add_modifier(Modifier::BOLD),
             Tone::Quiet => styles.style(ColourRole::Text),

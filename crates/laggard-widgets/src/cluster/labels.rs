@@ -1,7 +1,7 @@
 //! Short labels for the values of a key. A long value is reduced to the part in which the values
 //! differ.
 
-use laggard_live::{Snapshot, offers};
+use laggard_live::{Snapshot, suggest_values};
 use laggard_sim::{KeyId, data::Value};
 use laggard_support::text::{clip, compact_value};
 use serde_json::{Map, Value as Json};
@@ -58,7 +58,7 @@ impl ValueLabels {
         let texts: Vec<String> = values.iter().map(ToString::to_string).collect();
         Self {
             values: values.into_iter().cloned().collect(),
-            upcoming: offers(snapshot, key, UPCOMING_VALUES),
+            upcoming: suggest_values(snapshot, key, UPCOMING_VALUES),
             equal_fields: equal_fields(&texts),
             shared_prefix: shared_prefix(&texts).to_owned(),
         }

@@ -1,4 +1,4 @@
-//! Decides which cards get the banner of an anomaly or of a cure.
+//! Decides which cards get the banner of an anomaly or of a mitigation.
 
 use std::cmp::Reverse;
 
@@ -7,7 +7,7 @@ use laggard_explain::{
     sentences::{guarantee_text, possessive, times_label},
     stage::Requirement,
 };
-use laggard_live::{CureKind, Incident, IncidentKind, Snapshot};
+use laggard_live::{Incident, IncidentKind, MitigationKind, Snapshot};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
@@ -24,7 +24,7 @@ const SEARCHED_ANOMALIES: usize = 64;
 /// A value in a subject is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 11;
 
-/// An anomaly or a cure that the picture announces.
+/// An anomaly or a mitigation that the picture announces.
 #[derive(Debug, Clone)]
 pub(super) struct Verdict {
     pub(super) key: KeyId,
@@ -94,7 +94,7 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
     {
         match of_operation(view, operation) {
             Some(verdict) => dated.push(verdict),
-            None => dated.extend(of_cure(view, operation)),
+            None => dated.extend(of_mitigation(view, operation)),
         }
     }
     let losses = views
@@ -105,8 +105,12 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
     };
     dated.extend(losses.filter(|loss| loss.verdict.key == focus.key() || is_recent(loss)));
     // A loss outweighs the repair that has caused it.
-    dated
-        .shared_sort_by_key(|dated| (dated.verdict.banner.tone == Tone::Cure, Reverse(dated.step)));
+    dated.shared_sort_by_key(|dated| {
+        (
+            dated.verdict.banner.tone == Tone::Mitigation,
+            Reverse(dated.step),
+        )
+    });
 
     let mut verdicts: Vec<Verdict> = of_program_failure(focus).into_iter().collect();
     for verdict in dated
@@ -273,9 +277,9 @@ fn current_incident(snapshot: &Snapshot, operation: &RunOperation) -> Option<Inc
     stands.then_some(incident)
 }
 
-/// Returns a verdict for each replica that was behind, if a mechanism has cured that for `operation`.
+/// Returns a verdict for each replica that was behind, if a mechanism has made up for that for `operation`.
 /// It ends with the next fault.
-fn of_cure(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
+fn of_mitigation(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
     let snapshot = &view.snapshot;
     let last_fault = snapshot
         .operations
@@ -285,12 +289,12 @@ fn of_cure(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
     if snapshot.has_question() || operation.returned <= last_fault {
         return Vec::new();
     }
-    let Some(cure) = snapshot.cure_of(operation) else {
+    let Some(mitigation) = snapshot.mitigation_of(operation) else {
         return Vec::new();
     };
-    let subject = match cure.kind {
-        CureKind::Repaired => vec!["read repair".to_owned()],
-        CureKind::Redirected(guarantee) | CureKind::Waited(guarantee) => {
+    let subject = match mitigation.kind {
+        MitigationKind::Repaired => vec!["read repair".to_owned()],
+        MitigationKind::Redirected(guarantee) | MitigationKind::Waited(guarantee) => {
             let noun = if operation.act.is_read() {
                 "read"
             } else {
@@ -303,13 +307,13 @@ fn of_cure(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
     };
     let banner = Banner {
         subject,
-        ..Banner::new(Tone::Cure, [cure.kind.word()])
+        ..Banner::new(Tone::Mitigation, [mitigation.kind.word()])
     };
     let verdict = |node: &NodeId| DatedVerdict {
-        step: cure.position.step,
+        step: mitigation.position.step,
         verdict: Verdict::new(view, VerdictPlace::Replica(*node), banner.clone()),
     };
-    cure.nodes.iter().map(verdict).collect()
+    mitigation.nodes.iter().map(verdict).collect()
 }
 
 /// Returns the forms of the words above the verdict on an operation at `contact`. A stale answer is

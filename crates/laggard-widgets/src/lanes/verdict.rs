@@ -1,7 +1,7 @@
-//! The large word on a bar: a failure, an anomaly or a cure.
+//! The large word on a bar: a failure, an anomaly or a mitigation.
 
 use crate::failure::Failure;
-use laggard_live::{CureKind, IncidentKind, Snapshot};
+use laggard_live::{IncidentKind, MitigationKind, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 
 use laggard_term::theme::{ColourRole, Styles};
@@ -16,7 +16,7 @@ pub(crate) struct Verdict {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Tone {
     Alarm,
-    Cure,
+    Mitigation,
     /// The verdict lies after the playhead.
     Faded,
 }
@@ -33,18 +33,22 @@ impl Verdict {
         if let Some(incident) = snapshot.incident_of(operation) {
             return Some(Self::alarm(incident.kind.word()));
         }
-        let Some(cure) = snapshot.cure_of(operation) else {
+        let Some(mitigation) = snapshot.mitigation_of(operation) else {
             return Self::of_loss(snapshot, operation);
         };
-        let word = match (cure.kind, &cure.nodes[..]) {
-            (CureKind::Repaired, [node]) => {
-                format!("{} {}", cure.kind.word(), snapshot.replica_name(*node))
+        let word = match (mitigation.kind, &mitigation.nodes[..]) {
+            (MitigationKind::Repaired, [node]) => {
+                format!(
+                    "{} {}",
+                    mitigation.kind.word(),
+                    snapshot.replica_name(*node)
+                )
             }
-            _ => cure.kind.word().to_owned(),
+            _ => mitigation.kind.word().to_owned(),
         };
         Some(Self {
             word,
-            tone: Tone::Cure,
+            tone: Tone::Mitigation,
         })
     }
 
@@ -66,7 +70,7 @@ impl Verdict {
     pub(super) fn span(&self, padding: &str, styles: Styles<'_>) -> Span<'static> {
         let style = match self.tone {
             Tone::Alarm => styles.alarm(),
-            Tone::Cure => styles.style(ColourRole::Selected),
+            Tone::Mitigation => styles.style(ColourRole::Selected),
             Tone::Faded => styles.style(ColourRole::Dim),
         };
         Span::styled([padding, &self.word, padding].concat(), style)

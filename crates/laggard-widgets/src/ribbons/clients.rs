@@ -11,7 +11,7 @@ use laggard_explain::{
     stage::Requirement,
 };
 use laggard_live::{
-    CureKind, Incident, Snapshot,
+    Incident, MitigationKind, Snapshot,
     chart::{Cut, KeyChart},
 };
 use laggard_run::check::run_history::RunOperation;
@@ -279,7 +279,7 @@ impl<'a> Clients<'a> {
                 layout.area.y,
                 &Line::from(styles.span(heading, ColourRole::Trouble)),
             );
-        } else if let Some(heading) = self.cure_heading(scene) {
+        } else if let Some(heading) = self.mitigation_heading(scene) {
             grid.text(
                 layout.area.x,
                 layout.area.y,
@@ -289,7 +289,7 @@ impl<'a> Clients<'a> {
     }
 
     /// Returns the guarantee for which the latest operation with a bar was redirected or had to wait.
-    fn cure_heading(&self, scene: Scene<'_>) -> Option<String> {
+    fn mitigation_heading(&self, scene: Scene<'_>) -> Option<String> {
         let snapshot = scene.snapshot;
         let latest = snapshot.operations.operation(
             self.chosen_bars
@@ -297,8 +297,8 @@ impl<'a> Clients<'a> {
                 .map(|operation| operation.op)
                 .max()?,
         )?;
-        let (CureKind::Redirected(guarantee) | CureKind::Waited(guarantee)) =
-            snapshot.cure_of(latest)?.kind
+        let (MitigationKind::Redirected(guarantee) | MitigationKind::Waited(guarantee)) =
+            snapshot.mitigation_of(latest)?.kind
         else {
             return None;
         };

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, net::IpAddr, sync::Arc};
 use serde::{Deserialize, Serialize};
 
 /// The number of slots that an IP address can keep using even when the class is full.
-pub const FEW_SLOTS: usize = 4;
+pub const GUARANTEED_SLOTS: usize = 4;
 
 /// A session that the header `Laggard-Session: new` began.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

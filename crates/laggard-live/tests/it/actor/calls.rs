@@ -316,7 +316,7 @@ async fn a_running_script_refuses_calls_of_the_class_but_not_of_the_presenter() 
     ));
     actor.request(LaboratoryRequest::NextSentence).await;
     for (caller, refusal) in [
-        (CallerKind::Class, Some(CallError::StoryBegan)),
+        (CallerKind::Class, Some(CallError::ScriptStarted)),
         (CallerKind::Presenter, None),
     ] {
         let write = ExternalCall {

@@ -1,6 +1,6 @@
 //! Durations and answers of a script, as the screen shows them to a class.
 
-use laggard_live::{LaboratoryRequest, class::participants::AnswerState, outcome};
+use laggard_live::{LaboratoryRequest, class::participants::AnswerState, correct_answer};
 use laggard_run::CommandSource;
 use laggard_sim::{
     SimDuration,
@@ -58,9 +58,15 @@ async fn the_class_sees_the_choice_that_describes_the_write() {
         ));
         actor.send(LaboratoryRequest::NextSentence);
         let asked = actor.until(|snapshot| snapshot.script.next == 2).await;
-        assert_eq!((outcome(&asked, 2), asked.hidden_replica()), (None, None));
+        assert_eq!(
+            (correct_answer(&asked, 2), asked.hidden_replica()),
+            (None, None)
+        );
         actor.send(LaboratoryRequest::NextSentence);
         let done = actor.until(|snapshot| snapshot.script.next == 4).await;
-        assert_eq!(outcome(&done, 2), Some(AnswerState::Known(right.into())));
+        assert_eq!(
+            correct_answer(&done, 2),
+            Some(AnswerState::Known(right.into()))
+        );
     }
 }

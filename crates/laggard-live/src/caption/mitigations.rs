@@ -20,7 +20,7 @@ use super::{
 };
 use crate::snapshot::{
     Snapshot,
-    cure::{CureKind, SEARCHED_FACTS},
+    mitigation::{MitigationKind, SEARCHED_FACTS},
 };
 
 /// A message of anti-entropy that has changed a replica.
@@ -34,8 +34,8 @@ pub(super) struct GossipUpdate {
 
 impl Snapshot {
     /// Returns `None` unless the operation has repaired a replica, was redirected or had to wait.
-    pub(super) fn cure_caption(&self, operation: &RunOperation) -> Option<Caption> {
-        let cure = self.cure_of(operation)?;
+    pub(super) fn mitigation_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        let mitigation = self.mitigation_of(operation)?;
         let words = self.words();
         let (noun, action) = match operation.found() {
             Some(found) => (
@@ -46,23 +46,27 @@ impl Snapshot {
         };
         let client = self.short_client_name(operation);
         let lead = format!("{client} {action} at {}.", words.contact(operation));
-        let behind = self.replica_list(&cure.nodes);
-        let (long, short) = match cure.kind {
-            CureKind::Repaired => {
-                let them = if cure.nodes.len() == 1 { "it" } else { "them" };
+        let behind = self.replica_list(&mitigation.nodes);
+        let (long, short) = match mitigation.kind {
+            MitigationKind::Repaired => {
+                let them = if mitigation.nodes.len() == 1 {
+                    "it"
+                } else {
+                    "them"
+                };
                 (
                     format!("{behind} lacked a write, so read repair has updated {them}."),
                     format!("Read repair has updated {behind}."),
                 )
             }
-            CureKind::Redirected(guarantee) => {
+            MitigationKind::Redirected(guarantee) => {
                 let name = guarantee_text(guarantee);
                 (
                     format!("The {noun} was redirected from {behind}, to keep \"{name}\"."),
                     format!("The {noun} was redirected to keep \"{name}\"."),
                 )
             }
-            CureKind::Waited(guarantee) => {
+            MitigationKind::Waited(guarantee) => {
                 let name = guarantee_text(guarantee);
                 (
                     format!("The {noun} waited for {behind} to catch up, to keep \"{name}\"."),
@@ -71,7 +75,7 @@ impl Snapshot {
             }
         };
         Some(Caption::new(
-            CaptionKind::Cure(operation.op),
+            CaptionKind::Mitigation(operation.op),
             lead,
             first_fitting(long, short),
         ))

@@ -16,18 +16,18 @@ pub(crate) const SEARCHED_FACTS: usize = 2_048;
 
 /// What a mechanism did for one operation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Cure {
+pub struct Mitigation {
     /// The mechanism.
-    pub kind: CureKind,
+    pub kind: MitigationKind,
     /// The replicas that were behind, of which there is at least one.
     pub nodes: Vec<NodeId>,
     /// When it last acted.
     pub position: RunPosition,
 }
 
-/// The mechanism of a [`Cure`].
+/// The mechanism of a [`Mitigation`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CureKind {
+pub enum MitigationKind {
     /// A read repair has arrived, and has changed the replicas.
     Repaired,
     /// The replicas could not keep this guarantee, so another one served the operation.
@@ -36,7 +36,7 @@ pub enum CureKind {
     Waited(SessionGuarantee),
 }
 
-impl CureKind {
+impl MitigationKind {
     /// Returns the word that the picture shows in large letters.
     pub fn word(self) -> &'static str {
         match self {
@@ -48,8 +48,8 @@ impl CureKind {
 }
 
 impl Snapshot {
-    /// Returns the cure in a recent operation that has succeeded.
-    pub fn cure_of(&self, operation: &RunOperation) -> Option<&Cure> {
+    /// Returns the mitigation in a recent operation that has succeeded.
+    pub fn mitigation_of(&self, operation: &RunOperation) -> Option<&Mitigation> {
         if !operation
             .answer
             .as_ref()
@@ -57,13 +57,13 @@ impl Snapshot {
         {
             return None;
         }
-        self.cures.get(&operation.op)
+        self.mitigations.get(&operation.op)
     }
 }
 
-/// Returns the last cure of each recent operation.
-pub(crate) fn recent_cures(timeline: &Timeline) -> BTreeMap<OperationId, Cure> {
-    let mut cures = BTreeMap::new();
+/// Returns the last mitigation of each recent operation.
+pub(crate) fn recent_mitigations(timeline: &Timeline) -> BTreeMap<OperationId, Mitigation> {
+    let mut mitigations = BTreeMap::new();
     // The facts come newest first, so a change comes before the repair that made it.
     let mut changed = None;
     for fact in timeline.fact_log().facts().rev().take(SEARCHED_FACTS) {
@@ -83,28 +83,28 @@ pub(crate) fn recent_cures(timeline: &Timeline) -> BTreeMap<OperationId, Cure> {
                 op,
                 action: CoordinatorAction::Repaired { to, .. },
                 ..
-            } if changed == Some((position, to)) => (op, to, CureKind::Repaired),
+            } if changed == Some((position, to)) => (op, to, MitigationKind::Repaired),
             EventKind::Redirected {
                 op,
                 from,
                 guarantee: Some(guarantee),
                 ..
-            } => (op, from, CureKind::Redirected(guarantee)),
+            } => (op, from, MitigationKind::Redirected(guarantee)),
             EventKind::Deferred {
                 op,
                 node,
                 guarantee,
-            } => (op, node, CureKind::Waited(guarantee)),
+            } => (op, node, MitigationKind::Waited(guarantee)),
             _ => continue,
         };
-        let cure = cures.entry(op).or_insert(Cure {
+        let mitigation = mitigations.entry(op).or_insert(Mitigation {
             kind,
             nodes: Vec::new(),
             position,
         });
-        if cure.kind == kind && !cure.nodes.contains(&node) {
-            cure.nodes.insert(0, node);
+        if mitigation.kind == kind && !mitigation.nodes.contains(&node) {
+            mitigation.nodes.insert(0, node);
         }
     }
-    cures
+    mitigations
 }
