@@ -35,7 +35,6 @@ pub mod linear;
 pub mod notes;
 mod panels;
 pub(crate) mod preset_index;
-mod replica_names;
 mod settings;
 pub mod state;
 pub(crate) mod views;

@@ -111,7 +111,7 @@ impl Repl {
             ReplCommand::Search(text) => {
                 self.ui.selection.on_snapshot(&snapshot);
                 let index = self.ui.search_index(&snapshot).into_entries();
-                words::print_results(&index, text, say);
+                words::print_results(&index, text, &snapshot, say);
             }
             ReplCommand::Settings => {
                 self.ui.selection.on_snapshot(&snapshot);

@@ -105,7 +105,9 @@ pub(super) use question_panel::{
     QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::{PickedLink, Selection};
-pub(super) use settings_state::{RowChange, RowChoice, SettingRow, SettingsState};
+pub(super) use settings_state::{
+    RowChange, RowChoice, SettingRow, SettingsState, client_context, staleness_prediction,
+};
 pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};

@@ -39,7 +39,7 @@ pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
 pub use conditions::{condition_text, step_text};
 pub(crate) use config::config_phrase;
-pub use config::{config_text, ratio, setting_text};
+pub use config::{config_text, ratio};
 pub use explanations::{
     DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text, delivery_text,
     endless_wait_text, read_text, repair_text,
@@ -48,6 +48,7 @@ pub(crate) use explanations::{OutlivedBy, outlived_text};
 pub use laggard_run::number_words::count_word;
 pub use laggard_sim::client_name;
 pub(crate) use laggard_sim::in_prose;
+pub(crate) use laggard_sim::units::spaced_duration;
 pub(crate) use members::membership_event_text;
 pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
@@ -62,7 +63,7 @@ pub use text::{
     Detail, OWN_NUMBERS, guarantee_text, list_text, short_duration, short_duration_range,
     split_version_name, values_text,
 };
-pub(crate) use text::{literal, prose_list, spaced_duration};
+pub(crate) use text::{literal, prose_list};
 pub(crate) use write_order::rollback_source_text;
 pub use write_words::{
     ConflictRule, CopyState, WriteKind, WriteWords, is_second_person, mid_sentence, name_list,

@@ -1,23 +1,23 @@
 //! Runs a second timeline beside the main run, on the same clock. This other run is either another
-//! branch, or has the same seed and commands with a changed setting or preset. It follows the
+//! branch, or has the same seed and commands with a changed preset. It follows the
 //! playhead in both directions.
 //!
 //! ```text
 //! main     ──c────c──────c──●     c: a command, which the other run repeats (see `command_timing`)
-//! other    s─c────c──────c──●     s: the setting that differs
+//! other    ──c────c──────c──●
 //! ```
 
 mod difference;
 mod result;
 
-use std::{mem::discriminant, sync::Arc};
+use std::sync::Arc;
 
 use difference::DifferenceWatch;
 use laggard_preset::{ChangeError, WithChanges as _};
-use laggard_run::{CannotTravel, CommandSource, Timeline};
+use laggard_run::{CannotTravel, Timeline};
 use laggard_sim::{
-    CommandError, KeyId, RunPosition, SimTime,
-    action::{Command, Condition, SettingChange},
+    KeyId, RunPosition, SimTime,
+    action::Condition,
     scenario::{PresetChange, Scenario},
 };
 use thiserror::Error;
@@ -29,7 +29,6 @@ use crate::{
 use laggard_explain::{
     is_quiescent,
     replay::{CommandReplay, RepeatedCommand, ReplayDelay, TimedCommand},
-    sentences::command_error_text,
     why_never,
 };
 
@@ -38,21 +37,8 @@ use laggard_explain::{
 pub enum CompareWith {
     /// A branch, by its index.
     Branch(usize),
-    /// The same seed and commands, with this setting from the beginning. Commands that change the
-    /// same setting are left out.
-    Setting(SettingChange),
     /// The same seed and commands, with this change of the preset from the beginning.
     Change(PresetChange),
-}
-
-impl CompareWith {
-    /// Returns true if `command` changes the setting in which the runs differ.
-    fn is_undone_by(&self, command: &Command) -> bool {
-        match (self, command) {
-            (Self::Setting(own), Command::Set(other)) => discriminant(own) == discriminant(other),
-            _ => false,
-        }
-    }
 }
 
 /// The reason why a comparison cannot start.
@@ -62,8 +48,6 @@ pub(crate) enum ComparisonError {
     BeginningForgotten(CannotTravel),
     #[error("there is no such branch")]
     NoSuchBranch,
-    #[error("{}", command_error_text(.0))]
-    SettingRefused(CommandError),
     #[error("{0}")]
     InvalidChange(ChangeError),
 }
@@ -112,21 +96,13 @@ impl ComparisonRun {
         scenario: &Arc<Scenario>,
         with: CompareWith,
     ) -> Result<Self, ComparisonError> {
-        if let (Some(pruned), CompareWith::Setting(_) | CompareWith::Change(_)) =
-            (main_run.pruned(), &with)
-        {
+        if let (Some(pruned), CompareWith::Change(_)) = (main_run.pruned(), &with) {
             return Err(ComparisonError::BeginningForgotten(pruned));
         }
         let run = match &with {
             CompareWith::Branch(index) => main_run
                 .branch(*index)
                 .ok_or(ComparisonError::NoSuchBranch)?,
-            CompareWith::Setting(setting) => {
-                let mut run = Timeline::new(Arc::clone(scenario), main_run.seed());
-                run.apply(Command::Set(setting.clone()), CommandSource::Program)
-                    .map_err(ComparisonError::SettingRefused)?;
-                run
-            }
             CompareWith::Change(change) => {
                 let changed = scenario
                     .with_changes(&change.set)
@@ -151,12 +127,12 @@ impl ComparisonRun {
         })
     }
 
-    /// Returns the setting or the change in which the other run differs, or `None` for a branch.
+    /// Returns the change in which the other run differs, or `None` for a branch.
     #[cfg(feature = "reload")]
     pub(crate) fn difference(&self) -> Option<CompareWith> {
         match self.with {
             CompareWith::Branch(_) => None,
-            CompareWith::Setting(_) | CompareWith::Change(_) => Some(self.with.clone()),
+            CompareWith::Change(_) => Some(self.with.clone()),
         }
     }
 
@@ -208,9 +184,7 @@ impl ComparisonRun {
         let generation_before = self.replay.run.generation();
         let is_there = match self.with {
             CompareWith::Branch(_) => self.follow_branch(main_run, &mut steps),
-            CompareWith::Setting(_) | CompareWith::Change(_) => {
-                self.repeat_commands(main_run, &mut steps)
-            }
+            CompareWith::Change(_) => self.repeat_commands(main_run, &mut steps),
         };
 
         let has_gone_back = self.replay.run.position() < position_before
@@ -255,12 +229,8 @@ impl ComparisonRun {
                 fork_point: self.fork_point(main_run),
                 branch_end: self.end,
             },
-            CompareWith::Setting(_) => ComparisonKind::Changed {
-                change: None,
-                refused,
-            },
             CompareWith::Change(change) => ComparisonKind::Changed {
-                change: Some(change.description.clone()),
+                change: change.description.clone(),
                 refused,
             },
         };
@@ -308,12 +278,7 @@ impl ComparisonRun {
                 self.replay.repeated.last().map(|last| &last.timed),
             );
             timed.follow_as_written();
-            let result = if self.with.is_undone_by(&logged.command) {
-                self.replay.repeat(&timed, None, now.time, steps)
-            } else {
-                self.replay.repeat_changed(&timed, now.time, steps)
-            };
-            match result {
+            match self.replay.repeat_changed(&timed, now.time, steps) {
                 Ok(()) => {}
                 Err(ReplayDelay::OutOfSteps) => return false,
                 Err(ReplayDelay::Until(time)) => {

@@ -79,7 +79,6 @@ mod paused;
 mod reload_report;
 pub mod saved;
 pub mod sentences;
-mod setting_changes;
 mod snapshot;
 mod speed;
 
@@ -107,7 +106,6 @@ pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
 pub use saved::{EncodeSessionError, encode_session};
 pub use sentences::{CallError, StatusMessage};
-pub use setting_changes::is_replaced_by;
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView,

@@ -31,6 +31,7 @@ use std::{
     time::Duration,
 };
 
+use laggard_preset::settings;
 use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
     check::{
@@ -40,8 +41,8 @@ use laggard_run::{
     script::{JudgedChoice, LessonPrompt, RunTarget, StepPart},
 };
 use laggard_sim::{
-    ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
-    Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
+    ClientId, ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId,
+    RunPosition, Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
     action::{KeyOperation, RoutingPolicy},
     data::{KeyState, Version, VersionVector},
     protocol::MessageKind,
@@ -244,11 +245,10 @@ pub enum ComparisonKind {
         /// The end of the branch. Beyond it, the branch continues without commands.
         branch_end: RunPosition,
     },
-    /// The other run repeats the same commands with a changed setting or preset.
+    /// The other run repeats the same commands with a changed preset.
     Changed {
-        /// A description of the change. It is `None` for a setting, which each run's snapshot
-        /// shows.
-        change: Option<String>,
+        /// A description of the change.
+        change: String,
         /// The commands before the playhead that the other run refused, each with the reason.
         refused: Vec<String>,
     },
@@ -424,6 +424,22 @@ impl ConvergenceStatus {
 }
 
 impl Snapshot {
+    /// Returns what the table of settings needs to describe this run. The first client is selected.
+    pub fn setting_context(&self) -> settings::Context<'_> {
+        settings::Context {
+            simulation: self.run.simulation(),
+            view: &self.view,
+            settings: &self.view.settings,
+            opened: self
+                .restarts
+                .first_scenario
+                .as_ref()
+                .unwrap_or(&self.scenario),
+            client: ClientId(0),
+            key: self.focus,
+        }
+    }
+
     /// Returns a snapshot with everything that follows from the timeline alone. The other fields
     /// are as if the clock were stopped and no request had been made.
     pub(crate) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {

@@ -7,6 +7,7 @@ mod insertion;
 mod levels;
 mod mysql_names;
 mod operations;
+mod set_steps;
 pub(crate) mod similar_path;
 
 use std::sync::Arc;
@@ -21,6 +22,7 @@ use laggard_sim::{
     scenario::{DEFAULT_CLIENT, Scenario, limits::MAX_STEPS},
 };
 use serde_yaml::{Mapping, Value};
+use set_steps::override_setting;
 use thiserror::Error;
 
 use crate::{
@@ -59,7 +61,7 @@ pub trait WithChanges: Sized {
     /// retries=with_read_back     lets every client that retries look for its own write
     /// bootstrap=true             makes every replica that the script adds copy its keys first
     /// set.n=3                    gives this value to every `set` step that changes `n`
-    /// set.cache.fill=lease       the same for one setting of the cache
+    /// set.cache.fill=lease       the same for one setting of the cache, hints or anti-entropy
     /// if_version=last            makes every write conditional that follows its client's read
     /// if_version.ann=last        makes every write of ann conditional
     /// promote_instead_of.a=b     promotes b wherever the script promotes or restarts a
@@ -333,7 +335,7 @@ fn inapplicable(change: &str, problem: ChangeProblem) -> ChangeError {
 }
 
 /// Returns the text of a scenario's preset as a YAML value.
-fn preset_value(scenario: &Scenario) -> Result<Value, ChangeError> {
+pub(crate) fn preset_value(scenario: &Scenario) -> Result<Value, ChangeError> {
     let document = DocumentTree::new("the preset", scenario.text.as_bytes())?;
     document.read().map_err(ChangeError::conversion)
 }
@@ -528,17 +530,6 @@ fn shared_sql_settings(replication: &Value) -> Mapping {
     shared
 }
 
-/// Replaces the value of `key` if `step` is a `set` step that has this key.
-fn override_setting(step: &mut Value, key: &str, value: &Value) {
-    let mut setting = step.get_mut("set");
-    for part in key.split('.') {
-        setting = setting.and_then(|parent| parent.get_mut(part));
-    }
-    if let Some(setting) = setting {
-        setting.clone_from(value);
-    }
-}
-
 /// Makes `step` promote `substitute` if it promotes or restarts `replica`.
 fn promote_instead(step: &mut Value, replica: &str, substitute: &Value) {
     let Value::Mapping(step) = step else {
@@ -585,6 +576,11 @@ fn replace_instead(step: &mut Value, replica: &str) {
 
 /// Removes the setting at `path`, so that its default applies. An item of a list becomes null.
 fn remove_entry(preset: &mut Value, path: &str) -> Result<(), ChangeProblem> {
+    if let Some((parent, _)) = path.rsplit_once('.')
+        && *entry_mut(preset, parent)? == "off"
+    {
+        return Ok(());
+    }
     *entry_mut(preset, path)? = Value::Null;
     match path.rsplit_once('.') {
         Some((parent, key)) => remove_key(entry_mut(preset, parent)?, key),
@@ -594,18 +590,19 @@ fn remove_entry(preset: &mut Value, path: &str) -> Result<(), ChangeProblem> {
 }
 
 /// Removes `key` if `value` is a map.
-fn remove_key(value: &mut Value, key: &str) {
+pub(crate) fn remove_key(value: &mut Value, key: &str) {
     if let Value::Mapping(map) = value {
         map.shift_remove(key);
     }
 }
 
-/// Returns the value at a dotted `path`, and creates the maps that are missing along it.
+/// Returns the value at a dotted `path`, and creates the maps that are missing along it. A feature
+/// that is `off` is turned on.
 fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, ChangeProblem> {
     let mut current = preset;
     let mut prefix = String::new();
     for part in path.split('.') {
-        if current.is_null() {
+        if current.is_null() || *current == "off" {
             *current = Value::Mapping(Mapping::new());
         }
         current = match current {

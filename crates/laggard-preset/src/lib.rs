@@ -43,6 +43,7 @@
 //! 4. If the preset names a `system`, its defaults from [`systems`] fill the gaps.
 //! 5. Names are resolved to ids, and settings are checked against each other.
 //!
+//! [`settings`] is the table of the settings that a user can choose on the screen.
 //! [`latencies`] imports measured latencies into a preset, and [`terms`] is the glossary of the
 //! lessons. [`document`] and [`problem`] also help to read other YAML files with the same
 //! kind of error messages.
@@ -59,6 +60,7 @@ mod read;
 mod resolve;
 pub mod schema;
 mod script_encoder;
+pub mod settings;
 pub mod square;
 mod suggest;
 pub mod systems;
@@ -72,6 +74,7 @@ pub use change::{
 pub use problem::{
     DocumentError, DocumentErrors, RenderStyle, ReportLine, SourceFile, SourceRange,
 };
+pub use protocol::protocol_section;
 pub use resolve::{
     load, load_with_latencies, network::DEFAULT_LATENCY, parse, script::HINT_PREFIX,
 };

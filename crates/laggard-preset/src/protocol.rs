@@ -6,7 +6,7 @@ pub(crate) mod primary;
 pub(crate) mod sql;
 mod unsupported_settings;
 
-use laggard_sim::action::ErrorText;
+use laggard_sim::action::{ErrorText, Protocol};
 use serde::Deserialize;
 
 use crate::{
@@ -32,6 +32,21 @@ pub(crate) const SQL_PROTOCOLS: &[&str] = &["postgres", "mariadb", "mysql"];
 /// The key of the protocol that runs if the preset names none.
 pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
 
+/// The path of the map that contains the section of a protocol. `--set` may leave it out.
+pub(crate) const PROTOCOL_PREFIX: &str = "cluster.replication.";
+
+/// Returns the key under `cluster.replication` that has the settings of `protocol`. A user's program
+/// takes its timeout from the section `leaderless`.
+pub fn protocol_section(protocol: &Protocol) -> &'static str {
+    match protocol {
+        Protocol::Leaderless(_) | Protocol::Program(_) => "leaderless",
+        Protocol::Primary(policy) if policy.regions.is_some() => "multi_region",
+        Protocol::Primary(_) => "primary",
+        Protocol::Chain(_) => "chain",
+        Protocol::Sql(policy) => policy.dialect.traits().key,
+    }
+}
+
 /// The replication protocol.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -45,7 +60,7 @@ pub struct ReplicationConfig {
     pub multi_region: Option<primary::MultiRegionConfig>,
     /// The first replica accepts the writes, each replica passes them on to the next, and the last
     /// replica answers.
-    pub chain: Option<chain::ChainPolicy>,
+    pub chain: Option<chain::ChainConfig>,
     /// PostgreSQL: standbys receive the primary's log immediately and apply it later.
     pub postgres: Option<sql::PostgresConfig>,
     /// MariaDB: replicas receive the primary's binary log immediately and apply it later.

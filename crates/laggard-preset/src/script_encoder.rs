@@ -395,7 +395,7 @@ impl<'a> ScriptEncoder<'a> {
         settings
     }
 
-    fn setting(&self, setting: SettingChange) -> SettingsStep {
+    pub(crate) fn setting(&self, setting: SettingChange) -> SettingsStep {
         use file::{AntiEntropyConfig, HintsConfig, ReplicationFactorConfig};
         let mut step = SettingsStep::default();
         match setting {
@@ -435,8 +435,6 @@ impl<'a> ScriptEncoder<'a> {
                     Some(names.text(|node| &self.replicas[node.index()]));
             }
             SettingChange::Timeout(timeout) => step.timeout = Some(timeout),
-            SettingChange::MinReplicas(count) => step.min_replicas = Some(count.into()),
-            SettingChange::MaxLag(lag) => step.max_lag = Some(lag),
             SettingChange::Hints(rules) => {
                 step.hints = Some(rules.map_or(HintsConfig::Off(OffKeyword::Off), HintsConfig::On));
             }

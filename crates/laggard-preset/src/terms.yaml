@@ -66,7 +66,7 @@
   aliases: ["N#", "N=#", replication factor]
   meaning: The number of replicas that hold a key.
   related: [degree of replication]
-  settings: [copies (N)]
+  settings: [copies]
   preset: lesson-copies
 - name: W
   aliases: ["W#", "W=#"]

@@ -20,7 +20,10 @@ use std::{
 use laggard_process::Process;
 use laggard_sim::{
     KeyId, NodeId,
-    action::{ClientOperation, Command, Durability, NodeFault, PromotionMethod, SettingChange},
+    action::{
+        ClientOperation, Command, Durability, NodeFault, PromotionMethod, ProtocolOption,
+        SettingChange,
+    },
     protocol::primary::policy::{NonPrimaryWrites, PrimaryPolicy},
     scenario::Scenario,
 };
@@ -445,10 +448,10 @@ impl RealCluster for Redis<'_> {
                 return Ok(());
             }
             Command::Admin(node, order) => return self.follow(*node, order.primary),
-            Command::Set(SettingChange::MinReplicas(count)) => {
+            Command::Set(SettingChange::Protocol(ProtocolOption::MinReplicas(count))) => {
                 ("min-replicas-to-write", count.to_string())
             }
-            Command::Set(SettingChange::MaxLag(lag)) => (
+            Command::Set(SettingChange::Protocol(ProtocolOption::MaxLag(lag))) => (
                 "min-replicas-max-lag",
                 to_duration(*lag).as_secs().to_string(),
             ),

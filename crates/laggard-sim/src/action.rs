@@ -57,7 +57,7 @@ pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
     policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
-    protocol_options::{EnumOption, Protocol, ProtocolOption, ProtocolOptions},
+    protocol_options::{Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use retry::{TimeoutHandling, WriteRetries};
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};

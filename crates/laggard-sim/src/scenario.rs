@@ -22,7 +22,7 @@ pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
 pub use stage::{EpisodeKind, Stage, StoryRules};
 pub use system::DatabaseSystem;
-pub use what_if::{PresetChange, step_key};
+pub use what_if::PresetChange;
 
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},

@@ -36,3 +36,15 @@ pub fn group_digits(number: impl std::fmt::Display) -> String {
         .map(String::from_utf8_lossy);
     groups.collect::<Vec<_>>().join(",")
 }
+
+/// Writes durations for a sentence, with a space before each unit, so `1.5s` becomes `1.5 s`.
+pub fn spaced_duration(durations: impl std::fmt::Display) -> String {
+    let mut text = String::new();
+    for c in durations.to_string().chars() {
+        if c.is_alphabetic() && text.ends_with(|last: char| last.is_ascii_digit()) {
+            text.push(' ');
+        }
+        text.push(c);
+    }
+    text
+}

@@ -111,6 +111,6 @@ impl Ui {
         let Some(tested) = named.get(self.explanation.chosen) else {
             return self.open_fixes(snapshot);
         };
-        self.compare_with(CompareWith::Change(tested.fix.change.clone()), None)
+        self.compare_with(CompareWith::Change(tested.fix.change.clone()))
     }
 }

@@ -3,11 +3,12 @@
 use std::{mem, sync::Arc};
 
 use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_preset::settings::Restart;
 use ratatui::layout::Position;
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
-    settings::{Restart, TurnDirection, with_clients},
+    settings::{RestartPlan, TurnDirection, with_clients},
     state::{
         ActionResult, Effect, PromptKind, RowChange, RowChoice, SettingRow, SidePanel, Ui,
         key_source, refusal, request_from_key,
@@ -155,17 +156,15 @@ impl Ui {
     /// Handles Enter. Opens a prompt if the setting takes a typed value, and otherwise closes the
     /// panel.
     fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let kind = match self.settings.chosen {
-            row @ SettingRow::Live(setting) if row.can_be_typed() => PromptKind::Setting(setting),
-            row @ SettingRow::Design(setting) if row.can_be_typed() => {
-                match setting.obstacle(snapshot) {
-                    Some(why) => return Err(refusal(format!("this cannot change: {why}"))),
-                    None => PromptKind::Replicas,
+        match self.settings.chosen {
+            SettingRow::Run(setting) if setting.parser.is_some() => {
+                if let Err(why) = setting.choices(snapshot.setting_context()) {
+                    return Err(refusal(format!("this cannot change: {why}")));
                 }
+                Ok(self.open_prompt(PromptKind::Setting(setting), ""))
             }
-            _ => return Ok(self.toggle_settings()),
-        };
-        Ok(self.open_prompt(kind, ""))
+            _ => Ok(self.toggle_settings()),
+        }
     }
 
     fn turn_setting(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
@@ -185,13 +184,17 @@ impl Ui {
         }
     }
 
-    fn change_setting(&mut self, change: RowChange, snapshot: &Snapshot) -> ActionResult {
+    pub(super) fn change_setting(
+        &mut self,
+        change: RowChange,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
         Ok(match change {
             RowChange::Command(command) => {
                 request_from_key(Action::Settings, with_clients(&command, snapshot))
             }
             RowChange::Members(plan) => self.execute(Action::Settings, plan, snapshot),
-            RowChange::Restart(restart) => self.restart(restart, snapshot)?,
+            RowChange::Restart(restart) => self.restart(&restart, snapshot)?,
             RowChange::ToggleTarget => {
                 self.selection.is_routed = !self.selection.is_routed;
                 Vec::new()
@@ -200,9 +203,9 @@ impl Ui {
     }
 
     /// Begins a new run, and shows the row of the changed setting.
-    pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
+    pub(super) fn restart(&mut self, restart: &Restart, snapshot: &Snapshot) -> ActionResult {
         let source = key_source(Action::Settings);
-        let plan = restart.plan(snapshot, source).map_err(refusal)?;
+        let plan = RestartPlan::new(restart, snapshot, source).map_err(refusal)?;
         self.remember_run(snapshot);
         let settings = mem::take(&mut self.settings);
         let layout = mem::take(&mut self.frame.settings);
@@ -212,7 +215,7 @@ impl Ui {
         self.settings = settings;
         self.frame.settings = layout;
         self.selection.is_routed = is_routed;
-        self.show_setting(SettingRow::Design(restart.setting()));
+        self.show_setting(SettingRow::Run(restart.setting()));
         self.status.show(plan.confirmation);
         Ok(vec![Effect::Request(LaboratoryRequest::Restart(plan.run))])
     }

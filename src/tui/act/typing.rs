@@ -9,7 +9,6 @@ use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
     keys::Action,
-    settings::DesignSetting,
     state::{
         ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
         Toggle, Ui, refusal, request_from_key, stop_request,
@@ -117,9 +116,11 @@ impl Ui {
     }
 
     fn accept_prompt(&mut self, prompt: &Prompt, snapshot: &Snapshot) -> ActionResult {
-        if prompt.kind == PromptKind::Replicas {
-            let count = DesignSetting::Replicas.parse(prompt.text(), snapshot);
-            return self.restart(count.map_err(refusal)?, snapshot);
+        if let PromptKind::Setting(setting) = prompt.kind
+            && let Some(parser) = setting.parser
+        {
+            let change = (parser.parse)(prompt.text().trim(), snapshot.setting_context());
+            return self.change_setting(change.map_err(refusal)?.into(), snapshot);
         }
         let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
         // The picture shows the latest operation, so it follows that to its key.
@@ -163,14 +164,14 @@ impl Ui {
                 Action::RepairNow,
                 vec![Command::Admin(self.selection.replica, order)],
             ),
-            ListChoice::Compare(other, setting) => self.compare_with(other, setting),
+            ListChoice::Compare(other) => self.compare_with(other),
             ListChoice::Copy(what, text) => vec![Effect::Copy {
                 what: what.into(),
                 text,
             }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::Preset(name) => vec![Effect::OpenPreset(name.into())],
-            ListChoice::Restart(restart) => self.restart(restart, snapshot)?,
+            ListChoice::Restart(restart) => self.restart(&restart, snapshot)?,
             ListChoice::Setting(row) => {
                 self.show_setting(row);
                 Vec::new()

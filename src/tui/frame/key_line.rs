@@ -345,7 +345,8 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add_group("←→", "change");
             if ui.settings.chosen.can_be_typed() {
                 hints.add(Action::Inspect, "type");
-            } else if matches!(ui.settings.chosen, SettingRow::Client(_)) {
+            } else if ui.settings.chosen.is_of_session() && ui.settings.chosen != SettingRow::Target
+            {
                 hints.add_usual(Action::Client, snapshot);
             }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);

@@ -11,6 +11,7 @@
 use std::{cell::Cell, mem, sync::Arc};
 
 use laggard_live::{KeyAtReplica, Laboratory, LaboratoryRequest, RequestResult, Snapshot};
+use laggard_preset::settings::Restart;
 use laggard_run::{CommandSource, check::Verdict};
 
 use super::{
@@ -24,7 +25,7 @@ use crate::{
     tui::{
         files::save,
         keys::Action,
-        settings::Restart,
+        settings::{RestartPlan, with_clients},
         state::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, RowChange,
             SidePanel, SummaryPage, search, stop_entries, stop_request,
@@ -262,9 +263,9 @@ impl Repl {
     /// Changes a setting. `words` is the line after `set`, such as `loss 5%` or `read repair next`.
     pub(super) fn change_setting(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         let commands = match parse_setting_change(words, &self.ui, snapshot) {
-            Ok(RowChange::Command(command)) => vec![command],
+            Ok(RowChange::Command(command)) => with_clients(&command, snapshot),
             Ok(RowChange::Members(plan)) => plan.commands,
-            Ok(RowChange::Restart(restart)) => return self.restart(restart, snapshot, say),
+            Ok(RowChange::Restart(restart)) => return self.restart(&restart, snapshot, say),
             Ok(RowChange::ToggleTarget) => {
                 self.ui.selection.is_routed = !self.ui.selection.is_routed;
                 return print_target(&self.ui, snapshot, say);
@@ -277,8 +278,8 @@ impl Repl {
         );
     }
 
-    fn restart(&mut self, restart: Restart, snapshot: &Snapshot, say: LineOutput<'_>) {
-        match restart.plan(snapshot, CommandSource::Program) {
+    fn restart(&mut self, restart: &Restart, snapshot: &Snapshot, say: LineOutput<'_>) {
+        match RestartPlan::new(restart, snapshot, CommandSource::Program) {
             Ok(plan) => {
                 self.ui.remember_run(snapshot);
                 self.ui.reset();

@@ -6,8 +6,9 @@ use laggard_explain::sentences::{client_cut_clause, list_text};
 use laggard_live::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
-    sentences::{GOAL_MISSED, failover_setting, goal_reached, setting_meaning},
+    sentences::{GOAL_MISSED, goal_reached, promotion_text},
 };
+use laggard_preset::settings::{Choice, Section, Setting, TABLE, client::guarantee_setting};
 use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::Scenario};
 use laggard_support::text::{capitalize, join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
@@ -22,10 +23,7 @@ use super::{
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
-use crate::tui::{
-    settings::{ClientSetting, DesignSetting, SettingId},
-    state::{SettingRow, Ui, describe_tally},
-};
+use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction};
 
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
@@ -82,26 +80,25 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
 pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
     let client = ui.selection.client;
     say(&format!(
-        "Client: {}. To change a setting, type for example set retries on.",
+        "Client: {}. To change a setting, type for example set read your writes on.",
         snapshot.client_name(client)
     ));
     let tallies = snapshot.run.ledger().guarantee_tallies(client);
-    for setting in ClientSetting::all() {
-        let Ok(state) = setting.state(client, snapshot) else {
+    for &setting in TABLE
+        .iter()
+        .filter(|setting| setting.section == Section::Client)
+    {
+        let Ok(current) = setting.current(client_context(client, snapshot)) else {
             continue;
         };
+        let mut line = describe_setting(setting, &current);
         let tally = tallies
             .iter()
-            .find(|tally| ClientSetting::Guarantee(tally.guarantee) == setting);
-        let result = tally.map_or_else(String::new, |_| {
-            format!("; {}", describe_tally(tally, ui.glyphs))
-        });
-        say(&format!(
-            "{}: {}. {}{result}",
-            setting.name(),
-            state.value,
-            state.meaning
-        ));
+            .find(|tally| guarantee_setting(tally.guarantee) == setting);
+        if tally.is_some() {
+            line = format!("{line} So far: {}.", describe_tally(tally, ui.glyphs));
+        }
+        say(&line);
     }
     print_target(ui, snapshot, say);
 }
@@ -116,38 +113,32 @@ pub(super) fn print_target(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
 
 /// Prints the settings of the cluster, including the rules that this run cannot change.
 pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
-    let settings = &snapshot.view.settings;
-    for row in SettingRow::every() {
-        let SettingRow::Design(setting) = row else {
-            continue;
-        };
-        let is_listed = match setting {
-            DesignSetting::Rule(kind) => kind.of(settings).is_some(),
-            _ => setting.obstacle(snapshot).is_none(),
-        };
-        if is_listed {
-            let value = setting.current(snapshot);
-            let name = setting.name();
-            let label = value.label();
-            say(&format!("{name}: {label}. {}", value.meaning()));
+    for setting in TABLE
+        .iter()
+        .filter(|setting| setting.section != Section::Client)
+    {
+        if let Ok(current) = setting.current(snapshot.setting_context()) {
+            say(&describe_setting(setting, &current));
         }
     }
-    if let Some(failover) = failover_setting(&settings.protocol) {
-        say(&format!(
-            "promotion: {}. {}",
-            failover.value(),
-            setting_meaning(failover)
-        ));
+    if let Some(promotion) = promotion_text(&snapshot.view.settings.protocol) {
+        say(&format!("promotion: {promotion}"));
     }
-    for (setting, state) in SettingId::all_with_state(snapshot) {
-        if let Ok(state) = state {
-            say(&format!(
-                "{}: {}. {}",
-                setting.name(),
-                state.value,
-                state.meaning
-            ));
-        }
+    if let Some(prediction) = staleness_prediction(snapshot) {
+        say(&prediction);
+    }
+}
+
+fn describe_setting(setting: &Setting, current: &Choice) -> String {
+    let line = format!(
+        "{}: {}. {}.",
+        setting.label,
+        current.name,
+        capitalize(&current.meaning)
+    );
+    match current.preset_text() {
+        Some(text) => format!("{line} In a preset, {text}."),
+        None => line,
     }
 }
 

@@ -2,6 +2,8 @@
 
 use laggard_live::Snapshot;
 use laggard_preset::problem::{nearest, quoted};
+use laggard_preset::settings::{ValueError, parse_duration};
+use laggard_sim::units::normalized;
 use laggard_sim::{NodeId, SimDuration};
 use strum::VariantArray;
 use thiserror::Error;
@@ -9,7 +11,6 @@ use thiserror::Error;
 use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
     keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
-    settings::{ValueError, parse_duration},
     state::{ListChoice, ListEntry, RowChange, SettingRow, Ui, find_replica, search},
 };
 
@@ -207,17 +208,9 @@ pub(super) fn parse_setting_change(
     ui: &Ui,
     snapshot: &Snapshot,
 ) -> Result<RowChange, LineError> {
-    let is_named = |row: &SettingRow| {
-        let rest = words.strip_prefix(setting_name(*row));
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
-    };
-    let row = SettingRow::every()
-        .filter(is_named)
-        .max_by_key(|row| setting_name(*row).len())
-        .ok_or(LineError::UnknownSetting)?;
-    let setting = setting_name(row);
-    let value = words[setting.len()..].trim();
-    if let Err(why) = row.current_value(snapshot) {
+    let (row, value) = split_setting(words, snapshot).ok_or(LineError::UnknownSetting)?;
+    let setting = row.name();
+    if let Err(why) = row.check(snapshot) {
         let reason = why.to_string();
         return Err(LineError::MissingSetting { setting, reason });
     }
@@ -231,7 +224,7 @@ pub(super) fn parse_setting_change(
     } else {
         choices
             .iter()
-            .find(|choice| choice.label.eq_ignore_ascii_case(value))
+            .find(|choice| normalized(&choice.label) == normalized(value))
     };
     if let Some(choice) = chosen {
         return choice
@@ -239,23 +232,29 @@ pub(super) fn parse_setting_change(
             .clone()
             .ok_or(LineError::SameValue { setting });
     }
-    if let SettingRow::Design(setting) = row {
-        return Ok(RowChange::Restart(setting.parse(value, snapshot)?));
-    }
-    if let SettingRow::Live(setting) = row
-        && let Some(parser) = setting.parser()
+    if let SettingRow::Run(setting) = row
+        && let Some(parser) = setting.parser
     {
-        return Ok(RowChange::Command((parser.parse)(value, snapshot)?));
+        return Ok((parser.parse)(value, snapshot.setting_context())?.into());
     }
     let known = choices.into_iter().map(|choice| choice.label).collect();
     Err(ValueError::UnknownChoice { known }.into())
 }
 
-fn setting_name(row: SettingRow) -> &'static str {
-    match row {
-        SettingRow::Live(setting) => setting.name(),
-        _ => row.name(),
-    }
+/// Returns the setting whose label or key begins `words`, and the rest. The longest name wins, then
+/// a label, and then a setting that this run has.
+fn split_setting<'a>(words: &'a str, snapshot: &Snapshot) -> Option<(SettingRow, &'a str)> {
+    let labels = SettingRow::every().map(|row| (row, row.name()));
+    let keys = SettingRow::every().filter_map(|row| Some((row, row.key()?)));
+    let begins_words = |name: &str| {
+        let rest = words.strip_prefix(name);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+    };
+    let (row, name) = labels
+        .chain(keys)
+        .filter(|(_, name)| begins_words(name))
+        .max_by_key(|(row, name)| (name.len(), row.name() == *name, row.check(snapshot).is_ok()))?;
+    Some((row, words[name.len()..].trim()))
 }
 
 /// Names the replicas that need `pick`, because their names are keys or commands.
@@ -350,10 +349,15 @@ pub(super) fn print_help(say: LineOutput<'_>) {
 }
 
 /// Prints the best entries of the index for `text`, each with the line that leads there.
-pub(super) fn print_results(index: &[ListEntry], text: &str, say: LineOutput<'_>) {
+pub(super) fn print_results(
+    index: &[ListEntry],
+    text: &str,
+    snapshot: &Snapshot,
+    say: LineOutput<'_>,
+) {
     let results = search(index, text)
         .into_iter()
-        .filter_map(|at| describe_result(&index[at]));
+        .filter_map(|at| describe_result(&index[at], snapshot));
     let lines: Vec<String> = results.take(MAX_RESULTS).collect();
     if lines.is_empty() {
         say(&format!(
@@ -367,7 +371,7 @@ pub(super) fn print_results(index: &[ListEntry], text: &str, say: LineOutput<'_>
 }
 
 /// Returns the line for a result, or `None` if it needs the screen.
-fn describe_result(entry: &ListEntry) -> Option<String> {
+fn describe_result(entry: &ListEntry, snapshot: &Snapshot) -> Option<String> {
     let row = format!("{}: {}.", entry.label, entry.text.trim_end_matches('.'));
     let command = match &entry.choice {
         ListChoice::Action(action) if why_unavailable(*action, KeymapLayer::Main).is_none() => {
@@ -375,7 +379,11 @@ fn describe_result(entry: &ListEntry) -> Option<String> {
         }
         ListChoice::Unavailable(_) => return Some(row),
         ListChoice::Preset(name) => format!("open-preset {name}"),
-        ListChoice::Restart(value) => format!("set {} {}", value.setting().name(), value.label()),
+        ListChoice::Restart(value) => format!(
+            "set {} {}",
+            value.setting().label,
+            value.find_choice(snapshot.setting_context())?.name
+        ),
         ListChoice::Setting(_) => "settings".to_owned(),
         _ => return None,
     };

@@ -55,7 +55,7 @@ impl FixesPage<'_> {
 
     /// Returns the change of an entry and its row of figures, or `None` for a heading.
     fn change_of(&self, entry: &ListEntry) -> Option<(usize, &TestedFix)> {
-        let ListChoice::Compare(CompareWith::Change(change), _) = &entry.choice else {
+        let ListChoice::Compare(CompareWith::Change(change)) = &entry.choice else {
             return None;
         };
         let groups = self.snapshot.explanation.fixes.groups();

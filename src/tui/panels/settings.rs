@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   Replicas            1   2  [3]  4   5   6   …                new run
-//! ► Write level (W)     ONE  [QUORUM]  ALL              waits for 2 of 3
+//! ► Write level (W)     one  [quorum]  all              waits for 2 of 3
 //!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
 //! ```
 
@@ -11,13 +11,19 @@ mod meaning;
 use std::ops::Range;
 
 use laggard_live::Snapshot;
+use laggard_preset::settings::{
+    Section, Setting, SettingKind,
+    network::LATENCY,
+    primary::ACKS,
+    requests::{READ_LEVEL, WRITE_LEVEL},
+};
 use laggard_sim::{SimDuration, action::ConsistencyLevel};
 use laggard_support::text::{capitalize, clip};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::{latency_range::LatencyRange, spacing::row_if};
+use laggard_widgets::latency_range::LatencyRange;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -30,10 +36,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
-use crate::tui::{
-    settings::SettingId,
-    state::{RowChoice, SettingRow, SettingsLayout, Ui},
-};
+use crate::tui::state::{RowChoice, SettingRow, SettingsLayout, Ui, client_context};
 
 /// The number of settings that are shown at once.
 const VISIBLE_ROWS: u16 = 8;
@@ -92,7 +95,7 @@ impl<'a> SettingsPanel<'a> {
 
     /// Returns the number of rows that the panel needs. It does not depend on the chosen setting.
     pub(crate) fn height(width: u16) -> u16 {
-        // The two other rows are the title and a blank row.
+        // The two other rows are the title and the key in presets.
         VISIBLE_ROWS + 2 + meaning_height(width)
     }
 
@@ -118,7 +121,7 @@ impl<'a> SettingsPanel<'a> {
         let width = table.width.saturating_sub(indent + cells(note.width()));
 
         let choices = match row {
-            SettingRow::Live(SettingId::Latency) => Vec::new(),
+            SettingRow::Run(setting) if *setting == LATENCY => Vec::new(),
             _ => self
                 .ui
                 .settings
@@ -167,7 +170,7 @@ impl<'a> SettingsPanel<'a> {
         self.styles.span(&parts.note, note_role).render(end, buffer);
         layout.rows.push((area, parts.row));
 
-        if parts.row == SettingRow::Live(SettingId::Latency) {
+        if parts.row == SettingRow::Run(&LATENCY) {
             // Without its note, the slider would have no figure beside it.
             let width = if parts.note.is_empty() {
                 0
@@ -183,29 +186,27 @@ impl<'a> SettingsPanel<'a> {
     }
 
     fn note(&self, row: SettingRow) -> String {
-        match row {
-            SettingRow::Live(setting) => self.live_note(setting),
-            SettingRow::Design(setting) => match setting.obstacle(self.snapshot) {
-                Some(_) => "join and leave".to_owned(),
-                None => "new run".to_owned(),
-            },
-            SettingRow::Client(_) => clip(
-                &self.snapshot.client_name(self.ui.selection.client),
-                MAX_CLIENT_WIDTH,
-                "…",
-            ),
-            SettingRow::Target => String::new(),
-        }
-    }
-
-    fn live_note(&self, setting: SettingId) -> String {
+        let SettingRow::Run(setting) = row else {
+            return String::new();
+        };
         let settings = &self.snapshot.view.settings;
-
-        match setting {
-            SettingId::WriteLevel => self.replicas_awaited(settings.write_level),
-            SettingId::ReadLevel => self.replicas_awaited(settings.read_level),
-            SettingId::Latency => LatencyRange::of(self.snapshot).to_string(),
-            _ => String::new(),
+        if row.changes_members(self.snapshot) {
+            "join and leave".to_owned()
+        } else if setting.kind != SettingKind::Live {
+            "new run".to_owned()
+        } else if setting.section == Section::Client {
+            let client = self.snapshot.client_name(self.ui.selection.client);
+            clip(&client, MAX_CLIENT_WIDTH, "…")
+        } else if *setting == WRITE_LEVEL {
+            self.replicas_awaited(settings.write_level)
+        } else if *setting == READ_LEVEL {
+            self.replicas_awaited(settings.read_level)
+        } else if *setting == ACKS {
+            "followers".to_owned()
+        } else if *setting == LATENCY {
+            LatencyRange::of(self.snapshot).to_string()
+        } else {
+            String::new()
         }
     }
 
@@ -330,6 +331,32 @@ impl<'a> SettingsPanel<'a> {
         }
     }
 
+    /// Shows how a preset states the present value of a setting.
+    fn render_key(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
+        let SettingRow::Run(setting) = row else {
+            return;
+        };
+        let context = client_context(self.ui.selection.client, self.snapshot);
+        let written = setting
+            .current(context)
+            .ok()
+            .and_then(|current| current.preset_text());
+        let short = written.unwrap_or_else(|| setting.section_path(context) + setting.key);
+        let full = match setting.section {
+            Section::Protocol => format!("cluster.replication.{short}"),
+            Section::Root | Section::Client => short.clone(),
+        };
+        let width = usize::from(area.width);
+        let text = [
+            format!("In a preset, {full}"),
+            format!("In a preset, {short}"),
+        ]
+        .into_iter()
+        .find(|text| text.width() <= width)
+        .unwrap_or_else(|| clip(&short, width, "…"));
+        self.styles.span(text, ColourRole::Dim).render(area, buffer);
+    }
+
     /// Explains a setting. The first sentence is bold, and the others are drawn if they fit.
     fn render_meaning(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
         let sentences = meaning::sentences(row, self.ui, self.snapshot);
@@ -401,16 +428,17 @@ impl StatefulWidget for SettingsPanel<'_> {
 
     fn render(self, area: Rect, buffer: &mut Buffer, layout: &mut SettingsLayout) {
         let rows = SettingRow::all(self.snapshot);
-        let [rule, table, _, meaning] = Layout::vertical([
+        let [rule, table, key, meaning] = Layout::vertical([
             Length(1),
             Fill(1),
-            Length(row_if(area.height >= Self::height(area.width))),
+            Length(1),
             Length(meaning_height(area.width).min(area.height / 3)),
         ])
         .areas(area);
         let more = self.render_table(&rows, table, buffer, layout);
         titled_rule("Settings", &more, area.width, self.styles).render(rule, buffer);
         if let Some(row) = rows.get(self.ui.settings.index_in(&rows)) {
+            self.render_key(*row, key, buffer);
             self.render_meaning(*row, meaning, buffer);
         }
     }
@@ -425,10 +453,15 @@ fn meaning_height(width: u16) -> u16 {
 }
 
 fn row_name(row: SettingRow) -> String {
+    let name = capitalize(row.name());
     match row {
-        SettingRow::Live(SettingId::WriteLevel) => "Write level (W)".to_owned(),
-        SettingRow::Live(SettingId::ReadLevel) => "Read level (R)".to_owned(),
-        SettingRow::Live(setting) if setting.is_detail() => format!("  {}", row.name()),
-        _ => capitalize(row.name()),
+        SettingRow::Run(Setting {
+            parent: Some(_), ..
+        }) => format!("  {}", row.name()),
+        SettingRow::Run(Setting {
+            symbol: Some(symbol),
+            ..
+        }) => format!("{name} ({symbol})"),
+        SettingRow::Run(_) | SettingRow::Target => name,
     }
 }

@@ -1,14 +1,13 @@
-//! The setting that lets clients read and write by themselves.
+//! Gives each replica a client when the traffic begins.
 
-use laggard_live::{Snapshot, sentences::Setting, traffic_values};
+use laggard_live::{Snapshot, traffic_values};
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Simulation,
-    action::{ClientSpec, Command, Traffic, TrafficLevel, WorkloadSwitch},
+    action::{ClientSpec, Command, Traffic, TrafficLevel},
     protocol::RoleKind,
 };
 
-use super::dial::SettingState;
 use crate::tui::{
     client_names::free_names,
     keys::{TABLE, main_key},
@@ -18,25 +17,6 @@ use crate::tui::{
 const MAX_HOMES: usize = 25;
 /// In a run with more keys than this, the traffic uses only those on the screen.
 const MAX_KEYS: usize = 4;
-
-/// Returns the state of the setting. Its commands name only the level: see [`with_clients`].
-pub(super) fn state(snapshot: &Snapshot) -> SettingState {
-    let simulation = snapshot.run.simulation();
-    let now = match simulation.traffic() {
-        Some(traffic) => Some(traffic.level),
-        None if simulation.workload_running() => None,
-        None => Some(TrafficLevel::Off),
-    };
-    let mut levels = TrafficLevel::ALL.map(Some).to_vec();
-    if snapshot.scenario.workload.is_some() {
-        levels.push(None);
-    }
-    let set = |level: Option<TrafficLevel>| match level {
-        Some(level) => Command::Traffic(Traffic::from(level).into()),
-        None => Command::Workload(WorkloadSwitch::Start),
-    };
-    SettingState::choices(Setting::Traffic, &levels, now, set)
-}
 
 /// Returns the commands that carry out the change of a setting. Only traffic needs more than one.
 pub(crate) fn with_clients(change: &Command, snapshot: &Snapshot) -> Vec<Command> {

@@ -1,9 +1,13 @@
 //! Turns actions on the cluster into commands, or refuses them.
 
 use laggard_explain::sentences::ratio;
-use laggard_live::{
-    Snapshot, next_value,
-    sentences::{Refusal, overlap_text},
+use laggard_live::{Snapshot, next_value, sentences::Refusal};
+use laggard_preset::settings::{
+    Setting,
+    network::LATENCY,
+    primary::ACKS,
+    requests::{READ_LEVEL, WRITE_LEVEL, overlap_text},
+    sql::{SEMI_SYNC, STANDBY_NAMES},
 };
 use laggard_sim::{
     NodeId,
@@ -17,10 +21,7 @@ use laggard_sim::{
 use laggard_widgets::{latency_range::LatencyRange, sql_status::SqlStatus};
 
 use super::{Selection, refusal};
-use crate::tui::{
-    keys::{self, Action},
-    settings::{SettingId, TurnDirection},
-};
+use crate::tui::keys::{self, Action};
 
 /// Commands, and the sentence that confirms them once the network actor has executed them.
 #[derive(Debug, Clone, PartialEq)]
@@ -139,12 +140,15 @@ impl CommandPlan {
     }
 
     pub(crate) fn latency(action: Action, snapshot: &Snapshot) -> PlanResult {
-        let direction = if action == Action::MoreLatency {
-            TurnDirection::Up
+        let choices = LATENCY
+            .choices(snapshot.setting_context())
+            .map_err(refusal)?;
+        let choice = if action == Action::MoreLatency {
+            choices.higher()
         } else {
-            TurnDirection::Down
+            choices.lower()
         };
-        let command = setting_command(SettingId::Latency, direction, snapshot);
+        let command = choice.and_then(|choice| choice.command().cloned());
         let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
             return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
         };
@@ -159,8 +163,9 @@ impl CommandPlan {
     /// Plans the step to the next write level or read level. After the highest comes the lowest.
     pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
         if action == Action::WriteLevel
-            && let Some(command) =
-                setting_command(SettingId::Followers, TurnDirection::Cycle, snapshot)
+            && let Some(command) = [&ACKS, &STANDBY_NAMES, &SEMI_SYNC]
+                .into_iter()
+                .find_map(|setting| cycle_command(setting, snapshot))
         {
             return Ok(Self::new(
                 command,
@@ -178,10 +183,10 @@ impl CommandPlan {
         }
 
         let (setting, operation, level) = match action {
-            Action::WriteLevel => (SettingId::WriteLevel, "write", &mut settings.write_level),
-            _ => (SettingId::ReadLevel, "read", &mut settings.read_level),
+            Action::WriteLevel => (&WRITE_LEVEL, "write", &mut settings.write_level),
+            _ => (&READ_LEVEL, "read", &mut settings.read_level),
         };
-        let command = setting_command(setting, TurnDirection::Cycle, snapshot);
+        let command = cycle_command(setting, snapshot);
         let command = command.ok_or(Refusal::SingleLevel(operation))?;
         if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) =
             &command
@@ -217,18 +222,10 @@ fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
     }
 }
 
-/// Returns the command that steps a setting. There is no such command if the setting is at the end
-/// of its scale, or if the cluster lacks the setting.
-fn setting_command(
-    setting: SettingId,
-    direction: TurnDirection,
-    snapshot: &Snapshot,
-) -> Option<Command> {
-    setting
-        .state(snapshot)
-        .ok()?
-        .command_for(direction)
-        .cloned()
+/// Returns the command that gives a setting its next value, or `None` if it has no other here.
+fn cycle_command(setting: &'static Setting, snapshot: &Snapshot) -> Option<Command> {
+    let choices = setting.choices(snapshot.setting_context()).ok()?;
+    choices.cycled()?.command().cloned()
 }
 
 /// Returns the operation for `w`: a write of a value that is not on the screen yet, an increment of

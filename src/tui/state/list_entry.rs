@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use laggard_live::{CompareWith, sentences::Refusal};
+use laggard_preset::settings::Restart;
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
@@ -17,7 +18,6 @@ use super::{CommandPlan, Motion, SettingRow, Toggle};
 use crate::tui::{
     keys::{Action, View},
     preset_index::SearchablePreset,
-    settings::{Restart, SettingId},
     word_search::{MatchRank, Query, SearchWords, ranked_matches},
 };
 
@@ -73,7 +73,7 @@ pub(crate) enum ListChoice {
     Mouse(MouseCapture),
     /// A run to compare with, and the setting in which the two runs differ, if they differ in a
     /// setting.
-    Compare(CompareWith, Option<SettingId>),
+    Compare(CompareWith),
     /// A description of what is copied, and the text for the clipboard.
     Copy(&'static str, String),
     /// A built-in preset to open.

@@ -4,13 +4,14 @@
 use std::sync::Arc;
 
 use laggard_live::Snapshot;
+use laggard_preset::settings::new_replica_name;
 use laggard_sim::{
     NodeId,
     action::{Command, MemberChange, Membership, NewReplica},
 };
 
 use super::{CommandPlan, Selection};
-use crate::tui::{keys::Action, replica_names::new_name};
+use crate::tui::keys::Action;
 
 impl CommandPlan {
     /// Plans a new replica in the zone of the selected one. If the selected one has left the
@@ -29,7 +30,7 @@ impl CommandPlan {
             .iter()
             .map(|replica| replica.name.to_string())
             .collect();
-        let name = new_name(&taken);
+        let name = new_replica_name(&taken);
         let bootstrap = action != Action::AddEmptyReplica;
         let confirmation = if bootstrap {
             format!("{name} joins the cluster")

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
+use laggard_preset::settings::Setting;
 use laggard_support::text::is_unsafe_to_show;
 use tui_input::{Input, InputRequest};
 
-use crate::tui::{keys::Action, settings::SettingId};
+use crate::tui::keys::Action;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PromptKind {
@@ -14,9 +15,7 @@ pub(crate) enum PromptKind {
     Read,
     Clock,
     Links,
-    Setting(SettingId),
-    /// The number of replicas of a new run.
-    Replicas,
+    Setting(&'static Setting),
     /// The filter of the Events tab.
     Filter,
     /// The value that a replica must hold for the clock to stop.
@@ -40,10 +39,9 @@ impl PromptKind {
         match self {
             Self::Write => "write",
             Self::Read => "read",
-            Self::Replicas => "replicas",
             Self::Clock => "clock",
             Self::Links => "links",
-            Self::Setting(setting) => setting.name(),
+            Self::Setting(setting) => setting.label,
             Self::Filter => "filter",
             Self::Until => "run until",
         }
@@ -55,7 +53,7 @@ impl PromptKind {
             Self::Write | Self::Read => &["key", "level", "by", "at"],
             Self::Links => &["latency", "loss", "duplicate", "order", "link"],
             Self::Until => &["key"],
-            Self::Replicas | Self::Clock | Self::Setting(_) | Self::Filter => &[],
+            Self::Clock | Self::Setting(_) | Self::Filter => &[],
         }
     }
 
@@ -64,10 +62,9 @@ impl PromptKind {
         match self {
             Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
             Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
-            Self::Replicas => "a number; Enter begins a new run without the script",
             Self::Clock => "how far ahead: +2s, -300ms, 0",
             Self::Links => "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
-            Self::Setting(setting) => setting.parser().map_or("", |parser| parser.usage),
+            Self::Setting(setting) => setting.parser.map_or("", |parser| parser.usage),
             Self::Filter => {
                 "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it"
             }

@@ -11,6 +11,9 @@
 use std::sync::Arc;
 
 use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_preset::settings::{
+    ValueError, parse_duration, parse_probability, requests::parse_level,
+};
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
@@ -23,10 +26,7 @@ use thiserror::Error;
 use super::{
     Effect, Prompt, PromptKind, Selection, request_from_key, side_clients::submit_from_place,
 };
-use crate::tui::{
-    keys::Action,
-    settings::{ValueError, parse_duration, parse_level, parse_probability},
-};
+use crate::tui::keys::Action;
 
 /// An error message names at most this many replicas.
 const MAX_LISTED_REPLICAS: usize = 6;
@@ -36,8 +36,6 @@ const MAX_LISTED_REPLICAS: usize = 6;
 pub(crate) enum PromptError {
     #[error(transparent)]
     Value(#[from] ValueError),
-    #[error("the arrow keys change that setting")]
-    SettingCannotBeTyped,
     #[error("which key? For example key=user123")]
     MissingKey,
     #[error("no key {key} yet; W writes one: VALUE key={key}")]
@@ -81,7 +79,7 @@ impl Prompt {
         let text = self.text().trim();
         Ok(match self.kind {
             // The screen itself handles these two.
-            PromptKind::Filter | PromptKind::Replicas => Vec::new(),
+            PromptKind::Filter | PromptKind::Setting(_) => Vec::new(),
             PromptKind::Until => {
                 let condition = parse_condition(text, snapshot)?;
                 vec![Effect::Request(LaboratoryRequest::RunUntil(
@@ -103,11 +101,6 @@ impl Prompt {
             ),
             PromptKind::Links => {
                 request_from_key(Action::LinkFaults, parse_link_changes(text, snapshot)?)
-            }
-            PromptKind::Setting(setting) => {
-                let parser = setting.parser().ok_or(PromptError::SettingCannotBeTyped)?;
-                let command = (parser.parse)(text, snapshot)?;
-                request_from_key(Action::Settings, vec![command])
             }
         })
     }
@@ -152,7 +145,9 @@ impl Prompt {
                     }
                     None => return Err(PromptError::ReadOfUnknownKey { key: value.into() }),
                 },
-                "level" => operation.level = Some(parse_level(value, kind, snapshot)?),
+                "level" => {
+                    operation.level = Some(parse_level(value, kind, &snapshot.view.settings)?)
+                }
                 "by" => operation.client = client_named(snapshot, value)?,
                 _ => operation.node = Some(node_named(snapshot, value)?),
             }

@@ -5,26 +5,24 @@ use std::{
     sync::{Arc, Weak},
 };
 
-use laggard_live::{Snapshot, sentences::Refusal};
-use laggard_sim::{ClientId, action::Command, scenario::Scenario};
-use laggard_widgets::members::staying_replicas;
-use strum::VariantArray as _;
-
-use super::{CommandPlan, Selection, refusal};
-use crate::tui::{
-    keys::Action,
-    settings::{ClientSetting, DesignSetting, Restart, RuleKind, SettingId, SettingState},
+use laggard_live::Snapshot;
+use laggard_preset::settings::{
+    Change, Context, MissingSetting, Restart, Section, Setting, TABLE, cluster::REPLICAS,
+    network::LATENCY,
 };
+use laggard_sim::{ClientId, SimDuration, action::Command, scenario::Scenario};
+use laggard_widgets::{members::staying_replicas, scale::format_per_mille};
+
+use super::{CommandPlan, Selection};
+use crate::tui::{keys::Action, settings::fewest_replicas};
 
 /// A row of the settings panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SettingRow {
-    Design(DesignSetting),
-    /// A setting that changes while the run goes on.
-    Live(SettingId),
-    /// A setting of the selected client.
-    Client(ClientSetting),
-    /// Whether `w` and `r` go to the selected replica, or follow the route of their client.
+    /// A setting of the run.
+    Run(&'static Setting),
+    /// Whether `w` and `r` go to the selected replica, or follow the route of their client. This
+    /// belongs to the screen, so no preset has it.
     Target,
 }
 
@@ -47,120 +45,77 @@ pub(crate) enum RowChange {
 
 const TARGETS: [&str; 2] = ["the selected replica", "the client's route"];
 
-/// The settings that a lecture changes, in the order of the panel.
-const FIRST: [SettingRow; 15] = [
-    SettingRow::Design(DesignSetting::Replicas),
-    SettingRow::Design(DesignSetting::Replication),
-    SettingRow::Live(SettingId::Followers),
-    SettingRow::Design(DesignSetting::Failover),
-    SettingRow::Live(SettingId::WriteLevel),
-    SettingRow::Live(SettingId::ReadLevel),
-    SettingRow::Live(SettingId::Traffic),
-    SettingRow::Live(SettingId::Latency),
-    SettingRow::Live(SettingId::Timeout),
-    SettingRow::Design(DesignSetting::Conflicts),
-    SettingRow::Design(DesignSetting::Zones),
-    SettingRow::Live(SettingId::Cache),
-    SettingRow::Live(SettingId::CacheTtl),
-    SettingRow::Live(SettingId::Loss),
-    SettingRow::Live(SettingId::Copies),
-];
+impl From<Change> for RowChange {
+    fn from(change: Change) -> Self {
+        match change {
+            Change::Command(command) => Self::Command(command),
+            Change::Restart(restart) => Self::Restart(restart),
+        }
+    }
+}
 
 impl Default for SettingRow {
     fn default() -> Self {
-        FIRST[0]
+        Self::Run(TABLE[0])
     }
 }
 
 impl SettingRow {
     /// Returns the settings of all kinds of cluster, in the order of the panel.
     pub(crate) fn every() -> impl Iterator<Item = Self> {
-        let others = SettingId::ALL.iter().map(|setting| Self::Live(*setting));
-        let rules = RuleKind::VARIANTS
-            .iter()
-            .map(|kind| Self::Design(DesignSetting::Rule(*kind)));
-        FIRST
-            .into_iter()
-            .chain(ClientSetting::all().map(Self::Client))
-            .chain([Self::Target])
-            .chain(others.filter(|row| !FIRST.contains(row)))
-            .chain(rules)
+        let mut rows: Vec<Self> = TABLE.iter().copied().map(Self::Run).collect();
+        let last_of_session = rows.iter().rposition(|row| row.is_of_session());
+        rows.insert(last_of_session.map_or(0, |index| index + 1), Self::Target);
+        rows.into_iter()
     }
 
     /// Returns the settings that the user can change in this run.
     pub(crate) fn all(snapshot: &Snapshot) -> Vec<Self> {
         Self::every()
-            .filter(|row| row.current_value(snapshot).is_ok())
+            .filter(|row| row.check(snapshot).is_ok())
             .collect()
     }
 
-    /// Returns the value of the setting, or the reason why the user cannot change it.
-    pub(crate) fn current_value(self, snapshot: &Snapshot) -> Result<String, Refusal> {
-        let single = || refusal("this cluster allows only one value");
-        match self {
-            // Where no new run can begin, replicas still join and leave, except in regions and
-            // under a program.
-            Self::Design(DesignSetting::Replicas)
-                if snapshot.view.settings.regions().is_none() && !snapshot.runs_program() =>
-            {
-                Ok(staying_replicas(snapshot).len().to_string())
-            }
-            Self::Design(setting) => match setting.obstacle(snapshot) {
-                Some(why) => Err(refusal(format!("this cannot change: {why}"))),
-                None if setting == DesignSetting::Zones
-                    && snapshot.scenario.replicas.len() == 1 =>
-                {
-                    Err(single())
-                }
-                None => Ok(setting.current(snapshot).label()),
-            },
-            Self::Live(setting) => {
-                let state = setting.state(snapshot).map_err(refusal)?;
-                if state.is_fixed() {
-                    return Err(single());
-                }
-                Ok(state.value)
-            }
-            Self::Client(setting) => {
-                if setting
-                    .state(ClientId(0), snapshot)
-                    .map_err(refusal)?
-                    .is_fixed()
-                {
-                    return Err(single());
-                }
-                Ok("set for each client".into())
-            }
-            Self::Target => Ok(TARGETS.join(" or ")),
+    /// Checks that the user can change the setting in this run.
+    pub(crate) fn check(self, snapshot: &Snapshot) -> Result<(), MissingSetting> {
+        if let Self::Run(setting) = self
+            && !self.changes_members(snapshot)
+            && setting.choices(snapshot.setting_context())?.is_fixed()
+        {
+            return Err(MissingSetting::SingleValue);
         }
+        Ok(())
+    }
+
+    /// Returns true for the number of replicas where no new run can begin. Replicas then join and
+    /// leave instead, except in regions and under a program.
+    pub(crate) fn changes_members(self, snapshot: &Snapshot) -> bool {
+        self == Self::Run(&REPLICAS)
+            && REPLICAS.choices(snapshot.setting_context()).is_err()
+            && snapshot.view.settings.regions().is_none()
+            && !snapshot.runs_program()
     }
 
     /// Returns the value that the run has, for `client` if the setting belongs to a client.
-    fn value_for(self, client: ClientId, snapshot: &Snapshot) -> Option<String> {
+    pub(crate) fn value_for(self, client: ClientId, snapshot: &Snapshot) -> Option<String> {
         match self {
-            Self::Client(setting) => Some(setting.state(client, snapshot).ok()?.value),
-            _ => self.current_value(snapshot).ok(),
-        }
-    }
-
-    /// Returns the state of a setting that commands change.
-    fn live_state(self, client: ClientId, snapshot: &Snapshot) -> Option<SettingState> {
-        match self {
-            Self::Live(setting) => setting.state(snapshot).ok(),
-            Self::Client(setting) => setting.state(client, snapshot).ok(),
-            Self::Design(_) | Self::Target => None,
+            _ if self.changes_members(snapshot) => {
+                Some(staying_replicas(snapshot).len().to_string())
+            }
+            Self::Run(setting) => {
+                Some(setting.current(client_context(client, snapshot)).ok()?.name)
+            }
+            Self::Target => None,
         }
     }
 
     /// Returns the values from left to right, including those that the run would refuse now.
     pub(crate) fn all_choices(self, selection: &Selection, snapshot: &Snapshot) -> Vec<RowChoice> {
         match self {
-            Self::Design(setting @ DesignSetting::Replicas)
-                if setting.obstacle(snapshot).is_some() =>
-            {
-                member_choices(selection, snapshot)
+            _ if self.changes_members(snapshot) => member_choices(selection, snapshot),
+            Self::Run(setting) => {
+                table_choices(setting, client_context(selection.client, snapshot))
             }
-            Self::Design(setting) => restart_choices(setting, snapshot),
             Self::Target => {
                 let choice = |is_routed: bool| RowChoice {
                     label: TARGETS[usize::from(is_routed)].into(),
@@ -168,86 +123,63 @@ impl SettingRow {
                 };
                 vec![choice(false), choice(true)]
             }
-            Self::Live(_) | Self::Client(_) => self
-                .live_state(selection.client, snapshot)
-                .into_iter()
-                .flat_map(|state| state.choices)
-                .map(|(label, command)| RowChoice {
-                    label,
-                    change: command.map(RowChange::Command),
-                })
-                .collect(),
         }
     }
 
     /// Returns true for the rows that `:session` leads to.
     pub(crate) fn is_of_session(self) -> bool {
-        matches!(self, Self::Client(_) | Self::Target)
+        match self {
+            Self::Run(setting) => setting.section == Section::Client,
+            Self::Target => true,
+        }
     }
 
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Self::Design(setting) => setting.name(),
-            Self::Live(SettingId::Loss) => "message loss",
-            Self::Live(setting) => setting.name(),
-            Self::Client(setting) => setting.name(),
+            Self::Run(setting) => setting.label,
             Self::Target => "requests go to",
         }
     }
 
     /// Returns other words by which a search finds the setting.
     pub(crate) fn synonyms(self) -> &'static str {
-        use DesignSetting::{Conflicts, Failover, Replicas, Replication, Zones};
-        use SettingId as Id;
         match self {
-            Self::Design(Replicas) => "nodes servers machines cluster size",
-            Self::Design(Replication) => "protocol leaderless primary leader master follower chain",
-            Self::Design(Conflicts) => "conflicts resolution merge lww siblings crdts counter set",
-            Self::Design(Zones) => "data centres data centers datacenters dc regions sites geo",
-            Self::Live(Id::WriteLevel | Id::ReadLevel) => "consistency levels quorums",
-            Self::Live(Id::Traffic) => "workload load busy random light heavy",
-            Self::Design(Failover) => "automatic manual election",
-            Self::Live(Id::Followers) => {
-                "sync synchronous asynchronous acks write concern followers"
-            }
-            Self::Live(Id::Cache) => "caches caching invalidation memcached",
-            Self::Live(Id::CacheTtl) => "expiry time to live",
-            Self::Live(Id::Loss) => "packet loss lossy lose lost messages dropped unreliable",
-            Self::Live(Id::Latency) => "delay lag slow network rtt",
-            Self::Live(Id::Copies) => "replication factor rf hash ring",
-            Self::Live(Id::Timeout) => "time out deadline",
-            Self::Live(Id::Hints | Id::HintHolder) => "hints hinted handoff",
-            Self::Live(Id::AntiEntropy | Id::Style | Id::FanOut) => "anti-entropy gossip push pull",
-            Self::Live(Id::Digest) => "anti-entropy digest merkle tree",
-            Self::Live(Id::Duplication) => "duplicates twice",
-            Self::Live(Id::Order) => "reordering fifo",
-            Self::Live(Id::ReadPreference) => "read preference",
-            Self::Live(Id::PrimaryAccess) => "read only",
-            Self::Live(Id::MinReplicas | Id::MaxLag) => "min-replicas-to-write",
-            Self::Live(Id::SynchronousCommit) => "synchronous_commit",
-            Self::Live(Id::StandbyNames) => "synchronous_standby_names",
-            Self::Live(Id::SemiSyncMode) => "semisynchronous",
-            Self::Design(DesignSetting::Rule(RuleKind::SloppyQuorum)) => "sloppy strict",
-            Self::Design(DesignSetting::Rule(RuleKind::Tombstones)) => "gc_grace compaction expire",
-            Self::Design(DesignSetting::Rule(RuleKind::Clocks)) => "hybrid hlc timestamps",
-            Self::Client(ClientSetting::Guarantee(_)) => "session guarantees",
-            Self::Client(ClientSetting::Retries) => "retry idempotency",
-            Self::Client(ClientSetting::Routing) => "load balancer sticky round robin",
-            Self::Design(DesignSetting::Rule(_))
-            | Self::Live(_)
-            | Self::Client(_)
-            | Self::Target => "",
+            Self::Run(setting) => setting.synonyms,
+            Self::Target => "",
+        }
+    }
+
+    /// Returns the last part of the setting's key in a preset.
+    pub(crate) fn key(self) -> Option<&'static str> {
+        match self {
+            Self::Run(setting) => setting.key.rsplit('.').next(),
+            Self::Target => None,
         }
     }
 
     /// Returns true if Enter opens a prompt for the value.
     pub(crate) fn can_be_typed(self) -> bool {
-        match self {
-            Self::Design(setting) => setting == DesignSetting::Replicas,
-            Self::Live(setting) => setting.parser().is_some(),
-            Self::Client(_) | Self::Target => false,
-        }
+        matches!(self, Self::Run(setting) if setting.parser.is_some())
     }
+}
+
+/// Returns the context in which the table describes a run and one of its clients.
+pub(crate) fn client_context(client: ClientId, snapshot: &Snapshot) -> Context<'_> {
+    Context {
+        client,
+        ..snapshot.setting_context()
+    }
+}
+
+/// Returns a sentence on the share of stale reads that the consistency levels lead to, if that can
+/// be predicted.
+pub(crate) fn staleness_prediction(snapshot: &Snapshot) -> Option<String> {
+    snapshot.view.settings.leaderless()?;
+    let Ok(forecast) = &*snapshot.forecast() else {
+        return None;
+    };
+    let share = format_per_mille(forecast.stale_at(SimDuration::ZERO));
+    Some(format!("Predicted: {share} stale right after a write."))
 }
 
 /// The state of the settings panel.
@@ -256,7 +188,7 @@ pub(crate) struct SettingsState {
     pub(crate) chosen: SettingRow,
     /// `None` until the user has changed something in the open panel.
     pub(crate) visit: Option<SettingsVisit>,
-    /// The result of [`Restart::fewest_replicas`] for `sized`, which is too slow for every frame.
+    /// The result of [`fewest_replicas`] for `sized`, which is too slow for every frame.
     fewest_replicas: usize,
     sized: Weak<Scenario>,
 }
@@ -274,7 +206,7 @@ impl SettingsVisit {
     pub(crate) fn ends_where_it_began(&self, now: &Snapshot) -> bool {
         self.changed.iter().all(|&(row, client)| {
             // A typed latency leaves the factor as it is.
-            let has_other_delay = row == SettingRow::Live(SettingId::Latency)
+            let has_other_delay = row == SettingRow::Run(&LATENCY)
                 && now.view.links.delay != self.before.view.links.delay;
             !has_other_delay && row.value_for(client, now) == row.value_for(client, &self.before)
         })
@@ -296,7 +228,7 @@ impl SettingsState {
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
         if !ptr::eq(self.sized.as_ptr(), Arc::as_ptr(&snapshot.scenario)) {
             self.sized = Arc::downgrade(&snapshot.scenario);
-            self.fewest_replicas = Restart::fewest_replicas(snapshot);
+            self.fewest_replicas = fewest_replicas(snapshot);
         }
     }
 
@@ -326,14 +258,19 @@ impl SettingsState {
     }
 }
 
-fn restart_choices(setting: DesignSetting, snapshot: &Snapshot) -> Vec<RowChoice> {
-    let current = SettingRow::Design(setting).current_value(snapshot).ok();
-    let choice = |value: Restart| {
-        let label = value.label();
-        let change = (current.as_ref() != Some(&label)).then_some(RowChange::Restart(value));
-        RowChoice { label, change }
+fn table_choices(setting: &'static Setting, context: Context<'_>) -> Vec<RowChoice> {
+    let Ok(choices) = setting.choices(context) else {
+        return Vec::new();
     };
-    setting.choices(snapshot).into_iter().map(choice).collect()
+    let mut row: Vec<RowChoice> = choices
+        .all()
+        .map(|choice| RowChoice {
+            label: choice.name,
+            change: choice.change.map(RowChange::from),
+        })
+        .collect();
+    row[choices.current_index()].change = None;
+    row
 }
 
 /// Returns the sizes of a cluster that cannot begin again, in which the newest replica may leave,

@@ -4,7 +4,15 @@
 use std::sync::{Arc, LazyLock};
 
 use laggard_live::Snapshot;
-use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_preset::{
+    settings::{
+        Change,
+        cluster::{CONFLICTS, REPLICATION},
+    },
+    terms::{GlossaryTerm, TERMS},
+};
+use laggard_sim::ClientId;
+use laggard_support::text::capitalize;
 
 use super::{ListChoice, ListEntry, SettingRow, pictures::picture_entries};
 use crate::{
@@ -12,7 +20,6 @@ use crate::{
     tui::{
         keys::{self, ActionEntry, TABLE},
         preset_index::{PRESETS, SearchablePreset},
-        settings::DesignSetting,
         word_search::SearchWords,
     },
 };
@@ -107,7 +114,9 @@ impl SearchIndex {
 }
 
 fn labelled<'a>(entries: &'a [ListEntry], label: &str) -> Option<&'a ListEntry> {
-    entries.iter().find(|entry| entry.label == label)
+    entries
+        .iter()
+        .find(|entry| entry.label.replace('_', " ") == label)
 }
 
 /// Returns the sentence that says where Enter leads.
@@ -148,17 +157,21 @@ fn action_entry(entry: &ActionEntry) -> ListEntry {
 }
 
 fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> Option<ListEntry> {
-    let value = row.current_value(snapshot).ok()?;
+    row.check(snapshot).ok()?;
     let text = if row.is_of_session() {
         "setting of the selected client".to_owned()
     } else {
-        format!("setting, now {value}")
+        format!("setting, now {}", row.value_for(ClientId(0), snapshot)?)
     };
     // The last word is enough, as in "loss".
-    let without_letter = row.name().split(" (").take(1);
-    let words = SearchWords::new(without_letter.chain([row.name()]), &text)
+    let words = SearchWords::new([row.name()], &text)
         .with_synonyms(row.name().rsplit(' ').next())
-        .with_keywords(row.synonyms().split_whitespace().chain([row.synonyms()]));
+        .with_keywords(
+            row.synonyms()
+                .split_whitespace()
+                .chain([row.synonyms()])
+                .chain(row.key()),
+        );
     Some(ListEntry {
         words: Some(Arc::new(words)),
         ..ListEntry::new(ListChoice::Setting(row), row.name(), text)
@@ -167,17 +180,21 @@ fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> Option<ListEntry> {
 
 fn value_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = Vec::new();
-    for setting in [DesignSetting::Replication, DesignSetting::Conflicts] {
-        let values = setting.choices(snapshot).into_iter();
-        for value in values.filter(|value| value.is_offered(snapshot)) {
-            let choice = if value == setting.current(snapshot) {
-                ListChoice::Setting(SettingRow::Design(setting))
-            } else {
-                ListChoice::Restart(value)
+    for setting in [&REPLICATION, &CONFLICTS] {
+        let Ok(values) = setting.choices(snapshot.setting_context()) else {
+            continue;
+        };
+        for (index, value) in values.all().enumerate() {
+            let choice = match value.change {
+                Some(Change::Restart(restart)) if index != values.current_index() => {
+                    ListChoice::Restart(restart)
+                }
+                _ => ListChoice::Setting(SettingRow::Run(setting)),
             };
+            let meaning = format!("{}.", capitalize(&value.meaning));
             entries.push(ListEntry {
                 preview: announce(&choice).into_iter().collect(),
-                ..ListEntry::new(choice, value.label(), value.meaning())
+                ..ListEntry::new(choice, value.name, meaning)
             });
         }
     }

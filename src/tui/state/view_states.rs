@@ -5,15 +5,11 @@ use laggard_widgets::{
     ribbons::{RibbonsLayout, TimeRowLayout},
 };
 
-use crate::tui::settings::SettingId;
-
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
     pub(crate) timeline: TimelineViewState,
     pub(crate) events: EventsViewState,
     pub(crate) join: JoinViewState,
-    /// The setting in which the two compared runs differ, if they differ in a setting.
-    pub(crate) compare: Option<SettingId>,
 }
 
 #[derive(Debug, Default)]

@@ -40,7 +40,7 @@ fn a_frame_writes_nothing_while_the_clock_is_paused() {
 /// Returns the bytes written by each of 100 frames, 50 ms apart, while a write spreads among six
 /// replicas.
 fn frame_sizes(keys: &str, view: View, size: Size) -> Vec<usize> {
-    let mut stage = Stage::after(6, keys);
+    let mut stage = Stage::comparable(6, keys);
     stage.ui.view = view;
     stage.screen.resize(size);
     stage.show();

@@ -1,6 +1,7 @@
 //! The cache on the screen: its card, its numbered steps, its captions and its settings.
 
 use laggard_live::{Snapshot, TraceSide};
+use laggard_preset::settings::cache;
 use laggard_sim::{cache::CacheStrategy, scenario::Scenario};
 use laggard_testkit::scenario;
 
@@ -10,10 +11,7 @@ use super::{
 };
 use crate::{
     print::plate::describe_cluster,
-    tui::{
-        settings::SettingId,
-        state::{SettingRow, SummaryPage},
-    },
+    tui::state::{SettingRow, SummaryPage},
 };
 
 const ONE_DATABASE: &str = "cluster: {replicas: [db]}";
@@ -246,8 +244,12 @@ fn a_screen_reader_gets_the_entry_and_the_steps() {
 #[test]
 fn the_settings_add_a_cache_and_a_strategy_keeps_its_ttl() {
     let mut stage = Stage::after(3, "K");
-    assert!(SettingId::CacheTtl.state(&stage.snapshot()).is_err());
-    stage.ui.settings.chosen = SettingRow::Live(SettingId::Cache);
+    assert!(
+        cache::TTL
+            .current(stage.snapshot().setting_context())
+            .is_err()
+    );
+    stage.ui.settings.chosen = SettingRow::Run(&cache::STRATEGY);
     stage.keys("►");
     stage.assert_shows(&["commit, then delete", "empty", "A miss fills the cache"]);
     stage.keys("▼⏎7s⏎▲►►");

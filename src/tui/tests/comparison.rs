@@ -7,13 +7,13 @@ use laggard_testkit::scenario;
 use super::stage::Stage;
 use crate::tui::{
     keys::{Action, KeymapLayer},
-    state::{ListKind, Overlay, View},
+    state::{ListChoice, ListEntry, ListKind, Overlay, View},
 };
 
 /// Compares a run of three replicas at read level ONE with the same run at read level ALL, and
 /// presses `keys`.
 fn comparison(keys: &str) -> Stage {
-    let mut stage = Stage::after(3, "");
+    let mut stage = Stage::comparable(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
     stage.keys("read level all⏎");
     stage.keys(keys);
@@ -22,7 +22,7 @@ fn comparison(keys: &str) -> Stage {
 
 #[test]
 fn a_key_compares_and_ends_it() {
-    let mut stage = Stage::after(3, "");
+    let mut stage = Stage::comparable(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
     assert!(matches!(
         stage.ui.overlay,
@@ -40,8 +40,8 @@ fn a_key_compares_and_ends_it() {
 fn both_sides_say_which_setting_they_have() {
     let mut stage = comparison("");
     let text = stage.text(120, 36);
-    assert!(text.contains("read level ONE"), "{text}");
-    assert!(text.contains("read level ALL"), "{text}");
+    assert!(text.contains("read level one"), "{text}");
+    assert!(text.contains("read level all"), "{text}");
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn the_other_side_goes_back_and_forth_with_the_playhead() {
 
 #[test]
 fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
-    let mut stage = Stage::after(3, "");
+    let mut stage = Stage::comparable(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
     stage.keys("latency⏎");
     let has_other_converged = |stage: &Stage| {
@@ -96,7 +96,7 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
 
 #[test]
 fn an_abandoned_branch_is_compared_with_the_present_one() {
-    let mut stage = Stage::after(3, "w|| ,,2w|:branches⏎");
+    let mut stage = Stage::comparable(3, "w|| ,,2w|:branches⏎");
     stage.keys("beside⏎");
     assert_eq!(stage.ui.view, View::Replicas);
     let kind = stage
@@ -114,7 +114,7 @@ fn an_abandoned_branch_is_compared_with_the_present_one() {
 #[test]
 fn the_clock_stops_where_an_answer_first_differs_and_only_there() {
     // At ALL the write takes longer, but its answer is the same.
-    let mut stage = Stage::after(3, "Vwrite level all⏎w||||||||");
+    let mut stage = Stage::comparable(3, "Vwrite level all⏎w||||||||");
     assert!(stage.snapshot().is_running(), "{}", stage.status());
     // Behind a partition, the write at ALL times out.
     stage.keys("3p1w");
@@ -145,7 +145,7 @@ fn a_stale_answer_differs_from_one_that_is_still_awaited() {
 
 #[test]
 fn a_difference_in_the_past_does_not_stop_the_clock() {
-    let mut stage = Stage::after(3, "w|2r |||||Vread level all⏎||");
+    let mut stage = Stage::comparable(3, "w|2r |||||Vread level all⏎||");
     assert!(stage.snapshot().comparison.is_some() && stage.snapshot().is_running());
     assert!(
         stage
@@ -156,11 +156,11 @@ fn a_difference_in_the_past_does_not_stop_the_clock() {
 
 #[test]
 fn the_runs_are_stacked_where_their_cards_would_be_too_narrow() {
-    let mut stage = Stage::after(5, "Vread level all⏎");
+    let mut stage = Stage::comparable(5, "Vread level all⏎");
     let mut is_side_by_side = |width| {
         let text = stage.text(width, 30);
         text.lines()
-            .any(|row| row.contains("level ONE") && row.contains("level ALL"))
+            .any(|row| row.contains("level one") && row.contains("level all"))
     };
     assert!(!is_side_by_side(80));
     assert!(is_side_by_side(140));
@@ -224,7 +224,7 @@ fn a_fix_plays_to_its_end_and_states_its_result() {
 
 #[test]
 fn the_result_names_what_a_change_makes_worse() {
-    let mut stage = Stage::after(3, "3p1w|3rVread level all⏎");
+    let mut stage = Stage::comparable(3, "3p1w|3rVread level all⏎");
     stage.wait_secs(40);
     stage.assert_shows(&["The change prevents 1 stale read, but leads to 1 failed request."]);
 }
@@ -239,4 +239,31 @@ fn a_key_may_be_added_before_and_during_a_comparison() {
         assert!(snapshot.comparison.is_some(), "{keys}");
         assert_eq!(snapshot.view.keys.len(), 2, "{keys}");
     }
+}
+
+#[test]
+fn a_change_is_listed_once_and_leaves_the_steps_of_other_settings_in_place() {
+    let preset = "
+title: A read-only primary
+cluster: {replicas: [a, b, c], replication: {primary: {}}}
+data: {x: old}
+script:
+  - set: {access: read_only}
+  - {write: {at: a, key: x, value: new}, after: 1s}
+  - pause: 1s
+";
+    let mut stage = Stage::played(scenario(preset), "n||n||n||Vreads from primary");
+    let Overlay::Choice(_, list) = &stage.ui.overlay else {
+        panic!("V opens a list");
+    };
+    let reads_from_primary = |entry: &&ListEntry| match &entry.choice {
+        ListChoice::Compare(CompareWith::Change(change)) => {
+            change.set[0] == "primary.reads_from=primary"
+        }
+        _ => false,
+    };
+    assert_eq!(list.entries.iter().filter(reads_from_primary).count(), 1);
+    stage.keys("⏎");
+    stage.wait_secs(5);
+    stage.assert_shows(&["Both runs have 1 failed request"]);
 }

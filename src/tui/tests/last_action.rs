@@ -93,7 +93,7 @@ fn the_captions_of_settings_and_faults() {
     The clock of oslo is now 10 s ahead.
     The write with the later timestamp wins.
 
-    The latency is now 1.5 times its initial value.
+    The latency is now 150% of its base value.
     This applies to messages sent from now on.
 
     The write level is now QUORUM.

@@ -4,7 +4,7 @@
 use laggard_sim::{
     NodeId, SimDuration,
     action::{
-        ClientSpec, FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
+        FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
         PrimaryPolicy, Protocol, TombstoneRules,
     },
     data::ConflictResolution,
@@ -23,19 +23,24 @@ use super::{
 /// Returns a cluster that is hard to draw: three zones, two clients, siblings, a skewed clock, and
 /// long names with wide characters.
 pub(super) fn crowded() -> Scenario {
-    let mut scenario = favourite_colour(5);
-    let zones = ["europe", "europe", "north-america-east-1", "asia", "asia"];
-    for (replica, zone) in scenario.replicas.iter_mut().zip(zones) {
-        replica.zone = Some(zone.into());
-    }
-    scenario.replicas[3].name = "tokyo-千代田区-rack-17".into();
-    scenario.replicas[1].skew = 2_000_000_000;
-    scenario.settings.conflicts = ConflictResolution::Siblings;
-    scenario.clients = vec![
-        ClientSpec::new("alice", NodeId(0)),
-        ClientSpec::new("bob", NodeId(3)),
-    ];
-    scenario
+    laggard_testkit::scenario(
+        "
+title: Favourite colour
+seed: 42
+cluster:
+  replicas:
+    - {name: ams, zone: europe}
+    - {name: lon, zone: europe, clock: {skew: 2s}}
+    - {name: nyc, zone: north-america-east-1}
+    - {name: tokyo-千代田区-rack-17, zone: asia}
+    - {name: n5, zone: asia}
+  replication: {leaderless: {n: all, timeout: 30s, anti_entropy: {every: 3s}}}
+  conflicts: siblings
+network: {latency: 2s}
+clients: [{name: alice, at: ams}, {name: bob, at: tokyo-千代田区-rack-17}]
+data: {user123: blue}
+",
+    )
 }
 
 /// Returns a cluster with hinted handoff and without anti-entropy.
@@ -169,7 +174,9 @@ pub(super) fn states() -> Vec<State> {
         state("details", || Stage::played(crowded(), "2pw1w|3⏎")),
         state("operation", || Stage::after(3, "w|2r⇥⇥⏎")),
         state("question", || Stage::played(lesson(), "nnb++++a++b")),
-        state("compare", || Stage::after(3, "Vread level all⏎w|2r| ||")),
+        state("compare", || {
+            Stage::comparable(3, "Vread level all⏎w|2r| ||")
+        }),
         state("compare-branch", || {
             Stage::after(3, "w|| ,,2w|:branches⏎beside⏎")
         }),

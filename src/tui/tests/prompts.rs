@@ -223,7 +223,7 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
 
 #[test]
 fn a_click_under_a_list_picks_no_card() {
-    let mut stage = Stage::after(3, "V");
+    let mut stage = Stage::comparable(3, "V");
     stage.text(80, 24);
     let card = stage.ui.frame.cards[1];
     click(&mut stage, card.x + 1, card.y + 1);
@@ -279,7 +279,7 @@ fn the_guarantees_and_the_retries_are_in_view_together_on_the_projector() {
         "Session mechanism",
         "redirect",
         "Retries",
-        "with an idempotency key",
+        "retry_with_key",
         "Home replica",
     ] {
         assert!(text.contains(rule), "{rule}\n{text}");
@@ -360,7 +360,7 @@ fn every_preset_is_listed_with_its_whole_title_and_description() {
 
 #[test]
 fn the_list_of_comparisons_says_that_it_goes_on_and_can_be_searched() {
-    let mut stage = Stage::after(3, "V");
+    let mut stage = Stage::comparable(3, "V");
     stage.assert_shows(&["↓ more"]);
     stage.keys("timeo");
     stage.assert_shows(&["► timeout"]);

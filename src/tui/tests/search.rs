@@ -2,6 +2,7 @@
 //! somewhere.
 
 use laggard_live::sentences::Refusal;
+use laggard_preset::settings::cluster;
 use laggard_preset::terms::TERMS;
 use laggard_term::platform::events::{KeyCode, MouseEventKind};
 use laggard_testkit::{programs::Template, rng, runs, sample};
@@ -13,7 +14,6 @@ use crate::{
     tui::{
         keys,
         preset_index::{PRESETS, SearchablePreset},
-        settings::DesignSetting,
         state::{Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SettingRow, search},
     },
 };
@@ -201,8 +201,11 @@ fn a_term_is_found_by_each_of_its_words_in_any_case_and_with_hyphens() {
 fn the_glossary_names_only_presets_settings_and_actions_that_exist() {
     let snapshot = after("favorite-color", "").snapshot();
     let mut settings: Vec<String> = SettingRow::every().map(|row| row.name().into()).collect();
-    for setting in [DesignSetting::Replication, DesignSetting::Conflicts] {
-        settings.extend(setting.choices(&snapshot).iter().map(|value| value.label()));
+    for setting in [&cluster::REPLICATION, &cluster::CONFLICTS] {
+        let choices = setting
+            .choices(snapshot.setting_context())
+            .expect("choices");
+        settings.extend(choices.all().map(|value| value.name));
     }
     for term in TERMS.iter() {
         let has_preset = term.preset.and_then(SearchablePreset::named).is_some();

@@ -1,17 +1,14 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
 use laggard_live::encode_session;
+use laggard_preset::settings::{Restart, cluster, leaderless, requests, sql};
 use laggard_run::CommandSource;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 
 use super::stage::Stage;
 use crate::{
     presets::builtin_presets,
-    tui::{
-        keys::KeymapLayer,
-        settings::{DesignSetting, Restart, SettingId},
-        state::SettingRow,
-    },
+    tui::{keys::KeymapLayer, settings::RestartPlan, state::SettingRow},
 };
 
 fn opened(preset: &str, keys: &str) -> Stage {
@@ -58,13 +55,13 @@ fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
 fn settings_that_do_not_apply_are_hidden() {
     let stage = opened("postgres-price", "K");
     let rows = SettingRow::all(&stage.snapshot());
-    assert!(rows.contains(&SettingRow::Live(SettingId::SynchronousCommit)));
+    assert!(rows.contains(&SettingRow::Run(&sql::SYNCHRONOUS_COMMIT)));
     for row in [
-        SettingRow::Design(DesignSetting::Conflicts),
-        SettingRow::Design(DesignSetting::Replication),
-        SettingRow::Design(DesignSetting::Failover),
-        SettingRow::Live(SettingId::WriteLevel),
-        SettingRow::Live(SettingId::Hints),
+        SettingRow::Run(&cluster::CONFLICTS),
+        SettingRow::Run(&cluster::REPLICATION),
+        SettingRow::Run(&cluster::FAILOVER),
+        SettingRow::Run(&requests::WRITE_LEVEL),
+        SettingRow::Run(&leaderless::HINTS),
     ] {
         assert!(!rows.contains(&row), "{row:?}");
     }
@@ -220,13 +217,14 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
         let snapshot = opened(name, "").snapshot();
         let count = snapshot.view.replicas.len();
         let restart = Restart::Replicas(count + 1);
-        if !restart.is_offered(&snapshot) {
+        if restart.find_choice(snapshot.setting_context()).is_none() {
             continue;
         }
-        let run = restart.plan(&snapshot, CommandSource::Program);
+        let run = RestartPlan::new(&restart, &snapshot, CommandSource::Program);
         let run = run.unwrap_or_else(|why| panic!("{name}: {why}")).run;
         assert_eq!(run.scenario.replicas.len(), count + 1, "{name}");
-        if let Err(why) = Restart::Replicas(1).plan(&snapshot, CommandSource::Program) {
+        if let Err(why) = RestartPlan::new(&Restart::Replicas(1), &snapshot, CommandSource::Program)
+        {
             assert!(
                 why.to_string().starts_with("no restart with 1 replica: "),
                 "{why}"
@@ -259,4 +257,14 @@ fn the_first_write_in_a_large_grid_spreads_without_a_hold() {
     stage.keys("K⏎64⏎⎋w||·");
     let green = stage.values().iter().filter(|it| *it == "green").count();
     assert!((10..40).contains(&green), "{green}");
+}
+
+#[test]
+fn the_panel_shows_the_key_and_the_value_that_a_preset_needs() {
+    let mut stage = opened("favorite-color", ":compares⏎►");
+    stage.assert_shows(&[
+        "[vector]",
+        "cluster.replication.leaderless.anti_entropy.digest: vector",
+        "Replicas compare the IDs of writes",
+    ]);
 }

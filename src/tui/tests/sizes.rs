@@ -152,7 +152,7 @@ fn no_size_panics_and_nothing_is_drawn_outside() {
 fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
     let mut stages = [
         Stage::after(6, "2pw3c|"),
-        Stage::after(3, "Vread level all⏎w|2r"),
+        Stage::comparable(3, "Vread level all⏎w|2r"),
     ];
     for stage in &mut stages {
         for &view in View::VARIANTS {

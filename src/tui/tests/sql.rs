@@ -2,12 +2,13 @@
 //! out a failover by hand.
 
 use laggard_live::sentences::Refusal;
+use laggard_preset::settings::{primary, sql};
 use laggard_testkit::built_in;
 
 use super::{regions::stage, stage::Stage, truth::text_of};
 use crate::{
     presets::builtin_presets,
-    tui::{frame::coach, linear::Repl, settings::SettingId},
+    tui::{frame::coach, linear::Repl},
 };
 
 /// Returns the card of a server, by its number, with the log below it.
@@ -188,31 +189,22 @@ fn the_balancer_offers_a_standby_that_follows_nobody() {
 #[test]
 fn each_database_has_only_its_own_settings() {
     let own = [
-        SettingId::Apply,
-        SettingId::SynchronousCommit,
-        SettingId::StandbyNames,
-        SettingId::SemiSyncMode,
-        SettingId::MinReplicas,
+        &sql::APPLY,
+        &sql::SYNCHRONOUS_COMMIT,
+        &sql::STANDBY_NAMES,
+        &sql::SEMI_SYNC,
+        &primary::MIN_REPLICAS,
     ];
     for (preset, expected) in [
         ("postgres-price", &own[..3]),
         ("patroni-follows-nobody", &own[..2]),
-        (
-            "mariadb-zero-lag",
-            &[SettingId::Apply, SettingId::SemiSyncMode],
-        ),
+        ("mariadb-zero-lag", &[&sql::APPLY, &sql::SEMI_SYNC]),
         ("redis-failover", &own[4..]),
     ] {
-        let listed = SettingId::all_with_state(&stage(preset).snapshot())
-            .into_iter()
-            .map(|(setting, _)| setting);
-        assert_eq!(
-            listed
-                .filter(|setting| own.contains(setting))
-                .collect::<Vec<_>>(),
-            expected,
-            "{preset}"
-        );
+        let snapshot = stage(preset).snapshot();
+        let mut listed = own.to_vec();
+        listed.retain(|setting| setting.choices(snapshot.setting_context()).is_ok());
+        assert_eq!(listed, expected, "{preset}");
     }
 }
 

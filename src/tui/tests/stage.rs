@@ -134,6 +134,28 @@ impl Stage {
         Self::played(favourite_colour(replicas), keys)
     }
 
+    /// Works like [`Self::after`], for a run that has the text of a preset. A comparison needs that.
+    pub(crate) fn comparable(replicas: usize, keys: &str) -> Self {
+        let built = favourite_colour(replicas);
+        let names: Vec<&str> = built
+            .replicas
+            .iter()
+            .map(|replica| &*replica.name)
+            .collect();
+        let preset = format!(
+            "
+title: Favourite colour
+seed: 42
+cluster:
+  replicas: {names:?}
+  replication: {{leaderless: {{n: all, timeout: 30s, anti_entropy: {{every: 3s}}}}}}
+network: {{latency: 2s}}
+data: {{user123: blue}}
+"
+        );
+        Self::played(laggard_testkit::scenario(&preset), keys)
+    }
+
     pub(crate) fn snapshot(&self) -> Arc<Snapshot> {
         Arc::new(self.ui.shown(&self.handle.snapshots.borrow()))
     }

@@ -2,6 +2,7 @@
 //! help.
 
 use laggard_live::encode_session;
+use laggard_preset::settings::{cache, cluster, primary, requests};
 use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_sim::{
     Probability,
@@ -16,7 +17,6 @@ use crate::{
     presets::{builtin_presets, find},
     tui::{
         keys,
-        settings::{DesignSetting, SettingId},
         state::{Effect, ListChoice, ListEntry, ListKind, Overlay, SettingRow, SidePanel},
     },
 };
@@ -121,7 +121,13 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
                     assert!(matches!(opened, Some(Effect::OpenPreset(other)) if other == name));
                     assert!(find(name).is_ok(), "{name}");
                 }
-                ListChoice::Restart(value) => assert_eq!(value.setting().current(&snapshot), value),
+                ListChoice::Restart(value) => {
+                    let context = snapshot.setting_context();
+                    assert_eq!(
+                        value.setting().current(context).ok(),
+                        value.find_choice(context)
+                    );
+                }
                 ListChoice::Setting(row) => {
                     assert_eq!(stage.ui.settings.chosen, row);
                     assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
@@ -175,27 +181,28 @@ fn a_chain_does_not_leave_its_timeout_behind() {
 
 /// The rows that the law turns.
 const ROWS: [SettingRow; 9] = [
-    SettingRow::Live(SettingId::Followers),
-    SettingRow::Design(DesignSetting::Failover),
-    SettingRow::Design(DesignSetting::Replicas),
-    SettingRow::Design(DesignSetting::Replication),
-    SettingRow::Design(DesignSetting::Conflicts),
-    SettingRow::Design(DesignSetting::Zones),
-    SettingRow::Live(SettingId::WriteLevel),
-    SettingRow::Live(SettingId::ReadLevel),
-    SettingRow::Live(SettingId::Cache),
+    SettingRow::Run(&primary::ACKS),
+    SettingRow::Run(&cluster::FAILOVER),
+    SettingRow::Run(&cluster::REPLICAS),
+    SettingRow::Run(&cluster::REPLICATION),
+    SettingRow::Run(&cluster::CONFLICTS),
+    SettingRow::Run(&cluster::ZONES),
+    SettingRow::Run(&requests::WRITE_LEVEL),
+    SettingRow::Run(&requests::READ_LEVEL),
+    SettingRow::Run(&cache::STRATEGY),
 ];
 
 /// Presses an arrow key on each row. Each key must change its setting, or say why it does not.
 fn turn_rows(stage: &mut Stage, turns: &[(SettingRow, &str)]) -> Vec<String> {
     let mut refusals = Vec::new();
     for (row, key) in turns {
-        let Ok(before) = row.current_value(&stage.snapshot()) else {
+        if row.check(&stage.snapshot()).is_err() {
             continue;
-        };
+        }
+        let before = super::setting_laws::shown_value(stage, *row);
         stage.ui.settings.chosen = *row;
         stage.keys(key);
-        if row.current_value(&stage.snapshot()) == Ok(before) {
+        if super::setting_laws::shown_value(stage, *row) == before {
             assert!(!stage.status().is_empty(), "{row:?}");
             refusals.push(stage.status());
         }

@@ -1,5 +1,5 @@
 # why:
-# says: --set every_client.timeout=30s
+# says: --set chain.client_timeout=30s
 title: The longer timeout for a slow chain is the client's
 cluster: {replicas: 5, replication: {chain: {}}}
 network: {latency: 600ms}

@@ -114,6 +114,7 @@ fn a_wrong_path_leads_to_a_setting_that_suits_the_preset() {
         ("quorum", "route=sticky", Some("every_client.route")),
         ("quorum", "read=one", Some("leaderless.read")),
         ("redis-wait", "acks=1", Some("primary.acks")),
+        ("quorum", "quorums=sloppy", Some("leaderless.sloppy")),
         ("quorum", "network.loss=x", None),
         ("quorum", "script.0.sya=Hi", None),
     ] {

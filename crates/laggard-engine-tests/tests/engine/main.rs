@@ -12,6 +12,7 @@ mod message_index;
 mod mutations;
 mod player;
 mod scenarios;
+mod settings;
 mod sql;
 mod support;
 mod timeline;

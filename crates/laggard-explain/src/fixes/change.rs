@@ -8,7 +8,7 @@ mod leaderless;
 mod primary;
 mod sql;
 
-use laggard_preset::file::to_inline_yaml;
+use laggard_preset::{file::to_inline_yaml, protocol_section, settings::requests::timeout_key};
 use laggard_sim::{SimDuration, action::Command, units::write_duration};
 use serde::Deserialize;
 
@@ -123,7 +123,8 @@ impl WrittenChange {
         let is_needed = context.longest_outage == SimDuration::ZERO
             && timeout > context.settings.timeout
             && timeout <= MAX_TIMEOUT;
-        let setting = format!("timeout={}", write_duration(timeout.as_nanos()));
+        let key = timeout_key(&context.settings.protocol);
+        let setting = format!("{key}={}", write_duration(timeout.as_nanos()));
         self.and_if(is_needed, context.in_section(&setting))
     }
 }
@@ -131,18 +132,8 @@ impl WrittenChange {
 impl FixContext {
     /// Returns the assignment for a `KEY=VALUE` of the protocol's own section.
     fn in_section(&self, setting: &str) -> String {
-        format!("cluster.replication.{}.{setting}", self.section())
-    }
-
-    fn section(&self) -> &'static str {
-        let settings = &self.settings;
-        match (settings.sql(), settings.primary()) {
-            (Some(policy), _) => policy.dialect.traits().key,
-            (None, Some(policy)) if policy.regions.is_some() => "multi_region",
-            (None, Some(_)) => "primary",
-            (None, None) if settings.leaderless().is_some() => "leaderless",
-            (None, None) => "chain",
-        }
+        let section = protocol_section(&self.settings.protocol);
+        format!("cluster.replication.{section}.{setting}")
     }
 
     fn setting(&self, setting: &str) -> WrittenChange {

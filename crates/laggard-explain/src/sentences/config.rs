@@ -1,11 +1,11 @@
 //! Describes the changes that a user makes during a run to a setting, a link, a clock or a client.
 
+use laggard_preset::settings::ChangeWords;
 use laggard_sim::{
-    DisplayNames, NodeId, Phrase, SimDuration,
+    DisplayNames, Phrase, SimDuration,
     action::{
-        ClientChange, ClientSpec, Command, CoordinatorRule, GuaranteeFallback, PrimaryAccess,
-        ProtocolOption, ReadPreference, ReadRepair, ReplicationFactor, RoutingPolicy, SemiSyncMode,
-        SessionMechanism, SettingChange, SynchronousCommit, TimeoutHandling, WorkloadSwitch,
+        ClientChange, ClientSpec, Command, GuaranteeFallback, RoutingPolicy, SessionMechanism,
+        TimeoutHandling, WorkloadSwitch,
     },
     net::{
         DeliveryOrder,
@@ -15,10 +15,7 @@ use laggard_sim::{
     phrase,
 };
 
-use super::{
-    cache_events::{cache_change_text, cache_settings},
-    client_name, guarantee_text, prose_list, short_duration, spaced_duration,
-};
+use super::{client_name, guarantee_text, prose_list, short_duration, spaced_duration};
 
 /// Describes a command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
@@ -39,7 +36,10 @@ pub(crate) fn config_phrase(command: &Command, names: &DisplayNames) -> Phrase {
             format!("The clock of {} was {change}", names.replica(*node))
         }
         Command::SetLink { scope, change } => link_sentence(*scope, change, names),
-        Command::Set(setting) => format!("An operator {}", setting_predicate(setting, names)),
+        Command::Set(setting) => format!(
+            "An operator {}",
+            ChangeWords::new(setting, names).predicate()
+        ),
         Command::Join(client) => {
             return phrase![subject(&client.name), " ", joining_predicate(client, names)];
         }
@@ -128,134 +128,10 @@ fn session_rules(change: &ClientChange, names: &DisplayNames) -> Option<String> 
     (!parts.is_empty()).then(|| prose_list(parts.iter(), parts.len()))
 }
 
-/// Says what an operator did to a setting.
-fn setting_predicate(setting: &SettingChange, names: &DisplayNames) -> String {
-    let time = |span: &SimDuration| short_duration(*span);
-    let label = setting_text(setting, names);
-    match setting {
-        SettingChange::LatencyPercent(percent) => {
-            format!("set all latencies to {percent}% of their base values")
-        }
-        SettingChange::Copies(_) if names.scenario().follows_cassandra() => {
-            format!("set the replication factor to {label}, which moved no data")
-        }
-        SettingChange::Copies(_) => format!("set the replication factor to {label}"),
-        SettingChange::WriteLevel(level) => format!("set the write level to {level}"),
-        SettingChange::ReadLevel(level) => format!("set the read level to {level}"),
-        SettingChange::AntiEntropy(None) => "turned anti-entropy off".into(),
-        SettingChange::AntiEntropy(Some(gossip)) => {
-            format!("set anti-entropy to run every {}", time(&gossip.every))
-        }
-        SettingChange::Timeout(timeout) => format!("set the timeout to {}", time(timeout)),
-        SettingChange::StandbyNames(_)
-        | SettingChange::Protocol(ProtocolOption::SynchronousCommit(_)) => format!("set {label}"),
-        SettingChange::Protocol(_) => format!("chose the setting \"{label}\""),
-        SettingChange::Apply { standby, delay } => {
-            let standby =
-                standby.map_or_else(|| "every replica".into(), |node| names.replica(node));
-            format!(
-                "set the apply delay of {standby} to {}",
-                spaced_duration(delay)
-            )
-        }
-        SettingChange::Cache(None) => "turned the cache off".into(),
-        SettingChange::Cache(Some(change)) => {
-            match &cache_settings(change, |node| names.node(node))[..] {
-                [] => "turned the cache on".into(),
-                settings => format!("configured the cache ({})", settings.join(", ")),
-            }
-        }
-        SettingChange::MinReplicas(count) => {
-            format!("set the number of good replicas that a write needs to {count}")
-        }
-        SettingChange::MaxLag(lag) => {
-            format!("set the maximum lag of a good replica to {}", time(lag))
-        }
-        SettingChange::Hints(None) => "turned hinted handoff off".into(),
-        SettingChange::Hints(Some(rules)) => format!(
-            "turned hinted handoff on, with a window of {}",
-            time(&rules.window)
-        ),
-    }
-}
-
-/// Returns the name of a setting with its new value.
-pub fn setting_text(setting: &SettingChange, names: &DisplayNames) -> String {
-    let name = |node: NodeId| names.node(node);
-    match setting {
-        SettingChange::LatencyPercent(percent) => format!("latency ×{}", ratio(*percent)),
-        SettingChange::Copies(ReplicationFactor::InAll(n)) => format!("N = {n}"),
-        SettingChange::Copies(ReplicationFactor::PerZone(counts)) => {
-            let topology = names.scenario().topology();
-            let each = topology
-                .zones()
-                .iter()
-                .zip(counts)
-                .map(|(name, n)| format!("{n} in {name}"));
-            format!("N = {}", each.collect::<Vec<_>>().join(", "))
-        }
-        SettingChange::WriteLevel(level) => format!("write level {level}"),
-        SettingChange::ReadLevel(level) => format!("read level {level}"),
-        SettingChange::AntiEntropy(None) => "anti-entropy off".into(),
-        SettingChange::AntiEntropy(Some(gossip)) => format!("anti-entropy every {}", gossip.every),
-        SettingChange::Timeout(timeout) => format!("timeout {timeout}"),
-        SettingChange::Protocol(rule) => option_text(*rule).into(),
-        SettingChange::Apply { standby, delay } => {
-            format!(
-                "apply delay of {}: {delay}",
-                standby.map_or("every replica", name)
-            )
-        }
-        SettingChange::StandbyNames(names) => {
-            format!("synchronous_standby_names = '{}'", names.text(name))
-        }
-        SettingChange::Cache(change) => cache_change_text(change.as_deref(), name),
-        SettingChange::MinReplicas(count) => format!("min replicas {count}"),
-        SettingChange::MaxLag(lag) => format!("max lag {lag}"),
-        SettingChange::Hints(None) => "replicas store no more hints".into(),
-        SettingChange::Hints(Some(rules)) => {
-            format!("replicas store hints for {} of absence", rules.window)
-        }
-    }
-}
-
 /// Formats a percentage as a factor, so 150 becomes `1.5`.
 pub fn ratio(percent: u32) -> String {
     let text = format!("{}.{:02}", percent / 100, percent % 100);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-/// Returns an option with its value.
-fn option_text(option: ProtocolOption) -> &'static str {
-    match option {
-        ProtocolOption::ReadRepair(ReadRepair::Off) => "read repair off",
-        ProtocolOption::ReadRepair(ReadRepair::Async) => "read repair async",
-        ProtocolOption::ReadRepair(ReadRepair::Blocking) => "read repair blocking",
-        ProtocolOption::CoordinatorRule(CoordinatorRule::Any) => "any replica may coordinate",
-        ProtocolOption::CoordinatorRule(CoordinatorRule::Replica) => {
-            "only replicas of the key coordinate"
-        }
-        ProtocolOption::ReadPreference(ReadPreference::Primary) => "only the primary answers reads",
-        ProtocolOption::ReadPreference(ReadPreference::Any) => "every replica answers reads",
-        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadWrite) => "the primary accepts writes",
-        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadOnly) => "the primary is read-only",
-        ProtocolOption::SynchronousCommit(SynchronousCommit::Off) => "synchronous_commit = off",
-        ProtocolOption::SynchronousCommit(SynchronousCommit::Local) => "synchronous_commit = local",
-        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteWrite) => {
-            "synchronous_commit = remote_write"
-        }
-        ProtocolOption::SynchronousCommit(SynchronousCommit::On) => "synchronous_commit = on",
-        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteApply) => {
-            "synchronous_commit = remote_apply"
-        }
-        ProtocolOption::SemiSyncMode(SemiSyncMode::Off) => "semi-synchronous commits off",
-        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterCommit) => {
-            "semi-synchronous commits, AFTER_COMMIT"
-        }
-        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterSync) => {
-            "semi-synchronous commits, AFTER_SYNC"
-        }
-    }
 }
 
 /// Returns what a client does after a write has timed out: `retry with an idempotency key`.

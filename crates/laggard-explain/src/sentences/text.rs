@@ -86,18 +86,6 @@ pub(crate) fn literal(value: &Value, label: &str) -> String {
     }
 }
 
-/// Returns durations with all their figures, and with the space that [`short_duration`] has.
-pub(crate) fn spaced_duration(durations: impl Display) -> String {
-    let mut text = String::new();
-    for c in durations.to_string().chars() {
-        if c.is_alphabetic() && text.ends_with(|last: char| last.is_ascii_digit()) {
-            text.push(' ');
-        }
-        text.push(c);
-    }
-    text
-}
-
 /// Works like [`list_text`], but puts `and` before the last thing.
 pub(crate) fn prose_list(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
     let things: Vec<String> = things.map(|thing| thing.to_string()).collect();

@@ -1,15 +1,12 @@
 //! The captions for commands that cause no event of their own, such as a change of a setting, a
 //! clock or a link.
 
-use laggard_explain::sentences::client_name;
-use laggard_explain::sentences::{commands_text, config_text, ratio, setting_text, short_duration};
+use laggard_explain::sentences::{client_name, commands_text, config_text, short_duration};
+use laggard_preset::settings::{ChangeWords, requests::traffic_meaning};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     NodeId, SimDuration,
-    action::{
-        Command, MemberChange, MessageFault, ReplicationFactor, SettingChange, WorkloadSwitch,
-    },
-    cache::{CachePolicy, CacheStrategy},
+    action::{Command, MemberChange, MessageFault, SettingChange, WorkloadSwitch},
     data::ClockKind,
     net::{DeliveryOrder, LinkChange, LinkSelector},
 };
@@ -19,13 +16,7 @@ use super::{
     Caption, CaptionKind, LinkTopic,
     words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write},
 };
-use crate::{
-    sentences::{
-        Setting, cache_strategy_meaning, option_meaning, overlap_text, setting_meaning,
-        traffic_meaning,
-    },
-    snapshot::Snapshot,
-};
+use crate::snapshot::Snapshot;
 
 const FROM_NOW_ON: &str = "This applies to messages sent from now on.";
 
@@ -164,77 +155,29 @@ impl Snapshot {
     }
 
     fn setting_change_text(&self, change: &SettingChange) -> String {
-        match change {
-            SettingChange::LatencyPercent(100) => {
-                "The latency is back to its initial value.".into()
-            }
-            SettingChange::LatencyPercent(percent) => {
-                format!(
-                    "The latency is now {} times its initial value.",
-                    ratio(*percent)
-                )
-            }
-            SettingChange::WriteLevel(level) if self.view.settings.primary().is_some() => {
-                match self
-                    .view
-                    .settings
-                    .block_for(*level, None)
-                    .count
-                    .saturating_sub(1)
-                {
-                    0 => "A write now waits for no follower.".into(),
-                    count => format!(
-                        "A write now waits for {}.",
-                        pluralize(count.into(), "follower")
-                    ),
-                }
-            }
-            SettingChange::WriteLevel(level) => format!("The write level is now {level}."),
-            SettingChange::ReadLevel(level) => format!("The read level is now {level}."),
-            SettingChange::Timeout(span) => {
-                format!("The timeout is now {}.", short_duration(*span))
-            }
-            SettingChange::Copies(ReplicationFactor::InAll(count)) => {
-                format!("The replication factor is now {count}.")
-            }
-            SettingChange::Cache(None) => "The cache is now off.".into(),
-            SettingChange::Cache(Some(_)) => "Reads go through a cache with new rules.".into(),
-            other => format!(
-                "A setting has changed: {}.",
-                setting_text(other, &self.view.names)
-            ),
+        let settings = &self.view.settings;
+        if let SettingChange::WriteLevel(level) = change
+            && settings.primary().is_some()
+        {
+            // The level counts the primary too.
+            return match settings.block_for(*level, None).count.saturating_sub(1) {
+                0 => "A write now waits for no follower.".into(),
+                count => format!(
+                    "A write now waits for {}.",
+                    pluralize(count.into(), "follower")
+                ),
+            };
         }
+        ChangeWords::new(change, &self.view.names).sentence()
     }
 
     /// Returns a clause that says what follows from a new setting.
     fn meaning_of(&self, change: &SettingChange) -> Option<String> {
-        let settings = &self.view.settings;
-        let setting = match change {
-            SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) => {
-                let zone = self.zone_of(NodeId::at(0));
-                return settings.leaderless().map(|_| overlap_text(settings, zone));
-            }
-            SettingChange::Protocol(option) => return Some(option_meaning(*option).into()),
-            SettingChange::Cache(Some(change)) if change.on_write.is_none() => {
-                Setting::CacheTtl(change.ttl?)
-            }
-            SettingChange::Cache(Some(_)) => {
-                let strategy = CacheStrategy::of(&CachePolicy {
-                    ttl: None,
-                    ..CachePolicy::clone(settings.cache.as_ref()?)
-                })?;
-                return Some(cache_strategy_meaning(strategy).into());
-            }
-            SettingChange::Timeout(span) => Setting::Timeout(*span),
-            SettingChange::MinReplicas(count) => Setting::MinReplicas(*count),
-            SettingChange::MaxLag(lag) => Setting::MaxLag(*lag),
-            SettingChange::Hints(rules) => Setting::Hints(rules.as_ref().map(|rules| rules.window)),
-            SettingChange::AntiEntropy(rules) => {
-                Setting::AntiEntropy(rules.as_ref().map(|rules| (rules.every, rules.fan_out)))
-            }
-            _ => return None,
-        };
-        Some(setting_meaning(setting))
+        let setting = ChangeWords::new(change, &self.view.names).setting;
+        let current = setting.current(self.setting_context()).ok()?;
+        // The meaning of a mixed state, or of a cache that is off, is about the other choices.
+        let describes_run = current.change.is_some() && *change != SettingChange::Cache(None);
+        describes_run.then_some(current.meaning)
     }
 
     /// Says where the copies of the last acknowledged write are.

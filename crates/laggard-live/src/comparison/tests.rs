@@ -5,10 +5,11 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, NodeId, Seed, SimDuration,
     action::{
-        CausalContext, ClientOperation, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
+        MessageFault, SettingChange,
     },
     data::Value,
-    net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
+    net::PartitionShape,
 };
 use laggard_testkit::{proptest_config, runs};
 use proptest::prelude::*;
@@ -17,12 +18,8 @@ use super::*;
 
 /// Returns a scenario with a fixed latency, so that many events fall on the same instant.
 fn scenario() -> Arc<Scenario> {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.network = Network::new(
-        3,
-        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(500))),
-    );
-    Arc::new(scenario)
+    let text = "{title: Plain, cluster: {replicas: 3}, network: {latency: 500ms}, data: {x: 0}}";
+    Arc::new(laggard_testkit::scenario(text))
 }
 
 fn submit(act: KeyOperation, node: u16) -> Command {
@@ -140,8 +137,11 @@ fn fresh(main: &Timeline, scenario: &Arc<Scenario>, with: CompareWith) -> Compar
     other
 }
 
-fn reads_one() -> CompareWith {
-    CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::One))
+fn changed(assignments: &[&str]) -> CompareWith {
+    CompareWith::Change(PresetChange {
+        set: assignments.iter().map(ToString::to_string).collect(),
+        description: "a change".into(),
+    })
 }
 
 proptest! {
@@ -151,7 +151,7 @@ proptest! {
     fn the_other_run_is_the_same_whatever_way_the_playhead_came(actions in prop::collection::vec(action(), 1..40)) {
         let scenario = scenario();
         let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
-        let slow = CompareWith::Setting(SettingChange::LatencyPercent(150));
+        let slow = changed(&["network.latency_percent=150"]);
         let mut other = ComparisonRun::new(&main, &scenario, slow.clone()).expect("a companion");
         for (number, action) in (0..).zip(actions) {
             perform(&mut main, action, number);
@@ -164,22 +164,17 @@ proptest! {
     /// If the changed setting has its old value, or the change has no effect, both runs are
     /// identical at every step, even within one instant.
     #[test]
-    fn where_nothing_differs_both_are_one_run(actions in prop::collection::vec(action(), 1..40), as_change in any::<bool>()) {
-        let text = "title: Plain\ncluster: {replicas: [a, b, c]}\nnetwork: {latency: 500ms}\ndata: {x: 0}\n";
-        let scenario = Arc::new(laggard_testkit::scenario(text));
+    fn where_nothing_differs_both_are_one_run(actions in prop::collection::vec(action(), 1..40), changes_title in any::<bool>()) {
+        let scenario = scenario();
         let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
-        let (with, own) = if as_change {
-            (CompareWith::Change(PresetChange { set: vec!["title=Other".into()], description: "another title".into() }), 0)
-        } else {
-            (CompareWith::Setting(SettingChange::Timeout(scenario.settings.timeout)), 1)
-        };
+        let with = if changes_title { changed(&["title=Other"]) } else { changed(&["leaderless.timeout=2s"]) };
         let mut other = ComparisonRun::new(&main, &scenario, with).expect("a companion");
         for (number, action) in (0..).zip(actions) {
             perform(&mut main, action, number);
             other.follow(&main, usize::MAX);
             let here = main.simulation().view();
             let there = other.replay.run.simulation().view();
-            prop_assert_eq!(here.position.step + own, there.position.step);
+            prop_assert_eq!(here.position.step, there.position.step);
             prop_assert_eq!(format!("{:?}{:?}", here.replicas, here.messages), format!("{:?}{:?}", there.replicas, there.messages));
             prop_assert_eq!(main.ledger().tally, other.replay.run.ledger().tally);
         }
@@ -192,7 +187,7 @@ proptest! {
 fn commands_of_one_instant_stay_when_another_follows_them_there() {
     let scenario = scenario();
     let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
-    let slow = CompareWith::Setting(SettingChange::LatencyPercent(150));
+    let slow = changed(&["network.latency_percent=150"]);
     let mut other = ComparisonRun::new(&main, &scenario, slow.clone()).expect("a companion");
     let actions = [
         UserAction::Partition(0),
@@ -234,7 +229,7 @@ fn a_quorum_beside_a_single_replica_reads_nothing_stale() {
     let all = fresh(
         &main,
         &scenario,
-        CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::All)),
+        changed(&["leaderless.read=all", "set.read=all"]),
     );
     assert_eq!(main.ledger().tally.stale_reads, 1);
     assert_eq!(
@@ -251,7 +246,11 @@ fn commands_that_change_the_compared_setting_are_skipped() {
     let scenario = scenario();
     let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
     perform(&mut main, UserAction::Level, 0);
-    let other = fresh(&main, &scenario, reads_one());
+    let other = fresh(
+        &main,
+        &scenario,
+        changed(&["leaderless.read=one", "set.read=one"]),
+    );
     assert_eq!(
         other.replay.run.simulation().settings().read_level,
         ConsistencyLevel::One
@@ -283,11 +282,7 @@ fn commands_that_the_other_run_refuses_are_reported() {
         CommandSource::Program,
     )
     .expect("it is on its way");
-    let mut other = fresh(
-        &main,
-        &scenario,
-        CompareWith::Setting(SettingChange::LatencyPercent(10)),
-    );
+    let mut other = fresh(&main, &scenario, changed(&["network.latency_percent=10"]));
     let comparison = other.snapshot(&main, KeyId(0), ClockState::Stopped);
     let ComparisonKind::Changed { refused, .. } = comparison.kind else {
         panic!("a setting")

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration,
-    action::{CausalContext, ClientOperation, ConsistencyLevel, KeyOperation, SettingChange},
+    action::{CausalContext, ClientOperation, KeyOperation},
     data::Value,
-    scenario::Scenario,
+    scenario::{PresetChange, Scenario},
 };
 
 use super::*;
@@ -133,7 +133,7 @@ fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done()
 #[test]
 fn the_other_run_is_shown_once_it_has_caught_up() {
     let mut laboratory = busy(sliced());
-    let with = CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::Quorum));
+    let with = CompareWith::Change(PresetChange::new("leaderless.read=quorum", "quorum reads"));
     for stopped in [true, false] {
         drop(laboratory.handle(LaboratoryRequest::Comparison(Some(with.clone()))));
         let snapshot = laboratory.snapshot();

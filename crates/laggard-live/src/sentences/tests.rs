@@ -12,10 +12,9 @@ use laggard_sim::{
     ClientId, CommandError, DisplayNames, DropReason, EventKind, KeyId, NodeId, OperationId,
     OperationOutcome, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
-        AntiEntropyMode, ClientChange, ClientSpec, Command, ConsistencyLevel, DigestKind,
-        Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, LevelError, MessageFault,
-        NodeFault, NonPrimaryWrites, OperationKind, ReadConsistency, ReadTargets, SessionGuarantee,
-        SessionMechanism, SettingChange, SpeculationDelay, WorkloadSwitch,
+        ClientChange, ClientSpec, Command, GuaranteeFallback, HealTarget, HintRules, MessageFault,
+        NodeFault, OperationKind, ProtocolOption, SessionGuarantee, SessionMechanism,
+        SettingChange, WorkloadSwitch,
     },
     data::{Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{DeliveryOrder, LinkChange, LinkSelector},
@@ -132,85 +131,6 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::ReadOnly { primary: LON },
         O::ClientLeft,
     ]
-}
-
-fn settings() -> Vec<Setting> {
-    use Setting as S;
-    let level = ConsistencyLevel::Quorum;
-    let share = Some(Probability::percent(5));
-    let overlap = overlap_text(&scenario().settings, None);
-    let bounds = [
-        ReadConsistency::Strong,
-        ReadConsistency::Bounded,
-        ReadConsistency::Session,
-    ];
-    let mut settings = vec![
-        S::Level {
-            level,
-            overlap,
-            stale: Some("12 %".into()),
-        },
-        S::Apply(Some(SECOND)),
-        S::Apply(None),
-        S::StandbyNames(Some("ANY 1 (*)".into())),
-        S::StandbyNames(None),
-        S::Copies(2, 3),
-        S::CopiesByZone(vec![("eu".into(), 2), ("us".into(), 1)]),
-        S::Timeout(SECOND),
-        S::ReadsAsk(Some(ReadTargets::All), None),
-        S::ReadsAsk(Some(ReadTargets::Exactly), None),
-        S::ReadsAsk(
-            Some(ReadTargets::Exactly),
-            Some(SpeculationDelay::After(SECOND)),
-        ),
-        S::ReadsAsk(
-            Some(ReadTargets::Exactly),
-            Some(SpeculationDelay::Percentile(99)),
-        ),
-        S::SloppyQuorum(true),
-        S::SloppyQuorum(false),
-        S::AntiEntropy(None),
-        S::AntiEntropy(Some((SECOND, 1))),
-        S::FanOut(2),
-        S::MinReplicas(0),
-        S::MinReplicas(1),
-        S::MaxLag(SECOND),
-        S::OtherWrites(NonPrimaryWrites::Refuse),
-        S::OtherWrites(NonPrimaryWrites::Redirect),
-        S::Disk(Durability::Journal),
-        S::Disk(Durability::Snapshot { every: SECOND }),
-        S::Latency(150, Some(SECOND)),
-        S::Latency(150, None),
-        S::Order(Some(DeliveryOrder::Fifo)),
-        S::Order(Some(DeliveryOrder::Unordered)),
-        S::Order(None),
-    ];
-    settings.extend(
-        bounds
-            .into_iter()
-            .chain([ReadConsistency::Prefix, ReadConsistency::Eventual])
-            .map(S::Freshness),
-    );
-    for span in [None, Some(SECOND)] {
-        settings.extend([
-            S::Retransmission(span),
-            S::Hints(span),
-            S::Tombstones(span),
-            S::Detector(span),
-        ]);
-    }
-    settings.extend([HintHolder::Coordinator, HintHolder::Next].map(S::HintsAt));
-    let modes = [
-        AntiEntropyMode::Push,
-        AntiEntropyMode::Pull,
-        AntiEntropyMode::PushPull,
-    ];
-    settings.extend(modes.map(S::Gossip));
-    settings.extend([DigestKind::Full, DigestKind::Vector, DigestKind::Merkle].map(S::Digest));
-    for share in [Some(Probability::NEVER), share, Some(Probability::ALWAYS)] {
-        settings.extend([S::Loss(share), S::Duplication(share)]);
-    }
-    settings
 }
 
 fn status_messages() -> Vec<StatusMessage> {
@@ -335,27 +255,6 @@ fn step_lines() -> Vec<String> {
         .collect()
 }
 
-fn setting_lines() -> Vec<String> {
-    let line = |setting: Setting| format!("{}: {}", setting.value(), setting_meaning(setting));
-    let mut lines: Vec<String> = settings().into_iter().map(line).collect();
-    let reasons = [
-        HAS_LEADER,
-        NO_LEADER,
-        NO_PRIMARY,
-        SET_BY_REGION,
-        HINTS_OFF,
-        ANTI_ENTROPY_OFF,
-    ];
-    lines.extend(reasons.map(str::to_owned));
-    lines.push(level_names(&scenario().settings).to_owned());
-    let too_high = LevelError::TooHigh {
-        asked: 9,
-        copies: 3,
-    };
-    lines.push(level_error_text(ConsistencyLevel::All, too_high));
-    lines
-}
-
 #[test]
 fn sentences_that_no_case_shows() {
     let status_lines = status_messages().iter().map(ToString::to_string).collect();
@@ -378,7 +277,6 @@ fn sentences_that_no_case_shows() {
             repairs(),
         ),
         ("What a message would do now", deliveries()),
-        ("Settings", setting_lines()),
         ("What the laboratory answers", status_lines),
         ("What an HTTP client receives", http_lines),
     ];

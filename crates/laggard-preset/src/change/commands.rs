@@ -8,7 +8,7 @@ use laggard_sim::{
         CausalContext, ClientOperation, Command, KeyOperation, MemberChange, NodeFault,
         PromotionMethod, SettingChange, WritePrecondition,
     },
-    scenario::{Scenario, ScriptStep, step_key},
+    scenario::{Scenario, ScriptStep},
 };
 
 use super::{
@@ -16,6 +16,7 @@ use super::{
     assignment::Assignment,
     insertion::{Placement, action_of, is_inserted},
     preset_value,
+    set_steps::override_change,
 };
 
 /// What a change of a preset does to the commands of a run.
@@ -94,13 +95,19 @@ impl CommandChange {
     ) -> Option<Command> {
         let mut command = command.clone();
         for assignment in &self.assignments {
-            if is_undone_by(assignment, &command) {
-                return None;
-            }
-            if let Command::Submit(operation) = &mut command {
-                self.change_operation(assignment, operation, earlier);
-            } else {
-                self.change_command(assignment, &mut command);
+            match (assignment, &mut command) {
+                (
+                    Assignment::Levels(_),
+                    Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_)),
+                )
+                | (Assignment::RightClocks, Command::Skew { .. }) => return None,
+                (Assignment::SetSteps { key, value }, Command::Set(change)) => {
+                    *change = override_change(change.clone(), key, value)?;
+                }
+                (_, Command::Submit(operation)) => {
+                    self.change_operation(assignment, operation, earlier)
+                }
+                (_, command) => self.change_command(assignment, command),
             }
         }
         Some(command)
@@ -153,13 +160,6 @@ impl CommandChange {
                     Arc::make_mut(replica).bootstrap = true;
                 }
             }
-            Assignment::SetSteps { key, .. } => {
-                if let Some(key) = key.strip_prefix("cache.")
-                    && let Command::Set(SettingChange::Cache(Some(change))) = command
-                {
-                    **change = change.without(|other| other == key);
-                }
-            }
             Assignment::PromoteInstead {
                 replica,
                 substitute,
@@ -202,18 +202,6 @@ impl CommandChange {
             _ => None,
         });
         newcomers.nth(client.index() - founders.len())
-    }
-}
-
-fn is_undone_by(assignment: &Assignment, command: &Command) -> bool {
-    match (assignment, command) {
-        (
-            Assignment::Levels(_),
-            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_)),
-        )
-        | (Assignment::RightClocks, Command::Skew { .. }) => true,
-        (Assignment::SetSteps { key, .. }, Command::Set(setting)) => key == step_key(setting),
-        _ => false,
     }
 }
 

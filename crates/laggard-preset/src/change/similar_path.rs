@@ -6,10 +6,14 @@ use laggard_sim::{SharedSort as _, scenario::Scenario};
 use serde_json::Value as Json;
 
 use super::{WithChanges as _, assignment::SHORT_FORMS, clients::ClientSetting};
-use crate::{problem::nearest, schema::SCHEMA, suggest::misplaced_settings::synonyms};
+use crate::{
+    problem::nearest,
+    protocol::{PROTOCOL_PREFIX, PROTOCOLS, protocol_section},
+    schema::SCHEMA,
+    settings::{Section, labelled},
+    suggest::misplaced_settings::synonyms,
+};
 
-/// The beginning of a path that may be left out.
-const PROTOCOL_PREFIX: &str = "cluster.replication.";
 /// Conditions can contain each other, so the walk through the schema needs a limit.
 const MAX_DEPTH: usize = 4;
 /// The short forms that go on after a dot, as in `before.read`.
@@ -30,6 +34,10 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
         path == written || (is_below(written, path) && is_leaf(path) && takes_name(path))
     }) {
         return None;
+    }
+
+    if let Some(path) = path_of_label(written, preset) {
+        return Some(path);
     }
 
     let mut similar: Vec<(Likeness, &String)> = paths
@@ -54,6 +62,45 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
         .iter()
         .find(|(likeness, _)| *likeness < Likeness::SameStem);
     accepted.or(closest).map(|(_, path)| (*path).clone())
+}
+
+/// Returns the path of the setting whose label in the panel is the last part of `written`. It prefers
+/// the protocol of `preset`.
+fn path_of_label(written: &str, preset: &Scenario) -> Option<String> {
+    let paths = paths_of_label(written.rsplit('.').next()?);
+    let mut paths = paths
+        .iter()
+        .map(|path| path.strip_prefix(PROTOCOL_PREFIX).unwrap_or(path));
+    let section = protocol_section(&preset.settings.protocol);
+    let own = paths.clone().find(|path| is_below(path, section));
+    own.or_else(|| paths.next()).map(str::to_owned)
+}
+
+/// Returns the full paths of the settings that the panel calls `label`, and a preset otherwise.
+pub(crate) fn paths_of_label(label: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    for setting in labelled(label) {
+        let key = setting.key;
+        let known = all_paths();
+        // A label that is also a key is only in the wrong place.
+        if known
+            .iter()
+            .any(|path| path.ends_with(&format!(".{label}")))
+            || key.split('.').any(|part| part == label)
+        {
+            continue;
+        }
+        match setting.section {
+            Section::Root => paths.push(key.to_owned()),
+            Section::Client => paths.push(format!("clients.NAME.{key}")),
+            Section::Protocol => {
+                let candidates = PROTOCOLS.iter().map(|protocol| format!("{protocol}.{key}"));
+                let existing = candidates.filter(|path| known.contains(path));
+                paths.extend(existing.map(|path| format!("{PROTOCOL_PREFIX}{path}")));
+            }
+        }
+    }
+    paths
 }
 
 /// How a path resembles the one that was written. The better match is the smaller one.
@@ -95,7 +142,7 @@ fn is_below(path: &str, parent: &str) -> bool {
 }
 
 /// Returns the short forms, and the paths of all settings outside lists.
-fn all_paths() -> BTreeSet<String> {
+pub(crate) fn all_paths() -> BTreeSet<String> {
     let mut paths = BTreeSet::new();
     add_paths(
         &SCHEMA["properties"]["clients"]["items"],

@@ -11,6 +11,8 @@ use super::either::either;
 pub struct NetworkConfig {
     /// How long a message takes, one way: a duration or a distribution. Default: 80ms.
     pub latency: Option<LatencyConfig>,
+    /// The delay of all messages, as a percentage of their link's latency, up to 10000. Default: 100.
+    pub latency_percent: Option<u64>,
     /// Whether latency grows with distance. The n replicas are arranged row by row in a square grid
     /// with ⌈√n⌉ columns. `latency` is then the latency between neighbours, and other links
     /// multiply it by their length, rounded to a multiple of 0.5. Default: false.

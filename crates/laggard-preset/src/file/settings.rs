@@ -62,11 +62,6 @@ pub struct SettingsStep {
     pub on_timeout: Option<super::TimeoutConfig>,
     /// The replica that the client talks to from now on.
     pub at: Option<String>,
-    /// Under a primary: how many good replicas (see `max_lag`) the primary needs to accept a write.
-    pub min_replicas: Option<u64>,
-    /// Under a primary: a replica counts as good if the primary has received its acknowledgement
-    /// within this time.
-    pub max_lag: Option<SimDuration>,
     /// PostgreSQL, MariaDB and MySQL: how long a replica takes to apply the writes that it receives from now on.
     pub apply: Option<LatencyConfig>,
     /// The replica whose `apply` changes. Default: all.

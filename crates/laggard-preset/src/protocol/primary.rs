@@ -35,7 +35,7 @@ pub struct PrimaryConfig {
     /// one with the highest priority.
     pub at: Option<String>,
     /// How many replicas must have acknowledged a write before the client gets its answer: a
-    /// number, or `majority` (of all members, including the primary). Default: 0.
+    /// number, `all`, or `majority` (of all members, including the primary). Default: 0.
     pub acks: Option<WriteConcern>,
     /// How much of the stream the primary can resend to a replica that lost its connection. Each
     /// write counts as 100B. Default: 1MiB.
@@ -105,23 +105,25 @@ pub enum PrimaryDialect {
 }
 
 either! {
-    /// How many replicas must have acknowledged a write: a number, or majority.
+    /// How many replicas must have acknowledged a write: a number, `majority` or `all`.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum WriteConcern {
         /// This many replicas, not counting the primary.
         Number => Count(u64),
-        /// A majority of all members, counting the primary.
+        /// A number that depends on the size of the replica set.
         Text | List | Map => Named(NamedWriteConcern),
     }
 }
 
-/// The word `majority`.
+/// The word `majority` or `all`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NamedWriteConcern {
     /// More than half of all members, including the primary.
     Majority,
+    /// Every member that holds data.
+    All,
 }
 
 either! {
@@ -169,7 +171,8 @@ impl ProtocolConfig for PrimaryConfig {
         };
         resolver.settings.write_level = match acks {
             None | Some(WriteConcern::Count(0)) => ConsistencyLevel::One,
-            Some(WriteConcern::Named(_)) => ConsistencyLevel::Quorum,
+            Some(WriteConcern::Named(NamedWriteConcern::Majority)) => ConsistencyLevel::Quorum,
+            Some(WriteConcern::Named(NamedWriteConcern::All)) => ConsistencyLevel::All,
             Some(WriteConcern::Count(count)) => {
                 let replicas = resolver.count_besides_primary(count, copies - 1, "acks", at);
                 // A consistency level also counts the primary, so it is one more than the number of

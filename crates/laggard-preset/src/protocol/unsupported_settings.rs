@@ -6,7 +6,6 @@ use laggard_sim::{
         CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
         ProtocolOption, SettingChange, WritePrecondition,
     },
-    scenario::step_key,
 };
 
 use crate::{
@@ -110,7 +109,7 @@ impl PresetResolver<'_> {
 
     fn check_setting(&mut self, setting: &SettingChange, at: PathRef) {
         use ProtocolOption::{SemiSyncMode, SynchronousCommit};
-        let at = &at.key(step_key(setting));
+        let at = &at.key(setting.key());
         let has_primary = matches!(self.settings.protocol, Protocol::Primary(_));
         match setting {
             SettingChange::Copies(_) if has_primary => {
@@ -126,7 +125,6 @@ impl PresetResolver<'_> {
             | SettingChange::Protocol(SynchronousCommit(_) | SemiSyncMode(_)) => {
                 self.require_sql(at);
             }
-            SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => self.require_primary(at),
             SettingChange::Protocol(_) if setting.needs_a_primary() => self.require_primary(at),
             SettingChange::Protocol(_) if has_primary => {
                 let help = "remove it: one primary orders the writes, and its replicas follow";

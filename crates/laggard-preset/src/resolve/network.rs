@@ -91,6 +91,9 @@ impl PresetResolver<'_> {
         };
         let count = self.replicas.list().len();
         let mut built = net::Network::new(count, profile.clone());
+        if let Some(percent) = network.latency_percent {
+            built.latency_percent = self.latency_percent(percent, &at.key("latency_percent"));
+        }
         if network.by_distance == Some(true) {
             square::delay_by_distance(&mut built, count, &profile.delay);
         }

@@ -47,14 +47,7 @@ impl PresetResolver<'_> {
     fn request_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
         let mut settings = Vec::new();
         if let Some(percent) = step.latency_percent {
-            if percent > MAX_LATENCY_PERCENT {
-                self.add_error(
-                    &at.key("latency_percent"),
-                    "that is too slow to watch",
-                    "the maximum is 10000",
-                );
-            }
-            let percent = u32::try_from(percent.min(MAX_LATENCY_PERCENT)).unwrap_or(100);
+            let percent = self.latency_percent(percent, &at.key("latency_percent"));
             settings.push(SettingChange::LatencyPercent(percent));
         }
         if let Some(timeout) = step.timeout {
@@ -93,19 +86,23 @@ impl PresetResolver<'_> {
         settings
     }
 
+    pub(super) fn latency_percent(&mut self, percent: u64, at: PathRef) -> u32 {
+        if percent > MAX_LATENCY_PERCENT {
+            self.add_error(at, "that is too slow to watch", "the maximum is 10000");
+        }
+        u32::try_from(percent.min(MAX_LATENCY_PERCENT)).unwrap_or(100)
+    }
+
     /// Resolves the settings that belong to a particular replication protocol.
     fn replication_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
-        let mut settings = Vec::new();
-        if let Some(count) = step.min_replicas {
+        if let Some(count) = step.rules.min_replicas {
             let others = self.replica_count() - 1;
-            let count = self.count_besides_primary(count, others, "min_replicas", at);
-            settings.push(SettingChange::MinReplicas(count));
+            self.count_besides_primary(count.into(), others, "min_replicas", at);
         }
-        if let Some(lag) = step.max_lag {
-            let lag = self.period(lag, "a lag", &at.key("max_lag"));
-            settings.push(SettingChange::MaxLag(lag));
+        if let Some(lag) = step.rules.max_lag {
+            self.period(lag, "a lag", &at.key("max_lag"));
         }
-        settings.extend(self.sql_settings(step, at));
+        let mut settings = self.sql_settings(step, at);
         settings.extend(step.rules.all().map(SettingChange::Protocol));
         if let Some(anti_entropy) = &step.anti_entropy {
             let at = at.key("anti_entropy");

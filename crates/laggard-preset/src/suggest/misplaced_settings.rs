@@ -59,6 +59,8 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     ),
     (&["retry", "retries", "idempotent"], &["on_timeout"]),
     (&["lag"], &["latency"]),
+    (&["quorums"], &["sloppy"]),
+    (&["order"], &["reorder"]),
     (
         &["rpl_semi_sync_master_timeout"],
         &["rpl_semi_sync_source_timeout"],

@@ -3,12 +3,15 @@
 //! The proposals follow from the schema alone. [`correction_trial`](super::correction_trial) finds
 //! out which of them are valid in the whole file.
 
+use laggard_support::text::join;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
 use crate::{
+    change::similar_path::{all_paths, paths_of_label},
     document::{DocumentPath, DocumentTree, NodeContent, PathSegment},
     problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion},
+    protocol::{PROTOCOL_PREFIX, PROTOCOLS},
     schema::SCHEMA,
     suggest::{misplaced_settings, misplaced_settings::SettingLocation},
     systems::UNLISTED_SYSTEM_HELP,
@@ -31,6 +34,12 @@ pub(crate) fn for_unknown_key(
     map: &Json,
     document: &DocumentTree,
 ) -> Corrections {
+    if let Some(help) = nesting_help(key, value_for_example(path, document)) {
+        return Corrections {
+            otherwise: Some(help),
+            ..Corrections::default()
+        };
+    }
     let here = path.parent().unwrap_or_default();
     let valid: Vec<&str> = setting_names(map).collect();
     let renamed = |name: &str, help| Correction {
@@ -57,12 +66,49 @@ pub(crate) fn for_unknown_key(
         }
     }
     likely.extend(same_name);
+
+    let paths = paths_of_label(key);
+    if !paths.is_empty() {
+        likely.retain(|correction| {
+            let name = correction.target.keys().last();
+            name == Some(key) || paths.iter().any(|path| path.rsplit('.').next() == name)
+        });
+        let paths = join(paths.iter().map(|path| format!("`{path}`")), " or ");
+        return Corrections {
+            likely,
+            otherwise: Some(format!(
+                "in a preset, this setting of the screen is {paths}"
+            )),
+            ..Corrections::default()
+        };
+    }
     Corrections {
         guesses,
         likely,
         otherwise: suggestion(key, valid),
         ..Corrections::default()
     }
+}
+
+/// Shows how to write a dotted path, such as the settings panel shows, as nested maps. Returns
+/// `None` unless `key` is such a path.
+fn nesting_help(key: &str, value: &str) -> Option<String> {
+    let short = key.strip_prefix(PROTOCOL_PREFIX).unwrap_or(key);
+    let (section, _) = short.split_once('.')?;
+    if !all_paths().contains(short) || section == "every_client" {
+        return None;
+    }
+    let prefix = if PROTOCOLS.contains(&section) {
+        PROTOCOL_PREFIX
+    } else {
+        ""
+    };
+    let path = format!("{prefix}{short}");
+    let opening = path.replace('.', ": {");
+    let closing = "}".repeat(path.matches('.').count());
+    Some(format!(
+        "in a file, each dot is a level of nesting: `{opening}: {value}{closing}`"
+    ))
 }
 
 /// Proposes to move the setting. It searches below the setting's own map first, and then the whole

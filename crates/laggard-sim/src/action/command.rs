@@ -1,7 +1,7 @@
 //! Commands to a running cluster. Each states an absolute value and never a difference, so that the
 //! replay of a command log cannot drift.
 
-use std::sync::Arc;
+use std::{mem::discriminant, sync::Arc};
 
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -50,7 +50,7 @@ pub enum Command {
         change: LinkChange,
     },
     /// Changes a setting of the whole cluster.
-    Set(SettingChange),
+    Set(#[serde(deserialize_with = "SettingChange::deserialize_from_journal")] SettingChange),
     /// Adds a client, with the next id.
     Join(ClientSpec),
     /// Removes a client. Its name is free again; a new client of that name gets a new id.
@@ -89,6 +89,26 @@ pub enum Command {
 }
 
 impl Command {
+    /// Returns true if `earlier` changes a setting, a link or a clock, and this command leaves
+    /// nothing of that change in effect.
+    pub fn replaces(&self, earlier: &Self) -> bool {
+        match (self, earlier) {
+            (Self::Set(new), Self::Set(old)) => new.replaces(old),
+            (
+                Self::SetLink { scope, change },
+                Self::SetLink {
+                    scope: old_scope,
+                    change: old_change,
+                },
+            ) => {
+                let covers = *scope == LinkSelector::All || scope == old_scope;
+                covers && discriminant(change) == discriminant(old_change)
+            }
+            (Self::Skew { node: new, .. }, Self::Skew { node: old, .. }) => new == old,
+            _ => false,
+        }
+    }
+
     /// Returns the command by which `client` reads `key`.
     pub fn read(client: ClientId, key: KeyId) -> Self {
         Self::Submit(ClientOperation::new(client, key, KeyOperation::Read))

@@ -37,7 +37,6 @@ impl Protocol {
             | SettingChange::ReadLevel(_)
             | SettingChange::AntiEntropy(_)
             | SettingChange::Hints(_) => SettingGroup::Levels,
-            SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => SettingGroup::GoodReplicas,
         };
         self.supports(group)
     }
@@ -47,10 +46,6 @@ impl Protocol {
         match (self, setting) {
             (protocol, SettingChange::Protocol(rule)) => rule.set(protocol),
             (Self::Leaderless(policy), SettingChange::Hints(rules)) => policy.hints = *rules,
-            (Self::Primary(policy), SettingChange::MinReplicas(count)) => {
-                policy.min_replicas = *count;
-            }
-            (Self::Primary(policy), SettingChange::MaxLag(lag)) => policy.max_lag = *lag,
             (Self::Sql(policy), SettingChange::Apply { standby, delay }) => {
                 policy.set_apply(*standby, delay);
             }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{
     AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind,
@@ -285,10 +285,6 @@ pub enum SettingChange {
     AntiEntropy(Option<AntiEntropy>),
     /// How long a client waits for its answer.
     Timeout(SimDuration),
-    /// How many good replicas a primary needs to take writes.
-    MinReplicas(u16),
-    /// How recently the primary must have received a message from a replica to count it as good.
-    MaxLag(SimDuration),
     /// Sets the rules of hinted handoff, or turns it off.
     Hints(Option<HintRules>),
     /// Sets an option of the protocol.
@@ -307,15 +303,64 @@ pub enum SettingChange {
 }
 
 impl SettingChange {
+    /// Returns the key of the setting in a `set` step, which identifies it.
+    pub fn key(&self) -> &'static str {
+        match self {
+            Self::LatencyPercent(_) => "latency_percent",
+            Self::Copies(_) => "n",
+            Self::WriteLevel(_) => "write",
+            Self::ReadLevel(_) => "read",
+            Self::AntiEntropy(_) => "anti_entropy",
+            Self::Timeout(_) => "timeout",
+            Self::Hints(_) => "hints",
+            Self::Cache(_) => "cache",
+            Self::Protocol(option) => option.key(),
+            Self::Apply { .. } => "apply",
+            Self::StandbyNames(_) => "synchronous_standby_names",
+        }
+    }
+
+    /// Returns true if this change leaves nothing of `earlier` in effect.
+    pub fn replaces(&self, earlier: &Self) -> bool {
+        match (self, earlier) {
+            (Self::Apply { standby: new, .. }, Self::Apply { standby: old, .. }) => {
+                new.is_none() || new == old
+            }
+            (Self::Cache(Some(new)), Self::Cache(Some(old))) => {
+                old.without(|key| new.sets(key)) == CacheChange::default()
+            }
+            // Turning the cache off has reset the settings that this change leaves out.
+            (Self::Cache(Some(_)), Self::Cache(None)) => false,
+            _ => self.key() == earlier.key(),
+        }
+    }
+
+    /// Reads a change from a journal. Older journals have some options of a protocol without the
+    /// tag `Protocol`.
+    pub(super) fn deserialize_from_journal<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(untagged)]
+        enum Stored {
+            Change(SettingChange),
+            Option(ProtocolOption),
+        }
+        Ok(match Stored::deserialize(deserializer)? {
+            Stored::Change(change) => change,
+            Stored::Option(option) => option.into(),
+        })
+    }
+
     /// Returns true if a leaderless cluster lacks this setting.
     pub fn needs_a_primary(&self) -> bool {
         !Protocol::default().has_setting(self)
     }
 }
 
-impl<R: Into<ProtocolOption>> From<R> for SettingChange {
-    fn from(rule: R) -> Self {
-        Self::Protocol(rule.into())
+impl From<ProtocolOption> for SettingChange {
+    fn from(option: ProtocolOption) -> Self {
+        Self::Protocol(option)
     }
 }
 

@@ -187,6 +187,11 @@ mod switch {
 }
 
 impl CacheChange {
+    /// Returns true if the change has a value for the setting whose key in presets is `key`.
+    pub fn sets(&self, key: &str) -> bool {
+        self.without(|other| other == key) != *self
+    }
+
     /// Returns `policy` with this change.
     pub fn applied_to(&self, policy: &CachePolicy) -> CachePolicy {
         CachePolicy {

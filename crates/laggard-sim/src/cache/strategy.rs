@@ -55,20 +55,20 @@ impl CacheStrategy {
         Self::LeaseAndWatcher,
     ];
 
-    /// Returns the strategy in a few words.
+    /// Returns the value or the key that sets the strategy apart in the section `cache` of a preset.
     pub fn name(self) -> &'static str {
         match self {
-            Self::DeleteFirst => "delete, then commit",
-            Self::Delete => "commit, then delete",
-            Self::Set => "commit, then set",
-            Self::SetAndFillIfAbsent => "set, and fill if absent",
-            Self::Ttl => "delete, and a TTL of 2s",
-            Self::SecondDelete => "delete twice, 500ms apart",
-            Self::SingleFlight => "delete, and single flight",
-            Self::Lease => "a lease",
-            Self::LeaseAndPrimary => "a lease, and 500ms of loads at the primary",
-            Self::Versioned => "a versioned set",
-            Self::LeaseAndWatcher => "a lease, and a watcher of the log",
+            Self::DeleteFirst => "delete_first",
+            Self::Delete => "delete",
+            Self::Set => "set",
+            Self::SetAndFillIfAbsent => "if_absent",
+            Self::Ttl => "ttl",
+            Self::SecondDelete => "delete_again_after",
+            Self::SingleFlight => "single_flight",
+            Self::Lease => "lease",
+            Self::LeaseAndPrimary => "primary_after_write",
+            Self::Versioned => "if_newer",
+            Self::LeaseAndWatcher => "watch",
         }
     }
 

@@ -2,8 +2,6 @@
 
 mod overriding;
 
-pub use overriding::step_key;
-
 /// A change to a preset, made of one or more assignments.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PresetChange {

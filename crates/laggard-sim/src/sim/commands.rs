@@ -163,9 +163,7 @@ impl Simulation {
             }
             SettingChange::Timeout(timeout) => self.settings.timeout = *timeout,
             SettingChange::Cache(change) => return self.set_cache(change.as_deref()),
-            SettingChange::MinReplicas(_)
-            | SettingChange::MaxLag(_)
-            | SettingChange::Hints(_)
+            SettingChange::Hints(_)
             | SettingChange::Apply { .. }
             | SettingChange::StandbyNames(_)
             | SettingChange::Protocol(_) => self.settings.protocol.apply_setting(setting),

@@ -6,7 +6,7 @@ use laggard_sim::{
     KeyId, NodeId, PartitionId, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
-        OperationKind, SettingChange, WorkloadSwitch,
+        OperationKind, ProtocolOption, SettingChange, WorkloadSwitch,
     },
     data::{CrdtUpdate, Timestamp, Value},
     net::PartitionShape,
@@ -256,7 +256,7 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         4 => SettingChange::Timeout(SimDuration::millis(dice.below_u64(3_000))),
         5 => SettingChange::Copies(any_copies(dice, scenario)),
         6 => SettingChange::Hints(dice.one_in(2).then(|| some_hints(dice))),
-        _ => any_read_repair(dice).into(),
+        _ => ProtocolOption::ReadRepair(any_read_repair(dice)).into(),
     };
     let generated = match &setting {
         SettingChange::LatencyPercent(_) => 0,
@@ -267,9 +267,6 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::Copies(_) => 5,
         SettingChange::Hints(_) => 6,
         SettingChange::Protocol(_) => 7,
-        SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => {
-            unreachable!("only a replica set has a primary: see `replica_set`")
-        }
         SettingChange::Cache(_) => unreachable!("see `cache`"),
         SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => unreachable!("see `sql`"),
     };

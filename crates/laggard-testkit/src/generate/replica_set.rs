@@ -3,8 +3,8 @@
 use laggard_sim::{
     SimDuration,
     action::{
-        ClientOperation, Command, ConsistencyLevel, NodeFault, PromotionMethod, ReadPreference,
-        ReplicaWait, SettingChange,
+        ClientOperation, Command, ConsistencyLevel, NodeFault, PromotionMethod, ProtocolOption,
+        ReadPreference, ReplicaWait, SettingChange,
     },
     net::LatencyDistribution,
     scenario::Scenario,
@@ -121,11 +121,17 @@ pub(super) fn any_moves(
             Command::Promote(node, dice.pick(&methods))
         }
         (13, FailoverKind::MongoDb) => Command::Promote(node, PromotionMethod::Hand),
-        (13, _) => Command::Set(SettingChange::MaxLag(SimDuration::secs(5))),
-        (14, _) => Command::Set(SettingChange::MinReplicas(dice.small(2))),
+        (13, _) => Command::Set(SettingChange::Protocol(ProtocolOption::MaxLag(
+            SimDuration::secs(5),
+        ))),
+        (14, _) => Command::Set(SettingChange::Protocol(ProtocolOption::MinReplicas(
+            dice.small(2),
+        ))),
         (15, _) => Command::Set(
-            dice.pick(&[ReadPreference::Primary, ReadPreference::Any])
-                .into(),
+            ProtocolOption::ReadPreference(
+                dice.pick(&[ReadPreference::Primary, ReadPreference::Any]),
+            )
+            .into(),
         ),
         _ => {
             let write = any_write(dice, scenario, node, number);

@@ -6,7 +6,7 @@ use laggard_sim::{
     NodeId, SimDuration,
     action::{
         AdminOrder, AdminTask as Task, ClientOperation, Command, HealTarget, NodeFault,
-        PromotionMethod, SettingChange, SynchronousCommit,
+        PromotionMethod, ProtocolOption, SettingChange, SynchronousCommit,
     },
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
@@ -164,7 +164,7 @@ pub(super) fn any_moves(
                     standby: direct,
                     delay,
                 }),
-                Command::Set(level.into()),
+                Command::Set(ProtocolOption::SynchronousCommit(level).into()),
             ]
         }
         _ => vec![admin_command(node, dice.pick(RISKY_TASKS), other)],

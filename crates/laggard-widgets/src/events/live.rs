@@ -9,7 +9,7 @@ use laggard_explain::{
     },
 };
 use laggard_history::HistoryOutcome;
-use laggard_live::{Snapshot, is_replaced_by};
+use laggard_live::Snapshot;
 use laggard_run::check::{
     AnomalyKind, WriteOutcome,
     run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
@@ -366,7 +366,7 @@ fn merge_repeated_changes<'a>(rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Ro
             && let Some(earlier) = last.event().and_then(command)
             && let Some(later) = command(event)
             && earlier.position != later.position
-            && is_replaced_by(&earlier.command, &later.command)
+            && later.command.replaces(&earlier.command)
         {
             changes += 1;
             last.subject = Subject::Folded(EventLine {

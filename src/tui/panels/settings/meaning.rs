@@ -1,40 +1,67 @@
 //! The sentences that say what the chosen setting means.
 
 use laggard_live::Snapshot;
-use laggard_sim::action::{GuaranteeFallback, SessionMechanism};
+use laggard_preset::settings::{
+    Section, Setting, SettingKind,
+    client::{FALLBACK, MECHANISM, ROUTING, guarantee_setting},
+    cluster::{REPLICA_MEANING, REPLICAS},
+    network::LATENCY,
+    requests::{READ_LEVEL, WRITE_LEVEL},
+};
 use laggard_sim::{
-    NodeId, SimDuration,
-    action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
+    NodeId,
+    action::{
+        ClusterSettings, ConsistencyLevel, CountedReplicas, GuaranteeFallback, SessionGuarantee,
+        SessionMechanism, WritePropagation,
+    },
 };
 use laggard_support::text::capitalize;
-use laggard_widgets::{latency_range::LatencyRange, scale::format_per_mille};
+use laggard_widgets::latency_range::LatencyRange;
 
-use crate::tui::{
-    settings::{ClientSetting, DesignSetting, SettingId},
-    state::{SettingRow, Ui, describe_tally},
-};
+use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction};
 
 /// Returns the sentences about a row, the most important first.
 pub(super) fn sentences(row: SettingRow, ui: &Ui, snapshot: &Snapshot) -> Vec<String> {
-    let setting = match row {
-        SettingRow::Live(setting) => {
-            return live_sentences(setting, ui.selection.replica, snapshot);
-        }
-        SettingRow::Client(setting) => return client_sentences(setting, ui, snapshot),
-        SettingRow::Target => return vec![target_sentence(ui).to_owned()],
-        SettingRow::Design(setting) => setting,
+    let SettingRow::Run(setting) = row else {
+        return vec![target_sentence(ui).to_owned()];
     };
-    let how = match setting {
-        _ if setting.obstacle(snapshot).is_some() => {
-            "→ adds one to this run, and ← removes the newest."
-        }
-        DesignSetting::Replicas => {
-            "← and → begin a new run with one fewer or one more. Enter asks for a number."
-        }
-        _ => "← and → begin a new run without the script. u returns to the old run.",
+    if row.changes_members(snapshot) {
+        let keys = "→ adds one to this run, and ← removes the newest.";
+        return vec![sentence(REPLICA_MEANING), keys.to_owned()];
+    }
+    if *setting == LATENCY {
+        let range = LatencyRange::of(snapshot);
+        return vec![
+            format!("A message sent from now on typically takes {range}."),
+            "Enter types one time for all links, in milliseconds.".to_owned(),
+        ];
+    }
+
+    let Ok(current) = setting.current(client_context(ui.selection.client, snapshot)) else {
+        return Vec::new();
     };
-    let meaning = setting.current(snapshot).meaning();
-    vec![meaning, how.to_owned()]
+    let mut sentences = vec![sentence(&current.meaning)];
+    if *setting == WRITE_LEVEL || *setting == READ_LEVEL {
+        sentences = overlap(setting, ui.selection.replica, snapshot).unwrap_or(sentences);
+        sentences.extend(staleness_prediction(snapshot));
+    } else if setting.section == Section::Client {
+        sentences.push(client_sentence(setting, ui, snapshot));
+    } else {
+        sentences.extend(key_hint(setting).map(str::to_owned));
+    }
+    sentences
+}
+
+fn key_hint(setting: &Setting) -> Option<&'static str> {
+    if *setting == REPLICAS {
+        Some("← and → begin a new run with one fewer or one more. Enter asks for a number.")
+    } else if setting.kind != SettingKind::Live {
+        Some("← and → begin a new run without the script. u returns to the old run.")
+    } else if setting.parser.is_some() {
+        Some("Enter types a value.")
+    } else {
+        None
+    }
 }
 
 fn target_sentence(ui: &Ui) -> &'static str {
@@ -45,66 +72,40 @@ fn target_sentence(ui: &Ui) -> &'static str {
     }
 }
 
-fn client_sentences(setting: ClientSetting, ui: &Ui, snapshot: &Snapshot) -> Vec<String> {
+fn client_sentence(setting: &Setting, ui: &Ui, snapshot: &Snapshot) -> String {
+    let mut guarantees = SessionGuarantee::ALL.into_iter();
+    if let Some(guarantee) = guarantees.find(|guarantee| guarantee_setting(*guarantee) == setting) {
+        guarantee_sentence(guarantee, ui, snapshot)
+    } else if *setting == MECHANISM || *setting == FALLBACK {
+        "This applies to the guarantees that are on.".to_owned()
+    } else if *setting == ROUTING {
+        target_sentence(ui).to_owned()
+    } else {
+        format!("Client: {}.", snapshot.client_name(ui.selection.client))
+    }
+}
+
+fn guarantee_sentence(guarantee: SessionGuarantee, ui: &Ui, snapshot: &Snapshot) -> String {
     let client = ui.selection.client;
-    let Ok(state) = setting.state(client, snapshot) else {
-        return Vec::new();
-    };
-    let name = snapshot.client_name(client);
     let policy = &snapshot.view.clients[client.index()].policy;
     let refuses = policy.mechanism == SessionMechanism::Token
         && policy.when_unable == GuaranteeFallback::Fail;
-    let second = match setting {
-        ClientSetting::Guarantee(guarantee) if refuses && policy.promises(guarantee) => {
-            "A replica that is behind refuses, unless you change \"Session fallback\".".to_owned()
-        }
-        ClientSetting::Guarantee(guarantee) => {
-            let tallies = snapshot.run.ledger().guarantee_tallies(client);
-            let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
-            if tally.is_some_and(|tally| tally.checks + tally.violations > 0) {
-                format!("{name}, so far: {}.", describe_tally(tally, ui.glyphs))
-            } else {
-                "No operation of this client has tested it yet.".to_owned()
-            }
-        }
-        ClientSetting::Mechanism | ClientSetting::Fallback => {
-            "This applies to the guarantees that are on.".to_owned()
-        }
-        ClientSetting::Routing => target_sentence(ui).to_owned(),
-        ClientSetting::Retries | ClientSetting::Home => format!("Client: {name}."),
-    };
-    vec![sentence(&state.meaning), second]
-}
-
-fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
-    let Ok(state) = setting.state(snapshot) else {
-        return Vec::new();
-    };
-    let is_level = matches!(setting, SettingId::WriteLevel | SettingId::ReadLevel);
-    if is_level && let Some(mut sentences) = overlap(setting, coordinator, snapshot) {
-        if let Ok(forecast) = &*snapshot.forecast() {
-            let share = format_per_mille(forecast.stale_at(SimDuration::ZERO));
-            sentences.push(format!("Predicted: {share} stale right after a write."));
-        }
-        return sentences;
+    if refuses && policy.promises(guarantee) {
+        return "A replica that is behind refuses, unless you change \"Session fallback\".".into();
     }
-    if setting == SettingId::Latency {
-        let range = LatencyRange::of(snapshot);
-        return vec![
-            format!("A message sent from now on typically takes {range}."),
-            "Enter types one time for all links, in milliseconds.".to_owned(),
-        ];
+    let tallies = snapshot.run.ledger().guarantee_tallies(client);
+    let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
+    if tally.is_some_and(|tally| tally.checks + tally.violations > 0) {
+        let name = snapshot.client_name(client);
+        format!("{name}, so far: {}.", describe_tally(tally, ui.glyphs))
+    } else {
+        "No operation of this client has tested it yet.".to_owned()
     }
-    let mut sentences = vec![sentence(&state.meaning)];
-    if setting.parser().is_some() {
-        sentences.push("Enter types a value.".to_owned());
-    }
-    sentences
 }
 
 /// Explains whether reads overlap with writes. Returns `None` if that depends on more than W, R and
 /// N.
-fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
+fn overlap(setting: &Setting, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
     let settings = &snapshot.view.settings;
     let zone = snapshot.zone_of(coordinator);
     let write = settings.block_for(settings.write_level, zone);
@@ -127,7 +128,7 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
         let raises_reads = if write.count.max(read.count) >= quorum {
             read.count < write.count
         } else {
-            setting == SettingId::WriteLevel
+            *setting == WRITE_LEVEL
         };
         let advice = if raises_reads {
             advice("read", write.count, settings)
@@ -136,9 +137,10 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
         };
         return Some(vec![first, advice]);
     }
-    let (operation, count) = match setting {
-        SettingId::WriteLevel => ("write", write.count),
-        _ => ("read", read.count),
+    let (operation, count) = if *setting == WRITE_LEVEL {
+        ("write", write.count)
+    } else {
+        ("read", read.count)
     };
     Some(vec![
         format!("{sum} is more than N {copies}: reads overlap with acknowledged writes."),
@@ -163,13 +165,6 @@ fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     format!("Raise the {operation} level to {level} so that reads overlap with writes.")
 }
 
-/// Turns a clause into a sentence. If it begins with the name of a database setting, that name is
-/// not capitalised.
 fn sentence(clause: &str) -> String {
-    let first_word = clause.split(' ').next().unwrap_or_default();
-    if first_word.contains('_') {
-        format!("{clause}.")
-    } else {
-        format!("{}.", capitalize(clause))
-    }
+    format!("{}.", capitalize(clause))
 }

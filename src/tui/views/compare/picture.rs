@@ -11,6 +11,7 @@
 
 use laggard_explain::{rerun::anomaly_count, sentences::short_duration};
 use laggard_live::{Comparison, ComparisonKind, Snapshot};
+use laggard_preset::settings::{Setting, SettingKind, TABLE};
 use laggard_run::check::{
     AnomalyKind,
     run_history::{OperationOrigin, RunOperation},
@@ -30,7 +31,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::{settings::SettingId, state::Ui};
+use crate::tui::state::Ui;
 
 /// The runs are stacked if, side by side, their cards would be narrower than this.
 const MIN_CARD_WIDTH: usize = 11;
@@ -73,7 +74,7 @@ struct Figure {
 
 impl<'a> ComparisonPicture<'a> {
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, comparison: &'a Comparison) -> Self {
-        let [title, other_title] = titles(ui, snapshot, comparison);
+        let [title, other_title] = titles(snapshot, comparison);
         let [figures, other_figures] = key_figures(snapshot, &comparison.other);
         let sides = [
             Side {
@@ -249,34 +250,33 @@ fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<OperationOrigin> 
 }
 
 /// Returns the titles of this run and of the other one.
-fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
+fn titles(snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
     let other = match &comparison.kind {
         ComparisonKind::Branch { fork_point, .. } => {
             let forked = short_duration(fork_point.time.since(SimTime::ZERO));
             format!("the branch from {forked}")
         }
-        ComparisonKind::Changed {
-            change: Some(change),
-            ..
-        } => format!("with {change}"),
-        ComparisonKind::Changed { change: None, .. } => match ui.views.compare {
-            Some(setting_id) => {
-                return [snapshot, &comparison.other].map(|run| setting_title(setting_id, run));
+        ComparisonKind::Changed { change, .. } => {
+            if let Some(own) = compared_setting(change, snapshot, &comparison.other) {
+                return [own, change.clone()];
             }
-            None => "the other run".into(),
-        },
+            format!("with {change}")
+        }
     };
     ["this run".into(), other]
 }
 
-/// Returns the name of a setting with its value in one run.
-fn setting_title(setting_id: SettingId, run: &Snapshot) -> String {
-    let name = setting_id.name().trim_start();
-    match setting_id.state(run) {
-        Ok(state) if setting_id == SettingId::Cache => format!("{name}: {}", state.value),
-        Ok(state) => format!("{name} {}", state.value),
-        Err(_) => format!("no {name}"),
-    }
+/// If `change` names one setting of the other run, returns that setting with its value in this run.
+fn compared_setting(change: &str, this: &Snapshot, other: &Snapshot) -> Option<String> {
+    let describe = |setting: &'static Setting, snapshot: &Snapshot| {
+        let current = setting.current(snapshot.setting_context()).ok()?;
+        Some(setting.describe(&current))
+    };
+    let mut live = TABLE
+        .iter()
+        .filter(|setting| setting.kind == SettingKind::Live);
+    let setting = live.find(|setting| describe(setting, other).as_deref() == Some(change))?;
+    describe(setting, this)
 }
 
 /// Returns the figures of both runs, beginning with the figures in which the runs differ. A figure

@@ -9,7 +9,7 @@ use laggard_sim::{
     ClientId, Fact, KeyId, RunPosition, Seed, SimDuration, WriteId,
     action::{
         CausalContext, ClientChange, ClientOperation, Command, KeyOperation, OperationKind,
-        SettingChange, WritePrecondition, WritePropagation,
+        ProtocolOption, SettingChange, WritePrecondition, WritePropagation,
     },
     data::Value,
     net::PartitionShape,
@@ -73,7 +73,9 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
             shape: PartitionShape::GroupsWithClients { .. },
             ..
         } => others > 0,
-        Command::Set(SettingChange::MinReplicas(count)) => usize::from(*count) <= others,
+        Command::Set(SettingChange::Protocol(ProtocolOption::MinReplicas(count))) => {
+            usize::from(*count) <= others
+        }
         Command::Set(SettingChange::WriteLevel(_)) => !gossips,
         Command::Set(SettingChange::Timeout(timeout)) => *timeout > SimDuration::ZERO,
         Command::Set(_)

@@ -1,5 +1,6 @@
 //! The changes that let a failed operation succeed. They apply to no other problem.
 
+use laggard_preset::settings::requests::timeout_key;
 use laggard_preset::{file::to_inline_yaml, written_entries};
 use laggard_run::script::step_command;
 use laggard_sim::{
@@ -183,12 +184,11 @@ fn longer_timeout(context: &FixContext, failure: &Failure) -> Option<WrittenChan
         .max(LONG_TIMEOUT)
         .max(outlasting(own));
     let of_clients = WrittenChange::timed("every_client.timeout={time}", time);
-    // The `timeout` in the section of a chain belongs to its failure detector.
-    let is_chain = context.section() == "chain";
-    if is_chain || context.settings.timeout >= time {
+    if context.settings.timeout >= time {
         return Some(of_clients);
     }
-    let mut change = context.timed_setting("timeout={time}", time);
+    let key = timeout_key(&context.settings.protocol);
+    let mut change = context.timed_setting(&format!("{key}={{time}}"), time);
     if failure.client_timeout.is_some() {
         change.set.extend(of_clients.set);
     }

@@ -132,7 +132,7 @@ pub(super) fn change_lines() -> Vec<String> {
         },
         Command::Workload(WorkloadSwitch::Start),
         Command::Workload(WorkloadSwitch::Stop),
-        Command::Set(SettingChange::MaxLag(SECOND)),
+        Command::Set(SettingChange::Protocol(ProtocolOption::MaxLag(SECOND))),
         Command::Set(SettingChange::Hints(None)),
         Command::Set(SettingChange::Hints(Some(HintRules::default()))),
     ];

@@ -124,7 +124,7 @@ impl PresetResolver<'_> {
             self.add_error(at, message, "write a lower number, or name more standbys");
         }
 
-        let standbys = if has_wildcard {
+        let standbys = if has_wildcard || names.is_empty() {
             None
         } else {
             Some(names.iter().map(|name| self.node(name, at)).collect())

@@ -222,8 +222,6 @@ pub enum SettingGroup {
     Copies,
     /// Consistency levels, anti-entropy and hints.
     Levels,
-    /// The number of good replicas that a write needs, and the lag of a good replica.
-    GoodReplicas,
     /// How long standbys take to apply writes, and which of them are synchronous.
     Standbys,
 }

@@ -1,5 +1,5 @@
-//! The protocols, and the protocol options that have a fixed set of values. The table at the end
-//! gives each option's name in presets and the protocols that have it.
+//! The protocols, and their options that can change during a run. The table at the end gives each
+//! option's key in presets and the protocols that have it.
 
 use std::ops::Deref;
 
@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::policy::ProtocolPolicy;
 use crate::{
+    base::SimDuration,
     data::ConflictResolution,
     protocol::{
         leaderless::policy::{CoordinatorRule, LeaderlessPolicy, ReadRepair},
@@ -64,33 +65,19 @@ impl Default for Protocol {
     }
 }
 
-/// An option of a protocol that has a fixed set of named values.
-pub trait EnumOption: Copy + PartialEq + Into<ProtocolOption> + 'static {
-    /// Every value, the simplest first.
-    const ALL: &'static [Self];
-
-    /// Returns the current value, or `None` under a protocol without this option.
-    fn of(protocol: &Protocol) -> Option<Self>;
-
-    /// Returns the name of the value in presets.
-    fn name(self) -> &'static str;
-}
-
-/// Defines the options. Each row is `Type key in Protocol`, followed by the values of the type.
-/// `key` is the field of the protocol's policy and also the key in presets. A row's doc comment
-/// becomes its description in the JSON Schema.
+/// Defines the options. Each row is `Variant(Type) key in Protocol;`, where `key` is the field of
+/// the protocol's policy and also the key in presets. A row's doc comment becomes its description
+/// in the JSON Schema.
 macro_rules! rules {
-    ($($(#[doc = $doc:literal])* $rule:ident $key:ident in $($protocol:ident)|+ {
-        $($value:ident,)*
-    })*) => {
+    ($($(#[doc = $doc:literal])* $rule:ident($value:ty) $key:ident in $($protocol:ident)|+;)*) => {
         /// One option of a protocol, with its value.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-        pub enum ProtocolOption { $($(#[doc = $doc])* $rule($rule),)* }
+        pub enum ProtocolOption { $($(#[doc = $doc])* $rule($value),)* }
 
         /// The options that a step of a script sets.
         #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-        pub struct ProtocolOptions { $($(#[doc = $doc])* pub $key: Option<$rule>,)* }
+        pub struct ProtocolOptions { $($(#[doc = $doc])* pub $key: Option<$value>,)* }
 
         impl ProtocolOption {
             /// Returns the key of the option in presets and exports.
@@ -99,7 +86,10 @@ macro_rules! rules {
             }
 
             pub(in crate::action) fn is_in(self, protocol: &Protocol) -> bool {
-                match self { $(Self::$rule(_) => $rule::of(protocol).is_some(),)* }
+                let has_field = match self {
+                    $(Self::$rule(_) => matches!(protocol, $(Protocol::$protocol(_))|+),)*
+                };
+                has_field && protocol.has_key(self.key())
             }
 
             /// Sets the option, unless `protocol` lacks it.
@@ -123,65 +113,25 @@ macro_rules! rules {
                 match rule { $(ProtocolOption::$rule(value) => Self { $key: Some(value), ..Self::default() },)* }
             }
         }
-
-        $(impl EnumOption for $rule {
-            const ALL: &'static [Self] = &[$(Self::$value),*];
-
-            fn of(protocol: &Protocol) -> Option<Self> {
-                match protocol {
-                    $(Protocol::$protocol(policy) if policy.has_key(stringify!($key)) => Some(policy.$key),)+
-                    _ => None,
-                }
-            }
-
-            fn name(self) -> &'static str {
-                self.into()
-            }
-
-        }
-
-        impl From<$rule> for ProtocolOption {
-            fn from(value: $rule) -> Self {
-                Self::$rule(value)
-            }
-        })*
     };
 }
 
 rules! {
+    /// Under a primary: how many good replicas (see `max_lag`) the primary needs to accept a write.
+    MinReplicas(u16) min_replicas in Primary;
+    /// Under a primary: a replica counts as good if the primary has received its acknowledgement
+    /// within this time.
+    MaxLag(SimDuration) max_lag in Primary;
     /// Whether a read brings the replicas that turn out to be behind up to date.
-    ReadRepair read_repair in Leaderless {
-        Off,
-        Async,
-        Blocking,
-    }
+    ReadRepair(ReadRepair) read_repair in Leaderless;
     /// Who may coordinate a request.
-    CoordinatorRule coordinator in Leaderless {
-        Any,
-        Replica,
-    }
+    CoordinatorRule(CoordinatorRule) coordinator in Leaderless;
     /// Under a primary: who answers reads.
-    ReadPreference reads_from in Primary | Sql {
-        Primary,
-        Any,
-    }
+    ReadPreference(ReadPreference) reads_from in Primary | Sql;
     /// Under a primary: whether it accepts writes.
-    PrimaryAccess access in Primary {
-        ReadWrite,
-        ReadOnly,
-    }
+    PrimaryAccess(PrimaryAccess) access in Primary;
     /// PostgreSQL: what a commit waits for.
-    SynchronousCommit synchronous_commit in Sql {
-        Off,
-        Local,
-        RemoteWrite,
-        On,
-        RemoteApply,
-    }
+    SynchronousCommit(SynchronousCommit) synchronous_commit in Sql;
     /// MariaDB and MySQL: whether a commit waits until one replica has received it.
-    SemiSyncMode semi_sync in Sql {
-        Off,
-        AfterCommit,
-        AfterSync,
-    }
+    SemiSyncMode(SemiSyncMode) semi_sync in Sql;
 }

@@ -1,24 +1,13 @@
 //! The rules of chain replication (van Renesse and Schneider, OSDI 2004).
 
-use serde::{Deserialize, Serialize};
-
 use super::replica::TICKS_PER_TIMEOUT;
 use crate::{
     action::{ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, ProtocolPolicy, SettingGroup},
     base::SimDuration,
 };
 
-/// Chain replication (van Renesse and Schneider, 2004). The chain has the replicas in the order in
-/// which they are listed.
-///
-/// A master decides which replicas are in the chain. The master watches all replicas and is never
-/// isolated itself. It removes a replica that crashes or freezes, and adds it at the end of the
-/// chain when it returns. A replica that is only partitioned from its neighbour stays in the chain,
-/// and writes wait until the partition heals.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields, default)]
-#[cfg_attr(feature = "schema", schemars(rename = "Chain"))]
+/// The settings of chain replication (van Renesse and Schneider, 2004).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChainPolicy {
     /// How long a replica must be silent before the master removes it from the chain. Default: 2s.
     pub timeout: SimDuration,

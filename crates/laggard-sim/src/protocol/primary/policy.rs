@@ -346,7 +346,7 @@ impl ProtocolPolicy for PrimaryPolicy {
     }
 
     fn supports(&self, settings: SettingGroup) -> bool {
-        matches!(settings, SettingGroup::Levels | SettingGroup::GoodReplicas)
+        settings == SettingGroup::Levels
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {

@@ -131,8 +131,6 @@ fn check_setting(setting: &SettingChange) -> Check {
         SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) => Err(NotForPrograms::Levels),
         SettingChange::Cache(_) => Err(NotForPrograms::Cache),
         SettingChange::AntiEntropy(_)
-        | SettingChange::MinReplicas(_)
-        | SettingChange::MaxLag(_)
         | SettingChange::Hints(_)
         | SettingChange::Apply { .. }
         | SettingChange::StandbyNames(_)

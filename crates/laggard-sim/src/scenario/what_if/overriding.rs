@@ -19,7 +19,7 @@ impl PresetChange {
                 self.override_cache_change(change);
                 continue;
             }
-            let key = step_key(setting);
+            let key = setting.key();
             let Some(value) = self.set.iter().find_map(|set| step_value(set, key)) else {
                 continue;
             };
@@ -41,29 +41,10 @@ impl PresetChange {
                 continue;
             };
             let assignment = format!("set.{set}");
-            if change.without(|other| other == key) != *change && !self.set.contains(&assignment) {
+            if change.sets(key) && !self.set.contains(&assignment) {
                 self.set.push(assignment);
             }
         }
-    }
-}
-
-/// Returns the key of a setting in a `set` step.
-pub fn step_key(setting: &SettingChange) -> &'static str {
-    match setting {
-        SettingChange::LatencyPercent(_) => "latency_percent",
-        SettingChange::Copies(_) => "n",
-        SettingChange::WriteLevel(_) => "write",
-        SettingChange::ReadLevel(_) => "read",
-        SettingChange::AntiEntropy(_) => "anti_entropy",
-        SettingChange::Timeout(_) => "timeout",
-        SettingChange::MinReplicas(_) => "min_replicas",
-        SettingChange::MaxLag(_) => "max_lag",
-        SettingChange::Hints(_) => "hints",
-        SettingChange::Cache(_) => "cache",
-        SettingChange::Protocol(option) => option.key(),
-        SettingChange::Apply { .. } => "apply",
-        SettingChange::StandbyNames(_) => "synchronous_standby_names",
     }
 }
 

@@ -344,9 +344,7 @@ impl<'a> CommandChecker<'a> {
             SettingChange::StandbyNames(names) => {
                 self.check_nodes(names.standbys.iter().flatten().copied())
             }
-            SettingChange::MinReplicas(_)
-            | SettingChange::MaxLag(_)
-            | SettingChange::LatencyPercent(_)
+            SettingChange::LatencyPercent(_)
             | SettingChange::Timeout(_)
             | SettingChange::Hints(_)
             | SettingChange::Cache(None)

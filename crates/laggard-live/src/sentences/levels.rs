@@ -1,23 +1,6 @@
-//! The words for traffic, and for the phases of a score.
+//! The labels for the phases of a score, which name the consistency levels.
 
-use laggard_explain::sentences::short_duration;
-use laggard_sim::{
-    SimDuration,
-    action::{ClusterSettings, Protocol, TrafficLevel},
-};
-use laggard_support::text::pluralize;
-
-/// Returns the rates of a level of traffic, as a clause.
-pub(crate) fn traffic_meaning(level: TrafficLevel) -> String {
-    let Some(pace) = level.pace() else {
-        return "with traffic, clients read and write by themselves".to_owned();
-    };
-    format!(
-        "clients make {} a second, with a write about every {}",
-        pluralize(SimDuration::secs(1).whole(pace.interval), "operation"),
-        short_duration(pace.write_interval)
-    )
-}
+use laggard_sim::action::{ClusterSettings, Protocol};
 
 /// Returns the consistency levels of a cluster in a word or two, such as `QUORUM` or `W=ALL R=ONE`.
 /// For a primary, it says what a write waits for. Returns `None` if the protocol has no such choice.

@@ -11,7 +11,7 @@ const CITIES: [&str; 33] = [
 
 /// Returns an unused name in the scheme of the existing ones: `d` after `c`, `db4` after `db3`, and
 /// otherwise a city. If the letters or the cities run out, they are repeated with a number.
-pub(crate) fn new_name(names: &[String]) -> String {
+pub fn new_replica_name(names: &[String]) -> String {
     let last = names.last().map_or("", String::as_str);
     let stem = last.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let has_letters = names.first().is_some_and(|first| first == "a");
@@ -42,7 +42,7 @@ fn repeat_with_number(words: &[impl AsRef<str>], index: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::new_name;
+    use super::new_replica_name;
 
     #[test]
     fn a_growing_cluster_keeps_its_scheme_of_names() {
@@ -53,7 +53,7 @@ mod tests {
         ] {
             let mut names = vec![first.to_owned()];
             while names.len() < 40 {
-                names.push(new_name(&names));
+                names.push(new_replica_name(&names));
             }
             assert_eq!([&names[1], &names[24], &names[39]], expected);
         }

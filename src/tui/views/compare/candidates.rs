@@ -1,0 +1,147 @@
+//! Lists the changes with which the run can be played again. A change that several sources offer is
+//! listed once, and a search finds it by any of its names.
+
+use std::sync::Arc;
+
+use laggard_explain::fixes::possible_changes;
+use laggard_live::{CompareWith, Snapshot};
+use laggard_preset::{WithChanges as _, settings::alternatives};
+use laggard_sim::scenario::{PresetChange, Scenario};
+
+use crate::tui::{
+    state::{ListChoice, ListEntry, with_heading},
+    word_search::SearchWords,
+};
+
+/// A valid change of the preset.
+struct Candidate {
+    change: PresetChange,
+    changed: Scenario,
+    text: String,
+    /// The texts of the equal changes that this one stands for.
+    other_texts: Vec<String>,
+}
+
+impl Candidate {
+    fn new(change: PresetChange, original: &Scenario) -> Option<Self> {
+        Some(Self {
+            changed: original.with_changes(&change.set).ok()?,
+            text: change.description.clone(),
+            change,
+            other_texts: Vec::new(),
+        })
+    }
+
+    /// Returns true if both make the same change of `original`.
+    fn repeats(&self, other: &Self, original: &Scenario) -> bool {
+        // A further assignment may act on commands alone, which the settings do not show.
+        let has_same_effect = self.assignment_count() == other.assignment_count()
+            && begin_alike(&self.changed, &other.changed)
+            && !begin_alike(&self.changed, original);
+        has_same_effect || self.text == other.text || self.change.set == other.change.set
+    }
+
+    /// Counts the assignments, apart from those that only keep commands from undoing the others.
+    fn assignment_count(&self) -> usize {
+        self.change
+            .set
+            .iter()
+            .filter(|assignment| !assignment.starts_with("set."))
+            .count()
+    }
+
+    fn into_entry(self) -> ListEntry {
+        let all_texts = format!("{}. {}", self.text, self.other_texts.join(". "));
+        let choice = ListChoice::Compare(CompareWith::Change(self.change));
+        ListEntry {
+            words: Some(Arc::new(SearchWords::new([""], &all_texts))),
+            ..ListEntry::new(choice, "", self.text)
+        }
+    }
+}
+
+/// Returns the changes that prevent the anomaly of this run, and then all others.
+pub(super) fn change_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let original = &*snapshot.scenario;
+    let fixes = snapshot.explanation.fixes.named.iter();
+    let mut listed: Vec<Candidate> = fixes
+        .filter_map(|tested| Candidate::new(tested.fix.change.clone(), original))
+        .collect();
+    let fix_count = listed.len();
+
+    for candidate in cluster_wide_candidates(snapshot)
+        .into_iter()
+        .chain(setting_candidates(snapshot))
+    {
+        match listed
+            .iter_mut()
+            .find(|known| candidate.repeats(known, original))
+        {
+            Some(known) => known.other_texts.push(candidate.text),
+            None => listed.push(candidate),
+        }
+    }
+
+    let mut fixes: Vec<ListEntry> = listed.into_iter().map(Candidate::into_entry).collect();
+    let others = fixes.split_off(fix_count);
+    let mut entries = with_heading("What would have prevented it", fixes);
+    entries.extend(with_heading("This run again, with", others));
+    entries
+}
+
+fn begin_alike(one: &Scenario, other: &Scenario) -> bool {
+    one.settings == other.settings
+        && one.clients == other.clients
+        && one.network.latency_percent == other.network.latency_percent
+}
+
+/// Returns the changes of both consistency levels, of the routing of all clients, and those of the
+/// usual fixes.
+fn cluster_wide_candidates(snapshot: &Snapshot) -> Vec<Candidate> {
+    if snapshot.runs_program() {
+        return Vec::new();
+    }
+    let original = &*snapshot.scenario;
+    let mut changes = vec![
+        PresetChange::new("levels=one", "reads and writes at ONE"),
+        PresetChange::new("levels=quorum", "reads and writes at QUORUM"),
+        PresetChange::new("levels=all", "reads and writes at ALL"),
+        route_all_clients(original, "sticky", "sticky sessions for everybody"),
+        route_all_clients(
+            original,
+            "round_robin",
+            "requests sent to each replica in turn",
+        ),
+    ];
+    changes.extend(possible_changes(&snapshot.run, snapshot.focus));
+    changes
+        .into_iter()
+        .filter_map(|change| Candidate::new(change, original))
+        .filter(|candidate| !begin_alike(&candidate.changed, original))
+        .collect()
+}
+
+fn route_all_clients(scenario: &Scenario, route: &str, description: &str) -> PresetChange {
+    let clients = scenario.clients.iter();
+    PresetChange {
+        set: clients
+            .map(|client| format!("clients.{}.route={route}", client.name))
+            .collect(),
+        description: description.into(),
+    }
+}
+
+/// Returns the other values of each setting.
+fn setting_candidates(snapshot: &Snapshot) -> Vec<Candidate> {
+    let context = snapshot.setting_context();
+    let mut candidates = Vec::new();
+    for alternative in alternatives(context) {
+        if let Some(candidate) = Candidate::new(alternative.change, &snapshot.scenario)
+            && let Ok(current) = alternative.setting.current(context)
+        {
+            let text = format!("{}, not {}", candidate.text, current.name);
+            candidates.push(Candidate { text, ..candidate });
+        }
+    }
+    candidates
+}
