@@ -67,5 +67,5 @@ pub use headless::{
 pub use player::{Player, Progress, approach, rest_limit};
 pub use timeline::{
     Branch, CannotTravel, CommandSource, FactLog, KEYFRAME_LOOKBACK, LoggedCommand,
-    MAX_KEYFRAME_INTERVAL, QuietTime, RewriteKind, Timeline, TimelineRewrite,
+    MAX_KEYFRAME_INTERVAL, MessageOrigin, QuietTime, RewriteKind, Timeline, TimelineRewrite,
 };

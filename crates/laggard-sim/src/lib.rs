@@ -79,7 +79,8 @@ pub use sim::{
     BlockedBy, ClientView, ClusterView, CommandError, ConnectedReplicas, ConvergenceBlocker,
     DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView,
     HintView, IdleMessage, IdleTraffic, IsDispensable, LinksView, MemberError, MemberView,
-    MessageView, MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus, Phrase, RegionView,
-    ReplicaView, RingView, Simulation, SqlServerView, StreamView, TransferKind, TransferView,
-    UpstreamView, WordKind, WordMark, WriteMention, client_name, in_prose,
+    MessageDescription, MessageSignature, MessageView, MonitoredLag, NodeStatus, OperationOutcome,
+    PatroniStatus, Phrase, RegionView, ReplicaView, RingView, Simulation, SqlServerView,
+    StreamView, SubmittedOperation, TransferKind, TransferView, UpstreamView, WordKind, WordMark,
+    WriteMention, client_name, in_prose,
 };

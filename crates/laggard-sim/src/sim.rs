@@ -59,6 +59,7 @@ pub use members::{
     view::{RingView, StreamView, TransferView},
 };
 pub use names::{DisplayNames, FORGOTTEN_VERSION, client_name, in_prose};
+pub use network::description::{MessageDescription, MessageSignature, SubmittedOperation};
 pub(crate) use network::message::NetworkMessage;
 pub use phrase::{Phrase, WordKind, WordMark, WriteMention};
 pub use queue::EventQueue;

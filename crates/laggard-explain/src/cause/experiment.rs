@@ -7,7 +7,7 @@ use laggard_run::{
     CommandSource, LoggedCommand, QuietTime, Timeline, check::run_history::FaultKind,
 };
 use laggard_sim::{
-    MessageId, PartitionId, RunPosition, SimDuration, SimTime,
+    PartitionId, RunPosition, SimDuration, SimTime,
     action::{Command, HealTarget, MemberChange, NodeFault, WorkloadSwitch},
 };
 
@@ -191,9 +191,9 @@ impl Experiment<'_> {
                 .any(|suspect| suspect.start == index || suspect.end == Some(index))
             {
                 skipped.push(logged);
-            } else if let Some(command) = translate(original, logged, &skipped, &run)?
+            } else if let Some(command) = translate(original, logged, &skipped)?
                 // The end of an omitted fault is refused, and so is whatever needs that fault.
-                && run.apply_with_origin(command, logged.cause.clone(), logged.origin).is_err()
+                && run.apply_in_place_of(command, logged).is_err()
             {
                 // The later clients would get other ids.
                 if matches!(logged.command, Command::Join(_)) {
@@ -263,13 +263,12 @@ impl Experiment<'_> {
     }
 }
 
-/// Returns a command with the ids that its partition or its message has in `run`, which lacks the
-/// `skipped` commands. Returns `None` if `run` has no such partition or message.
+/// Returns a command with the id that its partition has in a run without the `skipped` commands.
+/// Returns `None` if that run has no such partition.
 fn translate(
     original: &Timeline,
     logged: &LoggedCommand,
     skipped: &[&LoggedCommand],
-    run: &Timeline,
 ) -> Result<Option<Command>, Untried> {
     let adds_replica =
         |logged: &LoggedCommand| matches!(logged.command, Command::Members(MemberChange::Add(_)));
@@ -285,35 +284,12 @@ fn translate(
             }
             Some(Command::Heal(HealTarget::One(own)))
         }
-        Command::Message { id, fault } => {
-            let then = run_at(original, logged.position).ok_or(Untried)?;
-            same_message(&then, id, run).map(|id| Command::Message { id, fault })
-        }
         // This replica would get the id of the missing one, and with it all commands for that one.
         _ if adds_replica(logged) && skipped.iter().copied().any(adds_replica) => {
             return Err(Untried);
         }
         _ => Some(logged.command.clone()),
     })
-}
-
-fn same_message(original: &Timeline, id: MessageId, run: &Timeline) -> Option<MessageId> {
-    let meant = original
-        .simulation()
-        .messages()
-        .find(|message| message.id == id)?;
-    let alike = run.simulation().messages().filter(|message| {
-        (message.from, message.to, message.kind, message.sent)
-            == (meant.from, meant.to, meant.kind, meant.sent)
-    });
-    let closest = alike.min_by_key(|message| {
-        (
-            message.carries != meant.carries,
-            message.id != id,
-            message.id,
-        )
-    })?;
-    Some(closest.id)
 }
 
 /// Returns the partition that a command has begun.

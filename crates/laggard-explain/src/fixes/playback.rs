@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_preset::{CommandChange, Placement, steps_before_read, written_entries};
 use laggard_run::{
-    Player, Progress, QuietTime, Timeline,
+    MessageOrigin, Player, Progress, QuietTime, Timeline,
     check::run_history::{OperationOrigin, RunOperation},
     is_cut_off,
     script::{RunTarget, ScriptRunner, StepFailure, StepResult, has_given, step_command},
@@ -82,6 +82,12 @@ impl PlayedRun {
     /// Returns the origins of the operations that the commands have submitted, in order.
     pub(super) fn origins(&self) -> impl Iterator<Item = OperationOrigin> {
         self.run.log().iter().filter_map(|logged| logged.origin)
+    }
+
+    /// Returns the origins of the messages that the commands have interfered with, in order.
+    pub(super) fn faulted_messages(&self) -> impl Iterator<Item = &MessageOrigin> {
+        let log = self.run.log().iter();
+        log.filter_map(|logged| logged.message.as_deref())
     }
 
     /// Returns the same operation as `other`, which belongs to another run.

@@ -192,7 +192,9 @@ impl BetweenRuns<'_> {
 
     fn is_same_schedule(&self, played: &PlayedRun) -> bool {
         let original = &self.baseline.played;
-        played.refused_steps <= original.refused_steps && played.origins().eq(original.origins())
+        played.refused_steps <= original.refused_steps
+            && played.origins().eq(original.origins())
+            && played.faulted_messages().eq(original.faulted_messages())
     }
 
     fn holds_in(&self, played: &PlayedRun) -> bool {

@@ -301,8 +301,7 @@ impl CommandReplay {
             ReplayPhase::Follow(write) => self.follow(*write, pending, limit, steps),
             ReplayPhase::Give(command) => {
                 if let Some(command) = command {
-                    record.result =
-                        self.give(command.clone(), &record.timed, record.timed.original.origin);
+                    record.result = self.give(command.clone(), &record.timed.original);
                 }
                 Ok(())
             }
@@ -318,9 +317,10 @@ impl CommandReplay {
             }
             ReplayPhase::InsertedCommand(command) => {
                 let origin = Some(OperationOrigin::InsertedStep);
-                if let RepeatResult::Refused(why) =
-                    self.give(command.clone(), &record.timed, origin)
-                {
+                let source = record.timed.original.cause.clone();
+                self.forget_future();
+                if let Err(refused) = self.run.apply_with_origin(command.clone(), source, origin) {
+                    let why = command_error_text(&refused);
                     let why = format!("the inserted {} was refused: {why}", command.name());
                     record.failed_insertion.get_or_insert(why);
                 }
@@ -555,20 +555,17 @@ impl CommandReplay {
         Ok(())
     }
 
-    /// Gives a command with the same source as `timed`.
-    fn give(
-        &mut self,
-        command: Command,
-        timed: &TimedCommand,
-        origin: Option<OperationOrigin>,
-    ) -> RepeatResult {
+    /// Forgets what follows the playhead, so that the next command starts no branch.
+    fn forget_future(&mut self) {
         if self.run.is_in_past() {
             self.run.truncate_future();
         }
-        match self
-            .run
-            .apply_with_origin(command, timed.original.cause.clone(), origin)
-        {
+    }
+
+    /// Gives `command` in place of the main run's command `original`.
+    fn give(&mut self, command: Command, original: &LoggedCommand) -> RepeatResult {
+        self.forget_future();
+        match self.run.apply_in_place_of(command, original) {
             Ok(()) => RepeatResult::Applied,
             Err(refused) => RepeatResult::Refused(command_error_text(&refused)),
         }

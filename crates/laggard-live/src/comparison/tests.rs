@@ -294,6 +294,32 @@ fn commands_that_the_other_run_refuses_are_reported() {
 }
 
 #[test]
+fn the_other_run_drops_the_same_message_although_its_id_differs() {
+    let scenario = scenario();
+    let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));
+    perform(&mut main, UserAction::Read(0), 1);
+    perform(&mut main, UserAction::Pass(3_000), 2);
+    perform(&mut main, UserAction::Write(0), 3);
+    let copy = main.simulation().messages().next().expect("a copy");
+    let drop = Command::Message {
+        id: copy.id,
+        fault: MessageFault::Drop,
+    };
+    main.apply(drop.clone(), CommandSource::Program)
+        .expect("it is in flight");
+    perform(&mut main, UserAction::Pass(600), 4);
+
+    let reads_all = changed(&["leaderless.read=all"]);
+    let other = fresh(&main, &scenario, reads_all).replay.run;
+    assert!(other.log().iter().all(|logged| logged.command != drop));
+    let newest_at = |node| other.simulation().held(node, KeyId(0)).newest();
+    for node in other.simulation().node_ids() {
+        let lacks_write = newest_at(node) != copy.carries;
+        assert_eq!(lacks_write, node == copy.to, "{node:?}");
+    }
+}
+
+#[test]
 fn a_branch_is_the_same_until_they_part() {
     let scenario = scenario();
     let mut main = Timeline::new(Arc::clone(&scenario), Seed(1));

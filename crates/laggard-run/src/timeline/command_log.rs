@@ -13,6 +13,7 @@ use thiserror::Error;
 use super::{
     fact_log::FactLog,
     keyframes::{Keyframe, Keyframes},
+    message_origin::MessageOrigin,
     quiet_attempts::QuietAttempts,
     run_state::{LiveState, RunState},
 };
@@ -35,6 +36,9 @@ pub struct LoggedCommand {
     /// The origin of the operation that the command submits, if it submits one.
     #[serde(skip)]
     pub origin: Option<OperationOrigin>,
+    /// The origin of the message that the command affects, if it is the fault of a message.
+    #[serde(skip)]
+    pub message: Option<Box<MessageOrigin>>,
     /// The command.
     pub command: Command,
     /// Who gave it.
@@ -413,6 +417,10 @@ impl Timeline {
         let op = self.live.simulation.next_op();
         let overlaps = matches!(&command, Command::Submit(request) if self.live.simulation.is_waiting(request.client));
         let events_before = self.events_before_command();
+        let message = match command {
+            Command::Message { id, .. } => self.message_origin(id).map(Box::new),
+            _ => None,
+        };
         self.live.simulation.apply(&command, &mut self.step_facts)?;
         if self.cursor < self.log.len() || self.end.step > position.step {
             self.branch_off(position);
@@ -428,6 +436,7 @@ impl Timeline {
             position,
             op,
             origin,
+            message,
             command,
             cause,
             continues_action: false,

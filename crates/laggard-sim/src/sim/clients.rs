@@ -37,7 +37,7 @@ use std::sync::Arc;
 use self::{
     balancer::Balancer,
     repetition::{MissState, RetryState},
-    state::{ClientState, LastCommit, OpenOperation, OperationSource},
+    state::{ClientState, CommandSeedKey, LastCommit, OpenOperation, OperationSource},
     workload::DrawnOperation,
 };
 use super::{Simulation, simulation::ScheduledEvent};
@@ -329,7 +329,7 @@ impl Simulation {
         Some(ClientRequest {
             op: open.request_id(op),
             // Each attempt gets its own random draws for its messages.
-            cause: open.seed_key ^ (u64::from(open.attempts) << 56),
+            cause: open.seed_key ^ (u64::from(open.attempts) << CommandSeedKey::ATTEMPT_SHIFT),
             key,
             action: open.action.clone(),
             level,

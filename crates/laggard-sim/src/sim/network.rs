@@ -4,6 +4,7 @@
 //!
 //! ```text
 //! message      a message in flight
+//! description  identifies a message without its id
 //! index        finds the messages that carry a write
 //! connections  TCP connections that a partition stalls
 //! jobs         replication jobs that wait after an interruption
@@ -12,6 +13,7 @@
 
 pub(super) mod broken_jobs;
 pub(super) mod connections;
+pub(super) mod description;
 pub(super) mod index;
 mod jobs;
 pub(super) mod message;

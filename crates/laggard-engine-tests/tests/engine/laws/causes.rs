@@ -1,5 +1,5 @@
 //! A cause says only what the run shows. These laws read the data of its lines, and share no code
-//! with its selection or its reruns.
+//! with its selection or its reruns, except for the identity of a message, which `origins` tests.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -270,26 +270,13 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
             Command::Heal(HealTarget::One(id)) => partitions
                 .get(&id)
                 .map(|own| Command::Heal(HealTarget::One(*own))),
-            Command::Message { id, fault } => {
-                let meant = original
-                    .simulation()
-                    .messages()
-                    .find(|it| it.id == id)
-                    .expect("a message");
-                let alike = other.simulation().messages().filter(|it| {
-                    (it.from, it.to, it.kind, it.sent)
-                        == (meant.from, meant.to, meant.kind, meant.sent)
-                });
-                let own = alike.min_by_key(|it| (it.carries != meant.carries, it.id != id, it.id));
-                own.map(|own| Command::Message { id: own.id, fault })
-            }
             _ => Some(logged.command.clone()),
         };
         let op = other.simulation().next_op();
         original
             .apply(logged.command.clone(), logged.cause.clone())
             .expect("a logged command");
-        if command.is_some_and(|command| other.apply(command, CommandSource::Program).is_ok()) {
+        if command.is_some_and(|command| other.apply_in_place_of(command, logged).is_ok()) {
             match logged.command {
                 Command::Partition { .. } => {
                     partitions.extend(newest_partition(&original).zip(newest_partition(&other)));

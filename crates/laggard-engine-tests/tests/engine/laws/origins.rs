@@ -1,12 +1,13 @@
-//! An operation is found again in a rerun, even if commands are delayed or left out there.
+//! Operations and messages are found again in a rerun, even if commands are delayed or left out.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_explain::replay::{CommandReplay, TimedCommand};
 use laggard_run::{CommandSource, Timeline, check::run_history::OperationOrigin};
 use laggard_sim::{
-    OperationId, SimTime,
-    action::{Command, SettingChange},
+    EventKind, NodeId, OperationId, SimTime,
+    action::{Command, MessageFault, SettingChange},
+    protocol::MessageKind,
 };
 use laggard_testkit::{
     expect_at_least,
@@ -67,6 +68,90 @@ fn an_operation_keeps_its_origin_in_a_rerun() {
         "commands whose operations get other ids",
     );
     expect_at_least(shifted_draws, 100, "draws whose operations get other ids");
+}
+
+#[test]
+fn a_rerun_interferes_with_the_same_message_or_with_none() {
+    let mut shifted = 0;
+    let mut refused = 0;
+    for_plans(Protocols::Any, runs(24, 1_000), 5..=30, |plan| {
+        let mut original = plan.play();
+        let Some(last) = original.log().iter().rfind(|it| it.origin.is_some()) else {
+            return Ok(());
+        };
+        original.seek(last.position);
+        original.step_within(SimTime::MAX);
+        original.truncate_future();
+        let first_hold = original.log().len();
+        hold_newest_messages(&mut original);
+
+        let (rerun, _) = rerun_with_other_ids(&original);
+        for own in &original.log()[first_hold..] {
+            let Some(repeated) = rerun.log().iter().find(|it| it.cause == own.cause) else {
+                refused += 1;
+                continue;
+            };
+            shifted += u32::from(repeated.command != own.command);
+            if let Some(meant) = sent_message(&original, &own.command)
+                && let Some(held) = sent_message(&rerun, &repeated.command)
+            {
+                prop_assert_eq!(held, meant);
+            }
+        }
+        Ok(())
+    });
+    expect_at_least(shifted, 100, "faults whose messages get other ids");
+    expect_at_least(refused, 100, "faults whose messages the rerun lacks");
+}
+
+/// Holds some messages. Each command gets a source of its own, by which it is found in a rerun.
+fn hold_newest_messages(timeline: &mut Timeline) {
+    const MAX_HELD: usize = 12;
+    let ids: BTreeSet<_> = timeline.simulation().messages().map(|it| it.id).collect();
+    for id in ids.into_iter().rev().take(MAX_HELD) {
+        let fault = MessageFault::Hold;
+        let source = CommandSource::Key(format!("{id:?}").into());
+        // A message of an ordered stream cannot be held.
+        let _ = timeline.apply(Command::Message { id, fault }, source);
+    }
+}
+
+/// A message as the facts report it.
+#[derive(Debug, PartialEq)]
+struct SentMessage {
+    from: NodeId,
+    to: NodeId,
+    kind: MessageKind,
+    operation: Option<OperationOrigin>,
+}
+
+/// Returns the message that `command` names, unless the run has forgotten its fact.
+fn sent_message(timeline: &Timeline, command: &Command) -> Option<SentMessage> {
+    let Command::Message { id, .. } = command else {
+        return None;
+    };
+    timeline
+        .fact_log()
+        .facts()
+        .find_map(|fact| match fact.kind {
+            EventKind::Sent {
+                message,
+                from,
+                to,
+                kind,
+                op,
+                ..
+            } if message == *id => {
+                let operation = op.and_then(|op| timeline.logged_op(op)?.origin);
+                Some(SentMessage {
+                    from,
+                    to,
+                    kind,
+                    operation,
+                })
+            }
+            _ => None,
+        })
 }
 
 /// Repeats `original` with twice the latency, and without every third operation of its commands.

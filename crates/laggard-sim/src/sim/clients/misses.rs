@@ -1,7 +1,10 @@
 //! Repeats a read that found no value, if its client is set to do so
 //! (`docs/rules.md#reads-that-find-nothing`).
 
-use super::{repetition::DriverState, state::OpenOperation};
+use super::{
+    repetition::DriverState,
+    state::{CommandSeedKey, OpenOperation},
+};
 use crate::{
     action::{ClientOperation, ConsistencyLevel, MissHandling, ReadConsistency},
     base::{NodeId, OperationId, SimDuration},
@@ -146,7 +149,9 @@ impl Simulation {
         open.miss.repetitions += 1;
         open.miss.deadline = deadline;
         // Each repetition gets its own random draws for its messages.
-        open.seed_key = open.seed_key.wrapping_add(1 << 32);
+        open.seed_key = open
+            .seed_key
+            .wrapping_add(1 << CommandSeedKey::REPETITION_SHIFT);
 
         let fact = open
             .write_repeated(op, from)

@@ -137,7 +137,12 @@ impl ClientState {
     /// 2^40 belong to the workload's operations.
     pub(in crate::sim) fn next_seed_key(&mut self, id: ClientId) -> u64 {
         self.operation_count += 1;
-        ((u64::from(id.0) + 1) << 40) | self.operation_count
+        ((u64::from(id.0) + 1) << CommandSeedKey::CLIENT_SHIFT) | self.operation_count
+    }
+
+    /// Returns the number of operations that commands have submitted after the one with `key`.
+    pub(in crate::sim) fn operations_after(&self, key: CommandSeedKey) -> Option<usize> {
+        self.operation_count.checked_sub(key.count)?.try_into().ok()
     }
 
     /// Returns the replica beside which the client is during an operation. One that has `named` a
@@ -214,5 +219,37 @@ impl ClientState {
     pub(in crate::sim) fn leave(&mut self) {
         self.has_left = true;
         self.session = Session::default();
+    }
+}
+
+/// The parts of the seed key of a request whose operation a command has submitted.
+///
+/// ```text
+/// bits   56..64    40..56       32..40           0..32
+///        attempt   client + 1   repeated reads   the client's count of operations
+/// ```
+#[derive(Debug, Clone, Copy)]
+pub(in crate::sim) struct CommandSeedKey {
+    pub(in crate::sim) client: ClientId,
+    count: u64,
+    /// The bits that differ between the requests of one operation.
+    pub(in crate::sim) retries: u64,
+}
+
+impl CommandSeedKey {
+    pub(super) const ATTEMPT_SHIFT: u32 = 56;
+    const CLIENT_SHIFT: u32 = 40;
+    pub(super) const REPETITION_SHIFT: u32 = 32;
+
+    /// Returns `None` for a key without a client, such as one of the workload.
+    pub(in crate::sim) fn decode(key: u64) -> Option<Self> {
+        let client_mask: u64 = (1 << Self::ATTEMPT_SHIFT) - (1 << Self::CLIENT_SHIFT);
+        let count_mask: u64 = (1 << Self::REPETITION_SHIFT) - 1;
+        let client = ((key & client_mask) >> Self::CLIENT_SHIFT).checked_sub(1)?;
+        Some(Self {
+            client: ClientId(client.try_into().ok()?),
+            count: key & count_mask,
+            retries: key & !(client_mask | count_mask),
+        })
     }
 }
