@@ -1,8 +1,12 @@
 //! Finds the first operation whose client gets a different answer in the other run of a comparison.
 
-use laggard_explain::sentences::client_name;
-use laggard_explain::sentences::possessive;
-use laggard_run::{Timeline, check::run_history::RunOperation};
+use std::collections::BTreeMap;
+
+use laggard_explain::sentences::{client_name, possessive};
+use laggard_run::{
+    Timeline,
+    check::run_history::{OperationOrigin, RunOperation},
+};
 use laggard_sim::{OperationId, OperationOutcome, RunPosition};
 
 /// Follows the answers of two runs.
@@ -13,8 +17,10 @@ pub(super) struct DifferenceWatch {
     first: OperationId,
     /// The first operation that no check has seen.
     unseen: OperationId,
-    /// The operations that have been seen, and still lack an answer in one of the runs.
+    /// The operations that have been seen, and still lack an answer in one of the runs. One that
+    /// the other run never submits stays until the history of the main run forgets it.
     pending: Vec<OperationId>,
+    other_operations: OriginIndex,
     differs: bool,
 }
 
@@ -62,11 +68,12 @@ impl DifferenceWatch {
         self.pending
             .extend((self.unseen.0..next.0).map(OperationId));
         self.unseen = next;
+        self.other_operations.update(other);
         for op in std::mem::take(&mut self.pending) {
             let Some(one) = this.history().operation(op) else {
                 continue;
             };
-            let Some(two) = other.history().find_by_origin(one.origin) else {
+            let Some(two) = self.other_operations.find(one.origin, other) else {
                 self.pending.push(op);
                 continue;
             };
@@ -85,6 +92,44 @@ impl DifferenceWatch {
             }
         }
         None
+    }
+}
+
+/// Finds the operations of a run by their origins, without a search of its history.
+#[derive(Debug, Default)]
+pub(super) struct OriginIndex {
+    ids: BTreeMap<OperationOrigin, OperationId>,
+    /// The generation of the run at the last update.
+    generation: u64,
+    /// The first operation that no update has seen.
+    unseen: OperationId,
+}
+
+impl OriginIndex {
+    /// Adds the operations that are new since the last update.
+    pub(super) fn update(&mut self, timeline: &Timeline) {
+        let operations = &timeline.history().operations;
+        let next = timeline.simulation().next_op();
+        let has_gone_back = timeline.generation() != self.generation || next < self.unseen;
+        let is_mostly_forgotten = self.ids.len() > 2 * operations.len();
+        if has_gone_back || is_mostly_forgotten {
+            *self = Self::default();
+        }
+        let newest_first = operations.iter().rev();
+        for operation in newest_first.take_while(|operation| operation.op >= self.unseen) {
+            self.ids.insert(operation.origin, operation.op);
+        }
+        self.generation = timeline.generation();
+        self.unseen = next;
+    }
+
+    /// Returns the operation with `origin`. `timeline` must not have moved since the last update.
+    pub(super) fn find<'a>(
+        &self,
+        origin: OperationOrigin,
+        timeline: &'a Timeline,
+    ) -> Option<&'a RunOperation> {
+        timeline.history().operation(*self.ids.get(&origin)?)
     }
 }
 

@@ -148,6 +148,20 @@ proptest! {
     #![proptest_config(proptest_config(runs(48, 256)))]
 
     #[test]
+    fn the_index_of_origins_agrees_with_the_history(actions in prop::collection::vec(action(), 1..40)) {
+        let mut timeline = Timeline::new(scenario(), Seed(1));
+        let mut index = difference::OriginIndex::default();
+        for (number, action) in (0..).zip(actions) {
+            perform(&mut timeline, action, number);
+            index.update(&timeline);
+            for origin in timeline.log().iter().filter_map(|logged| logged.origin) {
+                let searched = timeline.history().find_by_origin(origin);
+                prop_assert_eq!(index.find(origin, &timeline), searched);
+            }
+        }
+    }
+
+    #[test]
     fn the_other_run_is_the_same_whatever_way_the_playhead_came(actions in prop::collection::vec(action(), 1..40)) {
         let scenario = scenario();
         let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
