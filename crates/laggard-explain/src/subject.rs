@@ -126,7 +126,7 @@ fn first_misdirected(timeline: &Timeline) -> Option<Arc<Anomaly>> {
         let position = operation.returned?.position;
         let is_commanded = timeline.logged_op(operation.op).is_some();
         let anomaly = Anomaly {
-            number: 0,
+            number: None,
             position,
             kind: AnomalyKind::Unavailable,
             key: operation.key,

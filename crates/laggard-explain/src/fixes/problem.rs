@@ -68,7 +68,7 @@ impl Problem {
         let problem = match subject {
             DiagnosisSubject::Anomaly(anomaly) => Self::of_anomaly(timeline, anomaly),
             DiagnosisSubject::Replica(node, key) => Self::of_replica(timeline, *node, *key)?,
-            DiagnosisSubject::Violation(violation) => Self::of_violation(timeline, violation),
+            DiagnosisSubject::Violation(violation) => Self::of_violation(timeline, violation)?,
             DiagnosisSubject::CacheEntry(key) => {
                 let outdated = timeline
                     .ledger()
@@ -88,14 +88,15 @@ impl Problem {
         })
     }
 
-    /// Returns the problem that any read of `key` might be stale.
-    pub(super) fn any(timeline: &Timeline, key: KeyId) -> Self {
-        Self::new(
+    /// Returns the problem that any read of `key` might be stale, if any replica owns the key.
+    pub(super) fn any(timeline: &Timeline, key: KeyId) -> Option<Self> {
+        let target = FixTarget::Anywhere(AnomalyKind::StaleRead);
+        Some(Self::new(
             timeline,
-            FixTarget::Anywhere(AnomalyKind::StaleRead),
-            NodeId(0),
+            target,
+            first_owner(timeline, key)?,
             key,
-        )
+        ))
     }
 
     /// Returns true if the problem belongs to no single operation.
@@ -178,7 +179,7 @@ impl Problem {
         }
     }
 
-    fn of_violation(timeline: &Timeline, violation: &Violation) -> Self {
+    fn of_violation(timeline: &Timeline, violation: &Violation) -> Option<Self> {
         let newest_first = || {
             violation
                 .operations
@@ -188,14 +189,16 @@ impl Problem {
         };
         let read = newest_first().find(|operation| operation.act.is_read());
         let target = FixTarget::Verdict(read.and_then(|read| command_origin(timeline, read.op)));
-        let node = read.and_then(|read| read.source).unwrap_or(NodeId(0));
-        Self {
+        let node = read
+            .and_then(|read| read.source)
+            .or_else(|| first_owner(timeline, violation.key))?;
+        Some(Self {
             client: read.map(|read| read.client),
             position: violation.position,
             op: read.map(|read| read.op),
             write: newest_first().find_map(RunOperation::write),
             ..Self::new(timeline, target, node, violation.key)
-        }
+        })
     }
 
     fn of_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
@@ -226,6 +229,11 @@ impl Problem {
         }
         simulation.is_owner(node, key).then_some(problem)
     }
+}
+
+/// Returns the replica that a fix names if the problem points to none.
+fn first_owner(timeline: &Timeline, key: KeyId) -> Option<NodeId> {
+    timeline.simulation().owners(key).min()
 }
 
 /// Returns the origin of an operation that a command submitted, or `None` for one of the workload.

@@ -311,7 +311,10 @@ pub fn possible_changes(timeline: &Timeline, key: KeyId) -> Vec<PresetChange> {
     if has_program(timeline) {
         return Vec::new();
     }
-    let context = FixContext::of(&Problem::any(timeline, key), timeline, timeline);
+    let Some(problem) = Problem::any(timeline, key) else {
+        return Vec::new();
+    };
+    let context = FixContext::of(&problem, timeline, timeline);
     let fixes = all_fixes(&context, &[]);
     fixes.into_iter().map(|fix| fix.change).collect()
 }

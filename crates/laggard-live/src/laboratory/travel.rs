@@ -566,7 +566,7 @@ fn anomalies_text(timeline: &Timeline, step: u64) -> Option<String> {
     let known = timeline.known_anomalies();
     let here: Vec<&Arc<Anomaly>> = known.in_step(step).collect();
     let (first, others) = here.split_first()?;
-    let number = first.number;
+    let number = first.number?;
     let total = known.count();
     let text = first.told();
     if others.is_empty() {

@@ -22,8 +22,9 @@ use crate::number_words::times_text;
 /// One thing that went wrong in a run, with the evidence for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Anomaly {
-    /// The number of this anomaly within the run, counted from 1.
-    pub number: u64,
+    /// The number of this anomaly within the run, counted from 1. It is `None` for a problem that
+    /// is explained like an anomaly, but that the checker does not log.
+    pub number: Option<u64>,
     /// The position right after the step in which the anomaly was detected.
     pub position: RunPosition,
     /// What went wrong.
@@ -142,7 +143,7 @@ impl AnomalyChunk {
         let dependency = note.dependency();
         let evidence = LazyValue::new(move || note.evidence(&names));
         Arc::new(Anomaly {
-            number,
+            number: Some(number),
             position,
             kind,
             key,
@@ -308,7 +309,7 @@ impl Anomalies {
         let newer = self
             .iter()
             .rev()
-            .take_while(|anomaly| anomaly.number > count);
+            .take_while(|anomaly| anomaly.number > Some(count));
         newer
             .filter(|anomaly| kind.is_none_or(|kind| kind == anomaly.kind))
             .last()
@@ -371,7 +372,9 @@ mod tests {
         for step in [3, 3, 7, 9] {
             log.push(at(step, AnomalyKind::StaleRead));
         }
-        let step = |anomaly: Option<&Arc<Anomaly>>| anomaly.map(|a| (a.position.step, a.number));
+        let step = |anomaly: Option<&Arc<Anomaly>>| {
+            anomaly.and_then(|a| Some((a.position.step, a.number?)))
+        };
         assert_eq!(step(log.after(0)), Some((3, 1)));
         assert_eq!(step(log.after(3)), Some((7, 3)));
         assert_eq!(step(log.after(9)), None);
@@ -397,12 +400,12 @@ mod tests {
         assert_eq!((stale.count, stale.first.position.step), (1_250, 8));
         assert_eq!(
             log.since(9_992, Some(AnomalyKind::LostWrite))
-                .map(|a| a.number),
+                .and_then(|a| a.number),
             Some(9_997)
         );
         assert_eq!(
             log.since(9_998, Some(AnomalyKind::LostWrite))
-                .map(|a| a.number),
+                .and_then(|a| a.number),
             None
         );
     }

@@ -151,7 +151,7 @@ impl Observer for LogObserver {
             .anomalies()
             .iter()
             .rev()
-            .take_while(|anomaly| anomaly.number > before)
+            .take_while(|anomaly| anomaly.number > Some(before))
         {
             let write = anomaly.write.and_then(|write| observer.writes.get(&write));
             let here = simulation.position();
