@@ -38,7 +38,6 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
         });
     let description = match detail {
         Detail::Brief => brief_text(timeline, anomaly).map_or(evidence, Phrase::from),
-
         Detail::Full => evidence,
     };
     let name = Phrase::trouble(&anomaly.name().to_uppercase());

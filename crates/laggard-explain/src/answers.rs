@@ -11,7 +11,7 @@ pub(crate) fn has_succeeded(operation: &RunOperation) -> bool {
 }
 
 /// Returns true if the cluster did not serve an operation. A failed condition and a redirect to the
-/// primary count as served, unless a retry has met itself.
+/// primary count as served, unless a retry was refused because of its own earlier attempt.
 pub(crate) fn is_failure(outcome: &OperationOutcome) -> bool {
     use OperationOutcome::{
         ClientLeft, ConditionFailed, NotFound, NotPrimary, RevisionConflict, Sql,

@@ -24,8 +24,8 @@ use crate::{
     narrate::{EventCategory, Narrator},
     quiescence::EndlessWait,
     sentences::{
-        FRESH_READ, OutlivedBy, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        monitoring_text, outlived_text, read_text, standby_lines, stranded_text,
+        FRESH_READ, OutlivedBy, ReplicaBehind, ReplicaFinding, commands_text, delivery_text,
+        endless_wait_text, monitoring_text, outlived_text, read_text, standby_lines, stranded_text,
     },
     subject::DiagnosisSubject,
 };
@@ -340,7 +340,7 @@ impl Narrator<'_> {
         let copies = simulation
             .key_ids()
             .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
-        let missing = copies
+        let behind = copies
             .map(|(node, key)| explain(node, key, simulation, ledger))
             .find_map(|report| {
                 report.staleness.as_ref()?;
@@ -351,14 +351,17 @@ impl Narrator<'_> {
                         .iter(),
                     " ",
                 );
-                Some((names.node(report.node), text))
+                Some(ReplicaBehind {
+                    name: names.node(report.node),
+                    reason: text,
+                })
             });
         let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));
         let steps: Option<Vec<String>> = helps.iter().map(step).collect();
         let settings = simulation.settings();
         let lacks_repair = settings.leaderless().is_some() && settings.anti_entropy.is_none();
         endless_wait_text(
-            missing,
+            behind,
             &steps.unwrap_or_default(),
             lacks_repair.then_some("anti_entropy"),
         )

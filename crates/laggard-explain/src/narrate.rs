@@ -35,6 +35,9 @@ use self::{
 };
 use crate::sentences::Detail;
 
+/// The line of a script step that does not come from a file.
+const UNKNOWN_LINE: usize = 0;
+
 /// One line of the event list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EventLine {
@@ -254,9 +257,9 @@ impl Narrator<'_> {
                 // Hide dropped gossip that carried nothing new. If the ledger has forgotten a
                 // write, all replicas have it.
                 let record = carries.and_then(|write| ledger.find(write));
-                let had = |since| since <= fact.position.time;
+                let is_earlier = |since| since <= fact.position.time;
                 let is_redundant =
-                    || record.is_none_or(|record| record.reflected(*to).is_some_and(had));
+                    || record.is_none_or(|record| record.reflected(*to).is_some_and(is_earlier));
                 if kind.is_gossip() && is_redundant() {
                     return None;
                 }
@@ -370,7 +373,7 @@ impl Narrator<'_> {
         };
         match &logged?.cause {
             CommandSource::Key(key) => Some(Arc::clone(key)),
-            CommandSource::Script(0) => Some("script".into()),
+            CommandSource::Script(UNKNOWN_LINE) => Some("script".into()),
             CommandSource::Script(line) => Some(format!("line {line}").into()),
             CommandSource::Program => None,
         }

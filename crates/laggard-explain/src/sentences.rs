@@ -5,16 +5,20 @@
 //!
 //! | module | subject |
 //! |-|-|
+//! | `absence` | why a replica lacks a write that is not in flight |
 //! | `cache_events` | the messages and the settings of a cache |
 //! | `cache_races` | the races that leave an old value in a cache |
+//! | `command_errors` | why a command was refused |
 //! | `conditions` | what a script or a user waits for |
 //! | `config` | what a user changed during a run |
 //! | `explanations` | why a replica is stale, what repairs it, what would have prevented it |
+//! | `members` | replicas that join and leave |
+//! | `mongodb` | the errors of MongoDB |
 //! | `operations` | who requested an operation, and who answered |
-//! | `outcomes` | how an operation ended, and what its client can do |
+//! | `outcomes`, `outcome_parts` | how an operation ended, and what its client can do |
 //! | `partitions` | a partition and its sides |
 //! | `sql` | the events and faults of SQL databases |
-//! | `text`, `write_words` | words that several sentences share |
+//! | `text`, `write_order`, `write_words` | words that several sentences share |
 
 mod absence;
 mod cache_events;
@@ -41,8 +45,8 @@ pub use conditions::{condition_text, step_text};
 pub(crate) use config::config_phrase;
 pub use config::{config_text, ratio};
 pub use explanations::{
-    DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text, delivery_text,
-    endless_wait_text, read_text, repair_text,
+    DeliveryEffect, FRESH_READ, RepairPlan, ReplicaBehind, ReplicaFinding, commands_text,
+    delivery_text, endless_wait_text, read_text, repair_text,
 };
 pub(crate) use explanations::{OutlivedBy, outlived_text};
 pub use laggard_run::number_words::count_word;

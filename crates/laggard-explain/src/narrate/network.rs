@@ -17,6 +17,8 @@ use crate::sentences::{
 
 /// A side of a partition names at most this many replicas, and counts the rest.
 const MAX_NAMES: usize = 5;
+/// A side with at most this many replicas names them, even if they make up a zone.
+const MAX_SMALL_SIDE: usize = 3;
 
 impl FactWords<'_> {
     /// Names a message. One that only replicates a write is called by that write.
@@ -80,7 +82,8 @@ impl FactWords<'_> {
         }
     }
 
-    /// Does not say that a link works again, because another partition may still cut it.
+    /// Says that a partition was healed. It does not say that a link works again, because another
+    /// partition may still cut it.
     pub(super) fn partition_end(&self, id: PartitionId) -> String {
         let which = match self.partition(id) {
             None => return "A partition was healed".to_owned(),
@@ -138,21 +141,20 @@ impl FactWords<'_> {
                 _ => sides.push(format!("{} (together with {people})", self.group(nodes))),
             }
         }
-        let mut founders = (0..self.names.scenario().replicas.len()).map(NodeId::at);
-        if founders.any(|node| groups.iter().all(|group| !group.contains(&node))) {
+        let mut initial_replicas = (0..self.names.scenario().replicas.len()).map(NodeId::at);
+        if initial_replicas.any(|node| groups.iter().all(|group| !group.contains(&node))) {
             sides.push("the rest of the cluster".to_owned());
         }
         sides
     }
 
     fn group(&self, nodes: &[NodeId]) -> String {
-        match (
-            nodes.len(),
-            whole_zone(&self.names.scenario().replicas, nodes),
-        ) {
-            (count @ 4.., Some(zone)) => format!("{} replicas in {zone}", count_word(count)),
-            (..=3, _) => self.replicas(nodes),
-            _ => format!(
+        if nodes.len() <= MAX_SMALL_SIDE {
+            return self.replicas(nodes);
+        }
+        match whole_zone(&self.names.scenario().replicas, nodes) {
+            Some(zone) => format!("{} replicas in {zone}", count_word(nodes.len())),
+            None => format!(
                 "replicas {}",
                 prose_list(self.names.nodes(nodes).iter(), MAX_NAMES)
             ),

@@ -220,10 +220,11 @@ impl FactWords<'_> {
     /// Returns the replicas whose replies decided an operation without a leader. If more have
     /// replied than it needed, the record does not say which of them counted.
     fn quorum(&self, op: OperationId) -> Option<&[NodeId]> {
-        self.names.scenario().settings.leaderless()?;
+        let is_leaderless = self.names.scenario().settings.leaderless().is_some();
         let operation = self.operation(op)?;
         let replied: &[NodeId] = &operation.answered;
-        (!replied.is_empty() && replied.len() == usize::from(operation.required)).then_some(replied)
+        let all_counted = !replied.is_empty() && replied.len() == usize::from(operation.required);
+        (is_leaderless && all_counted).then_some(replied)
     }
 
     /// Returns the words that follow `Ann's`.

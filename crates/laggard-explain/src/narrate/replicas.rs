@@ -217,7 +217,7 @@ fn resync_predicate(resync: Resync, source: &str) -> String {
     }
 }
 
-/// `count` is the number of lost hints or of waiting messages.
+/// Says what happened to a replica. `count` is the number of lost hints or of waiting messages.
 pub(super) fn node_fault_predicate(fault: NodeFault, count: u32) -> String {
     let counted = |noun| pluralize(count.into(), noun);
     match (fault, count) {

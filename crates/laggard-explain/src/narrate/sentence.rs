@@ -12,6 +12,9 @@ use crate::sentences::{
     config_phrase, guarantee_text, membership_event_text, short_duration, sql_event_text,
 };
 
+/// The attempt that "again" describes without a number.
+const FIRST_RETRY: u8 = 2;
+
 impl FactWords<'_> {
     /// Says that a command was given, and nothing about its effect.
     pub(super) fn order(&self, command: &Command) -> Phrase {
@@ -136,7 +139,7 @@ impl FactWords<'_> {
                     "without an"
                 };
                 let count = match attempt {
-                    ..=2 => String::new(),
+                    ..=FIRST_RETRY => String::new(),
                     _ => format!(" (attempt {attempt})"),
                 };
                 self.actor(op).did(format!(

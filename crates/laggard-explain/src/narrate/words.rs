@@ -150,7 +150,8 @@ impl<'a> FactWords<'a> {
         }
     }
 
-    /// A workload borrows the client called "you", but the user did not make its requests.
+    /// Returns `client` as the actor of `op`. A workload borrows the client called "you", but the
+    /// user did not make its requests.
     pub(super) fn client_in(&self, op: OperationId, client: ClientId) -> Actor {
         let by_workload = match self.operation(op) {
             Some(operation) => operation.by_workload,

@@ -241,7 +241,8 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
 
 /// Rounds a wait up to whole milliseconds, because a shorter one would not be enough.
 fn wait_text(wait: SimDuration) -> String {
-    SimTime(wait.as_nanos().next_multiple_of(1_000_000)).to_string()
+    let millisecond = SimDuration::millis(1).as_nanos();
+    SimTime(wait.as_nanos().next_multiple_of(millisecond)).to_string()
 }
 
 /// Lists commands that repair replicas, as instructions to the user.
@@ -339,17 +340,26 @@ fn effect_text(effect: &DeliveryEffect, focus: KeyId, names: &DisplayNames) -> S
     }
 }
 
+/// A replica that will not catch up by itself.
+#[derive(Debug)]
+pub struct ReplicaBehind<'a> {
+    /// The name of the replica.
+    pub name: &'a str,
+    /// The sentences that say why.
+    pub reason: String,
+}
+
 /// Explains why a script would wait for ever for the replicas to agree.
 ///
-/// `missing` names a replica that stays behind, with the reason. `steps` would repair it, and
-/// `setting` would make the replicas repair each other.
+/// `steps` would repair the replica that stays `behind`, and `setting` would make the replicas
+/// repair each other.
 pub fn endless_wait_text(
-    missing: Option<(&str, String)>,
+    behind: Option<ReplicaBehind<'_>>,
     steps: &[String],
     setting: Option<&str>,
 ) -> String {
-    let missing = missing.map_or_else(String::new, |(node, text)| {
-        format!(" {node} remains behind. {text}")
+    let behind = behind.map_or_else(String::new, |ReplicaBehind { name, reason }| {
+        format!(" {name} remains behind. {reason}")
     });
     let steps = match steps {
         [] => String::new(),
@@ -358,5 +368,5 @@ pub fn endless_wait_text(
     let setting = setting.map_or_else(String::new, |setting| {
         format!(" Alternatively, let the replicas repair each other with `{setting}`.")
     });
-    format!("this would wait for ever.{missing}{steps}{setting} The run gave up")
+    format!("this would wait for ever.{behind}{steps}{setting} The run gave up")
 }

@@ -8,6 +8,14 @@ use laggard_sim::{
 
 use super::outcome_parts::{OutcomeText, Tense, text, unknown_outcome_advice};
 
+// The error codes, under MongoDB's names for them.
+const MAX_TIME_MS_EXPIRED: u32 = 50;
+const WRITE_CONCERN_FAILED: u32 = 64;
+const NOT_WRITABLE_PRIMARY: u32 = 10_107;
+const INTERRUPTED_DUE_TO_REPL_STATE_CHANGE: u32 = 11_602;
+const NOT_PRIMARY_NO_SECONDARY_OK: u32 = 13_435;
+const NOT_PRIMARY_OR_SECONDARY: u32 = 13_436;
+
 /// Describes an error that only MongoDB has, without its code.
 pub(super) fn mongo_error_text(
     error: MongoError,
@@ -56,19 +64,31 @@ pub(super) fn add_error_code(
 ) -> OutcomeText {
     let label = general.label.as_str();
     let (code, label) = match (outcome, operation) {
-        (OperationOutcome::Mongo(MongoError::NoUsableData(_)), _) => (13_436, label),
-        (OperationOutcome::Mongo(MongoError::SteppedDown), _) => (11_602, label),
-        (OperationOutcome::NotPrimary { .. }, OperationKind::Write) => (10_107, "not primary"),
-        (OperationOutcome::NotPrimary { .. }, OperationKind::Read) => (13_435, label),
+        (OperationOutcome::Mongo(MongoError::NoUsableData(_)), _) => {
+            (NOT_PRIMARY_OR_SECONDARY, label)
+        }
+        (OperationOutcome::Mongo(MongoError::SteppedDown), _) => {
+            (INTERRUPTED_DUE_TO_REPL_STATE_CHANGE, label)
+        }
+        (OperationOutcome::NotPrimary { .. }, OperationKind::Write) => {
+            (NOT_WRITABLE_PRIMARY, "not primary")
+        }
+        (OperationOutcome::NotPrimary { .. }, OperationKind::Read) => {
+            (NOT_PRIMARY_NO_SECONDARY_OK, label)
+        }
         // A code would have come in the answer.
         (OperationOutcome::TimedOut { lost: Some(_), .. }, _) => return general,
         // Without any answer the server is silent, and sends no code either.
-        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => (64, label),
-        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {
-            let reason = "the member could not tell in time what a majority had (error 50)";
-            return text("50 TIMEOUT", reason.into(), &general.advice).without_name();
+        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => {
+            (WRITE_CONCERN_FAILED, label)
         }
-        (OperationOutcome::NotFresh(_), OperationKind::Read) => (50, label),
+        (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {
+            let code = MAX_TIME_MS_EXPIRED;
+            let reason =
+                format!("the member could not tell in time what a majority had (error {code})");
+            return text(&format!("{code} TIMEOUT"), reason, &general.advice).without_name();
+        }
+        (OperationOutcome::NotFresh(_), OperationKind::Read) => (MAX_TIME_MS_EXPIRED, label),
         _ => return general,
     };
     let reason = format!("{} (error {code})", general.reason);

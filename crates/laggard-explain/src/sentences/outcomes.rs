@@ -1,5 +1,5 @@
-//! How an operation ended, and what became of an acknowledged write. The event list, the table of operations, HTTP errors and
-//! exports take their words from here.
+//! How an operation ended, and what became of an acknowledged write. The event list, the table of
+//! operations, HTTP errors and exports take their words from here.
 
 use laggard_run::check::WriteOutcome;
 use laggard_sim::{
@@ -420,7 +420,8 @@ fn lost_message_text(message: ClientMessage, replica: &str) -> String {
     }
 }
 
-/// Without any reply, the replica may never have handled the request, as when it is frozen.
+/// Says why a request timed out. Without any reply, the replica may never have handled the request,
+/// as when it is frozen.
 fn timeout_reason(replica: &str, received: u16, required: u16) -> String {
     if (1..required).contains(&received) {
         format!("{replica} got only {received} of {required} replies in time")

@@ -1,6 +1,5 @@
 //! The events and faults of PostgreSQL, Patroni, MariaDB and MySQL.
 
-use super::{in_prose, short_duration, spaced_duration};
 use laggard_sim::{
     DisplayNames, MonitoredLag, NodeId, Phrase, SqlServerView, WriteId, phrase,
     protocol::sql::{
@@ -10,6 +9,8 @@ use laggard_sim::{
     },
 };
 use laggard_support::text::pluralize;
+
+use super::{in_prose, short_duration, spaced_duration};
 
 /// Returns the database that this run simulates, or `None` if it is not a SQL database.
 pub(crate) fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {
@@ -161,10 +162,9 @@ pub(crate) fn sql_event_text(
 }
 
 fn pool_text(pool: ServerPool) -> &'static str {
-    if pool == ServerPool::Primary {
-        "writes"
-    } else {
-        "reads"
+    match pool {
+        ServerPool::Primary => "writes",
+        ServerPool::Replica => "reads",
     }
 }
 
@@ -249,6 +249,7 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let primary = order
         .primary
         .map_or_else(String::new, |primary| names.replica(primary));
+    // Each verb is a pair of its imperative and its past tense.
     let tell = ("tell", "told");
     let run = ("run", "ran");
     let start = ("start", "started");
@@ -395,17 +396,19 @@ fn monitored_lag_text(standby: &str, lag: MonitoredLag, names: &DisplayNames) ->
             format!("{figure}: {}", lag.as_secs_f64())
         }
         (SqlDialect::Mariadb | SqlDialect::Mysql, _) => format!("{figure}: NULL"),
-        (_, MonitoredLag::Of(lag)) => {
+        (SqlDialect::Postgres, MonitoredLag::Of(lag)) => {
             format!(
                 "a replay_lag of {}, based on the last report from {standby}",
                 spaced_duration(lag)
             )
         }
-        (_, MonitoredLag::Idle) => {
+        (SqlDialect::Postgres, MonitoredLag::Idle) => {
             format!(
                 "no replay_lag, because {standby} last reported that it had applied everything it had received"
             )
         }
-        (_, MonitoredLag::Unknown) => format!("no row for {standby} in pg_stat_replication"),
+        (SqlDialect::Postgres, MonitoredLag::Unknown) => {
+            format!("no row for {standby} in pg_stat_replication")
+        }
     }
 }

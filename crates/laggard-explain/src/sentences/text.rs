@@ -9,7 +9,8 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, join};
 
-const MILLISECOND: u64 = 1_000_000;
+const MICROSECOND: u64 = 1_000;
+const MILLISECOND: u64 = 1_000 * MICROSECOND;
 const SECOND: u64 = 1_000 * MILLISECOND;
 const MINUTE: u64 = 60 * SECOND;
 const HOUR: u64 = 60 * MINUTE;
@@ -74,7 +75,8 @@ pub fn split_version_name(text: &str) -> Option<(Option<&str>, u32)> {
 
 /// Shortens a long value, so that it leaves room for the sentence.
 pub(super) fn brief(value: &dyn Display) -> String {
-    clip(&value.to_string(), 120, "…")
+    const MAX_WIDTH: usize = 120;
+    clip(&value.to_string(), MAX_WIDTH, "…")
 }
 
 /// Returns a value as a sentence quotes it: `"jam"`, but `12`. `label` is the text to show for it.
@@ -157,12 +159,13 @@ impl RoundedDuration {
         let nanos = duration.as_nanos();
         let (unit, name) = match nanos {
             0 => (SECOND, "s"),
-            _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
+            _ if nanos < MILLISECOND / 10 => (MICROSECOND, "µs"),
             _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
             _ if nanos < 10 * MINUTE => (SECOND, "s"),
             _ if nanos < 2 * HOUR => (MINUTE, "min"),
             _ => (HOUR, "h"),
         };
+        // Both divisions round to the nearest. From 100 units on, the decimal is left out.
         let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
         let number = if tenths >= 1_000 || tenths.is_multiple_of(10) {
             ((tenths + 5) / 10).to_string()

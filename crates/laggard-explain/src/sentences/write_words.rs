@@ -124,7 +124,6 @@ pub enum CopyState {
     Overridden,
     /// The replica has the write. The time is that of its arrival, if the run remembers it.
     CaughtUp(Option<SimTime>),
-
     /// No copy is in flight, and the replica lacks the write for this reason.
     Absent(AbsenceCause),
     /// The write has reached the replica's program, which shows something else.
@@ -257,7 +256,7 @@ pub fn name_list(names: &[String]) -> String {
     }
 }
 
-/// Works like [`in_prose`] for a [`name_list`].
+/// Works like [`super::in_prose`] for a [`name_list`].
 pub(crate) fn replicas_in_prose(names: &[String]) -> String {
     if names.iter().any(|name| name.chars().count() == 1) {
         introduced_replicas(names)

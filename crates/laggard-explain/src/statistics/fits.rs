@@ -3,6 +3,11 @@
 use laggard_run::check::{DelayTable, WarsModel};
 use laggard_sim::SimDuration;
 
+const NANOS_PER_MILLI: f64 = 1e6;
+/// Newton's method stops after this many steps, or at a step below this share of the result.
+const MAX_ITERATIONS: usize = 100;
+const TOLERANCE: f64 = 1e-5;
+
 /// The one-way delays of a store.
 #[derive(Debug)]
 pub struct LatencyFit {
@@ -83,8 +88,9 @@ pub static PUBLISHED_FITS: [LatencyFit; 4] = [
 impl LatencyFit {
     /// Returns the latency model for a cluster with this many replicas.
     pub fn model(&self, replicas: usize) -> WarsModel {
-        let table =
-            |delay: &ParetoExponential| DelayTable::new(&|share| delay.quantile(share) * 1e6);
+        let table = |delay: &ParetoExponential| {
+            DelayTable::new(&|share| delay.quantile(share) * NANOS_PER_MILLI)
+        };
         let others = table(&self.others);
         let write = if self.write == self.others {
             others.clone()
@@ -109,13 +115,13 @@ impl ParetoExponential {
             return -libm::log(1.0 - share / exponential_share) / self.rate;
         }
         let mut millis = self.scale;
-        for _ in 0..100 {
+        for _ in 0..MAX_ITERATIONS {
             let pareto = self.pareto_share * libm::pow(self.scale / millis, self.shape);
             let exponential = exponential_share * libm::exp(-self.rate * millis);
             let step = (pareto + exponential - (1.0 - share))
                 / (pareto * self.shape / millis + exponential * self.rate);
             millis += step;
-            if step < millis * 1e-5 {
+            if step < millis * TOLERANCE {
                 break;
             }
         }

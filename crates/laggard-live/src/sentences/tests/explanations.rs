@@ -1,5 +1,7 @@
 //! The sentences of explanations that no case prints.
 
+use laggard_explain::sentences::ReplicaBehind;
+
 use super::*;
 
 pub(super) fn findings() -> Vec<String> {
@@ -44,7 +46,10 @@ pub(super) fn repairs() -> Vec<String> {
         repair_text(&RepairPlan::Commands(vec![promote], SECOND), &names()),
         FRESH_READ.into(),
         endless_wait_text(
-            Some(("nyc", "It lacks jam.".to_owned())),
+            Some(ReplicaBehind {
+                name: "nyc",
+                reason: "It lacks jam.".to_owned(),
+            }),
             &["`- repair: nyc`".to_owned()],
             Some("anti_entropy"),
         ),
