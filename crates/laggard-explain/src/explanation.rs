@@ -314,7 +314,7 @@ impl Narrator<'_> {
     /// Returns the message that the replicas will never converge, with the commands that would
     /// help. Returns `None` if they converge by themselves.
     pub(crate) fn never_converges(self, findings: &DiagnosisResult) -> Option<EndlessWait> {
-        let (helps, words) = match findings.repair.as_ref() {
+        let (repairs, words) = match findings.repair.as_ref() {
             None => (Vec::new(), String::new()),
             Some(RepairPlan::ByItself(_)) => return None,
             Some(
@@ -328,12 +328,12 @@ impl Narrator<'_> {
             }
             Some(RepairPlan::Nothing) => (Vec::new(), "; no repair that was tried helps".into()),
         };
-        Some(EndlessWait::NeverConverges { helps, words })
+        Some(EndlessWait::NeverConverges { repairs, words })
     }
 
     /// Explains why a script would wait for convergence for ever, and which earlier steps would
     /// help.
-    pub(crate) fn endless_wait_text(self, helps: &[Command]) -> String {
+    pub(crate) fn endless_wait_text(self, repairs: &[Command]) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let names = simulation.names();
@@ -356,8 +356,9 @@ impl Narrator<'_> {
                     reason: text,
                 })
             });
-        let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));
-        let steps: Option<Vec<String>> = helps.iter().map(step).collect();
+        let step =
+            |repair: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), repair)?));
+        let steps: Option<Vec<String>> = repairs.iter().map(step).collect();
         let settings = simulation.settings();
         let lacks_repair = settings.leaderless().is_some() && settings.anti_entropy.is_none();
         endless_wait_text(

@@ -90,9 +90,9 @@ pub fn describe_failure(step: &StepResult, timeline: &Timeline) -> Option<String
         return Some(error.to_string());
     };
     if let StepFailure::ConditionNeverHeld { condition, .. } = failure
-        && let Some(EndlessWait::NeverConverges { helps, .. }) = why_never(condition, timeline)
+        && let Some(EndlessWait::NeverConverges { repairs, .. }) = why_never(condition, timeline)
     {
-        return Some(Narrator { timeline }.endless_wait_text(&helps));
+        return Some(Narrator { timeline }.endless_wait_text(&repairs));
     }
     if let StepFailure::ConditionNeverHeld {
         condition, until, ..

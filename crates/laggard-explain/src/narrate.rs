@@ -30,7 +30,7 @@ use laggard_support::text::pluralize;
 use serde::Serialize;
 
 use self::{
-    operations::Ended,
+    operations::EndedOperation,
     words::{FactWords, KnownWrite},
 };
 use crate::sentences::Detail;
@@ -125,7 +125,9 @@ impl Narrator<'_> {
             text,
             writes,
             marks,
-        } = self.sentence(fact, detail).then(self.verdict(&fact.kind));
+        } = self
+            .sentence(fact, detail)
+            .then(self.staleness_suffix(&fact.kind));
         Some(EventLine {
             text,
             writes,
@@ -146,7 +148,7 @@ impl Narrator<'_> {
             marks: Vec::new(),
             cause,
             value,
-            node: self.place(&fact.kind),
+            node: self.location(&fact.kind),
             is_operation: matches!(fact.kind, Accepted { .. } | Answered { .. }),
         })
     }
@@ -174,13 +176,14 @@ impl Narrator<'_> {
 
     /// Returns the sentence for a command that no fact reports.
     pub(crate) fn command_sentence(self, command: &Command) -> Phrase {
-        FactWords::new(self.timeline, self.timeline.position(), Detail::Full).order(command)
+        FactWords::new(self.timeline, self.timeline.position(), Detail::Full)
+            .command_sentence(command)
     }
 
     /// Returns the words that follow the sentence of a stale read.
-    fn verdict(self, event: &EventKind) -> Phrase {
+    fn staleness_suffix(self, event: &EventKind) -> Phrase {
         if let Answered { op, .. } = event
-            && let Some(read) = Ended::find(self.timeline, *op)
+            && let Some(read) = EndedOperation::find(self.timeline, *op)
             && let Some(staleness) = read.staleness
         {
             let versions = pluralize(staleness.versions, "version");
@@ -201,7 +204,7 @@ impl Narrator<'_> {
         Some(match &fact.kind {
             Accepted { .. } => EventCategory::Write,
             Answered { op, outcome } => {
-                let operation = Ended::find(self.timeline, *op);
+                let operation = EndedOperation::find(self.timeline, *op);
                 match outcome {
                     // A write that is acknowledged at once needs no second line.
                     OperationOutcome::Written(_) => {
@@ -311,9 +314,9 @@ impl Narrator<'_> {
     }
 
     /// Returns the replica at which an event happened, or the replica that gave an answer.
-    fn place(self, event: &EventKind) -> Option<NodeId> {
+    fn location(self, event: &EventKind) -> Option<NodeId> {
         match event {
-            Answered { op, .. } => Ended::find(self.timeline, *op)?.source,
+            Answered { op, .. } => EndedOperation::find(self.timeline, *op)?.source,
             _ => node_of(event),
         }
     }

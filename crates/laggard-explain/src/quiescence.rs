@@ -19,7 +19,7 @@ pub enum EndlessWait {
     /// The replicas will not agree by themselves.
     NeverConverges {
         /// The commands that make them agree. The list is empty if none was found.
-        helps: Vec<Command>,
+        repairs: Vec<Command>,
         /// A clause that names those commands.
         words: String,
     },

@@ -55,7 +55,7 @@ pub(crate) use laggard_sim::in_prose;
 pub(crate) use laggard_sim::units::spaced_duration;
 pub(crate) use members::membership_event_text;
 pub use members::{member_consequence, member_headline};
-pub use operations::{anomaly_text, answer_text, request_text, standing_text};
+pub use operations::{anomaly_text, answer_text, operation_status_text, request_text};
 pub use outcome_parts::{OutcomeText, unknown_outcome_advice};
 pub(crate) use outcomes::past_outcome_text;
 pub use outcomes::{outcome_name, outcome_text, write_outcome_text};
@@ -64,7 +64,7 @@ pub(crate) use partitions::{client_list, whole_zone};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, sql_event_text, standby_lines};
 pub use text::{
-    Detail, OWN_NUMBERS, guarantee_text, list_text, short_duration, short_duration_range,
+    Detail, VERSION_NUMBERS_NOTE, guarantee_text, list_text, short_duration, short_duration_range,
     split_version_name, values_text,
 };
 pub(crate) use text::{literal, prose_list};

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::sentences::{OWN_NUMBERS, guarantee_text, short_duration, values_text};
+use laggard_explain::sentences::{
+    VERSION_NUMBERS_NOTE, guarantee_text, short_duration, values_text,
+};
 use laggard_live::{ReplicaFreshness, Snapshot};
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
@@ -145,7 +147,7 @@ fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         .stage_failure()
         .is_some_and(|failure| failure.key.is_some())
     {
-        fields.add("", OWN_NUMBERS);
+        fields.add("", VERSION_NUMBERS_NOTE);
     }
     fields.add_lines("printed", program.printed.as_deref().unwrap_or("nothing"));
 }

@@ -14,7 +14,7 @@ use super::{
 use crate::cached_read::load_sources;
 
 impl FactWords<'_> {
-    pub(super) fn cache(&self, event: &CacheEvent) -> Phrase {
+    pub(super) fn cache_sentence(&self, event: &CacheEvent) -> Phrase {
         let client = match (event.op, event.client) {
             (Some(op), Some(client)) => self.client_in(op, client),
             (None, Some(client)) => self.client(client),

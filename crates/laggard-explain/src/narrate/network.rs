@@ -30,7 +30,7 @@ impl FactWords<'_> {
         }
     }
 
-    pub(super) fn dropped(
+    pub(super) fn drop_sentence(
         &self,
         from: NodeId,
         to: NodeId,
@@ -60,7 +60,7 @@ impl FactWords<'_> {
     }
 
     pub(super) fn partition_start(&self, id: PartitionId) -> String {
-        let Some(shape) = self.partition(id) else {
+        let Some(shape) = self.partition_shape(id) else {
             return "A partition began".to_owned();
         };
         match (shape, &self.sides(shape)[..]) {
@@ -85,7 +85,7 @@ impl FactWords<'_> {
     /// Says that a partition was healed. It does not say that a link works again, because another
     /// partition may still cut it.
     pub(super) fn partition_end(&self, id: PartitionId) -> String {
-        let which = match self.partition(id) {
+        let which = match self.partition_shape(id) {
             None => return "A partition was healed".to_owned(),
             Some(shape) => match &self.sides(shape)[..] {
                 [only] => format!("that isolated {only}"),
@@ -97,7 +97,7 @@ impl FactWords<'_> {
     }
 
     /// Returns the shape of a partition, even after it has been healed.
-    fn partition(&self, wanted: PartitionId) -> Option<&PartitionShape> {
+    fn partition_shape(&self, wanted: PartitionId) -> Option<&PartitionShape> {
         for fault in self.timeline.history().faults.iter().rev() {
             if let FaultKind::Partition { id, shape, .. } = &fault.kind
                 && *id == wanted

@@ -18,7 +18,7 @@ use crate::sentences::{past_outcome_text, short_duration};
 
 /// An operation that has ended. The ledger remembers those that ended last, and the history those
 /// that began last.
-pub(super) struct Ended<'a> {
+pub(super) struct EndedOperation<'a> {
     key: KeyId,
     /// The replica that the client asked last.
     contact: NodeId,
@@ -30,7 +30,7 @@ pub(super) struct Ended<'a> {
     pub(super) staleness: Option<&'a Staleness>,
 }
 
-impl<'a> Ended<'a> {
+impl<'a> EndedOperation<'a> {
     pub(super) fn find(timeline: &'a Timeline, op: OperationId) -> Option<Self> {
         if let Some(finished) = timeline.ledger().answered(op) {
             return Some(Self {
@@ -56,7 +56,7 @@ impl<'a> Ended<'a> {
 
 impl FactWords<'_> {
     /// Names no replica, because a balancer or a driver may find none, and a cache may answer.
-    pub(super) fn request(&self, key: KeyId, action: &KeyOperation) -> String {
+    pub(super) fn request_predicate(&self, key: KeyId, action: &KeyOperation) -> String {
         let object = match action {
             KeyOperation::Write { value, .. } if !value.is_tombstone() => {
                 self.names.unnumbered_write(key, value)
@@ -67,7 +67,7 @@ impl FactWords<'_> {
     }
 
     /// Returns what the client of a write did, such as `wrote x = "jam" (v2)`.
-    pub(super) fn writing(&self, op: OperationId, version: &Version) -> Phrase {
+    pub(super) fn write_predicate(&self, op: OperationId, version: &Version) -> Phrase {
         let key = self.names.key(version.key);
         let updating = |update: &CrdtUpdate| {
             let words = update.words();
@@ -88,9 +88,9 @@ impl FactWords<'_> {
         phrase![text, self.unless_brief(format!(" (v{})", version.number))]
     }
 
-    pub(super) fn answer(&self, op: OperationId, outcome: &OperationOutcome) -> Phrase {
+    pub(super) fn answer_sentence(&self, op: OperationId, outcome: &OperationOutcome) -> Phrase {
         let client = self.actor(op);
-        match (outcome, Ended::find(self.timeline, op)) {
+        match (outcome, EndedOperation::find(self.timeline, op)) {
             // With a cache, an operation may end long after the replica has answered.
             (OperationOutcome::Written(write), Some(ended)) if !self.has_had_cache() => {
                 let wait = self
@@ -143,7 +143,7 @@ impl FactWords<'_> {
             (_, Some(ended)) => phrase![
                 client.opening_possessive(),
                 " ",
-                self.failure(outcome, &ended)
+                self.failure_clause(outcome, &ended)
             ],
             (_, None) => phrase![client.opening_possessive(), " operation failed"],
         }
@@ -181,7 +181,7 @@ impl FactWords<'_> {
         }
     }
 
-    fn source_clause(&self, op: OperationId, read: &Ended<'_>) -> String {
+    fn source_clause(&self, op: OperationId, read: &EndedOperation<'_>) -> String {
         let Some(source) = read.source else {
             let source = if self.has_shared_a_load(op) {
                 "another reader's load"
@@ -228,7 +228,7 @@ impl FactWords<'_> {
     }
 
     /// Returns the words that follow `Ann's`.
-    fn failure(&self, outcome: &OperationOutcome, ended: &Ended<'_>) -> Phrase {
+    fn failure_clause(&self, outcome: &OperationOutcome, ended: &EndedOperation<'_>) -> Phrase {
         let key = self.names.key(ended.key);
         let subject = match ended.action {
             Some(action) => format!("{} of {} ", action.verb_forms().noun, action.object(key)),

@@ -17,7 +17,12 @@ use crate::sentences::{rollback_source_text, short_duration, sql_event_text};
 
 impl FactWords<'_> {
     /// Names `write` with its causal `order` relative to `other`, as in `the concurrent write …`.
-    pub(super) fn rival(&self, write: WriteId, order: CausalOrder, other: WriteId) -> Phrase {
+    pub(super) fn write_with_order(
+        &self,
+        write: WriteId,
+        order: CausalOrder,
+        other: WriteId,
+    ) -> Phrase {
         let find = |write| KnownWrite::find(self.timeline, write);
         let (Some(own), Some(other)) = (find(write), find(other)) else {
             return self.write(write);
@@ -46,7 +51,7 @@ impl FactWords<'_> {
         }
     }
 
-    pub(super) fn coordination(
+    pub(super) fn coordinator_predicate(
         &self,
         coordinator: NodeId,
         key: KeyId,
@@ -104,7 +109,7 @@ impl FactWords<'_> {
         text.into()
     }
 
-    pub(super) fn discarding(&self, write: WriteId, reason: DiscardReason) -> Phrase {
+    pub(super) fn discard_predicate(&self, write: WriteId, reason: DiscardReason) -> Phrase {
         let write = self.write(write);
         let source = rollback_source_text(&self.names.scenario().settings.protocol);
         let unknown = format!(", which {source} did not have");
@@ -121,7 +126,7 @@ impl FactWords<'_> {
         }
     }
 
-    pub(super) fn replication(&self, node: NodeId, event: ReplicationEvent) -> Phrase {
+    pub(super) fn replication_sentence(&self, node: NodeId, event: ReplicationEvent) -> Phrase {
         use ReplicationEvent as Event;
         let name = |node| self.replica(node);
         let watched = |other| {

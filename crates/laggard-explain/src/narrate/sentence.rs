@@ -17,7 +17,7 @@ const FIRST_RETRY: u8 = 2;
 
 impl FactWords<'_> {
     /// Says that a command was given, and nothing about its effect.
-    pub(super) fn order(&self, command: &Command) -> Phrase {
+    pub(super) fn command_sentence(&self, command: &Command) -> Phrase {
         let task = match command {
             Command::Admin(node, order) => {
                 return sql_event_text(*node, SqlEvent::Ordered(*order), &self.names, |write| {
@@ -52,15 +52,19 @@ impl FactWords<'_> {
                 key,
                 ref action,
                 ..
-            } => self.client_in(op, client).did(self.request(key, action)),
+            } => self
+                .client_in(op, client)
+                .did(self.request_predicate(key, action)),
             EventKind::Accepted {
                 op,
                 node,
                 ref version,
-            } => self
-                .actor(op)
-                .did(phrase![self.writing(op, version), " at ", name(node)]),
-            EventKind::Answered { op, ref outcome } => self.answer(op, outcome),
+            } => self.actor(op).did(phrase![
+                self.write_predicate(op, version),
+                " at ",
+                name(node)
+            ]),
+            EventKind::Answered { op, ref outcome } => self.answer_sentence(op, outcome),
             EventKind::Redirected {
                 op,
                 to,
@@ -166,13 +170,13 @@ impl FactWords<'_> {
 
             EventKind::CoordinatorActed {
                 node, key, action, ..
-            } => self.replica_did(node, self.coordination(node, key, action)),
+            } => self.replica_did(node, self.coordinator_predicate(node, key, action)),
             EventKind::Stored {
                 node, write, over, ..
             } => {
                 let predicate = match over {
                     Some((loser, order @ (CausalOrder::Concurrent | CausalOrder::Before))) => {
-                        let winner = self.rival(write, order, loser);
+                        let winner = self.write_with_order(write, order, loser);
                         phrase![
                             self.tense("dropped ", "will drop "),
                             self.write(loser),
@@ -199,7 +203,7 @@ impl FactWords<'_> {
                 relation,
                 ..
             } => {
-                let loser = self.rival(write, relation, winner);
+                let loser = self.write_with_order(write, relation, winner);
                 self.replica_did(
                     node,
                     phrase!["kept ", self.write(winner), " and dropped ", loser],
@@ -221,7 +225,7 @@ impl FactWords<'_> {
             ),
             EventKind::Discarded {
                 node, write, why, ..
-            } => self.replica_did(node, self.discarding(write, why)),
+            } => self.replica_did(node, self.discard_predicate(write, why)),
             EventKind::Purged { node, key, .. } => {
                 let key = self.names.key(key);
                 self.replica_did(
@@ -271,7 +275,7 @@ impl FactWords<'_> {
             EventKind::NodeFault { node, fault, count } => {
                 self.replica_did(node, node_fault_predicate(fault, count))
             }
-            EventKind::Replication { node, event } => self.replication(node, event),
+            EventKind::Replication { node, event } => self.replication_sentence(node, event),
             EventKind::Membership { node, event } => {
                 membership_event_text(self.names.node(node), event).into()
             }
@@ -318,7 +322,7 @@ impl FactWords<'_> {
                 carries,
                 reason,
                 ..
-            } => self.dropped(from, to, kind, carries, reason),
+            } => self.drop_sentence(from, to, kind, carries, reason),
             EventKind::MessageFault {
                 from, to, fault, ..
             } => format!(
@@ -367,7 +371,7 @@ impl FactWords<'_> {
             EventKind::PartitionHealed { id, .. } => self.partition_end(id).into(),
 
             EventKind::ConfigChanged(ref command) => config_phrase(command, &self.names),
-            EventKind::Cache(ref event) => self.cache(event),
+            EventKind::Cache(ref event) => self.cache_sentence(event),
         }
     }
 }

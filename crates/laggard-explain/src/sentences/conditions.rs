@@ -48,7 +48,7 @@ fn held_text(
     focus: KeyId,
     names: &DisplayNames,
 ) -> String {
-    let of = if key == focus {
+    let key_suffix = if key == focus {
         String::new()
     } else {
         format!(" ({})", names.key(key))
@@ -59,20 +59,20 @@ fn held_text(
         ReplicaCondition::Siblings(values) => format!("holds {}", values_list(values)),
         ReplicaCondition::SiblingCount(count) => format!("holds {}", counted(*count, "value")),
     };
-    format!("{holds}{of}")
+    format!("{holds}{key_suffix}")
 }
 
 /// Returns a condition as a clause that can follow "until". It names its key, unless that key is
 /// `focus`.
 pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames) -> String {
-    let all = |parts: &[Condition], between: &str| {
+    let joined = |parts: &[Condition], between: &str| {
         parts
             .iter()
             .map(|part| condition_text(part, focus, names))
             .collect::<Vec<_>>()
             .join(between)
     };
-    let of = |client: &Option<ClientId>| {
+    let for_client = |client: &Option<ClientId>| {
         client.map_or_else(String::new, |client| {
             format!(" for {}", names.client(client))
         })
@@ -116,7 +116,7 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
                 OperationCondition::Outcome(outcome) => format!("is {}", outcome.description()),
                 OperationCondition::TookAtLeast(span) => format!("takes at least {span}"),
             };
-            format!("a {operation} {expected}{}", of(client))
+            format!("a {operation} {expected}{}", for_client(client))
         }
         History { model, keys } => {
             let scope = keys.as_ref().map_or_else(String::new, |keys| {
@@ -138,18 +138,26 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         TimedOut(count) => format!("{} timed out", counted(*count, "operation")),
         Condition::CountedTwice(count) => format!("{} counted twice", counted(*count, "update")),
         Upholds { guarantee, client } => {
-            format!("{} is kept{}", guarantee_text(*guarantee), of(client))
+            format!(
+                "{} is kept{}",
+                guarantee_text(*guarantee),
+                for_client(client)
+            )
         }
         Violated { guarantee, client } => {
-            format!("{} is broken{}", guarantee_text(*guarantee), of(client))
+            format!(
+                "{} is broken{}",
+                guarantee_text(*guarantee),
+                for_client(client)
+            )
         }
         Available(share) => format!("{share} of operations are answered"),
         TimeToConsistency { quantile, at_most } => {
             format!("{quantile} of writes spread within {at_most}")
         }
         Elapsed(span) => format!("{span} has passed"),
-        All(parts) => all(parts, " and "),
-        Any(parts) => all(parts, " or "),
+        All(parts) => joined(parts, " and "),
+        Any(parts) => joined(parts, " or "),
         Not(inner) => match &**inner {
             Primary(node) => format!("{} is not primary", names.node(*node)),
             Not(same) => condition_text(same, focus, names),

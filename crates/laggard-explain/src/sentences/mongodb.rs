@@ -6,7 +6,7 @@ use laggard_sim::{
     protocol::primary::{MemberState, MongoError},
 };
 
-use super::outcome_parts::{OutcomeText, Tense, text, unknown_outcome_advice};
+use super::outcome_parts::{OutcomeText, Tense, labelled, unknown_outcome_advice};
 
 // The error codes, under MongoDB's names for them.
 const MAX_TIME_MS_EXPIRED: u32 = 50;
@@ -26,33 +26,33 @@ pub(super) fn mongo_error_text(
     const ASK_ANOTHER: &str = "Ask another member (?at=NAME).";
     let Tense { is, has, holds, .. } = tense;
     match error {
-        MongoError::NoUsableData(MemberState::Arbiter) => text(
+        MongoError::NoUsableData(MemberState::Arbiter) => labelled(
             "arbiter",
             format!("{replica} {is} an arbiter and {holds} no data"),
             ASK_ANOTHER,
         ),
-        MongoError::NoUsableData(MemberState::TooStale) => text(
+        MongoError::NoUsableData(MemberState::TooStale) => labelled(
             "too stale",
             format!("{replica} {has} missed more than the oplog {holds}"),
             "Ask another member (?at=NAME), or destroy this one's disk and restart it.",
         ),
-        MongoError::NoUsableData(MemberState::InitialSync | MemberState::Ready) => text(
+        MongoError::NoUsableData(MemberState::InitialSync | MemberState::Ready) => labelled(
             "initial sync",
             format!("{replica} {has} not copied all data yet"),
             ASK_ANOTHER,
         ),
-        MongoError::SteppedDown => text(
+        MongoError::SteppedDown => labelled(
             "stepped down",
             "the primary stepped down before it could answer".into(),
             unknown_outcome_advice(operation),
         )
-        .without_name(),
-        MongoError::NoPrimaryFound => text(
+        .with_ordinary_first_word(),
+        MongoError::NoPrimaryFound => labelled(
             "no primary",
             "the driver found no primary in time (ServerSelectionTimeoutError)".into(),
             "Wait until there is a primary.",
         )
-        .without_name(),
+        .with_ordinary_first_word(),
     }
 }
 
@@ -86,7 +86,8 @@ pub(super) fn add_error_code(
             let code = MAX_TIME_MS_EXPIRED;
             let reason =
                 format!("the member could not tell in time what a majority had (error {code})");
-            return text(&format!("{code} TIMEOUT"), reason, &general.advice).without_name();
+            return labelled(&format!("{code} TIMEOUT"), reason, &general.advice)
+                .with_ordinary_first_word();
         }
         (OperationOutcome::NotFresh(_), OperationKind::Read) => (MAX_TIME_MS_EXPIRED, label),
         _ => return general,
@@ -94,6 +95,6 @@ pub(super) fn add_error_code(
     let reason = format!("{} (error {code})", general.reason);
     OutcomeText {
         begins_with_name: general.begins_with_name,
-        ..text(&format!("{code} {label}"), reason, &general.advice)
+        ..labelled(&format!("{code} {label}"), reason, &general.advice)
     }
 }

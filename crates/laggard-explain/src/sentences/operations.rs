@@ -15,7 +15,7 @@ use super::{
     client_name,
     outcomes::outcome_text,
     short_duration,
-    text::{brief, join_or_nothing},
+    text::{join_or_nothing, shortened},
 };
 
 /// Says who requested an operation, where, when and at which level.
@@ -32,7 +32,7 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
     } = operation;
     let argument = act
         .argument()
-        .map_or_else(String::new, |value| format!(" {}", brief(&value)));
+        .map_or_else(String::new, |value| format!(" {}", shortened(&value)));
     let found_no_server = matches!(
         operation.answer,
         Some(
@@ -111,7 +111,7 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
 /// names a write that it missed.
 ///
 /// Returns `None` if there is nothing to add to [`answer_text`].
-pub fn standing_text(
+pub fn operation_status_text(
     operation: &RunOperation,
     name_of: impl Fn(WriteId) -> String,
 ) -> Option<String> {

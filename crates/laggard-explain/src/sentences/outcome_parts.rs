@@ -33,7 +33,7 @@ impl OutcomeText {
     }
 
     /// Notes that the reason begins with an ordinary word.
-    pub(super) fn without_name(self) -> Self {
+    pub(super) fn with_ordinary_first_word(self) -> Self {
         Self {
             begins_with_name: false,
             ..self
@@ -49,7 +49,7 @@ impl OutcomeText {
     }
 }
 
-pub(super) fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
+pub(super) fn labelled(label: &str, reason: String, advice: &str) -> OutcomeText {
     OutcomeText {
         label: label.into(),
         code: None,
@@ -59,11 +59,11 @@ pub(super) fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
     }
 }
 
-/// Works like [`text`], for an error whose label is the real system's `code`.
+/// Works like [`labelled`], for an error whose label is the real system's `code`.
 pub(super) fn coded(code: &'static str, reason: String, advice: &str) -> OutcomeText {
     OutcomeText {
         code: Some(code),
-        ..text(code, reason, advice)
+        ..labelled(code, reason, advice)
     }
 }
 

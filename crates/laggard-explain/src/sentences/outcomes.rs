@@ -23,7 +23,7 @@ use laggard_support::text::pluralize;
 
 use super::{
     mongodb::{add_error_code, mongo_error_text},
-    outcome_parts::{OutcomeText, Tense, coded, text, unknown_outcome_advice},
+    outcome_parts::{OutcomeText, Tense, coded, labelled, unknown_outcome_advice},
     sql::sql_dialect,
     text::{guarantee_text, versions_text},
 };
@@ -108,16 +108,16 @@ fn general_outcome_text(
             described
         }
         OperationOutcome::Mongo(error) => mongo_error_text(*error, replica, operation, tense),
-        Written(_) => text("ok", format!("{replica} acknowledged the write"), ""),
+        Written(_) => labelled("ok", format!("{replica} acknowledged the write"), ""),
         Waited {
             replicas, wanted, ..
-        } => text(
+        } => labelled(
             "ok",
             format!("replicas that have it: {replicas} of {wanted}"),
             "",
         )
-        .without_name(),
-        Found(held) => text(
+        .with_ordinary_first_word(),
+        Found(held) => labelled(
             "ok",
             format!("{replica} returned {}", versions_text(held, names)),
             "",
@@ -143,7 +143,7 @@ fn general_outcome_text(
             let ask = primary.map(|primary| format!("Ask the primary: ?at={primary}"));
             let advice = ask.as_deref().unwrap_or("Wait until there is a primary.");
             match (operation, primary) {
-                (Read, _) => text(
+                (Read, _) => labelled(
                     "not primary",
                     format!("{replica} {needs} a primary for this read and could not reach one"),
                     advice,
@@ -181,18 +181,18 @@ fn general_outcome_text(
             },
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         )
-        .without_name(),
-        NotFound => text(
+        .with_ordinary_first_word(),
+        NotFound => labelled(
             "not found",
             format!("{replica} {has} no value to delete"),
             "Write a value first.",
         ),
-        RevisionConflict => text(
+        RevisionConflict => labelled(
             "409 conflict",
             format!("the write {does} not name a current revision at {replica}"),
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         )
-        .without_name(),
+        .with_ordinary_first_word(),
         Throttled { region } => {
             let region = names
                 .scenario()
@@ -203,22 +203,22 @@ fn general_outcome_text(
             let reason = format!("{region} {is} as far behind as the bound allows");
             coded("THROTTLED", reason, "Wait until the others have caught up.")
         }
-        CoordinatorDown => text(
+        CoordinatorDown => labelled(
             "replica down",
             format!("{replica} {is} down{}", sql_code(|traits| traits.down_code)),
             "Ask another replica (?at=NAME), or restart it.",
         ),
-        OperationOutcome::StillJoining => text(
+        OperationOutcome::StillJoining => labelled(
             "still joining",
             format!("{replica} {is} still joining"),
             "Ask another replica (?at=NAME), or wait until it has its copy.",
         ),
-        OperationOutcome::ReplicaLeft => text(
+        OperationOutcome::ReplicaLeft => labelled(
             "replica left",
             format!("{replica} {has} left the cluster"),
             "Ask another replica (?at=NAME).",
         ),
-        NotFresh(guarantee) => text(
+        NotFresh(guarantee) => labelled(
             "session unmet",
             format!(
                 "{replica} {lacks} what this client {has} read or written ({})",
@@ -229,7 +229,8 @@ fn general_outcome_text(
         TimedOut {
             lost: Some(message),
             ..
-        } => coded("TIMEOUT", lost_message_text(*message, replica), unknown).without_name(),
+        } => coded("TIMEOUT", lost_message_text(*message, replica), unknown)
+            .with_ordinary_first_word(),
         TimedOut { lost: None, .. } if names.scenario().settings.program().is_some() => coded(
             "TIMEOUT",
             format!("{replica} did not reply in time"),
@@ -247,7 +248,7 @@ fn general_outcome_text(
                 unknown,
             )
         },
-        CoordinatorCrashed => text(
+        CoordinatorCrashed => labelled(
             "crashed",
             format!(
                 "{replica} went down before it answered{}",
@@ -255,7 +256,7 @@ fn general_outcome_text(
             ),
             unknown,
         ),
-        Disconnected => text(
+        Disconnected => labelled(
             "disconnected",
             format!("{replica} stopped taking writes and closed the connection"),
             unknown,
@@ -270,7 +271,7 @@ fn general_outcome_text(
             format!("{replica} {is} loading a full copy of its primary's data"),
             "Ask again later, or ask another replica (?at=NAME).",
         ),
-        NoCommitPoint { member } => text(
+        NoCommitPoint { member } => labelled(
             "no majority",
             format!(
                 "{} {cannot} tell which of its writes a majority {has}",
@@ -278,7 +279,7 @@ fn general_outcome_text(
             ),
             "Ask again later, or read its newest value (?level=one).",
         ),
-        ClientLeft => text(
+        ClientLeft => labelled(
             "client left",
             format!("{replica} had not answered when the client left"),
             unknown,
@@ -351,12 +352,12 @@ fn sql_error_text(
         ),
     };
     let described = match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
-        Some(code) => text(
+        Some(code) => labelled(
             &format!("{code} {label}"),
             format!("{reason} ({code})"),
             advice,
         ),
-        None => text(label, reason, advice),
+        None => labelled(label, reason, advice),
     };
     OutcomeText {
         begins_with_name: error != SqlError::NoServer,

@@ -16,7 +16,8 @@ const MINUTE: u64 = 60 * SECOND;
 const HOUR: u64 = 60 * MINUTE;
 
 /// Keeps a student from taking laggard's version numbers for the program's own.
-pub const OWN_NUMBERS: &str = "Numbers such as v1 are laggard's. Your program does not see them.";
+pub const VERSION_NUMBERS_NOTE: &str =
+    "Numbers such as v1 are laggard's. Your program does not see them.";
 
 /// How much a line of the event list says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +75,7 @@ pub fn split_version_name(text: &str) -> Option<(Option<&str>, u32)> {
 }
 
 /// Shortens a long value, so that it leaves room for the sentence.
-pub(super) fn brief(value: &dyn Display) -> String {
+pub(super) fn shortened(value: &dyn Display) -> String {
     const MAX_WIDTH: usize = 120;
     clip(&value.to_string(), MAX_WIDTH, "…")
 }

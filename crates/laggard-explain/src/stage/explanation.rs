@@ -18,7 +18,7 @@ use super::{
 use crate::{
     cause::{Cause, CauseDepth, CauseLine, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
-    sentences::{OWN_NUMBERS, mid_sentence, possessive},
+    sentences::{VERSION_NUMBERS_NOTE, mid_sentence, possessive},
     subject::DiagnosisSubject,
 };
 
@@ -143,7 +143,7 @@ impl<'a> FailureTrace<'a> {
             Some(_) => format!("Why did {} not return {value}?", names.replica(node)),
             None => format!("Why does {} not show {value}?", names.replica(node)),
         };
-        self.cause.rule = Some(OWN_NUMBERS);
+        self.cause.rule = Some(VERSION_NUMBERS_NOTE);
 
         let written = self.show_acceptance(write.id);
         let origin = self.origin(write.id);

@@ -80,7 +80,10 @@ pub enum StatusMessage {
     Quiescent,
     /// Replicas will never agree unless a user gives one of these commands.
     #[error("the replicas will not agree by themselves{words}")]
-    NeverConverges { helps: Vec<Command>, words: String },
+    NeverConverges {
+        repairs: Vec<Command>,
+        words: String,
+    },
     /// A copy of a program's run has not converged within this time.
     #[error("no agreement after {} more, in a look-ahead copy of this run", short_duration(*.0))]
     NoAgreement(SimDuration),
@@ -165,7 +168,9 @@ impl From<EndlessWait> for StatusMessage {
     fn from(wait: EndlessWait) -> Self {
         match wait {
             EndlessWait::Quiescent => Self::Quiescent,
-            EndlessWait::NeverConverges { helps, words } => Self::NeverConverges { helps, words },
+            EndlessWait::NeverConverges { repairs, words } => {
+                Self::NeverConverges { repairs, words }
+            }
         }
     }
 }

@@ -160,7 +160,7 @@ fn status_messages() -> Vec<StatusMessage> {
         S::CannotTravel(CannotTravel::AtBeginning),
         S::Quiescent,
         S::NeverConverges {
-            helps: Vec::new(),
+            repairs: Vec::new(),
             words: "; what helps: heal the partition".into(),
         },
         S::OtherRunNeverConverges,

@@ -4,8 +4,8 @@
 use laggard_explain::{
     EventCategory, EventLine,
     sentences::{
-        anomaly_text, answer_text, guarantee_text, is_second_person, outcome_text, request_text,
-        standing_text, write_outcome_text,
+        anomaly_text, answer_text, guarantee_text, is_second_person, operation_status_text,
+        outcome_text, request_text, write_outcome_text,
     },
 };
 use laggard_history::HistoryOutcome;
@@ -574,7 +574,9 @@ impl RunRows<'_> {
             | OperationStatus::Acknowledged
             | OperationStatus::Waiting => Text,
         };
-        if let Some(text) = standing_text(operation, |write| self.snapshot.version_text(write)) {
+        if let Some(text) =
+            operation_status_text(operation, |write| self.snapshot.version_text(write))
+        {
             lines.push((text, role));
         }
         if let Some(&outcome) = self.snapshot.write_outcomes.get(&operation.op) {

@@ -98,7 +98,7 @@ const HEAL: Command = Command::Heal(HealTarget::All);
 /// Returns the commands that the status message suggests for replicas that will never converge.
 fn suggested_commands(snapshot: &Snapshot) -> &[Command] {
     match &snapshot.notification.message {
-        Some(StatusMessage::NeverConverges { helps, .. }) => helps,
+        Some(StatusMessage::NeverConverges { repairs, .. }) => repairs,
         other => panic!("{other:?}"),
     }
 }
