@@ -7,6 +7,8 @@
 
 mod admin_code;
 mod args;
+mod check;
+mod check_result;
 mod command_tree;
 mod commands;
 mod config;
@@ -14,7 +16,6 @@ mod error;
 mod export;
 mod fix_list;
 mod given;
-mod headless;
 mod homework;
 mod json;
 mod linear;
@@ -25,6 +26,7 @@ mod play;
 mod program;
 mod questions;
 mod repeated_lines;
+mod run;
 mod screen;
 mod script_warnings;
 mod settings;
@@ -38,11 +40,11 @@ mod web;
 
 pub use command_tree::all_commands;
 pub use edition::run;
-pub use headless::{RunText, run_text};
 #[cfg(feature = "native")]
 use native as edition;
 #[cfg(feature = "native")]
 pub use native::{parser, why_with_seeds_text};
+pub use run::{RunText, run_text};
 pub use settings::settings_table;
 pub use story::Verbosity;
 #[cfg(not(feature = "native"))]

@@ -1,14 +1,11 @@
-//! Chooses the front end for the commands that have several: the screen, plain lines or JSON.
+//! Chooses the front end for the commands that have two: the screen or plain lines.
 
 use laggard_sim::Seed;
 
 use super::{
-    args::{LessonArgs, ReportFormat, RunArgs, ScreenArgs},
-    error::{CliResult, OnlyForText},
-    given::load,
-    headless, homework, json, linear, screen,
-    story::Verbosity,
-    why,
+    args::{LessonArgs, ScreenArgs},
+    error::CliResult,
+    homework, linear, screen,
 };
 
 /// `laggard [PRESET]`.
@@ -32,27 +29,4 @@ pub(super) fn lesson(args: &LessonArgs) -> CliResult {
         None if args.linear => linear::run_lessons(lessons, seed),
         None => screen::run_lessons(lessons, seed, &args.presentation),
     }
-}
-
-/// `laggard run`.
-pub(super) fn run(args: &RunArgs) -> CliResult {
-    args.output.write(|format| print_run(args, format))
-}
-
-fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
-    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
-    let scenario = args.story.apply(scenario)?;
-    let seed = args.seed.value.map_or(scenario.seed, Seed);
-    if format == ReportFormat::Json {
-        if args.verbosity() != Verbosity::Story {
-            return Err(OnlyForText("--quiet or --verbose").into());
-        }
-        return Ok(json::run(&scenario, seed));
-    }
-    Ok(headless::run(
-        &scenario,
-        seed,
-        args.verbosity(),
-        &why::command(args),
-    ))
 }

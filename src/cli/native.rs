@@ -58,12 +58,13 @@ use self::{
 };
 pub use self::{help::parser, why_seeds::why_with_seeds_text};
 use super::{
-    commands,
+    check, commands,
     error::{CliResult, EXIT_REFUSED},
-    export, headless,
+    export,
     link::expand_first_argument,
     output::{OutputGuard, print_result, redirect},
     play,
+    run::run_preset,
 };
 
 #[derive(Debug, thiserror::Error)]
@@ -113,10 +114,10 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Play(args)) => play::play(args),
         Some(CliCommand::Notes { appearance }) => notes::notes(appearance),
         Some(CliCommand::New { name }) => new::new(name.as_deref()),
-        Some(CliCommand::Run(args)) => commands::run(args),
+        Some(CliCommand::Run(args)) => run_preset(args),
         Some(CliCommand::Why(args)) => why_seeds::why(args),
         Some(CliCommand::Sweep(args)) => sweep::sweep(args),
-        Some(CliCommand::Check(args)) => headless::check(args),
+        Some(CliCommand::Check(args)) => check::check(args),
         Some(CliCommand::Find(args)) => find::find(args),
         Some(CliCommand::Serve(args)) => serve::serve(args),
         Some(CliCommand::Export(args)) => export::export(args),

@@ -22,14 +22,15 @@ use laggard_support::text::quoted;
 
 use super::{
     args::{CheckArgs, ExportArgs, LessonArgs, PlayArgs, RunArgs, ScreenArgs, WhyArgs},
-    commands,
+    check, commands,
     error::{CliResult, EXIT_REFUSED},
     export,
     given::is_name,
-    headless,
     link::expand_first_argument,
     output::{OutputGuard, print_error, print_result},
-    play, screen, why,
+    play,
+    run::run_preset,
+    screen, why,
 };
 pub(super) use crate::presets::find_preset;
 use crate::{link::RunLink, tui::files::watch::PresetWatcher};
@@ -113,9 +114,9 @@ fn run_address() -> CliResult {
             commands::lesson(&args)
         }
         Some(PageCommand::Play(args)) => play::play(&args),
-        Some(PageCommand::Run(args)) => commands::run(&args),
+        Some(PageCommand::Run(args)) => run_preset(&args),
         Some(PageCommand::Why(args)) => why::why(&args),
-        Some(PageCommand::Check(args)) => headless::check(&args),
+        Some(PageCommand::Check(args)) => check::check(&args),
         Some(PageCommand::Export(args)) => export::export(&args),
     }
 }

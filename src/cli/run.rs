@@ -1,46 +1,31 @@
-//! The text output of `laggard run` and `laggard check`.
+//! `laggard run`: plays a preset without a screen, and prints its events and its verdict.
 
 use std::sync::Arc;
 
-use super::args::ReportFormat;
 use laggard_explain::{
     cause::loss_summary,
     diagnosis::DiagnosisSubject,
     sentences::{outdated_entry_text, short_duration, stranded_text},
     stage::{self, Requirement, StageResult, is_stage},
 };
-use laggard_export::json_document;
-use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, Outcome, RunReport, Timeline,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
     is_cut_off, rest_limit,
 };
-use laggard_sim::{
-    Fact, RunPosition, Seed, SharedSort, SimDuration, protocol::program::Program,
-    scenario::Scenario,
-};
-use laggard_support::{
-    files::{YAML_EXTENSIONS, has_extension},
-    text::pluralize,
-};
-use serde_json::json;
+use laggard_sim::{Fact, Seed, SimDuration, scenario::Scenario};
+use laggard_support::text::pluralize;
 
 use super::{
-    args::CheckArgs,
-    edition,
-    error::{CliError, CliResult, EXIT_REFUSED, exit_code},
-    given::load_with_seed,
+    args::{ReportFormat, RunArgs},
+    check_result::{check_line, expectation_text},
+    error::{CliResult, OnlyForText, exit_code},
+    given::load,
+    json,
     long_run::with_progress_message,
     output::print,
-    program::with_program,
-    questions::check_questions,
-    script_warnings::script_warnings,
     story::{Story, Verbosity},
-};
-use crate::{
-    course::lessons::{lesson_name, unintroduced_terms},
-    presets::{builtin_text, lesson_names, problems_of},
+    why,
 };
 
 /// The number of lost writes that the summary explains.
@@ -80,14 +65,32 @@ impl RunText {
     }
 }
 
+/// `laggard run`.
+pub(super) fn run_preset(args: &RunArgs) -> CliResult {
+    args.output.write(|format| print_run(args, format))
+}
+
+fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
+    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let scenario = args.story.apply(scenario)?;
+    let seed = args.seed.value.map_or(scenario.seed, Seed);
+    if format == ReportFormat::Json {
+        if args.verbosity() != Verbosity::Story {
+            return Err(OnlyForText("--quiet or --verbose").into());
+        }
+        return Ok(json::run(&scenario, seed));
+    }
+    Ok(print_text(
+        &scenario,
+        seed,
+        args.verbosity(),
+        &why::command(args),
+    ))
+}
+
 /// Runs a preset, prints its events and a verdict, and returns the exit status. If something
 /// went wrong, it suggests `why_command`.
-pub(super) fn run(
-    scenario: &Arc<Scenario>,
-    seed: Seed,
-    verbosity: Verbosity,
-    why_command: &str,
-) -> u8 {
+fn print_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity, why_command: &str) -> u8 {
     let text = with_progress_message(&scenario.title, scenario, || {
         run_text(scenario, seed, verbosity)
     });
@@ -336,225 +339,5 @@ fn verdict_text(findings: &[ExpectationResult]) -> String {
             "UNKNOWN: {} of {checks} could not be decided.",
             total - held
         )
-    }
-}
-
-/// Returns the line that reports one claim or expectation.
-fn expectation_text(finding: &ExpectationResult) -> String {
-    let label = match finding.verdict {
-        Verdict::Holds => "holds",
-        Verdict::Unknown(_) => "unknown",
-        Verdict::Violated(_) => "FAILS",
-    };
-    check_line(label, finding)
-}
-
-fn check_line(label: &str, finding: &ExpectationResult) -> String {
-    let place = match finding.line {
-        Some(line) => format!(" (line {line})"),
-        None => String::new(),
-    };
-    match &finding.verdict {
-        Verdict::Holds => format!("  {label:<8} {}{place}", finding.what),
-        Verdict::Unknown(why) => format!("  {label:<8} {}{place}: {why}", finding.what),
-        Verdict::Violated(evidence) => {
-            let why = evidence
-                .iter()
-                .map(|piece| with_position(&piece.text, piece.position));
-            format!(
-                "  {label:<8} {}{place}: {}",
-                finding.what,
-                why.collect::<Vec<_>>().join("; ")
-            )
-        }
-    }
-}
-
-/// Appends the position to a piece of evidence, unless it is the start of the run.
-fn with_position(text: &str, position: RunPosition) -> String {
-    if position == RunPosition::default() {
-        text.to_owned()
-    } else {
-        format!("{text} at {} (step {})", position.time, position.step)
-    }
-}
-
-/// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
-pub(super) fn check(args: &CheckArgs) -> CliResult {
-    args.output.write(|format| check_presets(args, format))
-}
-
-fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
-    let mut results = Vec::new();
-    let presets = edition::expand_presets(&args.presets, |name| builtin_text(name).is_some())?;
-    let program = args.code.load()?;
-    let mut worst = Outcome::Holds;
-    let mut is_any_refused = false;
-    let mut course = Vec::new();
-    for preset in &presets {
-        let loaded = load_for_check(preset, args.seed.value, program.as_ref());
-        let (scenario, seed) = match loaded.inspect_err(CliError::print) {
-            Ok(loaded) => loaded,
-            Err(error) => {
-                results.push(
-                    json!({"preset": preset, "result": "invalid", "error": error.to_string()}),
-                );
-                is_any_refused = true;
-                continue;
-            }
-        };
-        let mut report = with_progress_message(preset, &scenario, || {
-            laggard_explain::run(&scenario, seed, |_, _| {})
-        });
-        report.findings.extend(check_questions(&scenario.script));
-        report.findings.extend(check_tasks(&scenario, seed));
-        let warnings = script_warnings(&scenario, &report);
-        match format {
-            ReportFormat::Text => print_check(preset, &report, &warnings),
-            ReportFormat::Json => results.push(check_json(preset, &report, &warnings)),
-        }
-        worst = worst.max(report.outcome());
-        if scenario.lesson.is_some() {
-            course.push((CourseOrder::of(preset), scenario));
-        }
-    }
-
-    // A shell's wildcard sorts alphabetically, which puts lesson 10 before lesson 2, so that order
-    // is corrected. Any other order is the user's choice.
-    if presets.is_sorted() {
-        course.shared_sort_by_key(|(order, _)| *order);
-    }
-    let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
-    let early_terms: Vec<String> = unintroduced_terms(&course)
-        .iter()
-        .map(ToString::to_string)
-        .collect();
-    if !early_terms.is_empty() {
-        worst = Outcome::Violated;
-    }
-    if format == ReportFormat::Json {
-        print(&json_document(
-            &json!({"presets": results, "terms_used_too_early": early_terms}),
-        ));
-    } else {
-        for early in early_terms {
-            print(&format!("FAILS    {early}\n"));
-        }
-    }
-    if is_any_refused {
-        return Ok(EXIT_REFUSED);
-    }
-    Ok(exit_code(worst))
-}
-
-fn failed_checks(report: &RunReport) -> Vec<String> {
-    let findings = report.findings.iter();
-    findings
-        .filter(|finding| !finding.verdict.holds())
-        .map(expectation_text)
-        .collect()
-}
-
-fn print_check(preset: &str, report: &RunReport, warnings: &[String]) {
-    let word = match report.outcome() {
-        Outcome::Holds => "ok",
-        Outcome::Violated => "FAILS",
-        Outcome::Unknown => "unknown",
-    };
-    let failures = failed_checks(report);
-    let count = report.findings.len();
-    print(&format!(
-        "{word:<8} {preset}: {} of {count} hold\n",
-        count - failures.len()
-    ));
-    for failure in failures {
-        print(&format!("{failure}\n"));
-    }
-    for warning in warnings {
-        print(&format!("  warning  {warning}\n"));
-    }
-}
-
-fn check_json(preset: &str, report: &RunReport, warnings: &[String]) -> serde_json::Value {
-    let result = match report.outcome() {
-        Outcome::Holds => "holds",
-        Outcome::Violated => "violated",
-        Outcome::Unknown => "unknown",
-    };
-    let failures = failed_checks(report);
-    json!({"preset": preset, "result": result, "checks": report.findings.len(), "failures": failures, "warnings": warnings})
-}
-
-fn load_for_check(
-    preset: &str,
-    seed: Option<u64>,
-    program: Option<&Arc<dyn Program>>,
-) -> CliResult<(Arc<Scenario>, Seed)> {
-    let (scenario, seed) = load_with_seed(preset, seed)?;
-    Ok((with_program(scenario, program)?, seed))
-}
-
-/// Judges the goal of a lesson and the claims of a level.
-fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
-    let mut results = Vec::new();
-    if let Some(goal) = &scenario.goal {
-        let verdict = laggard_live::check_goal(scenario, goal, seed);
-        results.push(ExpectationResult::other(
-            Some(goal.line),
-            "the goal",
-            verdict,
-        ));
-    }
-
-    let level = Arc::new(Scenario {
-        seed,
-        ..scenario.clone()
-    });
-    results.extend(laggard_game::check_level(&level));
-    results.extend(check_problems(scenario, seed));
-    results
-}
-
-/// Makes a few cases of each problem that the lesson itself defines.
-fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
-    let judged = |what: &str, error: Option<ProblemError>| {
-        let why = error.map(|error| error.to_string());
-        ExpectationResult::other(
-            None,
-            what,
-            Verdict::from_evidence(why, RunPosition::default()),
-        )
-    };
-    match problems_of(scenario) {
-        Ok(problems) => {
-            let own = problems.iter().filter(|problem| !problem.is_built_in);
-            own.map(|problem| judged(&problem.title, problem.check(seed).err()))
-                .collect()
-        }
-        Err(error) => vec![judged("the problems", Some(error))],
-    }
-}
-
-/// The sort key of a preset. Lessons of the built-in course sort by their place in the course.
-/// Other presets sort by their name, and then by the number at the end of the name.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct CourseOrder<'a> {
-    place: Option<usize>,
-    stem: &'a str,
-    number: u64,
-}
-
-impl<'a> CourseOrder<'a> {
-    fn of(preset: &'a str) -> Self {
-        let name = match preset.rsplit_once('.') {
-            Some((name, _)) if has_extension(preset, YAML_EXTENSIONS) => name,
-            _ => preset,
-        };
-        let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
-        Self {
-            place: lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset)),
-            stem,
-            number: name[stem.len()..].parse().unwrap_or_default(),
-        }
     }
 }

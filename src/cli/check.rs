@@ -1,0 +1,207 @@
+//! `laggard check`: finds the mistakes in presets, and tests their claims and expectations.
+
+use std::sync::Arc;
+
+use laggard_export::json_document;
+use laggard_practice::ProblemError;
+use laggard_run::{ExpectationResult, Outcome, RunReport, check::Verdict};
+use laggard_sim::{RunPosition, Seed, SharedSort, protocol::program::Program, scenario::Scenario};
+use laggard_support::files::{YAML_EXTENSIONS, has_extension};
+use serde_json::json;
+
+use super::{
+    args::{CheckArgs, ReportFormat},
+    check_result::expectation_text,
+    edition,
+    error::{CliError, CliResult, EXIT_REFUSED, exit_code},
+    given::load_with_seed,
+    long_run::with_progress_message,
+    output::print,
+    program::with_program,
+    questions::check_questions,
+    script_warnings::script_warnings,
+};
+use crate::{
+    course::lessons::{lesson_name, unintroduced_terms},
+    presets::{builtin_text, lesson_names, problems_of},
+};
+
+/// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
+pub(super) fn check(args: &CheckArgs) -> CliResult {
+    args.output.write(|format| check_presets(args, format))
+}
+
+fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
+    let mut results = Vec::new();
+    let presets = edition::expand_presets(&args.presets, |name| builtin_text(name).is_some())?;
+    let program = args.code.load()?;
+    let mut worst = Outcome::Holds;
+    let mut is_any_refused = false;
+    let mut course = Vec::new();
+    for preset in &presets {
+        let loaded = load_for_check(preset, args.seed.value, program.as_ref());
+        let (scenario, seed) = match loaded.inspect_err(CliError::print) {
+            Ok(loaded) => loaded,
+            Err(error) => {
+                results.push(
+                    json!({"preset": preset, "result": "invalid", "error": error.to_string()}),
+                );
+                is_any_refused = true;
+                continue;
+            }
+        };
+        let mut report = with_progress_message(preset, &scenario, || {
+            laggard_explain::run(&scenario, seed, |_, _| {})
+        });
+        report.findings.extend(check_questions(&scenario.script));
+        report.findings.extend(check_tasks(&scenario, seed));
+        let warnings = script_warnings(&scenario, &report);
+        match format {
+            ReportFormat::Text => print_check(preset, &report, &warnings),
+            ReportFormat::Json => results.push(check_json(preset, &report, &warnings)),
+        }
+        worst = worst.max(report.outcome());
+        if scenario.lesson.is_some() {
+            course.push((CourseOrder::of(preset), scenario));
+        }
+    }
+
+    // A shell's wildcard sorts alphabetically, which puts lesson 10 before lesson 2, so that order
+    // is corrected. Any other order is the user's choice.
+    if presets.is_sorted() {
+        course.shared_sort_by_key(|(order, _)| *order);
+    }
+    let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
+    let early_terms: Vec<String> = unintroduced_terms(&course)
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    if !early_terms.is_empty() {
+        worst = Outcome::Violated;
+    }
+    if format == ReportFormat::Json {
+        print(&json_document(
+            &json!({"presets": results, "terms_used_too_early": early_terms}),
+        ));
+    } else {
+        for early in early_terms {
+            print(&format!("FAILS    {early}\n"));
+        }
+    }
+    if is_any_refused {
+        return Ok(EXIT_REFUSED);
+    }
+    Ok(exit_code(worst))
+}
+
+fn failed_checks(report: &RunReport) -> Vec<String> {
+    let findings = report.findings.iter();
+    findings
+        .filter(|finding| !finding.verdict.holds())
+        .map(expectation_text)
+        .collect()
+}
+
+fn print_check(preset: &str, report: &RunReport, warnings: &[String]) {
+    let word = match report.outcome() {
+        Outcome::Holds => "ok",
+        Outcome::Violated => "FAILS",
+        Outcome::Unknown => "unknown",
+    };
+    let failures = failed_checks(report);
+    let count = report.findings.len();
+    print(&format!(
+        "{word:<8} {preset}: {} of {count} hold\n",
+        count - failures.len()
+    ));
+    for failure in failures {
+        print(&format!("{failure}\n"));
+    }
+    for warning in warnings {
+        print(&format!("  warning  {warning}\n"));
+    }
+}
+
+fn check_json(preset: &str, report: &RunReport, warnings: &[String]) -> serde_json::Value {
+    let result = match report.outcome() {
+        Outcome::Holds => "holds",
+        Outcome::Violated => "violated",
+        Outcome::Unknown => "unknown",
+    };
+    let failures = failed_checks(report);
+    json!({"preset": preset, "result": result, "checks": report.findings.len(), "failures": failures, "warnings": warnings})
+}
+
+fn load_for_check(
+    preset: &str,
+    seed: Option<u64>,
+    program: Option<&Arc<dyn Program>>,
+) -> CliResult<(Arc<Scenario>, Seed)> {
+    let (scenario, seed) = load_with_seed(preset, seed)?;
+    Ok((with_program(scenario, program)?, seed))
+}
+
+/// Judges the goal of a lesson and the claims of a level.
+fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
+    let mut results = Vec::new();
+    if let Some(goal) = &scenario.goal {
+        let verdict = laggard_live::check_goal(scenario, goal, seed);
+        results.push(ExpectationResult::other(
+            Some(goal.line),
+            "the goal",
+            verdict,
+        ));
+    }
+
+    let level = Arc::new(Scenario {
+        seed,
+        ..scenario.clone()
+    });
+    results.extend(laggard_game::check_level(&level));
+    results.extend(check_problems(scenario, seed));
+    results
+}
+
+/// Makes a few cases of each problem that the lesson itself defines.
+fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
+    let judged = |what: &str, error: Option<ProblemError>| {
+        let why = error.map(|error| error.to_string());
+        ExpectationResult::other(
+            None,
+            what,
+            Verdict::from_evidence(why, RunPosition::default()),
+        )
+    };
+    match problems_of(scenario) {
+        Ok(problems) => {
+            let own = problems.iter().filter(|problem| !problem.is_built_in);
+            own.map(|problem| judged(&problem.title, problem.check(seed).err()))
+                .collect()
+        }
+        Err(error) => vec![judged("the problems", Some(error))],
+    }
+}
+
+/// The sort key of a preset. Lessons of the built-in course sort by their place in the course.
+/// Other presets sort by their name, and then by the number at the end of the name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct CourseOrder<'a> {
+    place: Option<usize>,
+    stem: &'a str,
+    number: u64,
+}
+
+impl<'a> CourseOrder<'a> {
+    fn of(preset: &'a str) -> Self {
+        let name = match preset.rsplit_once('.') {
+            Some((name, _)) if has_extension(preset, YAML_EXTENSIONS) => name,
+            _ => preset,
+        };
+        let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
+        Self {
+            place: lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset)),
+            stem,
+            number: name[stem.len()..].parse().unwrap_or_default(),
+        }
+    }
+}
