@@ -15,22 +15,17 @@ mod config;
 mod error;
 mod export;
 mod fix_list;
-mod given;
 mod homework;
-mod json;
+mod input;
 mod linear;
 mod link;
 mod long_run;
 mod output;
 mod play;
 mod program;
-mod questions;
-mod repeated_lines;
 mod run;
 mod screen;
-mod script_warnings;
-mod settings;
-mod story;
+mod screen_settings;
 mod why;
 
 #[cfg(feature = "native")]
@@ -44,9 +39,8 @@ pub use edition::run;
 use native as edition;
 #[cfg(feature = "native")]
 pub use native::{parser, why_with_seeds_text};
-pub use run::{RunText, run_text};
-pub use settings::settings_table;
-pub use story::Verbosity;
+pub use run::{RunText, Verbosity, run_text};
+pub use screen_settings::settings_table;
 #[cfg(not(feature = "native"))]
 use web as edition;
 pub use why::{FixScope, why_text};

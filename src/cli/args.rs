@@ -17,7 +17,7 @@ pub(super) use self::{
     play::PlayArgs,
 };
 use super::edition;
-use crate::cli::story::Verbosity;
+use crate::cli::run::Verbosity;
 use crate::tui::state::{Motion, Toggle, View};
 
 /// The options that make no sense with `--linear`.
@@ -196,7 +196,7 @@ impl RunArgs {
         } else if self.verbose {
             Verbosity::Verbose
         } else {
-            Verbosity::Story
+            Verbosity::Normal
         }
     }
 }

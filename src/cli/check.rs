@@ -1,5 +1,8 @@
 //! `laggard check`: finds the mistakes in presets, and tests their claims and expectations.
 
+mod questions;
+mod script_warnings;
+
 use std::sync::Arc;
 
 use laggard_export::json_document;
@@ -9,17 +12,16 @@ use laggard_sim::{RunPosition, Seed, SharedSort, protocol::program::Program, sce
 use laggard_support::files::{YAML_EXTENSIONS, has_extension};
 use serde_json::json;
 
+use self::{questions::check_questions, script_warnings::script_warnings};
 use super::{
     args::{CheckArgs, ReportFormat},
     check_result::expectation_text,
     edition,
     error::{CliError, CliResult, EXIT_REFUSED, exit_code},
-    given::load_with_seed,
+    input::load_with_seed,
     long_run::with_progress_message,
     output::print,
     program::with_program,
-    questions::check_questions,
-    script_warnings::script_warnings,
 };
 use crate::{
     course::lessons::{lesson_name, unintroduced_terms},

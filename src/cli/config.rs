@@ -21,7 +21,7 @@ use laggard_support::{
 
 use super::{
     error::{CliError, CliResult},
-    settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
+    screen_settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
 };
 
 /// An environment variable has a value that its setting does not accept.

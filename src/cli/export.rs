@@ -13,7 +13,7 @@ use laggard_sim::{Seed, scenario::Scenario};
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     error::{CliError, CliResult},
-    given::load,
+    input::load,
     long_run::with_progress_message,
     output::{print_error, print_result},
 };

@@ -9,7 +9,7 @@ use laggard_support::{files::is_pattern, text::join};
 
 use super::{
     error::CliResult,
-    given::{expand_lesson_lists, find_lesson, load},
+    input::{expand_lesson_lists, find_lesson, load},
 };
 use crate::{
     course::{lessons::lesson_name, parts::Part},

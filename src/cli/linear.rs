@@ -10,7 +10,7 @@ use laggard_term::platform::for_each_line;
 use super::{
     args::ScreenArgs,
     error::CliResult,
-    given::load,
+    input::load,
     output::{flush, print},
     screen::choose_course,
 };

@@ -15,7 +15,7 @@ use super::{
     edition,
     edition::Server,
     error::{CliError, CliResult},
-    given::{is_name, load, unknown_name_error},
+    input::{is_name, load, unknown_name_error},
     linear::answer_lines,
     output::{flush, print, print_result},
     screen::{resolve_appearance, run_screen},

@@ -13,7 +13,7 @@ use super::{
     args::{ProgramArgs, StoryArg},
     edition,
     error::CliResult,
-    given::apply_overrides,
+    input::apply_overrides,
 };
 use crate::presets::UnsuitablePreset;
 

@@ -1,5 +1,9 @@
 //! `laggard run`: plays a preset without a screen, and prints its events and its verdict.
 
+mod event_log;
+mod json;
+mod repeated_lines;
+
 use std::sync::Arc;
 
 use laggard_explain::{
@@ -16,15 +20,15 @@ use laggard_run::{
 use laggard_sim::{Fact, Seed, SimDuration, scenario::Scenario};
 use laggard_support::text::pluralize;
 
+use self::event_log::EventLog;
+pub use self::event_log::Verbosity;
 use super::{
     args::{ReportFormat, RunArgs},
     check_result::{check_line, expectation_text},
     error::{CliResult, OnlyForText, exit_code},
-    given::load,
-    json,
+    input::load,
     long_run::with_progress_message,
     output::print,
-    story::{Story, Verbosity},
     why,
 };
 
@@ -75,7 +79,7 @@ fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
     let scenario = args.story.apply(scenario)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     if format == ReportFormat::Json {
-        if args.verbosity() != Verbosity::Story {
+        if args.verbosity() != Verbosity::Normal {
             return Err(OnlyForText("--quiet or --verbose").into());
         }
         return Ok(json::run(&scenario, seed));
@@ -117,14 +121,14 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
     let mut heading = vec![format!("{}  (seed {})", scenario.title, seed.0)];
     heading.extend(scenario.caveat.map(str::to_owned));
 
-    let mut story = Story::new(verbosity);
-    let observe = |timeline: &Timeline, fact: &Fact| story.observe(timeline, fact);
+    let mut events = EventLog::new(verbosity);
+    let observe = |timeline: &Timeline, fact: &Fact| events.observe(timeline, fact);
     let report = match verbosity {
         Verbosity::Verbose => laggard_explain::trace(scenario, seed, observe),
-        Verbosity::Quiet | Verbosity::Story => laggard_explain::run(scenario, seed, observe),
+        Verbosity::Quiet | Verbosity::Normal => laggard_explain::run(scenario, seed, observe),
     };
     let stage = is_stage(scenario).then(|| StageResult::of_report(&report));
-    let mut summary = summary_lines(&report, story.dropped_client_messages);
+    let mut summary = summary_lines(&report, events.dropped_client_messages);
     summary.extend(match &stage {
         Some(result) => stage_lines(result, &report.timeline),
         None => check_lines(&report),
@@ -136,7 +140,7 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
     RunText {
         heading,
         summary,
-        events: story.finish(&said),
+        events: events.finish(&said),
         report,
         stage,
     }

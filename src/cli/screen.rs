@@ -23,8 +23,8 @@ use super::{
     config,
     edition::{self, Server},
     error::{CliError, CliResult},
-    given::{EmptyLessonList, expand_lesson_lists, find_lesson, load},
     homework,
+    input::{EmptyLessonList, expand_lesson_lists, find_lesson, load},
     output::{failure, flush, print},
 };
 use crate::{

@@ -25,7 +25,7 @@ use super::{
     check, commands,
     error::{CliResult, EXIT_REFUSED},
     export,
-    given::is_name,
+    input::is_name,
     link::expand_first_argument,
     output::{OutputGuard, print_error, print_result},
     play,

@@ -39,7 +39,7 @@ use super::{
     args::{ReportFormat, RunArgs, WhyArgs},
     error::{CliResult, OnlyForText},
     fix_list::{change_list, fix_list},
-    given::{load, parse_time},
+    input::{load, parse_time},
     long_run::with_progress_message,
     output::{print_error, print_result},
 };

@@ -39,7 +39,7 @@ fn main() -> ExitCode {
 /// Checks the case's own rule first, so that accepting new output cannot hide a broken rule.
 fn check(case: &Case) -> Result<(), Failed> {
     let scenario = case.parse()?;
-    let run = laggard::cli::run_text(&scenario, scenario.seed, Verbosity::Story);
+    let run = laggard::cli::run_text(&scenario, scenario.seed, Verbosity::Normal);
     case.check_rule(&scenario, &run)?;
     case.check_messages(&scenario)?;
     case.check_categories(&scenario)?;

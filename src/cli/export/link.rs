@@ -7,7 +7,7 @@ use crate::{
         args::ExportArgs,
         edition::expand_changes,
         error::CliResult,
-        given::{apply_overrides, is_journal, load_with_seed},
+        input::{apply_overrides, is_journal, load_with_seed},
         link::PAGE_FILE,
         output::{print, print_error},
     },

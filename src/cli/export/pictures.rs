@@ -18,7 +18,7 @@ use crate::{
     cli::{
         args::{ExportArgs, PictureArgs, ThemeArg},
         error::CliResult,
-        given::parse_time,
+        input::parse_time,
         long_run::with_progress_message,
         output::print_result,
     },

@@ -28,7 +28,7 @@ use super::{
 };
 use crate::cli::{
     error::{CliError, CliResult},
-    given::{apply_changes, load},
+    input::{apply_changes, load},
     output::{FileError, print, print_error},
 };
 

@@ -16,7 +16,7 @@ use super::args::{HandoutArgs, HandoutFormatArg};
 use crate::{
     cli::{
         error::CliResult,
-        given::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
+        input::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
         long_run::with_progress_message,
         output::print_result,
     },

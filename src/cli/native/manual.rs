@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::help;
-use crate::{cli::settings::SETTINGS, tui::keys};
+use crate::{cli::screen_settings::SETTINGS, tui::keys};
 
 /// Returns what clap generates for the commands, followed by the settings and the keys.
 pub(super) fn page() -> String {

@@ -13,7 +13,7 @@ use laggard_preset::{
 use laggard_sim::scenario::Scenario;
 
 use crate::{
-    cli::{error::CliResult, given::ArgumentError},
+    cli::{error::CliResult, input::ArgumentError},
     presets::find_preset_with_notes,
 };
 

@@ -21,7 +21,7 @@ use super::args::ServeArgs;
 use crate::cli::{
     admin_code::startup_text,
     error::CliResult,
-    given::{apply_overrides, load},
+    input::{apply_overrides, load},
     output::{failure, flush, print, print_error},
 };
 

@@ -29,7 +29,7 @@ use super::{args::StalenessArgs, threads::thread_count};
 use crate::cli::{
     args::ReportFormat,
     error::{CliError, CliResult},
-    given::{apply_changes, load},
+    input::{apply_changes, load},
     output::print_result,
 };
 

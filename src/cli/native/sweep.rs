@@ -27,7 +27,7 @@ use super::{
 };
 use crate::cli::{
     error::{CliError, CliResult},
-    given::{apply_changes, apply_option, load},
+    input::{apply_changes, apply_option, load},
     output::{
         FileError, check_file, flush, print, print_error, prints_to_terminal, redirect,
         set_failed_write_status,

@@ -14,7 +14,7 @@ use super::args::Args;
 use crate::cli::{
     command_tree::{all_commands, command_for, option_with_value},
     error::{CliResult, EXIT_REFUSED},
-    given::{hint, is_name},
+    input::{hint, is_name},
 };
 
 /// The errors for a command line that names no subcommand but has more arguments than a single

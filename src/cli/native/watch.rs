@@ -7,7 +7,7 @@ use laggard_program::ChildProgram;
 use laggard_sim::{Seed, protocol::program::Program};
 
 use crate::{
-    cli::{error::CliResult, given::is_journal},
+    cli::{error::CliResult, input::is_journal},
     tui::files::watch::PresetWatcher,
 };
 

@@ -445,7 +445,7 @@ fn a_changed_run_does_not_count() {
 #[test]
 fn run_prints_the_hint_only_after_a_failure() {
     let prints_hint = |stage: Arc<Scenario>| {
-        let text = run_text(&stage, stage.seed, Verbosity::Story);
+        let text = run_text(&stage, stage.seed, Verbosity::Normal);
         let hint = stage::hint(&stage).expect("a hint");
         text.events
             .iter()

@@ -19,7 +19,7 @@ use laggard_term::shell::{shell_quote, with_program_option};
 use crate::{
     cli::{
         error::CliResult,
-        given::{expand_lesson_lists, find_lesson, load},
+        input::{expand_lesson_lists, find_lesson, load},
     },
     presets::{LAB_PARTS, problems_of},
 };

@@ -11,7 +11,7 @@ use super::list_title;
 use crate::{
     cli::{
         error::CliResult,
-        given::{find_lesson, load},
+        input::{find_lesson, load},
         native::{args::HandoutArgs, threads::thread_count},
         output::{check_file, print_error, write_file},
     },

@@ -10,7 +10,7 @@ use laggard_sim::{
     scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
 
-use super::given::{find_lesson, is_name};
+use crate::cli::input::{find_lesson, is_name};
 use crate::course::parts::Part;
 
 /// At most one in this many sentences of a lesson should lack a claim.

@@ -22,20 +22,20 @@ pub enum Verbosity {
     Quiet,
     /// The operations, faults and changes of role, and what becomes of each write at each replica.
     #[default]
-    Story,
+    Normal,
     /// Every fact, which includes each message and each operation of a workload.
     Verbose,
 }
 
 /// Collects the lines of a run from its facts.
 #[derive(Default)]
-pub(super) struct Story {
+pub(super) struct EventLog {
     verbosity: Verbosity,
     lines: Vec<RunLine>,
     /// The writes that have failed to reach a replica. Later attempts are left out.
-    missed: BTreeSet<(NodeId, WriteId)>,
+    undelivered: BTreeSet<(NodeId, WriteId)>,
     /// The writes that a replica has dropped for another. Later copies are left out.
-    beaten: BTreeSet<(NodeId, WriteId)>,
+    superseded: BTreeSet<(NodeId, WriteId)>,
     workload_operations: BTreeSet<OperationId>,
     workload_writes: BTreeSet<WriteId>,
     totals: Option<WorkloadTotals>,
@@ -54,7 +54,7 @@ struct WorkloadTotals {
     errors: u64,
 }
 
-impl Story {
+impl EventLog {
     pub(super) fn new(verbosity: Verbosity) -> Self {
         Self {
             verbosity,
@@ -69,8 +69,8 @@ impl Story {
         let narrator = Narrator { timeline };
         match self.verbosity {
             Verbosity::Quiet => {}
-            Verbosity::Story if self.is_from_workload(&fact.kind) => self.count(timeline, fact),
-            Verbosity::Story => {
+            Verbosity::Normal if self.is_from_workload(&fact.kind) => self.count(timeline, fact),
+            Verbosity::Normal => {
                 if self.totals.is_some() && timeline.logged_at(fact.position.step).is_some() {
                     self.sum_up_workload();
                 }
@@ -120,15 +120,15 @@ impl Story {
     fn note_if_new(&mut self, event: &EventKind) -> bool {
         match *event {
             EventKind::Dropped { to, carries, .. } => {
-                carries.is_some_and(|write| self.missed.insert((to, write)))
+                carries.is_some_and(|write| self.undelivered.insert((to, write)))
             }
-            EventKind::Rejected { node, write, .. } => self.beaten.insert((node, write)),
+            EventKind::Rejected { node, write, .. } => self.superseded.insert((node, write)),
             EventKind::Stored {
                 node,
                 over: Some((loser, _)),
                 ..
             } => {
-                self.beaten.insert((node, loser));
+                self.superseded.insert((node, loser));
                 true
             }
             _ => true,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_export::run_lines::{fact_line, header_line, result_lines};
 use laggard_sim::{Seed, scenario::Scenario};
 
-use super::{error::exit_code, long_run::with_progress_message, output::print};
+use crate::cli::{error::exit_code, long_run::with_progress_message, output::print};
 
 /// Plays the script, prints its lines and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
