@@ -1,5 +1,6 @@
 //! `laggard check`: finds the mistakes in presets, and tests their claims and expectations.
 
+mod json;
 mod questions;
 mod script_warnings;
 
@@ -7,17 +8,20 @@ use std::sync::Arc;
 
 use laggard_export::json_document;
 use laggard_practice::ProblemError;
-use laggard_run::{ExpectationResult, Outcome, RunReport, check::Verdict};
+use laggard_run::{ExpectationResult, Outcome, check::Verdict};
 use laggard_sim::{RunPosition, Seed, SharedSort, protocol::program::Program, scenario::Scenario};
 use laggard_support::files::{YAML_EXTENSIONS, has_extension};
-use serde_json::json;
 
-use self::{questions::check_questions, script_warnings::script_warnings};
+use self::{
+    json::{CheckJson, PresetJson},
+    questions::check_questions,
+    script_warnings::script_warnings,
+};
 use super::{
     args::{CheckArgs, ReportFormat},
-    check_result::expectation_text,
+    check_result::FailedCheck,
     edition,
-    error::{CliError, CliResult, EXIT_REFUSED, exit_code},
+    error::{CliResult, EXIT_REFUSED, exit_code},
     input::load_with_seed,
     long_run::with_progress_message,
     output::print,
@@ -27,6 +31,15 @@ use crate::{
     course::lessons::{lesson_name, unintroduced_terms},
     presets::{builtin_text, lesson_names, problems_of},
 };
+
+/// The result of checking a valid preset.
+struct CheckedPreset {
+    outcome: Outcome,
+    /// The number of checks, including those that hold.
+    checks: usize,
+    failures: Vec<FailedCheck>,
+    warnings: Vec<String>,
+}
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
 pub(super) fn check(args: &CheckArgs) -> CliResult {
@@ -41,28 +54,21 @@ fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
     let mut is_any_refused = false;
     let mut course = Vec::new();
     for preset in &presets {
-        let loaded = load_for_check(preset, args.seed.value, program.as_ref());
-        let (scenario, seed) = match loaded.inspect_err(CliError::print) {
+        let (scenario, seed) = match load_for_check(preset, args.seed.value, program.as_ref()) {
             Ok(loaded) => loaded,
             Err(error) => {
-                results.push(
-                    json!({"preset": preset, "result": "invalid", "error": error.to_string()}),
-                );
+                error.print();
+                results.push(PresetJson::invalid(preset, &error));
                 is_any_refused = true;
                 continue;
             }
         };
-        let mut report = with_progress_message(preset, &scenario, || {
-            laggard_explain::run(&scenario, seed, |_, _| {})
-        });
-        report.findings.extend(check_questions(&scenario.script));
-        report.findings.extend(check_tasks(&scenario, seed));
-        let warnings = script_warnings(&scenario, &report);
+        let checked = check_preset(preset, &scenario, seed);
+        worst = worst.max(checked.outcome);
         match format {
-            ReportFormat::Text => print_check(preset, &report, &warnings),
-            ReportFormat::Json => results.push(check_json(preset, &report, &warnings)),
+            ReportFormat::Text => print_check(preset, &checked),
+            ReportFormat::Json => results.push(PresetJson::checked(preset, checked)),
         }
-        worst = worst.max(report.outcome());
         if scenario.lesson.is_some() {
             course.push((CourseOrder::of(preset), scenario));
         }
@@ -74,17 +80,15 @@ fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
         course.shared_sort_by_key(|(order, _)| *order);
     }
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
-    let early_terms: Vec<String> = unintroduced_terms(&course)
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let early_terms = unintroduced_terms(&course);
     if !early_terms.is_empty() {
         worst = Outcome::Violated;
     }
     if format == ReportFormat::Json {
-        print(&json_document(
-            &json!({"presets": results, "terms_used_too_early": early_terms}),
-        ));
+        print(&json_document(&CheckJson {
+            presets: results,
+            terms_used_too_early: early_terms,
+        }));
     } else {
         for early in early_terms {
             print(&format!("FAILS    {early}\n"));
@@ -96,42 +100,36 @@ fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
     Ok(exit_code(worst))
 }
 
-fn failed_checks(report: &RunReport) -> Vec<String> {
-    let findings = report.findings.iter();
-    findings
-        .filter(|finding| !finding.verdict.holds())
-        .map(expectation_text)
-        .collect()
+/// Plays a preset, and judges its claims, expectations, questions and tasks.
+fn check_preset(name: &str, scenario: &Arc<Scenario>, seed: Seed) -> CheckedPreset {
+    let mut report = with_progress_message(name, scenario, || {
+        laggard_explain::run(scenario, seed, |_, _| {})
+    });
+    report.findings.extend(check_questions(&scenario.script));
+    report.findings.extend(check_tasks(scenario, seed));
+    CheckedPreset {
+        outcome: report.outcome(),
+        checks: report.findings.len(),
+        failures: report.findings.iter().filter_map(FailedCheck::of).collect(),
+        warnings: script_warnings(scenario, &report),
+    }
 }
 
-fn print_check(preset: &str, report: &RunReport, warnings: &[String]) {
-    let word = match report.outcome() {
+fn print_check(preset: &str, checked: &CheckedPreset) {
+    let word = match checked.outcome {
         Outcome::Holds => "ok",
         Outcome::Violated => "FAILS",
         Outcome::Unknown => "unknown",
     };
-    let failures = failed_checks(report);
-    let count = report.findings.len();
-    print(&format!(
-        "{word:<8} {preset}: {} of {count} hold\n",
-        count - failures.len()
-    ));
-    for failure in failures {
+    let total = checked.checks;
+    let held = total - checked.failures.len();
+    print(&format!("{word:<8} {preset}: {held} of {total} hold\n"));
+    for failure in &checked.failures {
         print(&format!("{failure}\n"));
     }
-    for warning in warnings {
+    for warning in &checked.warnings {
         print(&format!("  warning  {warning}\n"));
     }
-}
-
-fn check_json(preset: &str, report: &RunReport, warnings: &[String]) -> serde_json::Value {
-    let result = match report.outcome() {
-        Outcome::Holds => "holds",
-        Outcome::Violated => "violated",
-        Outcome::Unknown => "unknown",
-    };
-    let failures = failed_checks(report);
-    json!({"preset": preset, "result": result, "checks": report.findings.len(), "failures": failures, "warnings": warnings})
 }
 
 fn load_for_check(

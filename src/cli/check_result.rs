@@ -1,44 +1,122 @@
 //! The result of one claim or expectation, as `laggard run` and `laggard check` report it.
 
-use laggard_run::{ExpectationResult, check::Verdict};
-use laggard_sim::RunPosition;
+use std::fmt;
 
-/// Returns the line that reports one claim or expectation.
-pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
-    let label = match finding.verdict {
-        Verdict::Holds => "holds",
-        Verdict::Unknown(_) => "unknown",
-        Verdict::Violated(_) => "FAILS",
-    };
-    check_line(label, finding)
+use laggard_run::{ExpectationResult, check::Verdict};
+use laggard_sim::{RunPosition, SimTime};
+use laggard_support::text::join;
+use serde::Serialize;
+
+/// A check that did not hold. It is displayed as one line of a report.
+#[derive(Debug, Serialize)]
+pub(super) struct FailedCheck {
+    name: String,
+    /// The line of the preset that states the check, if one does.
+    line: Option<usize>,
+    outcome: CheckOutcome,
+    /// What proves the violation, or why the outcome is unknown.
+    evidence: Vec<Reason>,
 }
 
-pub(super) fn check_line(label: &str, finding: &ExpectationResult) -> String {
-    let place = match finding.line {
-        Some(line) => format!(" (line {line})"),
-        None => String::new(),
-    };
-    match &finding.verdict {
-        Verdict::Holds => format!("  {label:<8} {}{place}", finding.what),
-        Verdict::Unknown(why) => format!("  {label:<8} {}{place}: {why}", finding.what),
-        Verdict::Violated(evidence) => {
-            let why = evidence
+#[derive(Debug, Clone, Copy, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum CheckOutcome {
+    Violated,
+    Unknown,
+    /// The check is about the preset without `--set`, so its failure does not count.
+    Changed,
+}
+
+#[derive(Debug, Serialize)]
+struct Reason {
+    text: String,
+    /// The moment that the text is about, unless it is about the preset or the whole run.
+    #[serde(flatten)]
+    moment: Option<Moment>,
+}
+
+#[derive(Debug, Clone, Copy, Serialize)]
+struct Moment {
+    at_ns: u64,
+    step: u64,
+}
+
+impl FailedCheck {
+    /// Returns `None` if the check holds.
+    pub(super) fn of(result: &ExpectationResult) -> Option<Self> {
+        match result.verdict {
+            Verdict::Holds => None,
+            Verdict::Violated(_) => Some(Self::new(result, CheckOutcome::Violated)),
+            Verdict::Unknown(_) => Some(Self::new(result, CheckOutcome::Unknown)),
+        }
+    }
+
+    /// Describes a check whose result `--set` has changed.
+    pub(super) fn changed(result: &ExpectationResult) -> Self {
+        Self::new(result, CheckOutcome::Changed)
+    }
+
+    fn new(result: &ExpectationResult, outcome: CheckOutcome) -> Self {
+        let evidence = match &result.verdict {
+            Verdict::Holds => Vec::new(),
+            Verdict::Unknown(why) => vec![Reason {
+                text: why.clone(),
+                moment: None,
+            }],
+            Verdict::Violated(evidence) => evidence
                 .iter()
-                .map(|piece| with_position(&piece.text, piece.position));
-            format!(
-                "  {label:<8} {}{place}: {}",
-                finding.what,
-                why.collect::<Vec<_>>().join("; ")
-            )
+                .map(|piece| Reason {
+                    text: piece.text.clone(),
+                    moment: Moment::of(piece.position),
+                })
+                .collect(),
+        };
+        Self {
+            name: result.what.to_string(),
+            line: result.line,
+            outcome,
+            evidence,
         }
     }
 }
 
-/// Appends the position to a piece of evidence, unless it is the start of the run.
-fn with_position(text: &str, position: RunPosition) -> String {
-    if position == RunPosition::default() {
-        text.to_owned()
-    } else {
-        format!("{text} at {} (step {})", position.time, position.step)
+impl Moment {
+    /// Returns `None` for the start of the run, where evidence without a moment is placed.
+    fn of(position: RunPosition) -> Option<Self> {
+        if position == RunPosition::default() {
+            return None;
+        }
+        Some(Self {
+            at_ns: position.time.as_nanos(),
+            step: position.step,
+        })
+    }
+}
+
+impl fmt::Display for FailedCheck {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let label = match self.outcome {
+            CheckOutcome::Violated => "FAILS",
+            CheckOutcome::Unknown => "unknown",
+            CheckOutcome::Changed => "changed",
+        };
+        write!(out, "  {label:<8} {}", self.name)?;
+        if let Some(line) = self.line {
+            write!(out, " (line {line})")?;
+        }
+        if !self.evidence.is_empty() {
+            write!(out, ": {}", join(&self.evidence, "; "))?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Reason {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&self.text)?;
+        if let Some(Moment { at_ns, step }) = self.moment {
+            write!(out, " at {} (step {step})", SimTime(at_ns))?;
+        }
+        Ok(())
     }
 }

@@ -10,7 +10,7 @@ use std::{
     io::{self, IsTerminal as _},
 };
 
-use laggard_preset::problem::{DocumentErrors, RenderStyle};
+use laggard_preset::problem::{DocumentError, DocumentErrors, RenderStyle};
 use laggard_run::Outcome;
 
 /// The exit status for refused input or arguments.
@@ -43,8 +43,8 @@ pub(super) enum CliError {
     /// A YAML document is invalid. The report shows each mistake in its source, under a heading.
     Document {
         report: String,
-        /// The message of the first mistake.
-        headline: String,
+        /// The mistakes in the order of their positions. There is at least one.
+        mistakes: Vec<DocumentError>,
     },
     /// The screen cannot use the terminal.
     Terminal(Box<dyn Error>),
@@ -70,15 +70,17 @@ impl CliError {
 
     /// Like [`Self::document`], with a report that the caller has rendered.
     fn document_with_report(errors: &DocumentErrors, report: String) -> Self {
-        let headline = errors.list()[0].message.clone();
-        Self::Document { report, headline }
+        Self::Document {
+            report,
+            mistakes: errors.list().to_vec(),
+        }
     }
 
     /// Returns what is wrong, without a prefix and without an excerpt of a document.
     pub(super) fn message(&self) -> String {
         match self {
             Self::Refused(error) | Self::Terminal(error) => error.to_string(),
-            Self::Document { headline, .. } => headline.clone(),
+            Self::Document { mistakes, .. } => mistakes[0].message.clone(),
         }
     }
 }

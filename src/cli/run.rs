@@ -24,7 +24,7 @@ use self::event_log::EventLog;
 pub use self::event_log::Verbosity;
 use super::{
     args::{ReportFormat, RunArgs},
-    check_result::{check_line, expectation_text},
+    check_result::FailedCheck,
     error::{CliResult, OnlyForText, exit_code},
     input::load,
     long_run::with_progress_message,
@@ -234,19 +234,12 @@ fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String
 
 /// Returns the checks that did not hold, and the verdict.
 fn check_lines(report: &RunReport) -> Vec<String> {
-    let mut lines = Vec::new();
-
-    lines.extend(
-        report
-            .changed
-            .iter()
-            .map(|finding| check_line("changed", finding)),
-    );
-    for finding in &report.findings {
-        if !finding.verdict.holds() {
-            lines.push(expectation_text(finding));
-        }
-    }
+    let changed = report.changed.iter().map(FailedCheck::changed);
+    let failed = report.findings.iter().filter_map(FailedCheck::of);
+    let mut lines: Vec<String> = changed
+        .chain(failed)
+        .map(|check| check.to_string())
+        .collect();
     if !report.changed.is_empty() {
         let checks = pluralize(report.changed.len() as u64, "check");
         lines.push(format!(

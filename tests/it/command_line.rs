@@ -3,6 +3,7 @@
 
 mod authors;
 mod conventions;
+mod json;
 mod outputs;
 mod telling;
 #[cfg(unix)]
