@@ -207,10 +207,9 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
         WhyAnswer::of(&mut timeline, what, scope)?
     };
     if format == ReportFormat::Json {
-        let cause = answer.explanation.cause;
-        let sentences = [answer.opening, answer.sentences, answer.explanation.lines].concat();
-        let json =
-            WhyJson::new(what, &timeline, &answer.findings, &sentences).with_cause(cause.as_ref());
+        let sentences = answer.sentences();
+        let json = WhyJson::new(what, &timeline, &answer.findings, &sentences)
+            .with_cause(answer.explanation.cause.as_ref());
         return print_result(&json_line(&json));
     }
     let mut text = answer.text(&timeline, &[]);
@@ -234,8 +233,8 @@ pub fn why_text(timeline: &mut Timeline, what: &str) -> Result<String, impl Disp
 pub(super) struct WhyAnswer {
     /// The result of a stage, which precedes the cause.
     opening: Vec<String>,
-    /// See [`WhyQuestion::sentences`].
-    sentences: Vec<String>,
+    /// See [`WhyQuestion::details`].
+    details: Vec<Detail>,
     /// True if the question named no subject, so that the answer leaves the details out.
     is_brief: bool,
     scope: FixScope,
@@ -266,7 +265,7 @@ impl WhyAnswer {
         }
         Ok(Self {
             opening: Vec::new(),
-            sentences: question.sentences,
+            details: question.details,
             is_brief: what.is_empty(),
             scope,
             findings,
@@ -291,7 +290,7 @@ impl WhyAnswer {
         timeline.seek(failure.position);
         Some(Self {
             opening: vec![format!("{result} {}", failure.finding)],
-            sentences: Vec::new(),
+            details: Vec::new(),
             is_brief: true,
             scope: FixScope::Named,
             findings: DiagnosisResult::default(),
@@ -304,20 +303,25 @@ impl WhyAnswer {
         self.is_brief && self.explanation.subject.is_none() && self.opening.is_empty()
     }
 
-    /// `options` are printed before those of each fix.
+    /// Returns the whole answer as sentences, without any layout.
+    fn sentences(&self) -> Vec<String> {
+        let mut sentences = self.opening.clone();
+        sentences.extend(self.details.iter().flat_map(Detail::sentences));
+        sentences.extend_from_slice(&self.explanation.lines);
+        sentences
+    }
+
+    /// Returns the answer for a terminal. `options` are printed before those of each fix.
     pub(super) fn text(&self, timeline: &Timeline, options: &[String]) -> String {
         let simulation = timeline.simulation();
         let mut text = String::new();
         for paragraph in &self.opening {
             let _ = writeln!(text, "{}\n", wrap(paragraph, WIDTH).join("\n"));
         }
-        let mut details: Vec<&String> = self
-            .sentences
-            .iter()
-            .chain(&self.explanation.facts)
-            .collect();
+        let mut details: Vec<String> = self.details.iter().flat_map(Detail::rows).collect();
+        details.extend_from_slice(&self.explanation.facts);
         if let Some(cause) = &self.explanation.cause {
-            write_cause(&mut text, cause);
+            let _ = writeln!(text, "{}", cause_rows(cause).join("\n"));
             if self.is_brief {
                 details.clear();
             } else if !details.is_empty() {
@@ -347,8 +351,38 @@ impl WhyAnswer {
     }
 }
 
-/// Writes the question and the lines that answer it, as the screen shows them.
-fn write_cause(text: &mut String, cause: &Cause) {
+/// A part of an answer that needs no experiments on copies of the run.
+enum Detail {
+    /// A sentence that stays on one row.
+    Sentence(String),
+    /// Sentences that are wrapped in a terminal.
+    Paragraph(String),
+    Events(Vec<CauseLine>),
+    Cause(Box<Cause>),
+}
+
+impl Detail {
+    fn sentences(&self) -> Vec<String> {
+        match self {
+            Self::Sentence(text) | Self::Paragraph(text) => vec![text.clone()],
+            Self::Events(lines) => lines.iter().map(ToString::to_string).collect(),
+            Self::Cause(cause) => cause.sentences(),
+        }
+    }
+
+    /// Returns the rows for a terminal.
+    fn rows(&self) -> Vec<String> {
+        match self {
+            Self::Sentence(text) => vec![text.clone()],
+            Self::Paragraph(text) => wrap(text, WIDTH),
+            Self::Events(lines) => dated_rows(lines),
+            Self::Cause(cause) => cause_rows(cause),
+        }
+    }
+}
+
+/// Returns the question and the lines that answer it, as the screen shows them.
+fn cause_rows(cause: &Cause) -> Vec<String> {
     let mut rows = wrap(&cause.question, WIDTH);
     rows.extend(dated_rows(&cause.lines));
     rows.extend(
@@ -356,7 +390,7 @@ fn write_cause(text: &mut String, cause: &Cause) {
             .closing_sentences()
             .flat_map(|sentence| wrap(sentence, WIDTH)),
     );
-    let _ = writeln!(text, "{}", rows.join("\n"));
+    rows
 }
 
 /// Wraps `lines` beside a column with their times.
@@ -382,9 +416,8 @@ fn dated_rows(lines: &[CauseLine]) -> Vec<String> {
 
 #[derive(Default)]
 struct WhyQuestion {
-    /// The sentences that need no experiments on copies of the run. They give the history of a
-    /// write that is not lost.
-    sentences: Vec<String>,
+    /// What is known before any experiment, such as the history of a write that is not lost.
+    details: Vec<Detail>,
     subject: Option<DiagnosisSubject>,
     read: Option<OperationId>,
 }
@@ -400,7 +433,7 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
         let line = failure.location().filter(|at| !at.source.is_empty());
         sentences.extend(line.map(|at| format!("Line {} is: {}", at.line, at.source)));
         return Ok(WhyQuestion {
-            sentences,
+            details: sentences.into_iter().map(Detail::Sentence).collect(),
             ..WhyQuestion::default()
         });
     }
@@ -451,7 +484,7 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
 /// Asks about the worst problem up to the playhead, and rewinds `timeline` to it.
 fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
     let subject = DiagnosisSubject::worst(timeline);
-    let mut sentences = Vec::new();
+    let mut details = Vec::new();
     match &subject {
         Some(DiagnosisSubject::Anomaly(anomaly)) => timeline.seek(anomaly.position),
         Some(_) => {}
@@ -466,18 +499,15 @@ fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
             if !undecided.is_empty() {
                 let _ = write!(text, " These remain undecided: {undecided}.");
             }
-            sentences.push(wrap(&text, WIDTH).join("\n"));
-            let conflict = kept_conflict_text(timeline);
-            sentences.extend(conflict.map(|text| wrap(&text, WIDTH).join("\n")));
+            details.push(Detail::Paragraph(text));
+            details.extend(kept_conflict_text(timeline).map(Detail::Paragraph));
             if let Some(cause) = Cause::find_kept_conflict(timeline) {
-                let mut text = String::new();
-                write_cause(&mut text, &cause);
-                sentences.extend(text.lines().map(str::to_owned));
+                details.push(Detail::Cause(Box::new(cause)));
             }
         }
     }
     WhyQuestion {
-        sentences,
+        details,
         subject,
         read: None,
     }
@@ -559,9 +589,12 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
     }
     let history = WriteHistory::new(timeline, write).ok_or(QuestionError::UnknownWrite)?;
     let name = timeline.simulation().names().write(&history.version);
-    let mut sentences = vec![format!("What happened to {name}?")];
-    sentences.extend(dated_rows(&history.lines(timeline)));
-    sentences.extend(history.closing_sentences(timeline.simulation()));
+    let mut details = vec![
+        Detail::Sentence(format!("What happened to {name}?")),
+        Detail::Events(history.lines(timeline)),
+    ];
+    let closing = history.closing_sentences(timeline.simulation());
+    details.extend(closing.into_iter().map(Detail::Sentence));
     let subject = history.problem(timeline);
     if let Some(DiagnosisSubject::Anomaly(anomaly)) = &subject
         && anomaly.dependency.is_some()
@@ -569,7 +602,7 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
         timeline.seek(anomaly.position);
     }
     Ok(WhyQuestion {
-        sentences,
+        details,
         subject,
         read: None,
     })

@@ -26,7 +26,7 @@ pub(super) struct WhyJson<'a> {
     about: &'a str,
     /// The virtual time at which the question is asked.
     at_ns: u64,
-    /// The explanation, as it is printed without `--format json`.
+    /// The whole explanation, as sentences.
     sentences: &'a [String],
     /// The cause, unless nothing is wrong.
     cause: Option<CauseJson<'a>>,

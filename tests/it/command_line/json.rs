@@ -35,3 +35,29 @@ fn check_gives_a_failure_and_a_mistake_as_fields() {
     assert_eq!(preset["errors"][0]["line"], 2);
     assert_eq!(preset["errors"][0]["column"], 1);
 }
+
+/// Returns every string in `value`, at any depth.
+fn strings(value: &Value) -> Vec<&str> {
+    match value {
+        Value::String(text) => vec![text.as_str()],
+        Value::Array(items) => items.iter().flat_map(strings).collect(),
+        Value::Object(fields) => fields.values().flat_map(strings).collect(),
+        Value::Null | Value::Bool(_) | Value::Number(_) => Vec::new(),
+    }
+}
+
+#[test]
+fn no_text_is_padded_or_wrapped() {
+    for (line, input) in [
+        ("check -", FAILING),
+        ("check -", INVALID),
+        ("run -", FAILING),
+        ("why favorite-color v2", ""),
+        ("why siblings", ""),
+    ] {
+        for text in printed_values(line, input).iter().flat_map(strings) {
+            let words: Vec<&str> = text.split_whitespace().collect();
+            assert_eq!(text, words.join(" "), "{line}");
+        }
+    }
+}

@@ -26,7 +26,7 @@ fn a_double_count_is_explained_for_a_read_that_includes_it_and_for_each_attempt(
     assert!(
         why(RETRY, "v2")
             .0
-            .contains("  3 s  Ann incremented likes by 1 (v3)")
+            .contains("At 3 s: Ann incremented likes by 1 (v3)")
     );
 
     let early = ask(RETRY, &["last-read", "--at", "500ms"]);
