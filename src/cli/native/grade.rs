@@ -35,7 +35,7 @@ use self::{
     class_list::{ClassList, MARK_PREFIX, Mark},
     files::{SubmissionFiles, SubmissionKind, is_archive},
     stage::load_stages,
-    table::{format_rows, printable},
+    table::{DataTable, printable},
 };
 use super::{
     args::{GradeArgs, GradeFormat},
@@ -90,9 +90,8 @@ enum GradeResult {
 
 /// The outcome of grading all files.
 struct Report {
-    /// A heading, and then a row for each submission, for CSV and JSON.
-    rows: Vec<Vec<String>>,
-    /// The same for a terminal.
+    data: DataTable,
+    /// The same results as a table for a terminal.
     table: String,
     /// The mark of each submission.
     marks: Vec<Mark>,
@@ -244,15 +243,15 @@ impl Report {
                     .filter(|&&result| result != GradeResult::NotGraded || self.count(result) > 0)
                     .map(|&result| format!("{} {result}", self.count(result)));
                 out(&format!("\n{}\n", join(counts, ", ")));
-                for note in &self.notes {
-                    out(&format!("\n{}\n", note.trim_end()));
-                }
             }
-            GradeFormat::Csv | GradeFormat::Json => {
-                out(&format_rows(&self.rows, format));
-                for note in &self.notes {
-                    print_error(note);
-                }
+            GradeFormat::Csv => out(&self.data.to_csv()),
+            GradeFormat::Json => out(&self.data.to_json()),
+        }
+        for note in &self.notes {
+            if format == GradeFormat::Text {
+                out(&format!("\n{}\n", note.trim_end()));
+            } else {
+                print_error(note);
             }
         }
     }

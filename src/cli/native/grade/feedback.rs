@@ -12,7 +12,6 @@ use laggard_support::{files::WriteMode, io::read_limited};
 use super::table::{format_rows, printable};
 use crate::cli::{
     error::CliResult,
-    native::args::GradeFormat,
     output::{FileError, check_file, write_file},
 };
 
@@ -171,7 +170,7 @@ pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<St
             syllabus.problem(index).title.clone(),
         ]);
     }
-    let table = format_rows(&rows, GradeFormat::Text);
+    let table = format_rows(&rows);
     Some(format!(
         "The problems that students missed most often:\n{table}"
     ))

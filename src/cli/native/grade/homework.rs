@@ -13,7 +13,7 @@ use super::{
     files::{SubmissionError, SubmissionKind, read_submission},
     list_files, nothing_written,
     sender::{Account, Sender, spelling, spellings},
-    table::{TextRow, text_table},
+    table::{DataCell, DataTable, TextRow, text_table},
 };
 use crate::{
     cli::{
@@ -81,14 +81,20 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
         None => {}
     }
     let headings = COLUMNS.map(str::to_owned);
-    let text_rows: Vec<TextRow> = files.iter().map(|file| file.row(name, &files)).collect();
-    let mut rows = vec![headings.to_vec()];
-    for row in &text_rows {
-        rows.push([from_ref(&row.file), &row.cells, from_ref(&row.reason)].concat());
-    }
+    let text_rows: Vec<TextRow> = files
+        .iter()
+        .map(|file| file.text_row(name, &files))
+        .collect();
+    let data = DataTable {
+        headings: headings.to_vec(),
+        rows: files
+            .iter()
+            .map(|file| file.data_row(name, &files))
+            .collect(),
+    };
     let [_file, short_headings @ .., _reason] = headings;
     Ok(Report {
-        rows,
+        data,
         table: text_table(&short_headings, &text_rows),
         marks: files.iter().map(GradedFile::mark).collect(),
         maximum: syllabus.question_count(),
@@ -221,9 +227,25 @@ impl<'a> GradedFile<'a> {
     }
 
     /// Returns the cells of the [`COLUMNS`].
-    fn row(&self, homework: &str, all: &[Self]) -> TextRow {
+    fn data_row(&self, homework: &str, all: &[Self]) -> Vec<DataCell> {
+        let Mark { file, result, .. } = self.mark();
+        let [right, total] = match &self.feedback {
+            Ok(Feedback { score, .. }) => [score.right, score.total()].map(DataCell::Count),
+            Err(_) => [DataCell::Empty, DataCell::Empty],
+        };
+        vec![
+            DataCell::text(&file),
+            DataCell::text(&self.student(homework)),
+            DataCell::text(&result.to_string()),
+            right,
+            total,
+            DataCell::text(&self.reason(all)),
+        ]
+    }
+
+    /// Says why the file is refused, or else what the teacher should know about its mark.
+    fn reason(&self, all: &[Self]) -> String {
         let mut reasons = Vec::new();
-        let mut counts = [String::new(), String::new()];
         match &self.feedback {
             Ok(Feedback { score, .. }) => {
                 let files = all
@@ -241,20 +263,26 @@ impl<'a> GradedFile<'a> {
                         reasons.push(format!("{what}: {}", join(numbers, " ")));
                     }
                 }
-                counts = [score.right, score.total()].map(|count| count.to_string());
             }
             Err(refusal @ Refusal::Disputed(_)) => {
                 reasons.push(format!("{refusal}; {DISPUTE_ADVICE}"));
             }
             Err(refusal) => reasons.push(refusal.to_string()),
         }
+        reasons.join(", ")
+    }
+
+    fn text_row(&self, homework: &str, all: &[Self]) -> TextRow {
         let Mark { file, result, .. } = self.mark();
-        let [right, total] = counts;
+        let mut cells = vec![self.student(homework), result.to_string()];
+        if let Ok(Feedback { score, .. }) = &self.feedback {
+            cells.extend([score.right.to_string(), score.total().to_string()]);
+        }
         TextRow {
-            cells: vec![self.student(homework), result.to_string(), right, total],
+            cells,
             file,
             is_refused: result == GradeResult::Refused,
-            reason: reasons.join(", "),
+            reason: self.reason(all),
             command: String::new(),
         }
     }

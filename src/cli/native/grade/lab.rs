@@ -17,7 +17,7 @@ use super::{
     sender::{Sender, split_number},
     stage::{MAX_STAGE_TIME, Stage, StageGrade},
     submission::{LabFile, Submission, group},
-    table::{TextRow, fits_terminal, printable, text_table, wrap},
+    table::{DataCell, DataTable, TextRow, fits_terminal, printable, text_table, wrap},
 };
 use crate::{
     cli::{
@@ -81,7 +81,10 @@ pub(super) fn grade(
     let headings = FIRST_COLUMNS
         .into_iter()
         .chain(names.iter().map(String::as_str));
-    let mut rows = vec![headings.chain(LAST_COLUMNS).map(str::to_owned).collect()];
+    let mut data = DataTable {
+        headings: headings.chain(LAST_COLUMNS).map(str::to_owned).collect(),
+        rows: Vec::new(),
+    };
     let mut marks = Vec::new();
     let mut notes = Vec::new();
     for (submission, grade) in submissions.iter().zip(&grades) {
@@ -96,7 +99,7 @@ pub(super) fn grade(
                 matcher.rows_of_program(sender, &senders)
             }),
         });
-        rows.push(grade.row(stages.len(), &grades));
+        data.rows.push(grade.data_row(stages.len(), &grades));
         if let Ok(programs @ [_, _, ..]) = submission.programs.as_deref() {
             notes.push(format!(
                 "{} handed in {} programs, and the row describes `{}`.",
@@ -108,7 +111,7 @@ pub(super) fn grade(
     }
     notes.extend(identical_programs(&grades));
     Ok(Report {
-        rows,
+        data,
         table: terminal_table(&names, &grades),
         notes,
         marks,
@@ -236,17 +239,20 @@ impl<'a> ProgramGrade<'a> {
     }
 
     /// Returns the cells for CSV and JSON.
-    fn row(&self, stages: usize, all: &[Self]) -> Vec<String> {
-        let mut row = vec![self.path(), self.student(all), self.result.to_string()];
+    fn data_row(&self, stages: usize, all: &[Self]) -> Vec<DataCell> {
+        let result_cell = |result: &GradeResult| DataCell::text(&result.to_string());
+        let mut row = vec![
+            DataCell::text(&self.path()),
+            DataCell::text(&self.student(all)),
+            result_cell(&self.result),
+        ];
         if let Some(score) = self.score {
-            row.extend(
-                [score.points, score.maximum, score.passed, stages].map(|count| count.to_string()),
-            );
+            row.extend([score.points, score.maximum, score.passed, stages].map(DataCell::Count));
         }
-        row.resize(FIRST_COLUMNS.len(), String::new());
-        row.extend(self.stages.iter().map(GradeResult::to_string));
-        row.resize(FIRST_COLUMNS.len() + stages, String::new());
-        row.extend([self.reason.clone(), self.command.clone()]);
+        row.resize(FIRST_COLUMNS.len(), DataCell::Empty);
+        row.extend(self.stages.iter().map(result_cell));
+        row.resize(FIRST_COLUMNS.len() + stages, DataCell::Empty);
+        row.extend([DataCell::text(&self.reason), DataCell::text(&self.command)]);
         row
     }
 

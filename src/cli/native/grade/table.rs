@@ -5,7 +5,7 @@ use laggard_support::text::{clip, csv_row, is_unsafe_to_show, without_formulas};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::cli::native::{args::GradeFormat, figure_tables::align_left};
+use crate::cli::native::figure_tables::align_left;
 
 /// A cell that is wider than this does not widen its column, but shifts the rest of its row.
 const MAX_COLUMN_WIDTH: usize = 48;
@@ -23,45 +23,77 @@ pub(super) struct TextRow {
     pub(super) command: String,
 }
 
-/// Formats the rows, of which the first is the heading.
-pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
+/// The report for CSV and JSON, with a row for each submission.
+pub(super) struct DataTable {
+    pub(super) headings: Vec<String>,
+    pub(super) rows: Vec<Vec<DataCell>>,
+}
+
+#[derive(Clone)]
+pub(super) enum DataCell {
+    Empty,
+    Count(usize),
+    Text(String),
+}
+
+impl DataCell {
+    /// Returns a cell with `text` in a form that is safe to print.
+    pub(super) fn text(text: &str) -> Self {
+        if text.is_empty() {
+            Self::Empty
+        } else {
+            Self::Text(printable(text))
+        }
+    }
+
+    fn to_csv(&self) -> String {
+        match self {
+            Self::Empty => String::new(),
+            Self::Count(count) => count.to_string(),
+            Self::Text(text) => without_formulas(text),
+        }
+    }
+
+    fn to_json(&self) -> Value {
+        match self {
+            Self::Empty => Value::Null,
+            Self::Count(count) => Value::from(*count),
+            Self::Text(text) => Value::from(text.as_str()),
+        }
+    }
+}
+
+impl DataTable {
+    pub(super) fn to_csv(&self) -> String {
+        let headings = self
+            .headings
+            .iter()
+            .map(|heading| DataCell::text(heading).to_csv());
+        let mut text = csv_row(headings);
+        for row in &self.rows {
+            text += &csv_row(row.iter().map(DataCell::to_csv));
+        }
+        text
+    }
+
+    /// Returns an array with an object for each row.
+    pub(super) fn to_json(&self) -> String {
+        let mut objects: Vec<Value> = Vec::new();
+        for row in &self.rows {
+            let names = self.headings.iter().map(|heading| printable(heading));
+            objects.push(names.zip(row.iter().map(DataCell::to_json)).collect());
+        }
+        json_document(&objects)
+    }
+}
+
+/// Aligns the columns of `rows` for a terminal.
+pub(super) fn format_rows(rows: &[Vec<String>]) -> String {
     let rows: Vec<Vec<String>> = rows
         .iter()
         .map(|row| row.iter().map(|cell| printable(cell)).collect())
         .collect();
-    match format {
-        GradeFormat::Text => align_left(&rows, MAX_COLUMN_WIDTH),
-        GradeFormat::Json => {
-            let objects = rows[1..].iter().map(|row| json_object(&rows[0], row));
-            json_document(&objects.collect::<Value>())
-        }
-        GradeFormat::Csv => rows
-            .iter()
-            .map(|row| csv_row(row.iter().map(|cell| without_formulas(cell))))
-            .collect(),
-    }
-}
-
-/// Returns a row as an object in which counts are numbers, and empty cells are null.
-fn json_object(headings: &[String], row: &[String]) -> Value {
-    const COUNTS: [&str; 6] = [
-        "right",
-        "questions",
-        "points",
-        "maximum",
-        "passed",
-        "stages",
-    ];
-
-    let fields = headings.iter().zip(row).map(|(heading, cell)| {
-        let value = match cell.parse::<u64>() {
-            Ok(count) if COUNTS.contains(&heading.as_str()) => count.into(),
-            _ if cell.is_empty() => Value::Null,
-            _ => cell.as_str().into(),
-        };
-        (heading, value)
-    });
-    fields.collect()
+    align_left(&rows, MAX_COLUMN_WIDTH)
 }
 
 /// Returns a table with the reason and the command below each row. The file is named too if it is
@@ -103,7 +135,7 @@ fn align(headings: &[String], rows: &[TextRow]) -> String {
         cells.resize(headings.len(), String::new());
         table.push(cells);
     }
-    format_rows(&table, GradeFormat::Text)
+    format_rows(&table)
 }
 
 /// Breaks `text` at spaces to fit a terminal, and puts `indent` before all lines but the first.
