@@ -4,6 +4,9 @@
 use clap::{Arg, Command};
 use laggard_preset::problem::nearest;
 
+/// A shorter word would match the description of almost any command.
+const MIN_PREFIX_LENGTH: usize = 3;
+
 /// Returns `command` and all commands below it. Each comes with the words that start it, such as
 /// `laggard sweep merge`.
 pub fn all_commands(command: &Command) -> Vec<(String, &Command)> {
@@ -50,7 +53,7 @@ pub(super) fn command_for(program: &Command, word: &str) -> Option<String> {
     let described = commands.iter().find(|(_, command)| {
         let about = command.get_about().cloned().unwrap_or_default();
         let about = about.to_string().to_lowercase();
-        word.len() >= 3 && about.split(' ').any(|own| own.starts_with(word))
+        word.len() >= MIN_PREFIX_LENGTH && about.split(' ').any(|own| own.starts_with(word))
     });
     named.or(described).map(|(words, _)| words.clone())
 }

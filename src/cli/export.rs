@@ -77,7 +77,10 @@ fn export_error(error: ExportError, key: &str) -> CliError {
 pub(super) fn export(args: &ExportArgs) -> CliResult {
     args.output.write(|format| match format {
         ExportFormatArg::Link if args.key.is_some() => Err(ExportRefusal::KeyOption.into()),
-        ExportFormatArg::Link => refuse_picture_options(args).and_then(|()| link::print_link(args)),
+        ExportFormatArg::Link => {
+            refuse_picture_options(args)?;
+            link::print_link(args)
+        }
         _ if args.page.page.is_some() => Err(ExportRefusal::PageOption.into()),
         ExportFormatArg::Shiviz => export_history(args, ExportFormat::Shiviz),
         ExportFormatArg::Edn => export_history(args, ExportFormat::Edn),

@@ -73,8 +73,8 @@ fn entry(number: usize, tested: &TestedFix, first_options: &[String]) -> String 
     text + &option_lines(tested, first_options)
 }
 
-/// No line breaks within a figure. The figures get a line of their own if they need a second one
-/// and fit it.
+/// Returns the wrapped result of a rerun. A figure is never split between lines, and the figures
+/// stay together if they fit on one line.
 fn result_lines(rerun: &Rerun) -> String {
     const LABEL: &str = "   Result: ";
     let margin = " ".repeat(LABEL.len());

@@ -159,15 +159,19 @@ pub(super) fn is_list(argument: &str) -> bool {
 pub(super) fn expand_lesson_lists(lessons: &[String]) -> CliResult<Vec<String>> {
     let mut expanded = Vec::new();
     for name in edition::expand_presets(lessons, is_built_in_lesson)? {
-        match is_list(&name).then(|| read_text(Path::new(&name))) {
-            Some(Ok(text)) => {
+        if !is_list(&name) {
+            expanded.push(name);
+            continue;
+        }
+        match read_text(Path::new(&name)) {
+            Ok(text) => {
                 expanded.extend(listed_lessons(&text).map(|lesson| beside(&name, lesson)));
             }
-            Some(Err(source)) if source.kind() == ErrorKind::InvalidData => {
+            Err(source) if source.kind() == ErrorKind::InvalidData => {
                 return Err(ArgumentError::UnreadableList { path: name, source }.into());
             }
             // Loading a missing list as a preset gives an error that suggests a similar name.
-            Some(Err(_)) | None => expanded.push(name),
+            Err(_) => expanded.push(name),
         }
     }
     let lessons_of = |name: String| Part::named(&name).map_or(vec![name], |part| part.lessons);

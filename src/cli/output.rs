@@ -34,11 +34,12 @@ pub(super) enum FileError {
 #[error("standard output could not be written: {0}")]
 struct StdoutError(io::Error);
 
+const BUFFER_BYTES: usize = 64 * 1024;
 /// The limit of [`REDIRECTED`].
 const MAX_REDIRECTED_BYTES: usize = 1 << 30;
 
 static STDOUT: LazyLock<Mutex<BufWriter<Stdout>>> =
-    LazyLock::new(|| Mutex::new(BufWriter::with_capacity(1 << 16, io::stdout())));
+    LazyLock::new(|| Mutex::new(BufWriter::with_capacity(BUFFER_BYTES, io::stdout())));
 /// The text that has been printed for the file of `-o`, while [`redirect`] runs a command.
 static REDIRECTED: Mutex<Option<String>> = Mutex::new(None);
 static FAILED_WRITE_STATUS: AtomicU8 = AtomicU8::new(EXIT_REFUSED);

@@ -134,13 +134,15 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
         None => check_lines(&report),
     });
     // The hint of a stage follows only a failure.
-    let hint = stage::hint(scenario).filter(|_| stage.is_some() || scenario.stage.is_some());
-    let mut said = report.said.clone();
-    said.pop_if(|(_, prompt)| Some(prompt.text()) == hint);
+    let mut prompts = report.said.clone();
+    if stage.is_some() || scenario.stage.is_some() {
+        let hint = stage::hint(scenario);
+        prompts.pop_if(|(_, prompt)| Some(prompt.text()) == hint);
+    }
     RunText {
         heading,
         summary,
-        events: events.finish(&said),
+        events: events.finish(&prompts),
         report,
         stage,
     }
@@ -152,12 +154,11 @@ fn stage_lines(result: &StageResult, run: &Timeline) -> Vec<String> {
     let mut lines = vec![result.to_string()];
     if let Some(failure) = result.failure() {
         lines.extend(failure.details().map(|sentence| format!("  {sentence}")));
-        let place = match failure
-            .node
-            .filter(|_| failure.kind == Requirement::NoError)
-        {
-            Some(node) => format!(", in the program at {}", simulation.names().replica(node)),
-            None => String::new(),
+        let place = match failure.node {
+            Some(node) if failure.kind == Requirement::NoError => {
+                format!(", in the program at {}", simulation.names().replica(node))
+            }
+            _ => String::new(),
         };
         lines.push(format!("  This was at {}{place}.", failure.position.time));
     }
@@ -165,15 +166,13 @@ fn stage_lines(result: &StageResult, run: &Timeline) -> Vec<String> {
     lines
 }
 
-/// Returns the totals of a run and its lost writes.
+/// Returns how a run has ended, its totals and its anomalies.
 fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String> {
     let simulation = report.timeline.simulation();
-    let ledger = report.timeline.ledger();
-    let tally = ledger.tally;
+    let outdated = report.timeline.ledger().outdated_cache_entries(simulation);
     let mut lines = Vec::new();
 
     let end = simulation.position().time.to_string();
-    let outdated = ledger.outdated_cache_entries(simulation);
     if simulation.converged() && !outdated.is_empty() {
         lines.push(format!(
             "The run ends at {end}, and the cache DIFFERS from the replicas."
@@ -192,6 +191,24 @@ fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String
         lines.push(unsettled_text(&report.timeline));
     }
 
+    lines.extend(total_lines(&report.timeline, dropped_client_messages));
+    lines.extend(lost_write_lines(report));
+    lines.extend(wrong_update_lines(report));
+    for entry in outdated.iter().take(MAX_LOSSES) {
+        let text = outdated_entry_text(entry, &simulation.names());
+        lines.push(format!("  outdated {text}"));
+    }
+    lines.extend(laggard_explain::broken_guarantees_text(&report.timeline));
+    lines.extend(laggard_explain::simplification_lines(&report.timeline));
+    lines
+}
+
+/// Returns the numbers of operations and messages.
+fn total_lines(timeline: &Timeline, dropped_client_messages: u64) -> Vec<String> {
+    let simulation = timeline.simulation();
+    let ledger = timeline.ledger();
+    let tally = ledger.tally;
+    let mut lines = Vec::new();
     let initial_values = match ledger.lost_initial_values() {
         0 => String::new(),
         count => format!(" and {}", pluralize(count, "initial value")),
@@ -221,14 +238,6 @@ fn summary_lines(report: &RunReport, dropped_client_messages: u64) -> Vec<String
             "Operations answered: {answered} of {all}. During partitions: {sides}."
         ));
     }
-    lines.extend(lost_write_lines(report));
-    lines.extend(wrong_update_lines(report));
-    for entry in outdated.iter().take(MAX_LOSSES) {
-        let text = outdated_entry_text(entry, &simulation.names());
-        lines.push(format!("  outdated {text}"));
-    }
-    lines.extend(laggard_explain::broken_guarantees_text(&report.timeline));
-    lines.extend(laggard_explain::simplification_lines(&report.timeline));
     lines
 }
 

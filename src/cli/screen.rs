@@ -3,11 +3,12 @@
 use std::{path::Path, sync::Arc};
 
 use laggard_live::{
-    ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
-    StaleReadAction, spawn_on_own_thread, spawn_with_journal,
+    ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
+    ServerInfo, StaleReadAction, class::participants::Classroom, spawn_on_own_thread,
+    spawn_with_journal,
 };
 use laggard_practice::StudentName;
-use laggard_sim::Seed;
+use laggard_sim::{Seed, scenario::Scenario};
 use laggard_term::{
     backdrop::BackgroundQuery,
     guard::{MouseCapture, TerminalGuard},
@@ -18,7 +19,8 @@ use laggard_term::{
 use super::{
     admin_code::startup_text,
     args::{
-        AppearanceArgs, ColorArg, PresentationArgs, ProgramArgs, ScreenArgs, StoryArg, ThemeArg,
+        AppearanceArgs, ColorArg, PresentationArgs, ProgramArgs, ScreenArgs, ServerArgs, StoryArg,
+        ThemeArg,
     },
     config,
     edition::{self, Server},
@@ -52,17 +54,13 @@ impl ScreenArgs {
 }
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
-    let preset = args.preset();
-    let course = lesson_names().collect();
     let options = LaunchOptions {
-        preset,
+        preset: args.preset(),
         program: args.code.path(),
         story: args.story,
         set: &args.set.values,
         seed: args.seed.value.map(Seed),
-        course,
-        practice_seed: 0,
-        opening: None,
+        ..LaunchOptions::default()
     };
     open_screen(options, &args.presentation)
 }
@@ -77,14 +75,8 @@ pub(super) fn run_preset_list(error: &CliError, presentation: &PresentationArgs)
     // The further lines of an error are advice for a shell.
     let reason = message.lines().next().unwrap_or_default();
     let options = LaunchOptions {
-        preset: DEFAULT_PRESET,
-        program: None,
-        story: StoryArg::default(),
-        set: &[],
-        seed: None,
-        course: lesson_names().collect(),
-        practice_seed: 0,
         opening: Some(Opening::Presets(reason)),
+        ..LaunchOptions::default()
     };
     open_screen(options, presentation)
 }
@@ -113,6 +105,21 @@ struct LaunchOptions<'a> {
     opening: Option<Opening<'a>>,
 }
 
+impl Default for LaunchOptions<'_> {
+    fn default() -> Self {
+        Self {
+            preset: DEFAULT_PRESET,
+            program: None,
+            story: StoryArg::default(),
+            set: &[],
+            seed: None,
+            course: lesson_names().collect(),
+            practice_seed: 0,
+            opening: None,
+        }
+    }
+}
+
 /// Opens the `wanted` lessons. If there are none, continues where the user left the course.
 pub(super) fn run_lessons(
     wanted: &[String],
@@ -123,14 +130,10 @@ pub(super) fn run_lessons(
         && let Some(bookmark) = Bookmark::read().and_then(Bookmark::resume_point)
     {
         let options = LaunchOptions {
-            preset: DEFAULT_PRESET,
-            program: None,
-            story: StoryArg::default(),
-            set: &[],
-            seed: None,
             course: bookmark.course.clone(),
             practice_seed,
             opening: Some(Opening::Course(bookmark)),
+            ..LaunchOptions::default()
         };
         return open_screen(options, presentation);
     }
@@ -139,13 +142,9 @@ pub(super) fn run_lessons(
     open_screen(
         LaunchOptions {
             preset: &first,
-            program: None,
-            story: StoryArg::default(),
-            set: &[],
-            seed: None,
             course,
             practice_seed,
-            opening: None,
+            ..LaunchOptions::default()
         },
         presentation,
     )
@@ -188,14 +187,8 @@ pub(super) fn run_homework(
     presentation: &PresentationArgs,
 ) -> CliResult {
     let options = LaunchOptions {
-        preset: DEFAULT_PRESET,
-        program: None,
-        story: StoryArg::default(),
-        set: &[],
-        seed: None,
-        course: lesson_names().collect(),
-        practice_seed: 0,
         opening: Some(Opening::Homework(homework::open(lessons, student, seed)?)),
+        ..LaunchOptions::default()
     };
     open_screen(options, presentation)
 }
@@ -225,18 +218,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     };
     let seed = seed.unwrap_or(scenario.seed);
 
-    let server = args
-        .server
-        .serve
-        .map(|address| Server::open(address, args.server.code.as_deref(), &args.server.host))
-        .transpose()?;
+    let server = open_server(&args.server)?;
     let server_info = server.as_ref().map(Server::info);
-    if let Some(info) = &server_info
-        && info.codes.is_some()
-    {
-        print(&format!("{}\n", startup_text(info)));
-        flush();
-    }
 
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
     let modes = UiOptions {
@@ -289,15 +272,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         clock: ClockState::Running,
     };
     let screen = async move {
-        let folder = JournalFolder::of_user();
-        let class = Arc::clone(&ui.class);
-        let handle = match server {
-            Some(server) => server.spawn(scenario, start, folder, class)?,
-            None if scenario.settings.program().is_some() => {
-                spawn_on_own_thread(scenario, start, JournalWriter::new(folder, class))?
-            }
-            None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
-        };
+        let handle = spawn_actor(scenario, start, server, Arc::clone(&ui.class))?;
         for effect in first_effects {
             if let Effect::Request(request) = effect {
                 drop(handle.requests.send(request));
@@ -306,6 +281,39 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
     Ok(run_screen(screen))
+}
+
+/// Opens the port if `--serve` is given. If other machines can join, it prints how.
+fn open_server(args: &ServerArgs) -> CliResult<Option<Server>> {
+    let Some(address) = args.serve else {
+        return Ok(None);
+    };
+    let server = Server::open(address, args.code.as_deref(), &args.host)?;
+    let info = server.info();
+    if info.codes.is_some() {
+        print(&format!("{}\n", startup_text(&info)));
+        flush();
+    }
+    Ok(Some(server))
+}
+
+/// Starts the network actor. With a user's program, which may hang, it gets a thread of its own.
+fn spawn_actor(
+    scenario: Arc<Scenario>,
+    options: LaboratoryOptions,
+    server: Option<Server>,
+    class: Arc<Classroom>,
+) -> std::io::Result<ActorHandle> {
+    let folder = JournalFolder::of_user();
+    if let Some(server) = server {
+        return server.spawn(scenario, options, folder, class);
+    }
+    let journal = JournalWriter::new(folder, class);
+    if scenario.settings.program().is_some() {
+        return spawn_on_own_thread(scenario, options, journal);
+    }
+    let (handle, _task) = spawn_with_journal(scenario, options, journal);
+    Ok(handle)
 }
 
 /// Returns the sentence that says who can reach the server, and where.

@@ -140,6 +140,14 @@ impl WhyArgs {
         self.what.as_deref().unwrap_or_default()
     }
 
+    pub(super) fn scope(&self) -> FixScope {
+        if self.all {
+            FixScope::All
+        } else {
+            FixScope::Named
+        }
+    }
+
     fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
         let scenario = self.code.apply(&load(&self.preset)?, &self.set.values)?;
         let scenario = self.story.apply(scenario)?;
@@ -190,21 +198,19 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
     }
     let (scenario, seed) = args.load()?;
     let what = args.what();
-    let scope = if args.all {
-        FixScope::All
-    } else {
-        FixScope::Named
-    };
     let mut timeline = Timeline::new(Arc::clone(&scenario), seed);
     let is_about_stage = what.is_empty() && args.at.is_none() && is_stage(&scenario);
-    let result = is_about_stage.then(|| stage::play_on(&mut timeline));
-    let answer = if let Some(answer) =
-        result.and_then(|result| WhyAnswer::of_stage(&result, &mut timeline))
-    {
+    let stage_answer = if is_about_stage {
+        let result = stage::play_on(&mut timeline);
+        WhyAnswer::of_stage(&result, &mut timeline)
+    } else {
+        None
+    };
+    let answer = if let Some(answer) = stage_answer {
         answer
     } else {
         timeline = args.play_loaded(&scenario, seed)?;
-        WhyAnswer::of(&mut timeline, what, scope)?
+        WhyAnswer::of(&mut timeline, what, args.scope())?
     };
     if format == ReportFormat::Json {
         let sentences = answer.sentences();

@@ -19,7 +19,9 @@ const SENTENCES_PER_ASIDE: usize = 5;
 /// Returns the warnings about the script of a finished run.
 pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
     let mut warnings = instant_faults(&scenario.script, report);
-    warnings.extend(short_timeout(report.timeline.restarted().simulation()));
+    if scenario.settings.leaderless().is_some() {
+        warnings.extend(short_timeout(report.timeline.restarted().simulation()));
+    }
     warnings.extend(scenario.stage.iter().flat_map(|stage| broken_links(stage)));
     if scenario.lesson.is_some() {
         warnings.extend(missing_claims(&scenario.script));
@@ -51,7 +53,6 @@ fn broken_links(stage: &Stage) -> Vec<String> {
 /// Returns a warning if no replica can collect the answers of a level before the timeout.
 fn short_timeout(simulation: &Simulation) -> Option<String> {
     let settings = simulation.settings();
-    settings.leaderless()?;
     let key = simulation.key_ids().next()?;
     let levels = [
         ("write", settings.write_level),
@@ -88,12 +89,13 @@ fn missing_claims(script: &[ScriptStep]) -> Option<String> {
     }
     let line = asides.first()?;
     let count = asides.len();
-    (count * SENTENCES_PER_ASIDE > sentences).then(|| {
-        format!(
-            "the sentence (line {line}): it has no claim, so the run cannot test it ({count} of \
-             {sentences} have none); add one, such as `claim: {{read: last, stale: true}}`"
-        )
-    })
+    if count * SENTENCES_PER_ASIDE <= sentences {
+        return None;
+    }
+    Some(format!(
+        "the sentence (line {line}): it has no claim, so the run cannot test it ({count} of \
+         {sentences} have none); add one, such as `claim: {{read: last, stale: true}}`"
+    ))
 }
 
 /// Returns a warning for each fault that ends at the time at which it began, and stops nothing.

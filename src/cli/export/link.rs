@@ -22,7 +22,8 @@ use crate::{
 struct JournalInLink;
 
 pub(super) fn print_link(args: &ExportArgs) -> CliResult {
-    let (preset, set) = (&args.preset, &args.set.values);
+    let preset = &args.preset;
+    let set = &args.set.values;
     if args.code.path().is_some() {
         return Err(NotForPrograms::Records.into());
     }

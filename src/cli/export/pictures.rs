@@ -40,6 +40,7 @@ const MAX_SIZE: Size = Size {
 const MAX_DURATION: SimDuration = SimDuration::secs(600);
 /// The size limit of an animated picture. A larger one would be too heavy for a web page.
 const MAX_BYTES: usize = 300_000;
+const CAST_FRAME_INTERVAL: SimDuration = SimDuration::millis(100);
 /// The virtual milliseconds between two frames. The first interval that keeps the picture within
 /// `MAX_BYTES` is used.
 const FRAME_INTERVALS: [u64; 5] = [100, 200, 500, 1_000, 5_000];
@@ -219,7 +220,7 @@ pub(super) fn export_cast(args: &ExportArgs) -> CliResult {
     let mut screen = Screen::new(size);
     let mut cast = AsciicastWriter::default();
     let mut text = AsciicastWriter::header(size, export.title());
-    let length = export.animation(SimDuration::millis(100)).play(|frame| {
+    let length = export.animation(CAST_FRAME_INTERVAL).play(|frame| {
         let bytes = screen.draw(|buffer| {
             buffer.content.clone_from(&frame.buffer.content);
             None

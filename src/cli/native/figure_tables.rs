@@ -90,26 +90,24 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     let room = terminal_width().map_or(usize::MAX, |width| width.saturating_sub(least));
     let figures: Vec<&FigureEstimates> = rows.iter().map(|row| row.figures).collect();
     let mut table = FigureTable::new(&figures, room);
-    let mut width = Some(
-        output_width()
-            .saturating_sub(table.width())
-            .clamp(least, widest),
-    );
-    if table.width() > room {
+    let layout = if table.width() > room {
         table = FigureTable::new(&figures, output_width());
-        width = None;
-    }
-
-    let mut text = match width {
-        Some(_) => {
-            row_text("", &table.heading[0], width) + &row_text(corner, &table.heading[1], width)
-        }
-        None => {
-            row_text(corner, &table.heading[0], width) + &row_text("", &table.heading[1], width)
-        }
+        RowLayout::Stacked
+    } else {
+        let name_width = output_width()
+            .saturating_sub(table.width())
+            .clamp(least, widest);
+        RowLayout::SideBySide { name_width }
     };
+
+    let [upper, lower] = match layout {
+        RowLayout::SideBySide { .. } => ["", corner],
+        RowLayout::Stacked => [corner, ""],
+    };
+    let mut text = row_text(upper, &table.heading[0], layout);
+    text += &row_text(lower, &table.heading[1], layout);
     for (row, figures) in rows.iter().zip(&table.rows) {
-        text.push_str(&row_text(&row.name, figures, width));
+        text.push_str(&row_text(&row.name, figures, layout));
     }
 
     let mut notes = table.notes.clone();
@@ -125,13 +123,17 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     }
 }
 
-/// Formats one row. `width` is the width of the column of names. If it is `None`, the figures go
-/// below the name.
-///
-/// Otherwise the name is wrapped, and the figures go beside the first of its lines that fits the
-/// column.
-fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
-    let Some(width) = width else {
+/// Where the figures of a row are placed.
+#[derive(Clone, Copy)]
+enum RowLayout {
+    /// The name is wrapped, and the figures are beside the first of its lines that fits its column.
+    SideBySide { name_width: usize },
+    /// The figures are below the name.
+    Stacked,
+}
+
+fn row_text(name: &str, figures: &str, layout: RowLayout) -> String {
+    let RowLayout::SideBySide { name_width: width } = layout else {
         let name = if name.is_empty() {
             String::new()
         } else {

@@ -75,7 +75,8 @@ enum GradeError {
     EarlierMarks(String),
 }
 
-/// The verdict on a submission or on a stage. That on a program is the greatest among its stages.
+/// The verdict on a submission or on a stage, from best to worst. A program gets the worst verdict
+/// of its stages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 enum GradeResult {

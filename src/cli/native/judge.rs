@@ -20,6 +20,8 @@ use crate::cli::{
     output::print,
 };
 
+const BYTES_PER_MIB: usize = 1024 * 1024;
+
 /// The reason why a history is not judged.
 #[derive(Debug, thiserror::Error)]
 enum JudgeError {
@@ -70,7 +72,7 @@ pub(super) fn judge(args: &JudgeArgs, output: ReportFormat) -> CliResult {
 
     let budget = Budget {
         steps: args.steps,
-        memory: (args.memory as usize) << 20,
+        memory: (args.memory as usize).saturating_mul(BYTES_PER_MIB),
     };
     let threads = thread_count(None);
     let (history, judged) = match args.consistency {

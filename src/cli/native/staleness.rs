@@ -39,6 +39,8 @@ const PRESET_TRIAL_BUDGET: u32 = 300_000;
 /// For a preset, the default number of simulated runs is this divided by the number of replicas.
 const PRESET_RUN_BUDGET: u32 = 50_000;
 const MAX_DEFAULT_RUNS: u32 = 10_000;
+/// Without `--after`, the report has at most this many times besides zero.
+const MAX_DEFAULT_WAITS: usize = 6;
 const MAX_WAITS: usize = 100;
 /// The assumption of the paper's model that affects its result most.
 const REMOTE_REPLICAS: &str = "This assumes that no coordinator holds a copy, so every replica is remote. \
@@ -174,13 +176,13 @@ fn new_report(
     }
 }
 
-/// Returns zero and up to six times that are round numbers (1, 2, 5, 10 and so on). The series ends
+/// Returns zero and a few times that are round numbers (1, 2, 5, 10 and so on). The series ends
 /// with the first such time that is at least `longest`.
 fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
     if longest == SimDuration::ZERO {
         return vec![SimDuration::ZERO];
     }
-    let series: Vec<u64> = (0..19)
+    let series: Vec<u64> = (0..u64::MAX.ilog10())
         .flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)))
         .collect();
     let end = series
@@ -190,7 +192,7 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
 
     let mut waits = vec![SimDuration::ZERO];
     waits.extend(
-        series[end.saturating_sub(6)..end]
+        series[end.saturating_sub(MAX_DEFAULT_WAITS)..end]
             .iter()
             .copied()
             .map(SimDuration),
@@ -222,11 +224,9 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         measured.push(opened);
     }
 
-    let there = &measured[0].series;
-    let back = &measured[measured.len() - 1].series;
     let (splits, mut notes) = round_trip_splits(args);
     let mut positions = vec![BucketPosition::Spread];
-    if there.has_wide_buckets() || back.has_wide_buckets() {
+    if measured.iter().any(|file| file.series.has_wide_buckets()) {
         positions.extend([BucketPosition::LowerEdge, BucketPosition::UpperEdge]);
         notes.push(
             "The buckets are wide. Each range covers values spread evenly, or all at either edge."
@@ -234,18 +234,7 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         );
     }
 
-    let mut models = Vec::new();
-    for position in positions {
-        for split in &splits {
-            let there = DelayTable::new(&|at| there.value_at(at, position) * split.there);
-            let back = DelayTable::new(&|at| back.value_at(at, position) * split.back);
-            models.push(WarsModel {
-                replicas: args.replicas.into(),
-                legs: [there.clone(), back.clone(), there, back],
-                distance: SimDuration::ZERO,
-            });
-        }
-    }
+    let models = file_models(&measured, &positions, &splits, args.replicas.into());
     let mut report = from_models(&models, args)?;
     let counts = measured.iter().filter_map(|file| file.series.count);
     if let Some(count) = counts.reduce(f64::min) {
@@ -268,6 +257,31 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         notes,
         ..report
     })
+}
+
+/// Returns a model for each combination of a position and a split. The first measurement gives the
+/// outward trip, and the last one the return trip.
+fn file_models(
+    measured: &[Measurement],
+    positions: &[BucketPosition],
+    splits: &[RoundTripSplit],
+    replicas: usize,
+) -> Vec<WarsModel> {
+    let outward = &measured[0].series;
+    let back = &measured[measured.len() - 1].series;
+    let mut models = Vec::new();
+    for &position in positions {
+        for split in splits {
+            let request = DelayTable::new(&|at| outward.value_at(at, position) * split.there);
+            let response = DelayTable::new(&|at| back.value_at(at, position) * split.back);
+            models.push(WarsModel {
+                replicas,
+                legs: [request.clone(), response.clone(), request, response],
+                distance: SimDuration::ZERO,
+            });
+        }
+    }
+    models
 }
 
 /// Returns a warning if `count` values are too few to contain one that lies beyond `chance`.

@@ -185,7 +185,11 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl
 /// Plays all runs of a plan, and prints their rows as they come. If standard output is a terminal,
 /// the rows show the progress, so there is no progress line.
 fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(&SweepRow)) {
-    let progress = (!prints_to_terminal()).then(|| progress_line(0, plan.runs()));
+    let progress = if prints_to_terminal() {
+        None
+    } else {
+        Some(progress_line(0, plan.runs()))
+    };
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
         rows.iter().for_each(&mut print_row);
         flush();
@@ -223,16 +227,7 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
 fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     exit_on_termination();
     let output_file = args.result.output.file.path();
-    let is_summary = matches!(
-        output.format,
-        Some(SweepFormatArg::Text | SweepFormatArg::Svg)
-    ) || output.plot.is_some();
-    let has_unused_format =
-        args.checkpoint.is_some() && (output.format.is_some() || output_file.is_some());
-    if args.shard.is_some() && (is_summary || has_unused_format) {
-        return Err(SweepError::FormatOfShard.into());
-    }
-
+    check_shard_output(args, output)?;
     set_failed_write_status(EXIT_INCOMPLETE);
     let preset = load(args.preset.as_deref().expect("clap requires a preset"))?;
     let scenario = apply_changes(Arc::clone(&preset), &args.set.values)?;
@@ -243,9 +238,9 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
                 with_program_after_changes(&preset, scenario, &program, "--set and --over")?;
         }
     }
-
-    output_file.map(check_file).transpose()?;
-
+    if let Some(file) = output_file {
+        check_file(file)?;
+    }
     let seeds = args.seeds.value.expect("the option has a default");
     let shard = args.shard.unwrap_or(ShardIndex::WHOLE);
     let plan = SweepPlan {
@@ -263,19 +258,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     }
 
     if let Some(folder) = &args.checkpoint {
-        let file = folder.join(ShardName::of(&plan).to_string());
-        let written = save_notes(&file, &caveats)
-            .and_then(|()| write_shard(&plan, &file, args.threads.value));
-        if let Err(source) = written {
-            let error = FileError::Write { path: file, source };
-            CliError::from(SweepError::ShardNotWritten(error)).print();
-            return Ok(EXIT_INCOMPLETE);
-        }
-        return if args.shard.is_some() {
-            Ok(0)
-        } else {
-            merge(&[file], output)
-        };
+        return play_with_checkpoint(&plan, folder, &caveats, args, output);
     }
 
     if args.shard.is_some() && output.format.is_none() {
@@ -290,6 +273,44 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     }
     printer.finish(seeds, args.code.path());
     Ok(0)
+}
+
+/// Fails if a shard is asked for a result that only the merge of all shards can give.
+fn check_shard_output(args: &SweepArgs, output: SweepLayout) -> Result<(), SweepError> {
+    let output_file = args.result.output.file.path();
+    let is_summary = matches!(
+        output.format,
+        Some(SweepFormatArg::Text | SweepFormatArg::Svg)
+    ) || output.plot.is_some();
+    let has_unused_format =
+        args.checkpoint.is_some() && (output.format.is_some() || output_file.is_some());
+    if args.shard.is_some() && (is_summary || has_unused_format) {
+        return Err(SweepError::FormatOfShard);
+    }
+    Ok(())
+}
+
+/// Saves the runs in `folder`. Unless they are only a shard, it then prints their result.
+fn play_with_checkpoint(
+    plan: &SweepPlan,
+    folder: &Path,
+    caveats: &[String],
+    args: &SweepArgs,
+    output: SweepLayout,
+) -> CliResult {
+    let file = folder.join(ShardName::of(plan).to_string());
+    let written =
+        save_notes(&file, caveats).and_then(|()| write_shard(plan, &file, args.threads.value));
+    if let Err(source) = written {
+        let error = FileError::Write { path: file, source };
+        CliError::from(SweepError::ShardNotWritten(error)).print();
+        return Ok(EXIT_INCOMPLETE);
+    }
+    if args.shard.is_some() {
+        Ok(0)
+    } else {
+        merge(&[file], output)
+    }
 }
 
 /// Prints the warnings about a sweep whose results have this `format`.

@@ -20,6 +20,7 @@ use crate::cli::{
     output::{print_result, prints_to_terminal},
 };
 
+const DEFAULT_WIDTH: usize = 80;
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";
 /// Marks a default that no document of the system states.
@@ -64,7 +65,7 @@ fn name_help(name: &str) -> String {
     format!("the systems are {}\n{UNLISTED_SYSTEM_HELP}", all.join(", "))
 }
 
-/// Returns the width in `COLUMNS`, or else that of the terminal, or else 80.
+/// Returns the width in `COLUMNS`, or else that of the terminal, or else the default.
 fn terminal_width() -> usize {
     let columns = std::env::var("COLUMNS")
         .ok()
@@ -76,8 +77,8 @@ fn terminal_width() -> usize {
     };
     match columns {
         Some(columns) => columns,
-        None if prints_to_terminal() => terminal().unwrap_or(80),
-        None => 80,
+        None if prints_to_terminal() => terminal().unwrap_or(DEFAULT_WIDTH),
+        None => DEFAULT_WIDTH,
     }
 }
 

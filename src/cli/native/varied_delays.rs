@@ -5,7 +5,7 @@ use laggard_sim::{SimDuration, net::LatencyDistribution, scenario::Scenario};
 /// Returns a change for `--set` that draws the network's latency at random, around its shortest
 /// fixed delay. Returns `None` if no link has a fixed delay.
 pub(super) fn varied_delays(scenario: &Scenario) -> Option<String> {
-    const LEAST_MEAN: SimDuration = SimDuration(1_000_000);
+    const LEAST_MEAN: SimDuration = SimDuration::millis(1);
     if scenario.replicas.len() < 2 {
         return None;
     }

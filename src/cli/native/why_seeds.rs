@@ -65,11 +65,7 @@ fn print_answer(args: &WhySeedsArgs, seeds: SeedRange) -> CliResult {
     let runs = ManyRuns {
         seeds,
         threads: args.threads.value,
-        scope: if question.all {
-            FixScope::All
-        } else {
-            FixScope::Named
-        },
+        scope: question.scope(),
     };
     print_result(&runs.text(&mut timeline, question.what())?)
 }

@@ -54,6 +54,9 @@ Upload the marks before any feedback files. Moodle skips a student who got a
 grade or a feedback file after you downloaded the worksheet, unless you tick
 \"Allow updating records that have been modified more recently\".";
 
+const NO_MAXIMUM_WARNING: &str = "warning: the worksheet has no maximum grade, so you must fill in \
+    Moodle's grade column yourself";
+
 /// The reason why a class list cannot be used.
 #[derive(Debug, thiserror::Error)]
 #[error(
@@ -64,6 +67,22 @@ grade or a feedback file after you downloaded the worksheet, unless you tick
 pub(super) struct ClassListError {
     path: String,
     reason: String,
+}
+
+/// The reason why a text is not a table of students.
+#[derive(Debug, thiserror::Error)]
+enum TableError {
+    #[error("it needs a row of headings and a row for each student")]
+    NoStudents,
+    #[error("row {number} has more cells than there are headings")]
+    LongRow { number: usize },
+}
+
+/// The points that a student gets, with the student's row in the class list.
+#[derive(Clone, Copy)]
+struct NewMark {
+    row: usize,
+    points: usize,
 }
 
 /// The result of one submission, and the students to whom it may belong.
@@ -142,10 +161,10 @@ impl ClassList {
         let bytes = read_submission(path).map_err(|source| error(source.to_string()))?;
         decode(&bytes).map_err(|source| error(source.to_string()))?;
         // The original is parsed, because it is written back with its own mark and line ends.
-        Self::parse(&String::from_utf8_lossy(&bytes)).map_err(error)
+        Self::parse(&String::from_utf8_lossy(&bytes)).map_err(|source| error(source.to_string()))
     }
 
-    fn parse(text: &str) -> Result<Self, String> {
+    fn parse(text: &str) -> Result<Self, TableError> {
         let body = text.trim_start_matches(BYTE_ORDER_MARK);
         let width_with = |delimiter: &u8| records(body, *delimiter).first().map(Vec::len);
         let delimiter = DELIMITERS
@@ -154,14 +173,12 @@ impl ClassList {
             .unwrap_or(b',');
         let mut rows = records(body, delimiter);
         if rows.len() < 2 {
-            return Err("it needs a row of headings and a row for each student".into());
+            return Err(TableError::NoStudents);
         }
         let width = rows[0].len();
         for (number, row) in (1..).zip(&mut rows) {
             if row.len() > width {
-                return Err(format!(
-                    "row {number} has more cells than there are headings"
-                ));
+                return Err(TableError::LongRow { number });
             }
             row.resize(width, String::new());
         }
@@ -212,6 +229,7 @@ impl ClassList {
         let key_width = match self.layout {
             Layout::Worksheet { .. } => 1,
             Layout::Canvas { id, .. } => id + 1,
+            // The given name, the family name, and an ID number or an address.
             Layout::Plain => 3,
         };
         let key_width = key_width.min(first_marks).min(self.rows[0].len());
@@ -285,10 +303,10 @@ impl ClassList {
                     "warning: the mark of {student} changes from {earlier} to {points}"
                 ));
             }
-            entries.push((row, points));
+            entries.push(NewMark { row, points });
         }
 
-        for &(row, points) in &entries {
+        for &NewMark { row, points } in &entries {
             self.rows[row][column] = points.to_string();
         }
         notes.push(format!(
@@ -315,8 +333,10 @@ impl ClassList {
         let cell = |column: usize| printable(self.rows[row][column].trim());
         match self.layout {
             _ if !cell(column).is_empty() => format!("keeps the earlier mark of {}", cell(column)),
-            Layout::Worksheet { maximum: Some(top) } if !cell(top - 1).is_empty() => {
-                format!("keeps the earlier grade of {}", cell(top - 1))
+            Layout::Worksheet {
+                maximum: Some(maximum_column),
+            } if !cell(maximum_column - 1).is_empty() => {
+                format!("keeps the earlier grade of {}", cell(maximum_column - 1))
             }
             _ => "has no mark".to_owned(),
         }
@@ -346,14 +366,18 @@ impl ClassList {
     /// Returns true if the table is wide enough for Moodle's gradebook, and ends like it with the
     /// time of the export in seconds.
     fn is_moodle_gradebook(&self) -> bool {
+        /// The columns that identify a student come before the time.
+        const MIN_TIME_COLUMN: usize = 4;
+        /// A Unix time in 2001. A smaller number is not the time of an export.
+        const MIN_EXPORT_TIME: u64 = 1_000_000_000;
         const MAX_EXPORT_SECONDS: u64 = 600;
-        let Some(last @ 4..) = self.rows[0]
+        let Some(last @ MIN_TIME_COLUMN..) = self.rows[0]
             .iter()
             .rposition(|cell| !cell.starts_with(MARK_PREFIX))
         else {
             return false;
         };
-        let Ok(first @ 1_000_000_000..) = self.rows[1][last].parse::<u64>() else {
+        let Ok(first @ MIN_EXPORT_TIME..) = self.rows[1][last].parse::<u64>() else {
             return false;
         };
         self.rows[1..].iter().all(|row| {
@@ -366,16 +390,19 @@ impl ClassList {
     /// Returns true if a worksheet says "No" under "Grade can be changed". That column follows the
     /// maximum grade, or the state of the marking workflow if there is one.
     fn is_locked(&self, row: usize) -> bool {
-        let Layout::Worksheet { maximum: Some(top) } = self.layout else {
+        let Layout::Worksheet {
+            maximum: Some(maximum_column),
+        } = self.layout
+        else {
             return false;
         };
-        let mut cells = self.rows[row][top + 1..].iter().take(2);
+        let mut cells = self.rows[row][maximum_column + 1..].iter().take(2);
         cells.any(|cell| NO.contains(&cell.as_str()))
     }
 
-    fn lock_warning(&self, entries: &[(usize, usize)]) -> Option<String> {
-        let locked = entries.iter().filter(|(row, _)| self.is_locked(*row));
-        let students = join(locked.map(|(row, _)| self.label(*row)), ", ");
+    fn lock_warning(&self, entries: &[NewMark]) -> Option<String> {
+        let locked = entries.iter().filter(|entry| self.is_locked(entry.row));
+        let students = join(locked.map(|entry| self.label(entry.row)), ", ");
         if students.is_empty() {
             return None;
         }
@@ -440,12 +467,12 @@ impl ClassList {
         self.rows[0].len() - 1
     }
 
-    /// Fills in the other cells that the platform reads on import. `entries` has the row and the
-    /// points of each mark. Returns a note if the teacher needs one.
+    /// Fills in the other cells that the platform reads on import. Returns a note if the teacher
+    /// needs one.
     fn complete_for_import(
         &mut self,
         column: usize,
-        entries: &[(usize, usize)],
+        entries: &[NewMark],
         maximum: usize,
     ) -> Option<String> {
         match self.layout {
@@ -453,34 +480,47 @@ impl ClassList {
             Layout::Plain => None,
             Layout::Canvas { .. } => {
                 let mut rows = self.rows.iter_mut();
-                rows.find(|row| row[0].trim() == "Points Possible")?[column] = maximum.to_string();
+                if let Some(row) = rows.find(|row| row[0].trim() == "Points Possible") {
+                    row[column] = maximum.to_string();
+                }
                 None
             }
-            Layout::Worksheet { maximum: None } => Some(
-                "warning: the worksheet has no maximum grade, so you must fill in Moodle's grade column yourself".into(),
-            ),
-            Layout::Worksheet { maximum: Some(top) } => {
-                let highest = self.rows[1][top].clone();
-                let separator = if highest.contains(',') { ',' } else { '.' };
-                let full = hundredths(&highest)?;
-                let mut lines = Vec::new();
-                for &(row, points) in entries {
-                    let grade = (full * points + maximum / 2).checked_div(maximum)?;
-                    let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
-                    let old = std::mem::replace(&mut self.rows[row][top - 1], new.clone());
-                    if hundredths(&old).is_some_and(|old| old != grade) {
-                        let student = self.label(row);
-                        lines.push(format!("warning: the grade of {student} changes from {old} to {new}"));
-                    }
-                }
+            Layout::Worksheet { maximum: None } => Some(NO_MAXIMUM_WARNING.into()),
+            Layout::Worksheet {
+                maximum: Some(maximum_column),
+            } => self.fill_grades(maximum_column, entries, maximum),
+        }
+    }
+
+    /// Scales marks out of `maximum` to the worksheet's maximum grade, and enters them as its
+    /// grades. Returns the notes for the teacher.
+    fn fill_grades(
+        &mut self,
+        maximum_column: usize,
+        entries: &[NewMark],
+        maximum: usize,
+    ) -> Option<String> {
+        let highest = self.rows[1][maximum_column].clone();
+        let separator = if highest.contains(',') { ',' } else { '.' };
+        let full = hundredths(&highest)?;
+        let mut lines = Vec::new();
+        for &NewMark { row, points } in entries {
+            let grade = (full * points + maximum / 2).checked_div(maximum)?;
+            let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
+            let old = std::mem::replace(&mut self.rows[row][maximum_column - 1], new.clone());
+            if hundredths(&old).is_some_and(|old| old != grade) {
+                let student = self.label(row);
                 lines.push(format!(
-                    "Moodle imports the column `{}`, which has the same marks out of {highest}.",
-                    printable(&self.rows[0][top - 1])
+                    "warning: the grade of {student} changes from {old} to {new}"
                 ));
-                lines.push(WORKSHEET_ADVICE.to_owned());
-                Some(lines.join("\n"))
             }
         }
+        lines.push(format!(
+            "Moodle imports the column `{}`, which has the same marks out of {highest}.",
+            printable(&self.rows[0][maximum_column - 1])
+        ));
+        lines.push(WORKSHEET_ADVICE.to_owned());
+        Some(lines.join("\n"))
     }
 
     /// Puts an apostrophe before each formula, because students can edit their names on a platform.
@@ -555,11 +595,14 @@ impl Layout {
 impl Student {
     /// Returns the student in a row, or `None` if the row has another purpose.
     fn of(row: usize, table: &[Vec<String>], layout: Layout) -> Option<Self> {
-        let (headings, cells) = (&table[0], &table[row]);
+        let headings = &table[0];
+        let cells = &table[row];
         let end = match layout {
             Layout::Canvas { id, .. } if cells[id].is_empty() => return None,
             Layout::Canvas { section, .. } => section,
-            Layout::Worksheet { maximum: Some(top) } => top - 1,
+            Layout::Worksheet {
+                maximum: Some(maximum_column),
+            } => maximum_column - 1,
             Layout::Worksheet { maximum: None } | Layout::Plain => cells.len(),
         };
         let mut identifiers = BTreeSet::new();
@@ -586,7 +629,10 @@ impl Student {
                 identifiers.insert(full_name.join(" ").to_lowercase());
             }
         }
-        (!identifiers.is_empty()).then(|| Self {
+        if identifiers.is_empty() {
+            return None;
+        }
+        Some(Self {
             row,
             spellings: identifiers.iter().map(|name| spelling(name)).collect(),
             rotations: identifiers

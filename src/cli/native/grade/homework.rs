@@ -104,16 +104,13 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
 
 impl<'a> GradedFile<'a> {
     fn read(path: &'a Path, syllabus: &Syllabus, seed: Seed) -> Self {
-        let mut author = None;
-        let mut mark = || -> Result<Feedback, Refusal> {
-            let sheet = AnswerSheet::parse(&read_submission(path)?)?;
-            let student = sheet.student()?;
-            author = Some(student.clone());
-            let mut homework = Homework::new(syllabus, student, seed)?;
-            homework.fill_in(&sheet)?;
-            Ok(Feedback::new(&homework, syllabus))
+        let (author, feedback) = match read_sheet(path) {
+            Ok((author, sheet)) => (
+                Some(author.clone()),
+                mark_sheet(&sheet, author, syllabus, seed),
+            ),
+            Err(refusal) => (None, Err(refusal)),
         };
-        let feedback = mark();
         Self {
             path,
             sender: Sender::of(path),
@@ -286,6 +283,24 @@ impl<'a> GradedFile<'a> {
             command: String::new(),
         }
     }
+}
+
+/// Returns the answers in a file, with the student whom it names.
+fn read_sheet(path: &Path) -> Result<(StudentName, AnswerSheet), Refusal> {
+    let sheet = AnswerSheet::parse(&read_submission(path)?)?;
+    Ok((sheet.student()?, sheet))
+}
+
+/// Makes the student's questions again, and compares their answers with those of `sheet`.
+fn mark_sheet(
+    sheet: &AnswerSheet,
+    student: StudentName,
+    syllabus: &Syllabus,
+    seed: Seed,
+) -> Result<Feedback, Refusal> {
+    let mut homework = Homework::new(syllabus, student, seed)?;
+    homework.fill_in(sheet)?;
+    Ok(Feedback::new(&homework, syllabus))
 }
 
 /// Leaves out the files of other kinds that an account has uploaded together with a homework.

@@ -211,8 +211,9 @@ impl<'a> ProgramGrade<'a> {
         }
     }
 
-    /// Returns a key that is smallest for the program of a student that counts. A program without a
-    /// score could be better than any that fails.
+    /// Returns the sort key that decides which of a student's programs counts. A pass comes first.
+    /// Next is a program without a score, because it could be better than any that fails. The
+    /// others follow by their points.
     fn precedence(&self) -> (bool, Option<Reverse<usize>>) {
         (
             self.result != GradeResult::Pass,

@@ -22,6 +22,8 @@ const VERSIONS: [u8; 5] = [1, 2, 3, 5, 10];
 /// The model and the simulation count as different if they are more than this many standard errors
 /// apart. That happens by chance once in 16,000 times.
 const DEVIATIONS: f64 = 4.0;
+/// A quantile is only a rough estimate if fewer trials than this lie beyond it.
+const MIN_TAIL_TRIALS: u64 = 100;
 
 #[derive(Debug, Default)]
 pub(super) struct StalenessReport {
@@ -193,11 +195,12 @@ impl StalenessReport {
     fn all_notes(&self) -> Vec<String> {
         let trials = u64::from(self.trials);
         let chance = self.chance;
-        let is_rough = trials * u64::from(1_000_000 - chance.per_million()) < 100 * 1_000_000;
+        let is_rough =
+            trials * u64::from(1_000_000 - chance.per_million()) < MIN_TAIL_TRIALS * 1_000_000;
         let mut notes = self.notes.clone();
         if is_rough {
             notes.push(format!(
-                "Fewer than 100 trials lie beyond {chance}, so those times are rough."
+                "Fewer than {MIN_TAIL_TRIALS} trials lie beyond {chance}, so those times are rough."
             ));
         }
         notes
@@ -261,6 +264,7 @@ impl StalenessReport {
         simulated_share(counts).is_some_and(|simulated| {
             let pooled = (model * trials + simulated * runs) / (trials + runs);
             let error = (pooled * (1.0 - pooled) * (1.0 / runs + 1.0 / trials)).sqrt();
+            // The standard error is almost zero near 0% and 100%, so two further runs may differ.
             (model - simulated).abs() > DEVIATIONS * error + 2.0 / runs
         })
     }
