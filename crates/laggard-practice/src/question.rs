@@ -6,7 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use laggard_sim::{RandomPurpose, RandomStream, Seed, scenario::Scenario};
+use laggard_sim::{
+    RandomPurpose, RandomStream, Seed,
+    scenario::{Scenario, StepAction},
+};
 use serde_yaml::{Mapping, Value};
 
 use crate::{
@@ -58,6 +61,21 @@ pub struct Choice {
     pub text: String,
     /// The run that confirms or refutes the choice. It ends with one or two sentences.
     pub evidence: Scenario,
+}
+
+impl Choice {
+    /// Returns the sentences at the end of [`Self::evidence`], which confirm or refute the choice.
+    pub fn feedback(&self) -> Vec<String> {
+        let mut sentences = Vec::new();
+        for step in self.evidence.script.iter().rev() {
+            let StepAction::Say(sentence) = &step.action else {
+                break;
+            };
+            sentences.push(sentence.to_string());
+        }
+        sentences.reverse();
+        sentences
+    }
 }
 
 struct Case {

@@ -10,7 +10,7 @@ use laggard_live::Snapshot;
 use laggard_practice::{Choice, Problem, ProblemError, Question};
 use laggard_sim::{
     RandomPurpose, Seed,
-    scenario::{Drawing, Lesson, Scenario, StepAction},
+    scenario::{Drawing, Lesson, Scenario},
 };
 use laggard_term::{svg::svg, theme::ThemeKind};
 use laggard_widgets::drawings::operation_sentences;
@@ -54,7 +54,7 @@ pub(super) struct QuizPicture {
 pub(super) struct QuizChoice {
     pub(super) text: String,
     /// The sentences that confirm or refute the choice.
-    pub(super) feedback: Vec<Arc<str>>,
+    pub(super) feedback: Vec<String>,
 }
 
 /// Returns up to `wanted` cases of a problem that look different to a student.
@@ -161,17 +161,9 @@ fn describe(snapshot: &Snapshot) -> String {
 
 impl QuizChoice {
     fn of(choice: &Choice) -> Self {
-        let from_the_end = choice.evidence.script.iter().rev();
-        let mut feedback: Vec<Arc<str>> = from_the_end
-            .map_while(|step| match &step.action {
-                StepAction::Say(text) => Some(Arc::clone(text)),
-                _ => None,
-            })
-            .collect();
-        feedback.reverse();
         Self {
             text: choice.text.clone(),
-            feedback,
+            feedback: choice.feedback(),
         }
     }
 }

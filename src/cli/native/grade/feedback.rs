@@ -6,7 +6,7 @@ use std::{cmp::Reverse, collections::BTreeMap, fs, path::Path};
 use laggard_practice::{
     Homework, PASS_PERCENT, ProblemIndex, Question, Score, StudentName, Syllabus, letter,
 };
-use laggard_sim::{SharedSort as _, scenario::StepAction};
+use laggard_sim::SharedSort as _;
 use laggard_support::{files::WriteMode, io::read_limited};
 
 use super::table::{format_rows, printable};
@@ -84,17 +84,7 @@ fn review(question: &Question, answer: Option<usize>) -> Vec<String> {
         choice(question.answer)
     ));
 
-    let run = &question.choices[answer.unwrap_or(question.answer)].evidence;
-    let closing = run
-        .script
-        .iter()
-        .rev()
-        .map_while(|step| match &step.action {
-            StepAction::Say(sentence) => Some(sentence.to_string()),
-            _ => None,
-        });
-    let mut sentences: Vec<String> = closing.collect();
-    sentences.reverse();
+    let sentences = question.choices[answer.unwrap_or(question.answer)].feedback();
     lines.push(format!(
         "What the simulation shows: {}",
         sentences.join(" ")
