@@ -18,9 +18,17 @@ pub fn lesson_name(preset: &str) -> &str {
     stem.strip_prefix(LESSON_PREFIX).unwrap_or(stem)
 }
 
+/// What to remember from one lesson.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LessonRule {
+    /// The short name of the lesson.
+    pub name: String,
+    pub rule: String,
+}
+
 /// Returns the name and the rule of each lesson. Presets that are not lessons, or that can no
 /// longer be read, are left out.
-pub fn rules(course: &[String]) -> Vec<(String, String)> {
+pub fn rules(course: &[String]) -> Vec<LessonRule> {
     let mut rules = Vec::new();
     for preset in course {
         // Standard input cannot be read twice.
@@ -28,7 +36,10 @@ pub fn rules(course: &[String]) -> Vec<(String, String)> {
             && let Ok(scenario) = find_preset(preset)
             && let Some(lesson) = scenario.lesson
         {
-            rules.push((lesson_name(preset).to_owned(), lesson.rule.clone()));
+            rules.push(LessonRule {
+                name: lesson_name(preset).to_owned(),
+                rule: lesson.rule.clone(),
+            });
         }
     }
     rules

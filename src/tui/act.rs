@@ -168,7 +168,7 @@ impl Ui {
                 CommandPlan::level(action, selection, snapshot)?,
                 snapshot,
             ),
-            PickLink | CutLink | CutOneWay => self.pick_next_link(1, snapshot)?,
+            PickLink | CutLink | CutOneWay => self.pick_next_link(snapshot)?,
             Messages => self.open_messages(snapshot)?,
             WriteTyped => self.open_prompt(PromptKind::Write, ""),
             ReadTyped => self.open_prompt(PromptKind::Read, ""),

@@ -54,7 +54,10 @@ fn bookmark_entry(bookmark: &Bookmark) -> ListEntry {
                 Some(said) => format!("\u{201c}{said}\u{201d}"),
                 None => "from its beginning".to_owned(),
             };
-            let choice = ListChoice::ResumeLesson(lesson.clone(), bookmark.step);
+            let choice = ListChoice::ResumeLesson {
+                lesson: lesson.clone(),
+                next_step: bookmark.step,
+            };
             ListEntry::new(choice, "go on", format!("{}: {position}", scenario.title))
         }
         Err(BookmarkError::Changed) => {

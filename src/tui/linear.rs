@@ -301,7 +301,7 @@ impl Repl {
         let Some(marked) = question.marked else {
             return;
         };
-        let letter = char::from(b'a' + marked.min(4));
+        let letter = laggard_practice::letter(marked.into());
         if question.hands.iter().all(|count| *count == 0) {
             return say(&format!("Your answer is {letter}."));
         }

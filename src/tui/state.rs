@@ -121,7 +121,7 @@ pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;
 
 use super::keys::{Action, KeymapLayer};
-use crate::link::RunLink;
+use crate::{course::lessons::LessonRule, link::RunLink};
 
 /// Everything that the screen remembers between two frames.
 #[derive(Debug, Default)]
@@ -160,9 +160,8 @@ pub struct Ui {
     pub(crate) summary_page: SummaryPage,
     pub(crate) exercise: Exercise,
     pub(crate) practice_record: PracticeRecord,
-    /// The number of the hint that is shown in place of the goal, counted from 1. It is 0 while the
-    /// goal is shown.
-    pub(crate) hint: usize,
+    /// The index of the hint that is shown in place of the goal.
+    pub(crate) hint: Option<usize>,
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) colours: ColourAssignment,
@@ -181,7 +180,7 @@ pub(crate) enum SummaryPage {
     Hidden,
     Shown,
     /// The name and the rule of each lesson.
-    Course(Vec<(String, String)>),
+    Course(Vec<LessonRule>),
     /// The closing words of the built-in course.
     Closing,
     /// The page after the last question of a homework.

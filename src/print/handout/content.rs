@@ -42,6 +42,12 @@ pub struct HandoutContent {
     focus_by_step: Vec<KeyId>,
 }
 
+/// A command that a handout suggests to its reader.
+pub(super) struct ShellCommand {
+    pub(super) line: String,
+    pub(super) comment: &'static str,
+}
+
 /// A sentence, or a question.
 #[derive(Debug)]
 pub struct HandoutItem {
@@ -160,7 +166,7 @@ impl HandoutContent {
     }
 
     /// Returns the shell commands that repeat the run, each with a comment.
-    pub fn commands(&self) -> Vec<(String, &'static str)> {
+    pub(super) fn commands(&self) -> Vec<ShellCommand> {
         let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else {
             return Vec::new();
         };
@@ -174,11 +180,14 @@ impl HandoutContent {
             format!("laggard {preset}")
         };
         vec![
-            (open, "watch it step by step"),
-            (
-                format!("laggard run {preset} --seed {seed}"),
-                "print every event",
-            ),
+            ShellCommand {
+                line: open,
+                comment: "watch it step by step",
+            },
+            ShellCommand {
+                line: format!("laggard run {preset} --seed {seed}"),
+                comment: "print every event",
+            },
         ]
     }
 

@@ -175,7 +175,7 @@ impl<'a> HandoutPage<'a> {
     fn items(&self) -> String {
         let mut text = String::new();
         let mut number = 0;
-        let mut last = None;
+        let mut previous_position = None;
         for (index, item) in self.content.items.iter().enumerate() {
             let at = item.line.position;
             let frame = self.frame_index(at);
@@ -183,7 +183,7 @@ impl<'a> HandoutPage<'a> {
             // If nothing has happened since the last picture, only a slide needs to repeat it.
             let mut anchor = String::new();
             let mut still = self.stills[&at].clone();
-            if last.replace(at) == Some(at) {
+            if previous_position == Some(at) {
                 still = Markup::Html.only_on_slides(&still);
             } else {
                 // The link points to its own anchor, so it works without JavaScript.
@@ -194,6 +194,7 @@ impl<'a> HandoutPage<'a> {
                 );
             }
 
+            previous_position = Some(at);
             let still = self.figure(&item.line, &still);
             let words = escape_xml(&item.line.text);
             let (class, body) = match &item.question {

@@ -77,10 +77,10 @@ pub(super) fn rerun(content: &HandoutContent, markup: Markup) -> String {
         text += &markup.link("Play it in your browser", &format!("{page}{link}"));
     }
     let commands = content.commands();
-    if let Some(width) = commands.iter().map(|(command, _)| command.width()).max() {
+    if let Some(width) = commands.iter().map(|command| command.line.width()).max() {
         let lines: Vec<String> = commands
             .iter()
-            .map(|(command, comment)| format!("{command:<width$}  # {comment}"))
+            .map(|command| format!("{:<width$}  # {}", command.line, command.comment))
             .collect();
         text += &markup.paragraph("These commands repeat the same run in a terminal:");
         text += &markup.commands(&lines);
@@ -125,7 +125,8 @@ impl Sheet<'_> {
                     markup.sentence(&item.line)
                 };
                 // If nothing has happened since the last picture, a new picture would look the same.
-                let is_new = !has_questions && last.replace(at) != Some(at);
+                let is_new = !has_questions && last != Some(at);
+                last = Some(at);
                 text += &self.step(sentence, &item.line, &pictures[&at], is_new);
             }
         }
@@ -148,7 +149,10 @@ impl Sheet<'_> {
             let Some(question) = &item.question else {
                 if !content.is_before_answers(index) {
                     let at = item.line.position;
-                    let is_new = content.has_drawing(&item.line) && drawn.replace(at) != Some(at);
+                    let is_new = content.has_drawing(&item.line) && drawn != Some(at);
+                    if is_new {
+                        drawn = Some(at);
+                    }
                     let sentence = markup.paragraph(&item.line.text);
                     text += &self.step(sentence, &item.line, &pictures[&at], is_new);
                 }

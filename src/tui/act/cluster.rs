@@ -94,26 +94,26 @@ impl Ui {
         if policy.is_none_or(|policy| policy.monitors().is_none()) {
             return Ok(self.promote_by(PromotionMethod::Hand, snapshot));
         }
-        let methods = [
-            (
+        let entry =
+            |method, label, text| ListEntry::new(ListChoice::Promotion(method), label, text);
+        let entries = vec![
+            entry(
                 PromotionMethod::Hand,
                 "by hand",
                 "REPLICAOF NO ONE: one node changes; monitors revert it",
             ),
-            (
+            entry(
                 PromotionMethod::Sentinel,
                 "by monitors",
                 "SENTINEL FAILOVER: two primaries for 10 s; one loses writes",
             ),
-            (
+            entry(
                 PromotionMethod::Failover,
                 "handed over",
                 "FAILOVER: writes wait a moment, and none is lost",
             ),
         ];
-        let entry =
-            |(method, label, text)| ListEntry::new(ListChoice::Promotion(method), label, text);
-        Ok(self.open_list(ListKind::Promotion, methods.map(entry).into()))
+        Ok(self.open_list(ListKind::Promotion, entries))
     }
 
     pub(super) fn promote_by(

@@ -69,9 +69,14 @@ impl Ui {
                 format!("laggard {}", shell_quote(&link.to_string())),
             ),
         };
-        let entry = |(label, what, text)| ListEntry::new(ListChoice::Copy(what, text), label, what);
-        let entries = [("command", what, command), ("link", LINK, address)];
-        Ok(self.open_list(ListKind::Copy, entries.map(entry).into()))
+        let entry = |label: &str, what: &'static str, text| {
+            ListEntry::new(ListChoice::Copy { what, text }, label, what)
+        };
+        let entries = vec![
+            entry("command", what, command),
+            entry("link", LINK, address),
+        ];
+        Ok(self.open_list(ListKind::Copy, entries))
     }
 
     /// Returns the command that begins the run again, unless the user has given commands by hand

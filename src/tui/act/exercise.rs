@@ -21,6 +21,8 @@ use crate::{
 
 /// How often a question is drawn again if the last round had the same one.
 const MAX_REDRAWS: usize = 8;
+/// A step beyond the end of any script.
+const END_OF_SCRIPT: usize = usize::MAX;
 
 impl Ui {
     /// Handles the keys that go forward and back among the questions. Returns `None` for any other
@@ -69,7 +71,11 @@ impl Ui {
             _ if !is_asking => self.ask(),
             Exercise::Practice(_) if is_forward => self.judge_answer(snapshot),
             Exercise::Practice(_) => self.end_practice(),
-            Exercise::Homework(_) => self.turn_page(is_forward),
+            Exercise::Homework(assignment) if !is_forward => {
+                assignment.current = assignment.current.saturating_sub(1);
+                self.ask()
+            }
+            Exercise::Homework(_) => self.next_homework_question(),
         })
     }
 
@@ -151,7 +157,10 @@ impl Ui {
         self.practice_record.asked = asked.collect();
         self.practice_record.results = practice.results;
         self.class.reset();
-        let effects = self.load(practice.lesson, LaboratoryRequest::RunScriptTo(usize::MAX));
+        let effects = self.load(
+            practice.lesson,
+            LaboratoryRequest::RunScriptTo(END_OF_SCRIPT),
+        );
         self.summary_page = SummaryPage::Shown;
         effects
     }
@@ -163,7 +172,7 @@ impl Ui {
         };
         let scenario = self.exercise.as_lesson(&question.scenario);
         self.class.reset();
-        self.load(scenario, LaboratoryRequest::SkipScriptTo(usize::MAX))
+        self.load(scenario, LaboratoryRequest::SkipScriptTo(END_OF_SCRIPT))
     }
 
     /// Reveals the right choice. After a wrong answer it plays the run that refutes it, and after a
@@ -214,23 +223,18 @@ impl Ui {
         effects
     }
 
-    /// Goes to the next question of a homework, or to the one before.
-    fn turn_page(&mut self, is_forward: bool) -> Vec<Effect> {
+    /// Goes to the next question of a homework, or after the last one to its summary.
+    fn next_homework_question(&mut self) -> Vec<Effect> {
         let Exercise::Homework(assignment) = &mut self.exercise else {
             return Vec::new();
         };
-        let current = assignment.current;
-        if is_forward && current + 1 == assignment.homework.questions.len() {
+        if assignment.current + 1 == assignment.homework.questions.len() {
             self.overlay = Overlay::None;
             self.summary_page = SummaryPage::Homework;
             return vec![Effect::SaveHomework];
         }
 
-        assignment.current = if is_forward {
-            current + 1
-        } else {
-            current.saturating_sub(1)
-        };
+        assignment.current += 1;
         self.ask()
     }
 

@@ -80,7 +80,7 @@ impl Ui {
                     ActionGroup::Program | ActionGroup::Move
                 ) {
                     // The caption goes back from a hint to the goal.
-                    self.hint = 0;
+                    self.hint = None;
                 }
                 None
             }
@@ -104,7 +104,7 @@ impl Ui {
 
     /// Restarts the lesson's run, and lets the user act as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
-        self.hint = 0;
+        self.hint = None;
         self.view = View::Replicas;
         let home = snapshot
             .scenario
@@ -162,7 +162,8 @@ impl Ui {
         if attempt.goal.hints.is_empty() {
             return Err(Refusal::NoHint);
         }
-        self.hint = (self.hint + 1) % (attempt.goal.hints.len() + 1);
+        let next = self.hint.map_or(0, |shown| shown + 1);
+        self.hint = (next < attempt.goal.hints.len()).then_some(next);
         Ok(Vec::new())
     }
 

@@ -30,8 +30,8 @@ impl Ui {
         self.selection.link.take_if(|_| self.overlay.is_open());
         let link = self.selection.link?;
         let plan = match action {
-            Action::PickLink | Action::Right => return Some(self.pick_next_link(1, snapshot)),
-            Action::Left => return Some(self.pick_next_link(-1, snapshot)),
+            Action::PickLink | Action::Right => return Some(self.pick_next_link(snapshot)),
+            Action::Left => return Some(self.pick_previous_link(snapshot)),
             Action::Up | Action::Down => {
                 return Some(Ok(self.move_link_end(link, action, snapshot)));
             }
@@ -61,18 +61,39 @@ impl Ui {
         self.selection.link.is_some() && self.previous_action == Some(Action::PickLink)
     }
 
-    /// Picks the link to the replica that comes `step` places after the present other end.
-    pub(super) fn pick_next_link(&mut self, step: isize, snapshot: &Snapshot) -> ActionResult {
-        let from = self.selection.replica;
-        let end = self.selection.link.map_or(from, |link| link.to);
-        let mut others = present_replicas(snapshot);
-        others.retain(|node| *node != from);
-        let next = if step > 0 {
-            others.iter().find(|node| **node > end).or(others.first())
-        } else {
-            others.iter().rfind(|node| **node < end).or(others.last())
-        };
-        self.pick_link(from, *next.ok_or(Refusal::SingleReplica)?)
+    /// Picks the link from the selected replica to the one that follows the present other end.
+    pub(super) fn pick_next_link(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let ends = self.possible_link_ends(snapshot);
+        let next = ends
+            .iter()
+            .find(|node| **node > self.link_end())
+            .or(ends.first());
+        self.pick_link(self.selection.replica, *next.ok_or(Refusal::SingleReplica)?)
+    }
+
+    fn pick_previous_link(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let ends = self.possible_link_ends(snapshot);
+        let previous = ends
+            .iter()
+            .rfind(|node| **node < self.link_end())
+            .or(ends.last());
+        self.pick_link(
+            self.selection.replica,
+            *previous.ok_or(Refusal::SingleReplica)?,
+        )
+    }
+
+    /// Returns the other end of the picked link, or the selected replica if no link is picked.
+    fn link_end(&self) -> NodeId {
+        self.selection
+            .link
+            .map_or(self.selection.replica, |link| link.to)
+    }
+
+    fn possible_link_ends(&self, snapshot: &Snapshot) -> Vec<NodeId> {
+        let mut ends = present_replicas(snapshot);
+        ends.retain(|node| *node != self.selection.replica);
+        ends
     }
 
     /// Picks a link, and shows the picture in which it is drawn.

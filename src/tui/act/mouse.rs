@@ -14,6 +14,9 @@ use crate::tui::{
     views,
 };
 
+/// The rows by which one step of the wheel scrolls.
+const WHEEL_ROWS: isize = 3;
+
 impl Ui {
     pub(crate) fn on_mouse(&mut self, mouse: MouseEvent, snapshot: &Snapshot) -> Vec<Effect> {
         let at = Position::new(mouse.column, mouse.row);
@@ -25,8 +28,8 @@ impl Ui {
             }
             MouseEventKind::Drag(MouseButton::Left) => self.drag_playhead(at, snapshot),
             MouseEventKind::Up(MouseButton::Left) => self.drop_card(at, snapshot),
-            MouseEventKind::ScrollDown => self.on_scroll(3, snapshot),
-            MouseEventKind::ScrollUp => self.on_scroll(-3, snapshot),
+            MouseEventKind::ScrollDown => self.on_scroll(WHEEL_ROWS, snapshot),
+            MouseEventKind::ScrollUp => self.on_scroll(-WHEEL_ROWS, snapshot),
             _ => Vec::new(),
         }
     }

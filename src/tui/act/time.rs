@@ -14,6 +14,9 @@ use crate::tui::{
     views::branch_candidates,
 };
 
+/// The time axis shows each mark as one digit.
+const MAX_MARKS: u8 = 9;
+
 impl Ui {
     pub(super) fn control_time(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         let restarts = &snapshot.restarts;
@@ -111,7 +114,7 @@ impl Ui {
         }
 
         let is_free = |number: &u8| self.marks.iter().all(|mark| mark.number != *number);
-        let number = (1..=9).find(is_free).ok_or(Refusal::TooManyMarks)?;
+        let number = (1..=MAX_MARKS).find(is_free).ok_or(Refusal::TooManyMarks)?;
         self.marks.push(TimelineMark {
             number,
             generation,

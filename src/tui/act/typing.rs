@@ -165,7 +165,7 @@ impl Ui {
                 vec![Command::Admin(self.selection.replica, order)],
             ),
             ListChoice::Compare(other) => self.compare_with(other),
-            ListChoice::Copy(what, text) => vec![Effect::Copy {
+            ListChoice::Copy { what, text } => vec![Effect::Copy {
                 what: what.into(),
                 text,
             }],
@@ -176,10 +176,10 @@ impl Ui {
                 self.show_setting(row);
                 Vec::new()
             }
-            ListChoice::ResumeLesson(lesson, key_offset) => {
+            ListChoice::ResumeLesson { lesson, next_step } => {
                 vec![
                     Effect::OpenPreset(lesson),
-                    Effect::Request(LaboratoryRequest::RunScriptTo(key_offset)),
+                    Effect::Request(LaboratoryRequest::RunScriptTo(next_step)),
                 ]
             }
             ListChoice::Refused(why) => return Err(why),

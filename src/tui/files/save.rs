@@ -30,6 +30,11 @@ use crate::tui::{
     state::{Assignment, Ui, UiOptions, VoteLog},
 };
 
+/// The most characters that a title adds to the name of a file.
+const MAX_STEM_LENGTH: usize = 40;
+/// The highest number that is tried to make the name of a file unique.
+const MAX_FILE_NUMBER: u32 = 999;
+
 /// The reason why a file was not saved, or why a recording ended.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SaveError {
@@ -230,14 +235,14 @@ fn file_stem(title: &str) -> String {
     if name.is_empty() {
         "run".into()
     } else {
-        name.chars().take(40).collect()
+        name.chars().take(MAX_STEM_LENGTH).collect()
     }
 }
 
 /// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken.
 /// Returns the name and the open file.
 fn write_new(stem: &str, ending: &str, text: &str) -> Result<(String, File), SaveError> {
-    for number in 1..1_000_u32 {
+    for number in 1..=MAX_FILE_NUMBER {
         let name = if number == 1 {
             format!("{stem}.{ending}")
         } else {

@@ -390,7 +390,7 @@ fn goal_headline(attempt: &GoalAttempt, ui: &Ui) -> Headline {
         GoalProgress::NeedsTime | GoalProgress::Missed => 0,
     };
 
-    let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
+    let hint = ui.hint.and_then(|hint| goal.hints.get(hint));
     let mut headline = match (hint, attempt.progress()) {
         (Some(hint), _) => {
             let Headline { lead, rest } = split_first_sentence(hint);

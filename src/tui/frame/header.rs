@@ -225,10 +225,10 @@ impl<'a> Header<'a> {
         line.render(place, buffer);
         if has_keys && !self.ui.overlay.is_open() {
             let columns = [
-                Constraint::Length(7),
-                Constraint::Length(3),
+                Constraint::Length(cells("latency".len())),
+                Constraint::Length(cells(" - ".len())),
                 Constraint::Fill(1),
-                Constraint::Length(2),
+                Constraint::Length(cells(" +".len())),
             ];
             let [_, less, _, more] = Layout::horizontal(columns).areas(place);
             frame.hints.push((less, Action::LessLatency));
@@ -308,7 +308,8 @@ fn clock_text(now: SimDuration) -> String {
     if now < SimDuration::secs(1) {
         return short_duration(now);
     }
-    let tenths = now.as_nanos().saturating_add(50_000_000) / 100_000_000;
+    let tenth = SimDuration::millis(100).as_nanos();
+    let tenths = now.as_nanos().saturating_add(tenth / 2) / tenth;
     let seconds = tenths / 10;
     match seconds {
         0..600 => format!("{seconds}.{} s", tenths % 10),

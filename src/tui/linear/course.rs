@@ -61,7 +61,7 @@ impl Repl {
             let proof = snapshot
                 .stage_failure()
                 .into_iter()
-                .flat_map(|it| &it.proof);
+                .flat_map(|failure| &failure.proof);
             for sentence in proof.chain(&snapshot.stage_hint()) {
                 say(sentence);
             }
@@ -117,8 +117,8 @@ impl Repl {
                 }
             }
             SummaryPage::Course(rules) => {
-                for (lesson, rule) in &*rules {
-                    say(&format!("{lesson}: {rule}"));
+                for lesson in &rules {
+                    say(&format!("{}: {}", lesson.name, lesson.rule));
                 }
             }
             SummaryPage::Closing => say("This is the end of the course."),

@@ -35,6 +35,13 @@ const GROUP_HEIGHT: u16 = 5;
 const EXAMPLE_WIDTH: u16 = 12;
 /// The rows of the legend: a rule and five examples.
 const LEGEND_HEIGHT: u16 = 6;
+/// From this width on the note beside the title has its long form.
+const LONG_TITLE_WIDTH: u16 = 50;
+/// From this width on the legend has its long texts.
+const LONG_LEGEND_WIDTH: u16 = 70;
+const MAX_PAGE_WIDTH: u16 = 96;
+/// The most groups that stand side by side.
+const MAX_COLUMNS: u16 = 3;
 
 /// One row of a group: the keys of these actions, and what they do.
 struct KeyHelp {
@@ -110,7 +117,7 @@ pub(crate) struct HelpPage<'a> {
 
 impl HelpPage<'_> {
     fn render_title(&self, area: Rect, buffer: &mut Buffer) {
-        let note = if area.width >= 50 {
+        let note = if area.width >= LONG_TITLE_WIDTH {
             "type to search all keys and words"
         } else {
             "type to search"
@@ -171,7 +178,7 @@ impl HelpPage<'_> {
             colours: &colours,
             ..self.styles
         };
-        let is_wide = area.width >= 70;
+        let is_wide = area.width >= LONG_LEGEND_WIDTH;
         let row = |example: Span<'static>, long: &str, short: &str| {
             let text = if is_wide { long } else { short };
             Row::new([example, styles.span(text, ColourRole::Dim)])
@@ -213,10 +220,10 @@ impl HelpPage<'_> {
 impl Widget for HelpPage<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         Clear.render(area, buffer);
-        let [area] = Layout::horizontal([Length(96)])
+        let [area] = Layout::horizontal([Length(MAX_PAGE_WIDTH)])
             .flex(Flex::Center)
             .areas(area);
-        let columns = usize::from((area.width / MIN_GROUP_WIDTH).clamp(1, 3));
+        let columns = usize::from((area.width / MIN_GROUP_WIDTH).clamp(1, MAX_COLUMNS));
         let bands = GROUPS.chunks(columns);
         let definition = self.definition(area.width);
 

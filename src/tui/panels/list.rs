@@ -43,6 +43,8 @@ const MIN_LIST_HEIGHT: u16 = 3;
 /// A list below the cards shows at most this many entries. On a tall screen it may instead take up
 /// to a third of the height.
 const MAX_ENTRIES: u16 = 10;
+/// The most columns of a server's name in a title.
+const MAX_SERVER_WIDTH: usize = 20;
 
 /// The open list.
 pub(crate) struct ListPanel<'a> {
@@ -361,7 +363,7 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         so_far: here,
         total: known,
     } = snapshot.anomaly_counts();
-    let server = clip(ui.selection.replica_name(snapshot), 20, "…");
+    let server = clip(ui.selection.replica_name(snapshot), MAX_SERVER_WIDTH, "…");
     let title = match kind {
         ListKind::Help => "Help: all keys and words",
         ListKind::Preset => "Presets: Enter opens",

@@ -21,7 +21,10 @@ use ratatui::{
 
 use super::parts::{spaced, titled_rule, wrapped};
 use crate::{
-    course::parts::{CLOSING, CLOSING_TITLE},
+    course::{
+        lessons::LessonRule,
+        parts::{CLOSING, CLOSING_TITLE},
+    },
     tui::state::{Assignment, Exercise, SummaryPage, Ui},
 };
 
@@ -172,15 +175,15 @@ impl<'a> SummaryWidget<'a> {
 
     /// Draws the rules of a course. If they do not all fit, only the first sentence of each is
     /// drawn.
-    fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
+    fn render_course(&self, rules: &[LessonRule], area: Rect, buffer: &mut Buffer) {
         let page = text_area(area);
         // A name that is wider than a sixth of the page does not widen the column of names. Only
         // its own rule is indented further.
         let limit = usize::from(page.width / 6).max(MIN_NAME_WIDTH);
-        let widths = rules.iter().map(|(name, _)| heading_width(name));
+        let widths = rules.iter().map(|lesson| heading_width(&lesson.name));
         let column = widths.filter(|width| *width <= limit).max().unwrap_or(0);
         let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'static>> {
-            let paragraphs = rules.iter().map(|(name, rule)| {
+            let paragraphs = rules.iter().map(|LessonRule { name, rule }| {
                 self.paragraph(
                     name,
                     heading_width(name).max(column),

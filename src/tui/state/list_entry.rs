@@ -57,8 +57,11 @@ pub(crate) enum ListChoice {
     UntilTyped,
     /// The number of a marked moment.
     Mark(u8),
-    /// A lesson, and the next step of its script when the user left it.
-    ResumeLesson(String, usize),
+    /// A lesson that the user has left before the end of its script.
+    ResumeLesson {
+        lesson: String,
+        next_step: usize,
+    },
     Message(MessageId),
     CacheMessage(CacheMessage),
     /// Commands to execute as if the user had pressed the key of this action.
@@ -74,8 +77,11 @@ pub(crate) enum ListChoice {
     /// A run to compare with, and the setting in which the two runs differ, if they differ in a
     /// setting.
     Compare(CompareWith),
-    /// A description of what is copied, and the text for the clipboard.
-    Copy(&'static str, String),
+    /// A text for the clipboard. `what` names it in the confirmation.
+    Copy {
+        what: &'static str,
+        text: String,
+    },
     /// A built-in preset to open.
     Preset(&'static str),
     /// A row of the settings panel to go to.

@@ -102,7 +102,7 @@ impl QuestionPanel {
             && let Some(marked) = self.marked
         {
             let hands = pluralize(self.hands[usize::from(marked)].into(), "hand");
-            let letter = char::from(b'a' + marked);
+            let letter = laggard_practice::letter(marked.into());
             parts.push(format!("{hands} for {letter}, {all} in all"));
         }
         parts.join("; ")
