@@ -57,8 +57,12 @@ pub(crate) async fn run(
     backdrop: BackgroundQuery,
     watcher: Option<PresetWatcher>,
 ) -> io::Result<u8> {
-    // No session is offered that `:resume` would refuse.
-    let journals = JournalFolder::of_user().filter(|_| ui.options.program.is_none());
+    // `:resume` is refused with a user's program, so no session is offered then.
+    let journals = if ui.options.program.is_some() {
+        None
+    } else {
+        JournalFolder::of_user()
+    };
     let mut app = App::new(ui, actor, watcher, journals.as_ref(), BookmarkWriter::new());
     let status = event_loop::run_on_terminal(guard, backdrop, &mut app).await?;
     // Pausing first lets the journal record the exact time at which the session ended.

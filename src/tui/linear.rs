@@ -96,17 +96,7 @@ impl Repl {
         let snapshot = self.snapshot();
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
-            ReplCommand::Status => {
-                // A problem states all that it needs, and the state could give its answer away.
-                if !self.is_asking() || !self.ui.exercise.is_active() {
-                    for line in state_lines(&snapshot, &self.ui) {
-                        say(&line.into_text());
-                    }
-                }
-                if self.is_asking() {
-                    self.print_prompt(&snapshot, say);
-                }
-            }
+            ReplCommand::Status => self.print_status(&snapshot, say),
             ReplCommand::Help => words::print_help(say),
             ReplCommand::Search(text) => {
                 self.ui.selection.on_snapshot(&snapshot);
@@ -152,6 +142,19 @@ impl Repl {
             say(&now);
         }
         ControlFlow::Continue(())
+    }
+
+    /// Prints the state of the cluster, and the question if one is open.
+    fn print_status(&self, snapshot: &Snapshot, say: LineOutput<'_>) {
+        // A problem states all that it needs, and the state could give its answer away.
+        if !self.is_asking() || !self.ui.exercise.is_active() {
+            for line in state_lines(snapshot, &self.ui) {
+                say(&line.into_text());
+            }
+        }
+        if self.is_asking() {
+            self.print_prompt(snapshot, say);
+        }
     }
 
     /// Selects a replica. The snapshot is applied first, so that the script's selection does not
@@ -214,6 +217,14 @@ impl Repl {
         ) {
             self.print_marked_answer(say);
         }
+        self.print_selection(action, replica_before, say);
+        if let Some(status) = self.ui.status.line.take() {
+            say(&status.to_string());
+        }
+    }
+
+    /// Prints the state of the picked link, or else the replica that `action` has selected.
+    fn print_selection(&mut self, action: Action, replica_before: NodeId, say: LineOutput<'_>) {
         let selects = matches!(
             action,
             Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down
@@ -221,14 +232,10 @@ impl Repl {
         let replica = self.ui.selection.replica;
         if let Some(link) = self.ui.selection.link {
             // The state of the link says more than the confirmation of its change.
-            let status = &mut self.ui.status.line;
-            status.take_if(|line| {
-                action != Action::Undo
-                    && matches!(
-                        line,
-                        StatusLine::Done(_) | StatusLine::Executed(_) | StatusLine::Reported(_)
-                    )
-            });
+            let is_refused = matches!(self.ui.status.line, Some(StatusLine::Refused(_)));
+            if action != Action::Undo && !is_refused {
+                self.ui.status.line = None;
+            }
             let Headline { lead, rest } =
                 self.snapshot().caption_of_link(link.from, link.to).into();
             say(format!("{lead} {rest}").trim_end());
@@ -237,9 +244,6 @@ impl Repl {
                 "{} is selected",
                 self.snapshot().replica_name(replica)
             ));
-        }
-        if let Some(status) = self.ui.status.line.take() {
-            say(&status.to_string());
         }
     }
 

@@ -347,7 +347,8 @@ impl Ui {
     /// matches already.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
         if self.side_panel != SidePanel::Explanation {
-            return snapshot.explained.map(|_| LaboratoryRequest::Explain(None));
+            let is_explaining = snapshot.explained.is_some();
+            return is_explaining.then_some(LaboratoryRequest::Explain(None));
         }
         let selected = KeyAtReplica {
             node: self.selection.replica,

@@ -31,7 +31,11 @@ pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Opt
         View::Replicas => {
             let ends_comparison =
                 action == Action::Close && snapshot.comparison.is_some() && !ui.question.is_open();
-            ends_comparison.then(|| ui.end_comparison())
+            if ends_comparison {
+                Some(ui.end_comparison())
+            } else {
+                None
+            }
         }
         View::Timeline => ui.on_timeline_action(action, snapshot),
         View::Events => ui.on_table_action(action, snapshot),

@@ -276,7 +276,9 @@ impl SearchWords {
         self.rank_loosely(query)
     }
 
-    fn rank_by_names(&self, Query { whole, essence, .. }: &Query) -> Option<MatchRank> {
+    fn rank_by_names(&self, query: &Query) -> Option<MatchRank> {
+        let whole = &query.whole;
+        let essence = &query.essence;
         let is_among = |typed: &Phrase, all: &[Phrase]| all.iter().any(|one| typed.equals(one));
         let is_part = |all: &[Phrase]| all.iter().any(|one| whole.is_part_of(one));
         Some(if is_among(whole, &self.names) {
@@ -313,7 +315,9 @@ impl SearchWords {
         typed.words.iter().all(is_there).then_some(MatchRank::Words)
     }
 
-    fn rank_loosely(&self, Query { whole, essence, .. }: &Query) -> Option<MatchRank> {
+    fn rank_loosely(&self, query: &Query) -> Option<MatchRank> {
+        let whole = &query.whole;
+        let essence = &query.essence;
         let mut names = self.names.iter().chain(&self.synonyms);
         if names
             .clone()

@@ -94,12 +94,19 @@ impl Ui {
             (SummaryPage::Closing, _) => false,
             (SummaryPage::Course(_), _) => self.finished_part().is_some(),
             (_, Some(attempt)) if !matches!(attempt.progress(), GoalProgress::Reached(_)) => {
-                return attempt.goal.hints.first().map(drop).ok_or(Refusal::NoHint);
+                if attempt.goal.hints.is_empty() {
+                    return Err(Refusal::NoHint);
+                }
+                true
             }
             (SummaryPage::Shown, _) | (_, Some(_)) => self.next_lesson_label().is_some(),
             (SummaryPage::Hidden | SummaryPage::Homework, None) => true,
         };
-        goes_on.then_some(()).ok_or(Refusal::LastLesson)
+        if goes_on {
+            Ok(())
+        } else {
+            Err(Refusal::LastLesson)
+        }
     }
 
     /// Restarts the lesson's run, and lets the user act as the client that the goal names.

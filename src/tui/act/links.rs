@@ -27,7 +27,9 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<ActionResult> {
         // A question or a list that has opened meanwhile gets the keys.
-        self.selection.link.take_if(|_| self.overlay.is_open());
+        if self.overlay.is_open() {
+            self.selection.link = None;
+        }
         let link = self.selection.link?;
         let plan = match action {
             Action::PickLink | Action::Right => return Some(self.pick_next_link(snapshot)),

@@ -61,6 +61,7 @@ impl Ui {
                 let entries = stop_entries(&self.selection, snapshot);
                 return Ok(self.open_list(ListKind::RunUntil, entries));
             }
+            // The only remaining action of the clock is `RunUntilConverged`.
             _ => LaboratoryRequest::RunThrough(Condition::Converged { within: None }),
         };
         Ok(vec![Effect::Request(request)])

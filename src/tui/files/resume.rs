@@ -70,7 +70,7 @@ impl SessionResumer {
     }
 
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
-        // Since they were listed, newer runs of their session may have taken their room.
+        // A journal may have been deleted since it was listed, to make room for newer runs.
         self.runs.retain(|run| run.path.exists());
         if self.runs.is_empty()
             && let Some(folder) = &self.folder

@@ -173,7 +173,10 @@ fn with_program(scenario: Scenario, program: &Arc<dyn Program>) -> Result<Scenar
 /// Fails if the program cannot even start its replicas, as with a syntax error.
 fn check_start(scenario: &Arc<Scenario>, seed: Seed) -> Result<(), Mistake> {
     let mut timeline = Timeline::new(Arc::clone(scenario), seed);
-    while timeline.simulation().program_failure().is_none() && timeline.step_within(SimTime::ZERO) {
+    while timeline.simulation().program_failure().is_none() {
+        if !timeline.step_within(SimTime::ZERO) {
+            break;
+        }
     }
     let Some(failure) = timeline.simulation().program_failure() else {
         return Ok(());
@@ -244,7 +247,9 @@ impl PresetWatcher {
 
     fn poll_program(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
         // A practice problem has taken the place of the run with the program.
-        snapshot.scenario.settings.program()?;
+        if !snapshot.runs_program() {
+            return None;
+        }
         let WatchedProgram {
             path,
             load,

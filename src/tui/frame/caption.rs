@@ -48,8 +48,6 @@ const CODE_INDENT: &str = "    ";
 pub(crate) struct Caption<'a> {
     styles: Styles<'a>,
     pub(crate) headline: Headline,
-    /// True if the lead reports a fault.
-    is_trouble: bool,
     /// True if the lead is the failure of a program, and the rest is its line of code.
     quotes_code: bool,
     /// What to try next. It is left out if it would need an extra row.
@@ -153,9 +151,14 @@ impl<'a> Caption<'a> {
         }
         let headline = snapshot.caption_of_link(link.from, link.to).into();
         let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
+        let status = if is_from_script(snapshot) {
+            None
+        } else {
+            notice::response_sentence(ui, snapshot)
+        };
         Some(Self {
             advice: has_choice.then(|| "Press a replica's number to choose the other end.".into()),
-            status: notice::response_sentence(ui, snapshot).filter(|_| !is_from_script(snapshot)),
+            status,
             ..Self::of_headline(ui.styles(), headline)
         })
     }
@@ -187,7 +190,6 @@ impl<'a> Caption<'a> {
         Self {
             styles,
             headline,
-            is_trouble: false,
             quotes_code: false,
             advice: None,
             status: None,
@@ -234,11 +236,7 @@ impl<'a> Caption<'a> {
             return self.failure_lines(width);
         }
         let styles = self.styles;
-        let lead = if self.is_trouble {
-            styles.span(format!("× {}", self.headline.lead), ColourRole::Trouble)
-        } else {
-            styles.span(&self.headline.lead, ColourRole::Title)
-        };
+        let lead = styles.span(&self.headline.lead, ColourRole::Title);
         let rest = styles.span(&self.headline.rest, ColourRole::Text);
         // A lead without a full stop needs one if a sentence follows in its row.
         let mut closed_lead = lead.clone();
@@ -323,11 +321,14 @@ fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     if snapshot.is_busy() || !snapshot.is_running() {
         return None;
     }
-    snapshot.running_text().or_else(|| {
-        let text = snapshot.failover_text()?;
-        let advised = coach::advised_action(ui, snapshot);
-        (!matches!(advised, Some(Action::Write | Action::Read | Action::Heal))).then_some(text)
-    })
+    if let Some(text) = snapshot.running_text() {
+        return Some(text);
+    }
+    let text = snapshot.failover_text()?;
+    match coach::advised_action(ui, snapshot) {
+        Some(Action::Write | Action::Read | Action::Heal) => None,
+        _ => Some(text),
+    }
 }
 
 /// Returns the sentence that suggests what to try next.

@@ -134,25 +134,10 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if ui.exercise.is_active() || snapshot.program_failure().is_some() {
         return None;
     }
-    if let Some(lesson) = &snapshot.scenario.lesson
-        && is_before_script(snapshot)
+    if is_before_script(snapshot)
+        && let Some(advice) = about_beginning(snapshot)
     {
-        let length = pluralize(u64::from(lesson.minutes), "minute");
-        let purpose = format!("begin the lesson, which takes {length}");
-        return Some(Advice::new(Action::TellOn, purpose).remedy());
-    }
-    let scenario = &snapshot.scenario;
-    if is_before_script(snapshot) && (scenario.stage.is_some() || is_stage(scenario)) {
-        let has_task = scenario
-            .script
-            .first()
-            .is_some_and(|step| step.prompt().is_some());
-        let purpose = if has_task {
-            "read your task"
-        } else {
-            "run the stage"
-        };
-        return Some(Advice::new(Action::TellOn, purpose));
+        return Some(advice);
     }
     if snapshot.is_in_past() {
         return Some(Advice::new(
@@ -165,13 +150,38 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .find_map(|topic| topic(ui, snapshot))
         .or_else(|| about_agreement(ui, snapshot))?;
     // Do not ask the user to select a replica that is already selected.
-    advice.select.take_if(|node| *node == ui.selection.replica);
+    if advice.select == Some(ui.selection.replica) {
+        advice.select = None;
+    }
     let is_premature = is_under_way(&advice, ui, snapshot)
         || matches!(
             advice.action,
             Action::Heal | Action::Isolate | Action::RunUntilConverged
         ) && awaits_success(snapshot);
     (!is_premature).then_some(advice)
+}
+
+/// Suggests beginning the script, if the preset is a lesson or a stage.
+fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
+    let scenario = &snapshot.scenario;
+    if let Some(lesson) = &scenario.lesson {
+        let length = pluralize(u64::from(lesson.minutes), "minute");
+        let purpose = format!("begin the lesson, which takes {length}");
+        return Some(Advice::new(Action::TellOn, purpose).remedy());
+    }
+    if scenario.stage.is_some() || is_stage(scenario) {
+        let has_task = scenario
+            .script
+            .first()
+            .is_some_and(|step| step.prompt().is_some());
+        let purpose = if has_task {
+            "read your task"
+        } else {
+            "run the stage"
+        };
+        return Some(Advice::new(Action::TellOn, purpose));
+    }
+    None
 }
 
 /// Returns true if the last operation still waits, and will succeed without any help.
@@ -227,14 +237,15 @@ fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// Suggests a read while the client's route, rather than the selection, chooses the replica.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
-    ui.selection.is_routed.then(|| {
-        let whose = possessive(&clip_name(&client_name(&client.name)));
-        let whose = mid_sentence(&whose);
-        Advice::new(
-            Action::Read,
-            format!("read at the next replica on {whose} route"),
-        )
-    })
+    if !ui.selection.is_routed {
+        return None;
+    }
+    let whose = possessive(&clip_name(&client_name(&client.name)));
+    let whose = mid_sentence(&whose);
+    Some(Advice::new(
+        Action::Read,
+        format!("read at the next replica on {whose} route"),
+    ))
 }
 
 /// Suggests removing the cause if the last operation has failed, because the next one would fail

@@ -281,6 +281,11 @@ impl Canvas<'_> {
             return;
         }
 
+        self.draw_cluster_above_ribbons(area);
+    }
+
+    /// Draws the cards, and below them the ribbons if the screen is tall enough for both.
+    fn draw_cluster_above_ribbons(&mut self, area: Rect) {
         // Each ribbon needs one row and wants two. The rest is for the marks and the axis.
         let needed = cells(self.snapshot.view.replicas.len() + 4)
             .saturating_add(row_if(self.snapshot.has_cache()));
@@ -364,12 +369,15 @@ impl Canvas<'_> {
 
     fn draw_timeline(&mut self, area: Rect) {
         let ui = self.ui;
-        let acting = ui
-            .selection
-            .acting_client(self.snapshot)
-            .map(|client| client.id);
+        let acting = if ui.is_export {
+            None
+        } else {
+            ui.selection
+                .acting_client(self.snapshot)
+                .map(|client| client.id)
+        };
         let mut ribbons = Ribbons::new(ui.calm_picture.shown(self.snapshot), ui.styles())
-            .with_lanes(acting.filter(|_| !ui.is_export))
+            .with_lanes(acting)
             .bookmarks(self.bookmarks());
         if !ui.is_export || ui.views.timeline.shows_causes {
             ribbons = ribbons.selected(ui.selection.replica);

@@ -8,8 +8,8 @@
 //! notice         caption        choices        choices
 //! ```
 //!
-//! A text grows downwards, over the status row. The blank row above is the last reserve. If a preset
-//! has a text that is longer still, the footer is taller at all of its steps.
+//! A long text first takes the status row, and then the blank row above it. If a preset has a text
+//! that is longer still, the footer is taller at all of its steps.
 
 use std::sync::Arc;
 
@@ -191,16 +191,17 @@ fn shorten(lines: &mut Vec<Line<'static>>, rows: usize) {
 fn longest_text(scenario: &Scenario, width: u16, styles: Styles<'_>) -> u16 {
     let caption = |text: &str| Caption::of_headline(styles, split_first_sentence(text));
     let mut longest = 0;
-    let mut last_question = None;
+    // The sentence after a question shares the footer with the correct choice.
+    let mut answer_rows = None;
     for prompt in scenario.script.iter().filter_map(LessonPrompt::of) {
         let rows = match &prompt {
             LessonPrompt::Text(text) => {
-                let answer = last_question.take().unwrap_or(0);
+                let answer = answer_rows.take().unwrap_or(0);
                 caption(text).lines(width).len() + answer
             }
             LessonPrompt::Question { question, choices } => {
                 let widget = QuestionWidget::unanswered(question, choices, styles);
-                last_question = Some(widget.longest_answer(width));
+                answer_rows = Some(widget.longest_answer(width));
                 widget.lines(width, 0).lines.len()
             }
         };

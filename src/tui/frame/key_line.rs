@@ -104,7 +104,6 @@ impl Hints {
 
 pub(crate) fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
     let key = match keys::key_in(layer, action)? {
-        key if key == "space" => "Space".to_owned(),
         key if key == "Down" => "↓".to_owned(),
         key => key,
     };
@@ -158,8 +157,13 @@ impl<'a> KeyLine<'a> {
             && ui.summary_page == SummaryPage::Hidden
             && ui.selection.link.is_none()
             && !ui.views.join.is_open;
+        let views = if shows_picture_alone {
+            hint(layer, Action::NextView, VIEWS)
+        } else {
+            None
+        };
         Self {
-            views: hint(layer, Action::NextView, VIEWS).filter(|_| shows_picture_alone),
+            views,
             acting: ui
                 .selection
                 .acting_client(snapshot)
@@ -213,10 +217,10 @@ impl<'a> KeyLine<'a> {
             _ => None,
         };
         let verb = verb_of(hint)?;
-        let name = self
-            .acting
-            .as_ref()
-            .filter(|_| screen_width >= NARROW_WIDTH)?;
+        if screen_width < NARROW_WIDTH {
+            return None;
+        }
+        let name = self.acting.as_ref()?;
         let follows_name = self
             .hints
             .windows(2)
@@ -295,33 +299,36 @@ fn add_question_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     }
 }
 
-fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
-    if ui.summary_page != SummaryPage::Hidden {
-        if ui.summary_page == SummaryPage::Shown {
-            if let Some(label) = ui.next_lesson_label() {
-                hints.add(Action::TellOn, label);
-            }
-            if ui.practice_record.offers_goal(&snapshot.scenario) {
-                hints.add(Action::Inspect, "try it");
-            } else if ui.practice_record.problems > 0 {
-                hints.add(Action::Inspect, "practice");
-            }
-        }
-        if ui.summary_page == SummaryPage::Homework {
-            hints.add(Action::TellOn, "to the questions");
-        }
-        if matches!(ui.summary_page, SummaryPage::Course(_))
-            && let Some(part) = ui.finished_part()
-        {
-            let label = if part.is_final() {
-                "the conclusion"
-            } else {
-                "the next part"
-            };
+fn add_summary_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    if ui.summary_page == SummaryPage::Shown {
+        if let Some(label) = ui.next_lesson_label() {
             hints.add(Action::TellOn, label);
         }
-        hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
-        return;
+        if ui.practice_record.offers_goal(&snapshot.scenario) {
+            hints.add(Action::Inspect, "try it");
+        } else if ui.practice_record.problems > 0 {
+            hints.add(Action::Inspect, "practice");
+        }
+    }
+    if ui.summary_page == SummaryPage::Homework {
+        hints.add(Action::TellOn, "to the questions");
+    }
+    if matches!(ui.summary_page, SummaryPage::Course(_))
+        && let Some(part) = ui.finished_part()
+    {
+        let label = if part.is_final() {
+            "the conclusion"
+        } else {
+            "the next part"
+        };
+        hints.add(Action::TellOn, label);
+    }
+    hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
+}
+
+fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    if ui.summary_page != SummaryPage::Hidden {
+        return add_summary_keys(hints, ui, snapshot);
     }
     if ui.views.join.is_open {
         hints.add(Action::Close, "close");
@@ -502,6 +509,28 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     }
 }
 
+/// Adds the keys that lead on from the latest event, for a user whom no script or goal guides.
+fn add_advised_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) {
+    if coach::has_finished_tour(ui, snapshot) {
+        hints.add_usual(Action::Settings, snapshot);
+        hints.add(Action::OpenPreset, "presets and course");
+    }
+    // During a partition the advice alternates between keys that have their places below.
+    let has_place = |action: &Action| {
+        !snapshot.view.partitions.is_empty()
+            && matches!(action, Action::Heal | Action::Write | Action::Read)
+    };
+    if let Some(action) = coach::advised_action(ui, snapshot).filter(|action| !has_place(action)) {
+        hints.add_usual(action, snapshot);
+    }
+    if !snapshot.is_running() {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if matches!(latest, CaptionKind::LostWrite(_)) {
+        hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
+    }
+}
+
 fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let latest = snapshot.caption().kind;
     let has_several_keys = snapshot.view.keys.len() > 1;
@@ -529,26 +558,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
     let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
     if !is_guided && !is_busy {
-        if coach::has_finished_tour(ui, snapshot) {
-            hints.add_usual(Action::Settings, snapshot);
-            hints.add(Action::OpenPreset, "presets and course");
-        }
-        // During a partition the advice alternates between keys that have their places below.
-        let has_place = |action: &Action| {
-            !snapshot.view.partitions.is_empty()
-                && matches!(action, Action::Heal | Action::Write | Action::Read)
-        };
-        if let Some(action) =
-            coach::advised_action(ui, snapshot).filter(|action| !has_place(action))
-        {
-            hints.add_usual(action, snapshot);
-        }
-        if !snapshot.is_running() {
-            hints.add_usual(Action::PauseOrRun, snapshot);
-        }
-        if matches!(latest, CaptionKind::LostWrite(_)) {
-            hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
-        }
+        add_advised_keys(hints, ui, snapshot, latest);
     }
     if !snapshot.view.partitions.is_empty() {
         hints.add_usual(Action::Heal, snapshot);

@@ -59,7 +59,11 @@ pub(crate) fn result(snapshot: &Snapshot, preset: Option<&str>) -> Option<Headli
 pub(crate) fn way_to_proof(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let has_proof = !snapshot.stage_failure()?.proof.is_empty();
     let is_next = ui.view == View::Replicas && ui.side_panel == SidePanel::Closed;
+    if !has_proof || !is_next || ui.program.shows_hint {
+        return None;
+    }
     let key = keys::main_key(Action::NextView);
-    (has_proof && is_next && !ui.program.shows_hint)
-        .then(|| format!("Press {key} to see these operations on the Timeline."))
+    Some(format!(
+        "Press {key} to see these operations on the Timeline."
+    ))
 }

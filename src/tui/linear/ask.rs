@@ -77,15 +77,15 @@ impl Repl {
         let Some(request) = without_clock(request) else {
             return;
         };
-        // After its problems, a lesson is played again only to put its end behind the rule.
-        let is_behind_rule = self.ui.summary_page == SummaryPage::Shown
+        // After practice, the lesson is replayed only to restore the picture on its summary page.
+        let is_silent_replay = self.ui.summary_page == SummaryPage::Shown
             && matches!(request, LaboratoryRequest::RunScriptTo(_));
         let changes_time = changes_time(&request);
         let before = self.laboratory.timeline().position();
         let is_silent = Cell::new(true);
         let say = &mut |text: &str| {
             is_silent.set(false);
-            if !is_behind_rule {
+            if !is_silent_replay {
                 say(text);
             }
         };
@@ -157,9 +157,9 @@ impl Repl {
             LaboratoryRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
             _ => false,
         };
-        let is_told = !self.leads_to_verdict(&request);
+        let prints_events = !self.leads_to_verdict(&request);
         let result = self.laboratory.handle(request);
-        if is_told && (has_events || plays_script) {
+        if prints_events && (has_events || plays_script) {
             print_events(&self.laboratory, &mut self.reported_step, say);
         }
         // The events that a jump in time has passed over are not printed.
@@ -168,16 +168,21 @@ impl Repl {
         let result = self
             .laboratory
             .run_to_completion(1, MAX_STEPS, |laboratory| {
-                if is_told {
+                if prints_events {
                     print_events(laboratory, &mut self.reported_step, say);
                 }
             });
-        if is_told && plays_script {
+        if prints_events && plays_script {
             print_events(&self.laboratory, &mut self.reported_step, say);
         }
         self.reported_step = self.laboratory.timeline().position().step;
         print_result(result, say);
 
+        self.print_verdicts(say);
+    }
+
+    /// Prints the verdicts on the step of the script that has just ended, if one has.
+    fn print_verdicts(&mut self, say: LineOutput<'_>) {
         let Some(step) = self.laboratory.take_step_result() else {
             return;
         };

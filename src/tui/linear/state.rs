@@ -196,27 +196,7 @@ pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
         }
     }
 
-    let view = &snapshot.view;
-    let mut replica_cuts = 0;
-    for partition in &view.partitions {
-        if let PartitionShape::Clients(cut) = &partition.shape {
-            let clause = client_cut_clause(&view.names, cut);
-            lines.push(Sentence(format!("{}.", capitalize(&clause))));
-        } else {
-            replica_cuts += 1;
-        }
-    }
-    if view.sides.len() > 1 {
-        let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
-        let sides = join(view.sides.iter().map(names), " | ");
-        lines.push(Sentence(format!("A partition: {sides}.")));
-    } else if replica_cuts > 0 {
-        let count = pluralize(replica_cuts, "link");
-        lines.push(Sentence(format!(
-            "{count} partitioned; every replica still reaches every other by some route."
-        )));
-    }
-
+    lines.extend(partition_sentences(snapshot).into_iter().map(Sentence));
     for (key, lost) in snapshot.lost_writes() {
         let writes = pluralize(lost, "acknowledged write");
         if key == snapshot.focus {
@@ -229,6 +209,32 @@ pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
         }
     }
     lines
+}
+
+/// Says which clients are cut off, and how the replicas are partitioned.
+fn partition_sentences(snapshot: &Snapshot) -> Vec<String> {
+    let view = &snapshot.view;
+    let mut sentences = Vec::new();
+    let mut replica_cuts = 0;
+    for partition in &view.partitions {
+        if let PartitionShape::Clients(cut) = &partition.shape {
+            let clause = client_cut_clause(&view.names, cut);
+            sentences.push(format!("{}.", capitalize(&clause)));
+        } else {
+            replica_cuts += 1;
+        }
+    }
+    if view.sides.len() > 1 {
+        let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
+        let sides = join(view.sides.iter().map(names), " | ");
+        sentences.push(format!("A partition: {sides}."));
+    } else if replica_cuts > 0 {
+        let count = pluralize(replica_cuts, "link");
+        sentences.push(format!(
+            "{count} partitioned; every replica still reaches every other by some route."
+        ));
+    }
+    sentences
 }
 
 /// Returns a sentence such as `At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.`

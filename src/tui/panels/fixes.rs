@@ -140,21 +140,8 @@ impl StatefulWidget for FixesPage<'_> {
             row("no change", &table.rows[0], ColourRole::Text),
         ];
 
-        let below_head = inner.height.saturating_sub(cells(head.len()));
-        let settings_height = if below_head >= SETTINGS_HEIGHT + MIN_LIST_HEIGHT {
-            SETTINGS_HEIGHT
-        } else {
-            0
-        };
-        let notes_height = cells(notes.len()).min((below_head - settings_height) / 3);
-        let heights = [
-            Length(cells(head.len())),
-            Fill(1),
-            Length(notes_height),
-            Length(settings_height),
-        ];
         let [head_area, list_area, notes_area, settings_area] =
-            Layout::vertical(heights).areas(inner);
+            divide_page(inner, cells(head.len()), cells(notes.len()));
         Paragraph::new(head).render(head_area, buffer);
         Paragraph::new(notes).render(notes_area, buffer);
 
@@ -191,4 +178,23 @@ impl StatefulWidget for FixesPage<'_> {
         let cursor = Position::new(head_area.x.saturating_add(1 + filter_width), head_area.y);
         frame.cursor = head_area.contains(cursor).then_some(cursor);
     }
+}
+
+/// Returns the areas of the table's head, the list, the notes and the chosen change. The notes get
+/// at most a third of the rows that they share with the list.
+fn divide_page(area: Rect, head_rows: u16, note_rows: u16) -> [Rect; 4] {
+    let below_head = area.height.saturating_sub(head_rows);
+    let settings_rows = if below_head >= SETTINGS_HEIGHT + MIN_LIST_HEIGHT {
+        SETTINGS_HEIGHT
+    } else {
+        0
+    };
+    let note_rows = note_rows.min((below_head - settings_rows) / 3);
+    Layout::vertical([
+        Length(head_rows),
+        Fill(1),
+        Length(note_rows),
+        Length(settings_rows),
+    ])
+    .areas(area)
 }

@@ -102,7 +102,11 @@ impl<'a> QuestionWidget<'a> {
             correct: correct_choice(question),
             marked: state.marked.map(usize::from),
             votes,
-            first_votes: state.first_votes.filter(|_| !state.hides_votes()),
+            first_votes: if state.hides_votes() {
+                None
+            } else {
+                state.first_votes
+            },
             note: note.unwrap_or_default(),
             styles: ui.styles(),
         })

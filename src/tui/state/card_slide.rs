@@ -1,5 +1,5 @@
-//! Lets the cards slide to their new places when a partition sorts them, so that the room can see
-//! which ones have moved.
+//! Lets the cards slide to their new places when a partition sorts them, so that the audience can
+//! see which ones have moved.
 
 use std::time::Duration;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_sim::scenario::Scenario;
 
-/// The height of the footer in the last frame. It stays while the preset and the room do.
+/// The height of the footer in the last frame. It is kept until the preset or the space changes.
 #[derive(Debug, Clone)]
 pub(crate) struct FooterHeight {
     pub(crate) scenario: Arc<Scenario>,

@@ -41,8 +41,8 @@ pub(crate) struct ListEntry {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum ListChoice {
     Action(Action),
-    /// An action that does not apply now. It is no result of a search. Help lists its key, and its
-    /// exact name shows the reason, so that Enter does not run something else in its place.
+    /// An action that does not apply now. Help still lists its key. A search finds it only by its
+    /// exact name, and shows the reason, so that Enter does not run another action instead.
     Unavailable(Action),
     Branch(usize),
     /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
@@ -189,7 +189,7 @@ pub(crate) fn search(entries: &[ListEntry], text: &str) -> Vec<usize> {
     let mut found = ranked_matches(0..entries.len(), text, |at, query| {
         entries[*at].match_rank(query)
     });
-    // A term stands for the setting or the preset that has its name, if it leads there.
+    // A setting or a preset is left out if a term with the same name already leads to it.
     let terms: Vec<&ListEntry> = found
         .iter()
         .map(|at| &entries[*at])

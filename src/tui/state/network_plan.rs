@@ -17,7 +17,8 @@ const VISIBLE_LATENCY: SimDuration = SimDuration::secs(1);
 const MIN_LATENCY: SimDuration = SimDuration::millis(1);
 const MAX_LATENCY: SimDuration = SimDuration::secs(128);
 
-/// The replicas on each side of the walls. No side is empty.
+/// The replicas on each side of the walls, which are the partitions that divide the cluster rather
+/// than cut a single link. No side is empty.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Sides(Vec<Vec<NodeId>>);
 

@@ -104,10 +104,12 @@ impl Selection {
         if let Some(node) = operation.node
             && self.crosses_unasked(node, snapshot)
         {
-            operation.client = client_beside(node, snapshot).unwrap_or_else(|| {
+            if let Some(client) = client_beside(node, snapshot) {
+                operation.client = client;
+            } else {
                 commands.push(Command::Join(newcomer(node, snapshot)));
-                ClientId::at(snapshot.view.clients.len())
-            });
+                operation.client = ClientId::at(snapshot.view.clients.len());
+            }
         }
         commands.extend(submit_from_place(operation, snapshot));
         commands
@@ -160,6 +162,31 @@ impl Selection {
     /// Replaces a selected replica or client that no longer exists. If another replica has been
     /// selected, also selects a client that is connected to it, or at least on its side.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
+        self.replace_missing(snapshot);
+        if let Some(name) = &self.joining
+            && let Some(client) = snapshot.run.simulation().client_named(name)
+        {
+            self.joining = None;
+            self.keep_client(client);
+        }
+        let has_moved = self.client_chosen_for != Some(self.replica);
+        self.client_chosen_for = Some(self.replica);
+        if has_moved || is_beside(self.client, self.replica, snapshot) {
+            self.may_cross = false;
+        }
+        if self.is_routed {
+            return;
+        }
+        if has_moved {
+            self.select_local_client(snapshot);
+        }
+        if self.crosses_unasked(self.replica, snapshot) {
+            self.client = client_beside(self.replica, snapshot).unwrap_or(self.client);
+        }
+    }
+
+    /// Moves the selection away from a replica, a client or a link that the run no longer has.
+    fn replace_missing(&mut self, snapshot: &Snapshot) {
         let view = &snapshot.view;
         let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));
         self.replica = self.replica.min(last_replica);
@@ -174,30 +201,11 @@ impl Selection {
                 .next()
                 .map_or(ClientId(0), |(id, _)| id);
         }
-
-        if let Some(name) = &self.joining
-            && let Some(client) = snapshot.run.simulation().client_named(name)
-        {
-            self.joining = None;
-            self.keep_client(client);
-        }
-        let has_moved = self.client_chosen_for != Some(self.replica);
-        self.client_chosen_for = Some(self.replica);
-        self.link.take_if(|link| {
+        if let Some(link) = self.link {
             let end = view.replicas.get(link.to.index());
-            link.from != self.replica || end.is_none_or(is_gone)
-        });
-        if has_moved || is_beside(self.client, self.replica, snapshot) {
-            self.may_cross = false;
-        }
-        if self.is_routed {
-            return;
-        }
-        if has_moved {
-            self.select_local_client(snapshot);
-        }
-        if self.crosses_unasked(self.replica, snapshot) {
-            self.client = client_beside(self.replica, snapshot).unwrap_or(self.client);
+            if link.from != self.replica || end.is_none_or(is_gone) {
+                self.link = None;
+            }
         }
     }
 

@@ -14,8 +14,8 @@ use crate::tui::client_names::free_names;
 
 /// Returns true if the keys keep clients on their sides.
 ///
-/// The only client of a preset without clients counts as another one at each replica. In an attempt
-/// at a goal, the goal names the clients, and a client that joins would cost an action.
+/// They do not in a preset without clients, where the user counts as a separate client at each
+/// replica. Nor do they in an attempt at a goal, where a client that joins would cost an action.
 pub(super) fn has_sided_clients(snapshot: &Snapshot) -> bool {
     !snapshot.scenario.has_no_clients() && snapshot.goal_attempt.is_none()
 }

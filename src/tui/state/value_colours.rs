@@ -38,17 +38,21 @@ impl ColourAssignment {
     pub(crate) fn update(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
         // The bars of all keys stay on the screen when the shown key changes.
         let has_bars = snapshot.drawing() == Drawing::Operations;
-        let is_new_story = keys.iter().all(|key| !self.keys.contains(key))
+        let shows_new_scripted_keys = keys.iter().all(|key| !self.keys.contains(key))
             && scripted_values(&snapshot.scenario, keys).next().is_some();
-        if self.keys.is_empty() || (is_new_story && !has_bars) {
+        if self.keys.is_empty() || (shows_new_scripted_keys && !has_bars) {
             self.colours = ValueColours::default();
             // The script's values get their colours first, so that they do not depend on which
             // frame is drawn first.
             let scripted = scripted_values(&snapshot.scenario, keys);
             self.colours.assign(scripted.map(ToString::to_string));
         }
-
         self.keys = self.in_rows(keys.to_vec());
+        self.assign_by_priority(snapshot, keys);
+    }
+
+    /// Gives colours first to the values that are held or drawn, and then to recent ones.
+    fn assign_by_priority(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
         let mut runs = vec![snapshot];
         if let Some(comparison) = &snapshot.comparison {
             runs.push(&comparison.other);
@@ -68,7 +72,7 @@ impl ColourAssignment {
             // If the palette runs out, a value that has a colour keeps it.
             held.shared_sort_by_key(|value| !self.colours.has_colour(&value.to_string()));
         }
-        if has_bars {
+        if snapshot.drawing() == Drawing::Operations {
             let operations = latest_operations(snapshot).into_iter().rev();
             let versions = operations.flat_map(RunOperation::versions);
             held.extend(versions.map(|version| &version.value));

@@ -70,26 +70,38 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
             }]);
         }
         Action::Delete => {
-            let Some(slot) = class.slots().nth(count.checked_sub(state.selected + 1)?) else {
-                return Some(ui.refuse_action("nobody has joined"));
-            };
-            let client = if let Some(participant) = class.by_token(slot.secret) {
-                ui.class.remove_participant(slot.name);
-                participant.client(&snapshot.view)
-            } else {
-                ui.class.end_session(slot.name);
-                client_named(&snapshot.view, slot.name)
-            };
-            return match client {
-                Some(client) if !snapshot.is_in_past() => {
-                    Some(request_from_key(action, vec![Command::Leave(client)]))
-                }
-                _ => Some(Vec::new()),
-            };
+            // The page lists the newest first.
+            let index = count.checked_sub(state.selected + 1)?;
+            return Some(remove_from_class(ui, &class, index, snapshot));
         }
         _ => return None,
     }
     Some(Vec::new())
+}
+
+/// Removes the participant or the session in the slot `index`, and makes its client leave the run.
+fn remove_from_class(
+    ui: &mut Ui,
+    class: &ClassState,
+    index: usize,
+    snapshot: &Snapshot,
+) -> Vec<Effect> {
+    let Some(slot) = class.slots().nth(index) else {
+        return ui.refuse_action("nobody has joined");
+    };
+    let client = if let Some(participant) = class.by_token(slot.secret) {
+        ui.class.remove_participant(slot.name);
+        participant.client(&snapshot.view)
+    } else {
+        ui.class.end_session(slot.name);
+        client_named(&snapshot.view, slot.name)
+    };
+    match client {
+        Some(client) if !snapshot.is_in_past() => {
+            request_from_key(Action::Delete, vec![Command::Leave(client)])
+        }
+        _ => Vec::new(),
+    }
 }
 
 pub(crate) struct JoinPage<'a> {

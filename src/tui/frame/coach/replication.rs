@@ -39,10 +39,10 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             }
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
-            let applies = refuses && is_idle && ui.selection.replica != primary;
-            applies.then(|| {
-                Advice::new(Action::Write, "write at the primary; a replica refuses").at(primary)
-            })
+            if !refuses || !is_idle || ui.selection.replica == primary {
+                return None;
+            }
+            Some(Advice::new(Action::Write, "write at the primary; a replica refuses").at(primary))
         }
     }
 }
@@ -137,12 +137,12 @@ pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return Some(advice);
     }
     let write_region = log?.write_region;
-    let applies = write_region != home && is_untouched(snapshot);
-    applies.then(|| {
-        let region = advisor.name(write_region);
-        let purpose = format!("write here; {region} takes all writes and gets it first");
-        Advice::new(Action::Write, purpose)
-    })
+    if write_region == home || !is_untouched(snapshot) {
+        return None;
+    }
+    let region = advisor.name(write_region);
+    let purpose = format!("write here; {region} takes all writes and gets it first");
+    Some(Advice::new(Action::Write, purpose))
 }
 
 impl RegionAdvisor<'_> {

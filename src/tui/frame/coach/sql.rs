@@ -57,11 +57,11 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
-    let applies = is_idle && selected.node != primary.node;
-    applies.then(|| {
-        let purpose = format!("write at {primary_name}, the primary; then read elsewhere");
-        Advice::new(Action::Write, purpose).at(primary.node)
-    })
+    if !is_idle || selected.node == primary.node {
+        return None;
+    }
+    let purpose = format!("write at {primary_name}, the primary; then read elsewhere");
+    Some(Advice::new(Action::Write, purpose).at(primary.node))
 }
 
 fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {

@@ -5,7 +5,7 @@ use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, ZoneId,
     action::{
-        ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
+        ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind, Protocol,
         WritePropagation,
     },
     cache::{CachePolicy, FillRule, LoadSource, WriteRule},
@@ -23,6 +23,9 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::tui::state::Selection;
 
+/// With more zones than this, only the total of their copies is shown.
+const MAX_LISTED_ZONES: usize = 4;
+/// The number of recent commands that are searched for an operation that still waits.
 const SEARCHED_COMMANDS: usize = 64;
 const SEPARATOR: &str = " · ";
 
@@ -43,6 +46,8 @@ struct Level {
     /// The words for the operation, such as "write" if it uses the cluster's level, and "Ann's
     /// write" or "this write" if it uses another level.
     subject: String,
+    /// False if the client or the operation has a level of its own.
+    is_cluster_default: bool,
 }
 
 impl Rules {
@@ -67,22 +72,27 @@ impl Rules {
 
         let write = Level::of(OperationKind::Write, snapshot, selection);
         let read = Level::of(OperationKind::Read, snapshot, selection);
-        if let Some(program) = snapshot.program_name() {
-            let long = match snapshot.view.replicas.len() {
-                1 => format!("1 replica runs {program}"),
-                count => format!("{count} replicas run {program}"),
-            };
-            rules.add(long, program);
-        } else if let Some(sql) = settings.sql() {
-            rules.add_sql(sql, settings);
-        } else if let Some(primary) = settings.primary() {
-            rules.add_primary(primary, &write, &read, snapshot, selection);
-        } else if settings.leaderless().is_some() {
-            rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
-        } else {
-            rules.add("a chain", "a chain");
-            rules.add("writes enter at the head", "");
-            rules.add("the tail answers", "");
+        match &settings.protocol {
+            Protocol::Program(policy) => {
+                let program = policy.program.name();
+                let long = match snapshot.view.replicas.len() {
+                    1 => format!("1 replica runs {program}"),
+                    count => format!("{count} replicas run {program}"),
+                };
+                rules.add(long, program);
+            }
+            Protocol::Sql(sql) => rules.add_sql(sql, settings),
+            Protocol::Primary(primary) => {
+                rules.add_primary(primary, &write, &read, snapshot, selection);
+            }
+            Protocol::Leaderless(_) => {
+                rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
+            }
+            Protocol::Chain(_) => {
+                rules.add("a chain", "a chain");
+                rules.add("writes enter at the head", "");
+                rules.add("the tail answers", "");
+            }
         }
         rules.add_loss(snapshot);
         rules
@@ -181,15 +191,9 @@ impl Rules {
         self.add(format!("loads from {source}"), format!("from {source}"));
     }
 
-    fn add_leaderless(
-        &mut self,
-        snapshot: &Snapshot,
-        write: &Level,
-        read: &Level,
-        zone: Option<ZoneId>,
-    ) {
+    /// Adds the number of copies of each key, by zone if a few zones share them.
+    fn add_copies(&mut self, snapshot: &Snapshot) {
         let settings = &snapshot.view.settings;
-        let extra = extra_acknowledgements(snapshot, write.level, zone);
         let zones = snapshot.run.simulation().topology().zones();
         let holders: Vec<_> = zones
             .iter()
@@ -202,13 +206,25 @@ impl Rules {
         };
         let copies = match holders[..] {
             [(zone, _)] if zones.len() > 1 => format!("{total} in {zone}"),
-            [_, _, ..] if holders.len() <= 4 => format!(
+            [_, _, ..] if holders.len() <= MAX_LISTED_ZONES => format!(
                 "{} copies",
                 join(holders.iter().map(|(_, copies)| copies), " + ")
             ),
             _ => total,
         };
         self.add(copies, format!("N {}", settings.copies));
+    }
+
+    fn add_leaderless(
+        &mut self,
+        snapshot: &Snapshot,
+        write: &Level,
+        read: &Level,
+        zone: Option<ZoneId>,
+    ) {
+        let settings = &snapshot.view.settings;
+        let extra = extra_acknowledgements(snapshot, write.level, zone);
+        self.add_copies(snapshot);
 
         if settings.propagation == WritePropagation::Gossip
             && let Some(gossip) = settings.anti_entropy
@@ -226,8 +242,8 @@ impl Rules {
             );
         } else if write.level == read.level
             && write.level.needs_zones()
-            && write.subject == "write"
-            && read.subject == "read"
+            && write.is_cluster_default
+            && read.is_cluster_default
         {
             let Rule { long, short } = count_text(settings, write.level, zone);
             return self.add(
@@ -343,17 +359,13 @@ impl Level {
             None => None,
         };
 
-        let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
-        let waiting = applied.iter().rev().take(SEARCHED_COMMANDS).find(|logged| matches!(&logged.command, Command::Submit(operation) if operation.action.kind() == kind)).filter(|logged| snapshot.operations.operation(logged.op).is_some_and(|operation| operation.answer.is_none()));
-        let latest = waiting.or(applied.last());
-        if let Some(Command::Submit(operation)) = latest.map(|logged| &logged.command)
-            && operation.action.kind() == kind
-            && let Some(level) = operation.level
+        if let Some(level) = requested_level(kind, snapshot)
             && level != of_client.unwrap_or(of_cluster)
         {
             return Self {
                 level,
                 subject: format!("this {noun}"),
+                is_cluster_default: false,
             };
         }
         match of_client {
@@ -362,14 +374,36 @@ impl Level {
                 Self {
                     level,
                     subject: format!("{} {noun}", mid_sentence(&possessive(&name))),
+                    is_cluster_default: false,
                 }
             }
             _ => Self {
                 level: of_cluster,
                 subject: noun.to_owned(),
+                is_cluster_default: true,
             },
         }
     }
+}
+
+/// Returns the level that the latest operation of this kind has asked for, as long as it waits for
+/// its answer or is the latest command.
+fn requested_level(kind: OperationKind, snapshot: &Snapshot) -> Option<ConsistencyLevel> {
+    let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+    for (age, logged) in applied.iter().rev().take(SEARCHED_COMMANDS).enumerate() {
+        if let Command::Submit(operation) = &logged.command
+            && operation.action.kind() == kind
+        {
+            let record = snapshot.operations.operation(logged.op);
+            let is_waiting = record.is_some_and(|record| record.answer.is_none());
+            return if is_waiting || age == 0 {
+                operation.level
+            } else {
+                None
+            };
+        }
+    }
+    None
 }
 
 /// Returns true if the cache, and not the routing of reads, decides which replica is asked.
