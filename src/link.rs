@@ -147,14 +147,14 @@ impl RunLink {
         let log = snapshot.commands_so_far()?;
         let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
 
-        let (world, steps) = session.split_at(saved::base_preset(&scenario.text).len());
+        let (setup, steps) = session.split_at(saved::base_preset(&scenario.text).len());
         let moment = steps
             .split_inclusive('\n')
             .filter(|line| !line.trim_start().starts_with('#'))
             .collect();
         Ok(Self {
             moment: Some(moment),
-            ..Self::of_text(world, |builtin| saved::base_preset(builtin) == world)
+            ..Self::of_text(setup, |builtin| saved::base_preset(builtin) == setup)
         })
     }
 

@@ -39,7 +39,7 @@ pub(super) struct ScreenArgs {
     pub(super) set: SetArg,
 
     #[command(flatten)]
-    pub(super) code: ProgramArgs,
+    pub(super) program: ProgramArgs,
 
     #[command(flatten)]
     pub(super) story: StoryArg,
@@ -162,7 +162,7 @@ pub(super) struct CheckArgs {
     #[command(flatten)]
     pub(super) output: OutputArgs,
     #[command(flatten)]
-    pub(super) code: ProgramArgs,
+    pub(super) program: ProgramArgs,
     #[command(flatten)]
     pub(super) seed: SeedArg,
 }
@@ -172,7 +172,7 @@ pub(super) struct RunArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(super) preset: String,
     #[command(flatten)]
-    pub(super) code: ProgramArgs,
+    pub(super) program: ProgramArgs,
     #[command(flatten)]
     pub(super) story: StoryArg,
     /// Also print each message, and each operation of a workload
@@ -221,7 +221,7 @@ pub(super) struct WhyArgs {
     #[command(flatten)]
     pub(super) output: OutputArgs,
     #[command(flatten)]
-    pub(super) code: ProgramArgs,
+    pub(super) program: ProgramArgs,
     #[command(flatten)]
     pub(super) story: StoryArg,
 }
@@ -232,7 +232,7 @@ pub(super) struct ExportArgs {
     pub(super) preset: String,
 
     #[command(flatten)]
-    pub(super) code: ProgramArgs,
+    pub(super) program: ProgramArgs,
 
     #[command(flatten)]
     pub(super) seed: SeedArg,

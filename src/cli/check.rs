@@ -49,7 +49,7 @@ pub(super) fn check(args: &CheckArgs) -> CliResult {
 fn check_presets(args: &CheckArgs, format: ReportFormat) -> CliResult {
     let mut results = Vec::new();
     let presets = edition::expand_presets(&args.presets, |name| builtin_text(name).is_some())?;
-    let program = args.code.load()?;
+    let program = args.program.load()?;
     let mut worst = Outcome::Holds;
     let mut is_any_refused = false;
     let mut course = Vec::new();

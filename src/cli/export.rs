@@ -93,7 +93,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
 
 /// Returns the preset with the changes of `--set`, and the seed of its run.
 fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
-    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let scenario = args.program.apply(&load(&args.preset)?, &args.set.values)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     Ok((scenario, seed))
 }
@@ -122,20 +122,20 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
     }
 
     let (scenario, seed) = changed_preset(args)?;
-    let run = with_progress_message(&args.preset, &scenario, || {
+    let exported = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
-    if run.timeline.simulation().program_failure().is_some() {
-        warn_of_program_failure(&run.timeline);
-    } else if laggard_run::is_cut_off(&run.timeline) {
-        let end = run.timeline.position().time;
+    if exported.timeline.simulation().program_failure().is_some() {
+        warn_of_program_failure(&exported.timeline);
+    } else if laggard_run::is_cut_off(&exported.timeline) {
+        let end = exported.timeline.position().time;
         print_error(&format!(
             "warning: the run is too long, so the export ends at {end}"
         ));
     }
 
     let key = args.key.as_deref();
-    let text = run
+    let text = exported
         .text(format, key)
         .map_err(|error| export_error(error, key.unwrap_or_default()))?;
     print_result(&text)

@@ -87,8 +87,8 @@ pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
 
 fn named_preset(argument: &str) -> CliResult<Scenario> {
     edition::find_preset(argument).map_err(|errors| {
-        if is_name(argument) {
-            CliError::document_with_advice(&errors, &hint(argument))
+        if is_unknown_name(argument) {
+            CliError::document_with_advice(&errors, &unknown_word_help(argument))
         } else {
             CliError::document(&errors)
         }
@@ -111,11 +111,11 @@ pub(super) fn is_journal(argument: &str) -> bool {
 
 /// Loads the run of a journal as a saved session.
 fn load_journal(path: &str) -> Result<Scenario, JournalReadError> {
-    let run = SavedRun::read(BufReader::new(open_input(path.as_ref())?))?;
-    if let Some(warning) = run.damage_warning() {
+    let saved = SavedRun::read(BufReader::new(open_input(path.as_ref())?))?;
+    if let Some(warning) = saved.damage_warning() {
         print_error(&format!("warning: {warning}"));
     }
-    run.into_session()
+    saved.into_session()
 }
 
 /// Loads the preset that a link carries or names.
@@ -165,7 +165,7 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> CliResult<Vec<String>> 
         }
         match read_text(Path::new(&name)) {
             Ok(text) => {
-                expanded.extend(listed_lessons(&text).map(|lesson| beside(&name, lesson)));
+                expanded.extend(listed_lessons(&text).map(|lesson| resolve_beside(&name, lesson)));
             }
             Err(source) if source.kind() == ErrorKind::InvalidData => {
                 return Err(ArgumentError::UnreadableList { path: name, source }.into());
@@ -197,7 +197,7 @@ fn builtin_lesson(lesson: &str) -> Option<String> {
 pub(super) struct EmptyLessonList;
 
 /// Returns the path of `lesson` if such a file lies beside `list`, and otherwise `lesson` itself.
-fn beside(list: &str, lesson: String) -> String {
+fn resolve_beside(list: &str, lesson: String) -> String {
     let path = Path::new(list).with_file_name(&lesson);
     if path.is_file() {
         return path.to_string_lossy().into_owned();
@@ -223,7 +223,7 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
     if let Some(preset) = builtin_lesson(lesson) {
         return Ok(preset);
     }
-    if !is_name(lesson) {
+    if !is_unknown_name(lesson) {
         return Ok(lesson.to_owned());
     }
 
@@ -354,7 +354,7 @@ pub(super) fn parse_time(text: &str, option: &'static str) -> CliResult<SimTime>
 
 /// Returns true if an argument is neither a file nor a built-in preset, and so must be a misspelt
 /// name.
-pub(super) fn is_name(argument: &str) -> bool {
+pub(super) fn is_unknown_name(argument: &str) -> bool {
     let is_file = argument == "-"
         || argument.contains(is_separator)
         || argument.contains(['.', '#', '*'])
@@ -379,7 +379,7 @@ pub(super) fn unknown_name_error(
 }
 
 /// Returns advice for a word that names neither a preset nor a command.
-pub(super) fn hint(word: &str) -> String {
+pub(super) fn unknown_word_help(word: &str) -> String {
     let advice = "`laggard list` shows every preset, `laggard --help` every command";
     match command_for(&edition::Args::command(), word) {
         Some(command) => format!("did you mean `{command}`?\n{advice}"),

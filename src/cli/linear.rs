@@ -30,34 +30,34 @@ enum InputError {
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let scenario = args
-        .code
+        .program
         .apply(&load_preset(args.preset())?, &args.set.values)?;
     let scenario = args.story.apply(scenario)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
-    let mut linear = Repl::new(scenario, seed);
-    if let Some(file) = args.code.path() {
-        linear = linear.with_program(args.preset(), file);
+    let mut repl = Repl::new(scenario, seed);
+    if let Some(file) = args.program.path() {
+        repl = repl.with_program(args.preset(), file);
     }
     if let Some(warning) = args.presentation.version_warning() {
         print(&format!("{warning}\n"));
     }
-    print(&linear.greeting());
-    answer_lines(move |line| linear.execute(line, &mut print_line))
+    print(&repl.greeting());
+    answer_lines(move |line| repl.execute(line, &mut print_line))
 }
 
 pub(super) fn run_lessons(wanted: &[String], practice_seed: u64) -> CliResult {
     let (first, course) = choose_course(wanted)?;
     let scenario = load_preset(&first)?;
     let seed = scenario.seed;
-    let mut linear = Repl::new(scenario, seed);
-    linear.join_course(first, course, practice_seed);
-    print(&linear.greeting());
-    answer_lines(move |line| linear.execute(line, &mut print_line))
+    let mut repl = Repl::new(scenario, seed);
+    repl.join_course(first, course, practice_seed);
+    print(&repl.greeting());
+    answer_lines(move |line| repl.execute(line, &mut print_line))
 }
 
 pub(super) fn run_homework(assignment: Assignment) -> CliResult {
-    let mut linear = Repl::with_homework(assignment, &mut print_line);
-    answer_lines(move |line| linear.execute(line, &mut print_line))
+    let mut repl = Repl::with_homework(assignment, &mut print_line);
+    answer_lines(move |line| repl.execute(line, &mut print_line))
 }
 
 fn load_preset(preset: &str) -> CliResult<Arc<Scenario>> {

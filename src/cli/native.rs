@@ -155,7 +155,7 @@ fn util(command: &UtilCommand) -> CliResult {
 /// Checks the arguments that came from a link. Links come from other people, so they must not run
 /// code, write files or open ports.
 fn check_link(args: &mut Args) -> CliResult<()> {
-    if args.screen.code.program.is_some() {
+    if args.screen.program.path().is_some() {
         return Err(NotForPrograms::Records.into());
     }
     let is_game =

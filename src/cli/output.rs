@@ -160,7 +160,7 @@ impl CliError {
 }
 
 /// Prints an error of a screen or server that was already running. Returns the exit status.
-pub(super) fn failure(error: &io::Error) -> u8 {
+pub(super) fn report_failure(error: &io::Error) -> u8 {
     print_error(&format!("laggard: {error}"));
     1
 }

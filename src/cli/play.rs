@@ -15,7 +15,7 @@ use super::{
     edition,
     edition::Server,
     error::{CliError, CliResult},
-    input::{is_name, load, unknown_name_error},
+    input::{is_unknown_name, load, unknown_name_error},
     linear::answer_lines,
     output::{flush, print, print_result},
     screen::{resolve_appearance, run_screen},
@@ -91,7 +91,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
     }
 
     // A built-in preset is never a level, so its name counts as a misspelt name of a level.
-    if is_name(argument) || builtin_text(argument).is_some() {
+    if is_unknown_name(argument) || builtin_text(argument).is_some() {
         let names: Vec<&str> = builtin_level_names().collect();
         let containing = names
             .iter()
@@ -144,7 +144,7 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
     let server = Server::open(address, args.code.as_deref(), &args.host)?;
     let info = server.info();
-    let room = Arc::<Classroom>::default();
+    let classroom = Arc::<Classroom>::default();
 
     let empty = Arc::new(Scenario {
         title: "You are the network".into(),
@@ -156,10 +156,10 @@ fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
         clock: ClockState::Running,
     };
     server
-        .spawn(empty, options, None, Arc::clone(&room))
+        .spawn(empty, options, None, Arc::clone(&classroom))
         .map_err(PlayError::Server)?;
     Ok(GameClass {
-        room,
+        classroom,
         server: info,
         shown_address: Some(0),
     })

@@ -75,7 +75,7 @@ pub(super) fn run_preset(args: &RunArgs) -> CliResult {
 }
 
 fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
-    let scenario = args.code.apply(&load(&args.preset)?, &args.set.values)?;
+    let scenario = args.program.apply(&load(&args.preset)?, &args.set.values)?;
     let scenario = args.story.apply(scenario)?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     if format == ReportFormat::Json {
@@ -149,8 +149,8 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
 }
 
 /// Returns the result of a stage, and what to do next.
-fn stage_lines(result: &StageResult, run: &Timeline) -> Vec<String> {
-    let simulation = run.simulation();
+fn stage_lines(result: &StageResult, timeline: &Timeline) -> Vec<String> {
+    let simulation = timeline.simulation();
     let mut lines = vec![result.to_string()];
     if let Some(failure) = result.failure() {
         lines.extend(failure.details().map(|sentence| format!("  {sentence}")));

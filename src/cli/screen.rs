@@ -27,7 +27,7 @@ use super::{
     error::{CliError, CliResult},
     homework,
     input::{EmptyLessonList, expand_lesson_lists, find_lesson, load},
-    output::{failure, flush, print},
+    output::{flush, print, report_failure},
 };
 use crate::{
     course::{bookmark::Bookmark, parts::Part},
@@ -45,7 +45,7 @@ const DEFAULT_PRESET: &str = "favorite-color";
 impl ScreenArgs {
     /// Returns the preset that the command names, or else the default.
     pub(super) fn preset(&self) -> &str {
-        let default = match self.code.path() {
+        let default = match self.program.path() {
             Some(_) => LAB_STAGES[0],
             None => DEFAULT_PRESET,
         };
@@ -56,7 +56,7 @@ impl ScreenArgs {
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let options = LaunchOptions {
         preset: args.preset(),
-        program: args.code.path(),
+        program: args.program.path(),
         story: args.story,
         set: &args.set.values,
         seed: args.seed.value.map(Seed),
@@ -206,10 +206,10 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
-    let code = ProgramArgs {
+    let program_args = ProgramArgs {
         program: program.map(Path::to_owned),
     };
-    let scenario = story.apply(code.apply(&load(preset)?, set)?)?;
+    let scenario = story.apply(program_args.apply(&load(preset)?, set)?)?;
     let watcher = if args.watch {
         let overrides = edition::expand_changes("--set", set)?;
         Some(edition::watcher(preset, &course, seed, program)?.with_overrides(overrides))
@@ -222,17 +222,17 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let server_info = server.as_ref().map(Server::info);
 
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
-    let modes = UiOptions {
+    let ui_options = UiOptions {
         remote: args.remote.unwrap_or(appearance.options.remote),
         motion: args.motion.unwrap_or(appearance.options.motion),
         server: server_info.clone(),
         course: course.into(),
         practice_seed,
         page: args.page.local_address(),
-        program: code.program,
+        program: program_args.program,
         ..appearance.options
     };
-    let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes);
+    let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(ui_options);
     // The stage's name would open its script, and not the story.
     if story.number.is_none() {
         ui = ui.with_preset(preset);
@@ -329,8 +329,8 @@ fn invitation(server: &ServerInfo) -> String {
 /// Runs `screen` and returns the exit status. The future owns the terminal, so an error is printed
 /// only after the terminal has been restored.
 pub(super) fn run_screen(screen: impl Future<Output = std::io::Result<u8>> + 'static) -> u8 {
-    run_to_end(async { screen.await.unwrap_or_else(|error| failure(&error)) })
-        .unwrap_or_else(|error| failure(&error))
+    run_to_end(async { screen.await.unwrap_or_else(|error| report_failure(&error)) })
+        .unwrap_or_else(|error| report_failure(&error))
 }
 
 /// How a screen looks, and which input it takes.

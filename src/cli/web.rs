@@ -25,7 +25,7 @@ use super::{
     check, commands,
     error::{CliResult, EXIT_REFUSED},
     export,
-    input::is_name,
+    input::is_unknown_name,
     link::expand_first_argument,
     output::{OutputGuard, print_error, print_result},
     play,
@@ -123,7 +123,7 @@ fn run_address() -> CliResult {
 
 /// Returns true if `word` is not an option, a preset or a command of the page.
 fn is_unknown(word: &str) -> bool {
-    !word.starts_with('-') && is_name(word) && !PageCommand::has_subcommand(word)
+    !word.starts_with('-') && is_unknown_name(word) && !PageCommand::has_subcommand(word)
 }
 
 // The commands above call the rest of this module for their options that need files or ports.

@@ -122,7 +122,7 @@ pub(super) fn command(args: &RunArgs) -> String {
     }
     words.extend(args.seed.value.map(|seed| format!("--seed {seed}")));
     words.extend(args.story.number.map(|number| format!("--story {number}")));
-    with_program_option(&words.join(" "), args.code.path())
+    with_program_option(&words.join(" "), args.program.path())
 }
 
 /// Which fixes an answer lists.
@@ -149,7 +149,7 @@ impl WhyArgs {
     }
 
     fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
-        let scenario = self.code.apply(&load(&self.preset)?, &self.set.values)?;
+        let scenario = self.program.apply(&load(&self.preset)?, &self.set.values)?;
         let scenario = self.story.apply(scenario)?;
         let seed = self.seed.value.map_or(scenario.seed, Seed);
         Ok((scenario, seed))

@@ -164,7 +164,7 @@ fn bookmark_path() -> Option<PathBuf> {
 /// The bookmark file could not be written.
 #[derive(Debug, thiserror::Error)]
 #[error("this lesson will not resume where you left it: {} ({})", describe_io_error(.source), .path.display())]
-pub(crate) struct SaveError {
+pub(crate) struct BookmarkSaveError {
     path: PathBuf,
     source: io::Error,
 }
@@ -201,7 +201,7 @@ impl BookmarkWriter {
         &mut self,
         open: &OpenLesson<'_>,
         snapshot: &Snapshot,
-    ) -> Result<(), SaveError> {
+    ) -> Result<(), BookmarkSaveError> {
         let position = Some(ScriptPosition {
             preset: open.preset.map(str::to_owned),
             next_step: snapshot.script.next,
@@ -221,7 +221,7 @@ impl BookmarkWriter {
         let text = serde_yaml::to_string(&bookmark).unwrap_or_default();
         write_whole_file(&file, &text, WriteMode::Private).map_err(|source| {
             self.file = None;
-            SaveError { path: file, source }
+            BookmarkSaveError { path: file, source }
         })
     }
 }

@@ -12,7 +12,7 @@ use laggard_term::theme::{Glyphs, Theme};
 use ratatui::{buffer::Buffer, layout::Size};
 
 use crate::tui::{
-    frame::still::render_for_export,
+    frame::export::render_for_export,
     state::{Ui, View},
 };
 
@@ -41,14 +41,14 @@ impl RenderOptions {
     }
 }
 
-/// Draws the present moment of a timeline, with `said` as its caption.
+/// Draws the present moment of a timeline, with `prompt` as its caption.
 pub(crate) fn render_frame(
     timeline: &Timeline,
     focus: KeyId,
     options: RenderOptions,
-    said: Option<&LessonPrompt>,
+    prompt: Option<&LessonPrompt>,
 ) -> Buffer {
-    let snapshot = paused_snapshot(timeline, focus, said.cloned());
+    let snapshot = paused_snapshot(timeline, focus, prompt.cloned());
     let mut ui = options.ui();
     ui.view = options.view_of(&snapshot);
     render_for_export(&mut ui, &snapshot, options.size)
@@ -95,15 +95,15 @@ impl<'a> Animation<'a> {
         // All frames share one `Ui`, so that each value keeps its colour.
         let mut ui = self.options.ui();
         let mut step_focus = None;
-        for (moment, said) in moments {
+        for (moment, prompt) in moments {
             playback.replay_to(&self.report.timeline, moment);
-            let mut snapshot = paused_snapshot(&playback, self.focus, said.cloned());
+            let mut snapshot = paused_snapshot(&playback, self.focus, prompt.cloned());
             // A script's drawing stays between its sentences.
             step_focus = snapshot.script.focus.take().or(step_focus);
             snapshot.script.focus.clone_from(&step_focus);
             ui.view = self.options.view_of(&snapshot);
             let buffer = render_for_export(&mut ui, &snapshot, self.options.size);
-            let caption = said.map(LessonPrompt::text);
+            let caption = prompt.map(LessonPrompt::text);
             let converged = playback.simulation().converged();
             on_frame(AnimationFrame {
                 at: run_time(moment.time) + pauses,
@@ -129,19 +129,19 @@ impl<'a> Animation<'a> {
             .said
             .iter()
             .filter(|(at, _)| (start..=end).contains(&at.time));
-        let mut texts = texts.map(|(at, said)| (*at, Some(said))).peekable();
+        let mut texts = texts.map(|(at, prompt)| (*at, Some(prompt))).peekable();
         let mut moments = vec![
             texts
                 .next_if(|(at, _)| at.time == start)
                 .unwrap_or(silent(start)),
         ];
-        for (position, said) in texts.chain([silent(end)]) {
+        for (position, prompt) in texts.chain([silent(end)]) {
             while let Some((last, _)) = moments.last()
                 && last.time + self.frame_interval < position.time
             {
                 moments.push(silent(last.time + self.frame_interval));
             }
-            moments.push((position, said));
+            moments.push((position, prompt));
         }
         moments
     }
@@ -157,7 +157,7 @@ mod tests {
     use strum::VariantArray;
 
     use super::*;
-    use crate::{presets::builtin_presets, tui::frame::still::buffer_text};
+    use crate::{presets::builtin_presets, tui::frame::export::buffer_text};
 
     /// A frame of a past moment equals the frame that would have been drawn at that moment.
     #[test]

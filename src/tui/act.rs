@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! cluster      writes, reads, faults, messages    lesson     summary page, hints, questions
-//! time         clock, script, branches, marks     look       views, theme
+//! time         clock, script, branches, marks     display    views, theme
 //! typing       prompts and lists                  copy       clipboard
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
@@ -13,11 +13,11 @@
 
 mod cluster;
 mod copy;
+mod display;
 mod exercise;
 mod explanation;
 mod lesson;
 mod links;
-mod look;
 mod mouse;
 mod search;
 mod settings;
@@ -59,8 +59,8 @@ impl Ui {
         // The join page would cover the next sentence or question.
         if matches!(
             action,
-            Action::TellOn
-                | Action::TellBack
+            Action::NextSentence
+                | Action::PreviousSentence
                 | Action::NextStep
                 | Action::Forward
                 | Action::Backward
@@ -179,10 +179,12 @@ impl Ui {
                 self.navigate(action, snapshot)?
             }
             PauseOrRun | StepForward | StepBack | Slower | Faster | ToStart | ToLatest | Undo
-            | Redo | NextStep | TellOn | TellBack | NextAnomaly | PreviousAnomaly
+            | Redo | NextStep | NextSentence | PreviousSentence | NextAnomaly | PreviousAnomaly
             | RunUntilConverged => self.control_time(action, snapshot)?,
             Forward => self.forward(snapshot)?,
-            Backward if snapshot.script.next > 0 => self.control_time(TellBack, snapshot)?,
+            Backward if snapshot.script.next > 0 => {
+                self.control_time(PreviousSentence, snapshot)?
+            }
             Backward => self.control_time(StepBack, snapshot)?,
             RemotePause => self.control_time(PauseOrRun, snapshot)?,
             Branches => self.open_branches(snapshot)?,
@@ -191,7 +193,7 @@ impl Ui {
                 self.on_question_action(action, snapshot)?
             }
             Explain => self.toggle_explanation(snapshot),
-            Inspect => self.toggle_side_panel(SidePanel::Inspector),
+            Inspect => self.toggle_side_panel(SidePanel::Details),
             Filter => self.open_filter(),
             Compare => self.compare(snapshot),
             Settings => self.toggle_settings(),

@@ -47,7 +47,7 @@ const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The longest time for which the screen ignores keys while the network actor calls a user's
 /// program.
-const PROGRAM_PATIENCE: Duration = Duration::from_millis(400);
+const MAX_PROGRAM_WAIT: Duration = Duration::from_millis(400);
 
 /// Runs the screen until the user quits. Returns the exit status.
 pub(crate) async fn run(
@@ -403,7 +403,7 @@ async fn wait_for_actor(answer: impl Future, snapshot: &Snapshot, ui: &mut Ui) {
     if !snapshot.runs_program() {
         answer.await;
     } else if !ui.program.is_awaited {
-        ui.program.is_awaited = timeout(PROGRAM_PATIENCE, answer).await.is_err();
+        ui.program.is_awaited = timeout(MAX_PROGRAM_WAIT, answer).await.is_err();
     }
 }
 
@@ -471,12 +471,15 @@ fn is_animated(snapshot: &Snapshot) -> bool {
 }
 
 /// Returns true if a run shows a message, or the countdown of a cache entry.
-fn has_moving_parts(run: &Snapshot) -> bool {
-    let counts_down = run
-        .cache_entry(run.focus)
+fn has_moving_parts(snapshot: &Snapshot) -> bool {
+    let counts_down = snapshot
+        .cache_entry(snapshot.focus)
         .is_some_and(|entry| entry.expires.is_some());
     counts_down
-        || run.cache_messages().iter().any(|message| !message.is_held)
-        || !run.view.messages.is_empty()
-        || !run.dropped_messages.is_empty()
+        || snapshot
+            .cache_messages()
+            .iter()
+            .any(|message| !message.is_held)
+        || !snapshot.view.messages.is_empty()
+        || !snapshot.dropped_messages.is_empty()
 }

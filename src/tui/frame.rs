@@ -8,15 +8,15 @@
 //! key_line   the keys that are useful now, which the coach chooses too
 //! ```
 //!
-//! `still` draws the same frame without keys and tips, for a file or the clipboard.
+//! `export` draws the same frame without keys and tips, for a file or the clipboard.
 
 pub(super) mod caption;
 pub(super) mod coach;
 pub mod draw;
+pub(crate) mod export;
 mod footer;
 pub(super) mod header;
 pub(super) mod key_line;
 pub(super) mod lab_stage;
 mod notice;
-pub(crate) mod still;
 mod tab_bar;

@@ -120,11 +120,11 @@ pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
 fn is_hinted(entry: &ActionEntry, layer: KeymapLayer) -> bool {
     let is_main = matches!(
         layer,
-        KeymapLayer::Main | KeymapLayer::Events | KeymapLayer::Remote
+        KeymapLayer::Main | KeymapLayer::Table | KeymapLayer::Remote
     );
     let is_visible = match entry.hint {
         HintVisibility::Shown => true,
-        HintVisibility::Aside => !is_main,
+        HintVisibility::Secondary => !is_main,
         HintVisibility::Hidden => false,
     };
     is_visible && entry.is_bound_in(layer)

@@ -35,7 +35,7 @@ impl Ui {
             }
             let label = format!("{} {}", index + 1, lesson_name(lesson));
             entries.push(ListEntry::new(
-                ListChoice::Name(lesson.clone()),
+                ListChoice::Lesson(lesson.clone()),
                 label,
                 title(lesson),
             ));
@@ -62,14 +62,14 @@ fn bookmark_entry(bookmark: &Bookmark) -> ListEntry {
         }
         Err(BookmarkError::Changed) => {
             let text = format!("it has changed since you left it: {}", title(lesson));
-            ListEntry::new(ListChoice::Name(lesson.clone()), "begin", text)
+            ListEntry::new(ListChoice::Lesson(lesson.clone()), "begin", text)
         }
         Err(BookmarkError::Unreadable) => {
             let name = Path::new(lesson)
                 .file_name()
                 .map_or(lesson.into(), |name| name.to_string_lossy());
             let text = format!("{name} can no longer be read: Enter shows why");
-            ListEntry::new(ListChoice::Name(lesson.clone()), "lost", text)
+            ListEntry::new(ListChoice::Lesson(lesson.clone()), "lost", text)
         }
     }
 }

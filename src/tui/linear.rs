@@ -8,16 +8,16 @@
 //! > status                     At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.
 //! ```
 //!
-//! A line is either a command from the module `words`, or an action of the key table.
+//! A line is either a command from the module `commands`, or an action of the key table.
 //! [`Ui`](super::state::Ui) handles an action as it does on the screen.
 
-mod ask;
 mod cache;
+mod commands;
 mod contents;
 mod course;
 mod output;
+mod requests;
 mod state;
-mod words;
 
 use std::{ops::ControlFlow, path::Path};
 
@@ -30,12 +30,12 @@ use super::{
     keys::{self, Action},
     state::{Effect, Overlay, SidePanel, StatusLine},
 };
+use commands::ReplCommand;
 use output::{LineOutput, to_plain_text};
 pub use state::Repl;
 #[cfg(feature = "native")]
 pub(crate) use state::StateLine;
 pub(crate) use state::state_lines;
-use words::ReplCommand;
 
 /// The longest accepted line, in bytes.
 const MAX_LINE_LENGTH: usize = 4_096;
@@ -65,7 +65,7 @@ impl Repl {
             clients.join(", "),
             snapshot.seed.0
         )];
-        lines.extend(words::describe_name_conflicts(&snapshot));
+        lines.extend(commands::describe_name_conflicts(&snapshot));
         if snapshot.end.time > snapshot.view.position.time {
             lines.push(
                 "This is a saved session: wait replays it, and to-latest jumps to its end.".into(),
@@ -97,11 +97,11 @@ impl Repl {
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
             ReplCommand::Status => self.print_status(&snapshot, say),
-            ReplCommand::Help => words::print_help(say),
+            ReplCommand::Help => commands::print_help(say),
             ReplCommand::Search(text) => {
                 self.ui.selection.on_snapshot(&snapshot);
                 let index = self.ui.search_index(&snapshot).into_entries();
-                words::print_results(&index, text, &snapshot, say);
+                commands::print_results(&index, text, &snapshot, say);
             }
             ReplCommand::Settings => {
                 self.ui.selection.on_snapshot(&snapshot);
@@ -171,7 +171,7 @@ impl Repl {
         snapshot: &Snapshot,
         say: LineOutput<'_>,
     ) {
-        if let Some(why) = words::why_unavailable(action, self.ui.layer()) {
+        if let Some(why) = commands::why_unavailable(action, self.ui.layer()) {
             return say(&why.to_string());
         }
         let action = match action {
@@ -204,7 +204,7 @@ impl Repl {
             say(&format!("the key is {}", snapshot.key_name(key)));
         }
         self.run_effects(effects, say);
-        if action == Action::TellOn && snapshot.stage_hint().is_some() {
+        if action == Action::NextSentence && snapshot.stage_hint().is_some() {
             self.print_prompt(snapshot, say);
         }
         self.print_summary(say);
@@ -256,7 +256,7 @@ impl Repl {
         say: LineOutput<'_>,
     ) -> Vec<Effect> {
         self.ui.selection.link = None;
-        let to = match words::replica_named(snapshot, end) {
+        let to = match commands::replica_named(snapshot, end) {
             Ok(to) => to,
             Err(error) => {
                 say(&error.to_string());

@@ -15,7 +15,7 @@ mod summary_page;
 mod watch_notice;
 
 pub(super) use details::DetailsPanel;
-pub(super) use explanation::WhyPanel;
+pub(super) use explanation::ExplanationPanel;
 pub(super) use fixes::FixesPage;
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;

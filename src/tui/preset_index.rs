@@ -87,18 +87,19 @@ impl SearchablePreset {
             let scenario = Arc::new(self.scenario().clone());
             let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
             let mut prompts = report.said.iter();
-            let question = prompts.find(|(_, said)| matches!(said, LessonPrompt::Question { .. }));
+            let question =
+                prompts.find(|(_, prompt)| matches!(prompt, LessonPrompt::Question { .. }));
             let end = question.map_or(report.timeline.end(), |(at, _)| *at);
 
-            let mut run = report.timeline.restarted();
+            let mut timeline = report.timeline.restarted();
             let steps = report.step_positions.iter().filter(|at| **at <= end);
             let best = steps.min_by_key(|at| {
-                run.replay_to(&report.timeline, **at);
-                Reverse(count_states(run.simulation(), scenario.focus))
+                timeline.replay_to(&report.timeline, **at);
+                Reverse(count_states(timeline.simulation(), scenario.focus))
             });
-            let mut run = report.timeline.restarted();
-            run.replay_to(&report.timeline, best.copied().unwrap_or_default());
-            paused_snapshot(&run, scenario.focus, None)
+            let mut timeline = report.timeline.restarted();
+            timeline.replay_to(&report.timeline, best.copied().unwrap_or_default());
+            paused_snapshot(&timeline, scenario.focus, None)
         })
     }
 

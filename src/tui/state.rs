@@ -8,10 +8,9 @@
 //! status_area      answer to the last key, warnings
 //! watch_notice     mistakes of a watched preset
 //! last_frame       positions in the last frame, for the mouse and the arrow keys
-//! question_panel   votes of the class
+//! question         votes of the class
 //! exercise         practice problems and homework
-//! explanation_panel
-//!                  the read that `e` explains, and how far the answer is scrolled
+//! explanation      the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
 //! network_plan     the same for sides and single links; side_clients gives each side a client
 //! member_plan      the same for the members of the cluster
@@ -20,7 +19,7 @@
 //!                  admin_list, cache_messages
 //! topics           the index that help, the palette and the presets search
 //! settings_state   rows of the settings panel
-//! left_runs        names and marks of the runs that undo returns to
+//! inactive_runs    names and marks of the runs that undo returns to
 //! view_states      state of each view and page
 //! options          options of the screen, which stay when another preset opens
 //! effect           work that an action leaves to the event loop
@@ -28,16 +27,15 @@
 
 mod admin_list;
 mod cache_messages;
-mod calm_picture;
 mod card_slide;
 mod command_plan;
 mod effect;
 mod exercise;
-mod explanation_panel;
+mod explanation;
 mod filter_list;
 mod footer_height;
+mod inactive_runs;
 mod last_frame;
-mod left_runs;
 mod list_contents;
 mod list_entry;
 mod member_plan;
@@ -45,11 +43,12 @@ mod message_list;
 mod network_plan;
 mod options;
 mod overlay;
+mod picture_throttle;
 mod pictures;
 mod program;
 mod prompt;
 mod prompt_parser;
-mod question_panel;
+mod question;
 mod selection;
 mod settings_state;
 mod side_clients;
@@ -68,16 +67,16 @@ use std::{mem, sync::Arc};
 pub use super::keys::View;
 pub(super) use admin_list::admin_entries;
 pub(super) use cache_messages::cache_fault_entries;
-use calm_picture::CalmPicture;
 use card_slide::CardSlide;
 pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
 pub(crate) use exercise::Assignment;
 pub(super) use exercise::{Exercise, Practice, PracticeRecord};
-use explanation_panel::ExplanationPanel;
+use explanation::ExplanationState;
 pub(super) use filter_list::FilterList;
-pub(super) use footer_height::{FooterHeight, Room};
+pub(super) use footer_height::{FooterHeight, FooterSpace};
+use inactive_runs::{InactiveRun, InactiveRuns};
 use laggard_live::{
     KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom,
     sentences::Refusal,
@@ -89,7 +88,6 @@ use laggard_sim::{
 use laggard_term::theme::{Glyphs, Styles, Theme};
 pub use last_frame::LastFrame;
 pub(super) use last_frame::SettingsLayout;
-use left_runs::{LeftRun, LeftRuns};
 pub(super) use list_contents::{
     branch_entries, help_entries, option_entries, palette_entries, preset_entries, with_heading,
 };
@@ -98,17 +96,16 @@ pub(super) use message_list::{message_entries, message_fault_entries};
 pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
+use picture_throttle::PictureThrottle;
 pub(crate) use program::{ProgramState, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
-pub(super) use question_panel::{
-    QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
-};
+pub(super) use question::{QuestionPhase, QuestionResult, QuestionState, Votes, correct_choice};
 pub(super) use selection::{PickedLink, Selection};
 pub(super) use settings_state::{
     RowChange, RowChoice, SettingRow, SettingsState, client_context, staleness_prediction,
 };
-pub(super) use side_clients::newcomer;
+pub(super) use side_clients::new_client;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
@@ -143,10 +140,10 @@ pub struct Ui {
     pub(crate) dragged_card: Option<NodeId>,
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
-    pub(crate) explanation: ExplanationPanel,
+    pub(crate) explanation: ExplanationState,
     pub(crate) marks: Vec<TimelineMark>,
-    pub(crate) left_runs: LeftRuns,
-    pub(crate) question: QuestionPanel,
+    pub(crate) inactive_runs: InactiveRuns,
+    pub(crate) question: QuestionState,
     /// The votes on all presets since the program started.
     pub(crate) vote_log: VoteLog,
     /// The participants with phones. This state is shared with the server.
@@ -165,7 +162,7 @@ pub struct Ui {
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) colours: ColourAssignment,
-    pub(crate) calm_picture: CalmPicture,
+    pub(crate) picture_throttle: PictureThrottle,
     pub(crate) card_slide: CardSlide,
     pub(crate) options: UiOptions,
     /// True while a frame is drawn for a file or a web page. Such a frame has no key hints and no
@@ -178,7 +175,8 @@ pub struct Ui {
 pub(crate) enum SummaryPage {
     #[default]
     Hidden,
-    Shown,
+    /// The rule of the open lesson.
+    Lesson,
     /// The name and the rule of each lesson.
     Course(Vec<LessonRule>),
     /// The closing words of the built-in course.
@@ -195,7 +193,7 @@ pub(crate) enum SidePanel {
     /// The explanation of an anomaly or of the selected replica.
     Explanation,
     /// Everything about the selected replica.
-    Inspector,
+    Details,
     /// The settings of the cluster and of the selected client.
     Settings,
 }
@@ -227,7 +225,7 @@ impl Ui {
 
     /// Remembers what belongs to the run that is about to be left, because undo may return to it.
     pub(crate) fn remember_run(&mut self, snapshot: &Snapshot) {
-        self.left_runs.add(LeftRun {
+        self.inactive_runs.add(InactiveRun {
             scenario: Arc::downgrade(&snapshot.scenario),
             preset: self.preset.clone(),
             marks: self.marks.clone(),
@@ -273,7 +271,7 @@ impl Ui {
         let old = mem::replace(self, new);
         self.status = old.status;
         self.class = old.class;
-        self.left_runs = old.left_runs;
+        self.inactive_runs = old.inactive_runs;
         self.vote_log = old.vote_log;
         self.options = old.options;
         self.status.clear();
@@ -283,7 +281,7 @@ impl Ui {
     /// The view and the selection stay.
     pub(crate) fn forget_old_run(&mut self) {
         self.class.reset();
-        self.question = QuestionPanel::default();
+        self.question = QuestionState::default();
         self.exercise = Exercise::None;
         self.selection.link = None;
         self.views.events = ViewStates::default().events;
@@ -298,7 +296,7 @@ impl Ui {
 
     /// Gives colours to the values that the next frame shows.
     pub(crate) fn assign_colours(&mut self, snapshot: &Snapshot) {
-        if self.calm_picture.update(snapshot) {
+        if self.picture_throttle.update(snapshot) {
             self.colours.update(snapshot, &snapshot.shown_keys());
         }
     }
@@ -326,9 +324,9 @@ impl Ui {
     /// Returns the layer that receives keys when no overlay is open.
     pub(crate) fn base_layer(&self) -> KeymapLayer {
         match self.options.remote {
-            _ if self.shows_settings() => KeymapLayer::Events,
+            _ if self.shows_settings() => KeymapLayer::Table,
             Toggle::On => KeymapLayer::Remote,
-            Toggle::Off if self.view == View::Events => KeymapLayer::Events,
+            Toggle::Off if self.view == View::Events => KeymapLayer::Table,
             Toggle::Off => KeymapLayer::Main,
         }
     }
@@ -397,7 +395,7 @@ impl Ui {
     }
 
     /// Shows the confirmation of an action that has no effect outside the screen.
-    pub(crate) fn done(&mut self, text: impl Into<String>) -> Vec<Effect> {
+    pub(crate) fn confirm(&mut self, text: impl Into<String>) -> Vec<Effect> {
         self.status.show(text);
         Vec::new()
     }

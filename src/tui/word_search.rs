@@ -50,7 +50,7 @@ pub(crate) enum MatchRank {
     Name,
     Synonym,
     /// Without its fillers, the search is a name or a synonym.
-    Essence,
+    WithoutFillers,
     Keyword,
     StartOfName,
     PartOfName,
@@ -192,9 +192,9 @@ impl Phrase {
 pub(crate) struct Query {
     whole: Phrase,
     /// The words other than fillers, or all words if there are no others.
-    essence: Phrase,
+    significant: Phrase,
     /// False if the ranks after [`MatchRank::Words`] are not wanted.
-    is_forgiving: bool,
+    is_fuzzy: bool,
 }
 
 impl Query {
@@ -203,16 +203,16 @@ impl Query {
         let name = text.strip_prefix(':').filter(|name| !name.is_empty());
         let whole = Phrase::new(name.unwrap_or(text));
         let fillers: Vec<Word> = words(FILLERS).collect();
-        let mut essence = whole.words.clone();
-        essence.retain(|word| fillers.iter().all(|filler| filler.stem != word.stem));
-        if essence.is_empty() {
-            essence.clone_from(&whole.words);
+        let mut significant = whole.words.clone();
+        significant.retain(|word| fillers.iter().all(|filler| filler.stem != word.stem));
+        if significant.is_empty() {
+            significant.clone_from(&whole.words);
         }
-        let essence = Phrase::of_words(text, essence);
+        let significant = Phrase::of_words(text, significant);
         Self {
             whole,
-            essence,
-            is_forgiving: true,
+            significant,
+            is_fuzzy: true,
         }
     }
 
@@ -270,7 +270,7 @@ impl SearchWords {
         let strict = self
             .rank_by_names(query)
             .or_else(|| self.rank_by_text(&query.whole));
-        if strict.is_some() || !query.is_forgiving {
+        if strict.is_some() || !query.is_fuzzy {
             return strict;
         }
         self.rank_loosely(query)
@@ -278,15 +278,15 @@ impl SearchWords {
 
     fn rank_by_names(&self, query: &Query) -> Option<MatchRank> {
         let whole = &query.whole;
-        let essence = &query.essence;
+        let significant = &query.significant;
         let is_among = |typed: &Phrase, all: &[Phrase]| all.iter().any(|one| typed.equals(one));
         let is_part = |all: &[Phrase]| all.iter().any(|one| whole.is_part_of(one));
         Some(if is_among(whole, &self.names) {
             MatchRank::Name
         } else if is_among(whole, &self.synonyms) {
             MatchRank::Synonym
-        } else if is_among(essence, &self.names) || is_among(essence, &self.synonyms) {
-            MatchRank::Essence
+        } else if is_among(significant, &self.names) || is_among(significant, &self.synonyms) {
+            MatchRank::WithoutFillers
         } else if is_among(whole, &self.keywords) {
             MatchRank::Keyword
         } else if self.names.iter().any(|name| whole.begins(&name.words)) {
@@ -295,7 +295,7 @@ impl SearchWords {
             MatchRank::PartOfName
         } else if is_part(&self.synonyms)
             || is_part(&self.keywords)
-            || is_among(essence, &self.keywords)
+            || is_among(significant, &self.keywords)
         {
             MatchRank::PartOfSynonym
         } else {
@@ -317,11 +317,11 @@ impl SearchWords {
 
     fn rank_loosely(&self, query: &Query) -> Option<MatchRank> {
         let whole = &query.whole;
-        let essence = &query.essence;
+        let significant = &query.significant;
         let mut names = self.names.iter().chain(&self.synonyms);
         if names
             .clone()
-            .any(|name| whole.resembles(name) || essence.resembles(name))
+            .any(|name| whole.resembles(name) || significant.resembles(name))
         {
             return Some(MatchRank::MisspeltName);
         }
@@ -353,8 +353,8 @@ pub(crate) fn ranked_matches<T>(
     let items = items.into_iter();
     let mut query = Query::new(text);
     let mut found: Vec<(MatchRank, T)> = Vec::new();
-    for is_forgiving in [false, true] {
-        query.is_forgiving = is_forgiving;
+    for is_fuzzy in [false, true] {
+        query.is_fuzzy = is_fuzzy;
         let all = items.clone();
         found.extend(all.filter_map(|item| Some((rank(&item, &query)?, item))));
         if !found.is_empty() {
@@ -385,7 +385,7 @@ mod tests {
             (":cut-link", Some(MatchRank::Literal)),
             ("CUT_links", Some(MatchRank::Name)),
             ("datacenters", Some(MatchRank::Synonym)),
-            ("the cut link protocol", Some(MatchRank::Essence)),
+            ("the cut link protocol", Some(MatchRank::WithoutFillers)),
             ("synchronizing", Some(MatchRank::Keyword)),
             ("cut-", Some(MatchRank::StartOfName)),
             ("link cu", Some(MatchRank::PartOfName)),

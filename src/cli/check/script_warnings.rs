@@ -10,11 +10,11 @@ use laggard_sim::{
     scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
 
-use crate::cli::input::{find_lesson, is_name};
+use crate::cli::input::{find_lesson, is_unknown_name};
 use crate::course::parts::Part;
 
 /// At most one in this many sentences of a lesson should lack a claim.
-const SENTENCES_PER_ASIDE: usize = 5;
+const SENTENCES_PER_MISSING_CLAIM: usize = 5;
 
 /// Returns the warnings about the script of a finished run.
 pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
@@ -41,7 +41,7 @@ fn broken_links(stage: &Stage) -> Vec<String> {
         ));
     }
     if let Some(next) = &stage.next
-        && is_name(next)
+        && is_unknown_name(next)
     {
         warnings.push(format!(
             "`stage.next`: there is no preset `{next}`; name a built-in preset or a file"
@@ -75,7 +75,7 @@ fn short_timeout(simulation: &Simulation) -> Option<String> {
 
 fn missing_claims(script: &[ScriptStep]) -> Option<String> {
     let mut sentences = 0;
-    let mut asides = Vec::new();
+    let mut lines_without_claim = Vec::new();
     for entry in script.chunk_by(|step, next| step.entry == next.entry) {
         if entry
             .iter()
@@ -83,13 +83,13 @@ fn missing_claims(script: &[ScriptStep]) -> Option<String> {
         {
             sentences += 1;
             if entry.iter().all(|step| step.claim.is_none()) {
-                asides.push(entry[0].line);
+                lines_without_claim.push(entry[0].line);
             }
         }
     }
-    let line = asides.first()?;
-    let count = asides.len();
-    if count * SENTENCES_PER_ASIDE <= sentences {
+    let line = lines_without_claim.first()?;
+    let count = lines_without_claim.len();
+    if count * SENTENCES_PER_MISSING_CLAIM <= sentences {
         return None;
     }
     Some(format!(
@@ -163,11 +163,11 @@ fn needs_no_time(fault: &Command, meanwhile: &[ScriptStep]) -> bool {
 
 /// Returns how many requests had been refused and messages stopped by the end of each step.
 fn failures_by_step(report: &RunReport) -> Vec<u64> {
-    let mut run = report.timeline.restarted();
+    let mut timeline = report.timeline.restarted();
     let mut failures = Vec::new();
     for position in &report.step_positions {
-        run.replay_to(&report.timeline, *position);
-        let tally = run.ledger().tally;
+        timeline.replay_to(&report.timeline, *position);
+        let tally = timeline.ledger().tally;
         failures.push(tally.refused + tally.partition + tally.down);
     }
     failures

@@ -24,7 +24,7 @@ struct JournalInLink;
 pub(super) fn print_link(args: &ExportArgs) -> CliResult {
     let preset = &args.preset;
     let set = &args.set.values;
-    if args.code.path().is_some() {
+    if args.program.path().is_some() {
         return Err(NotForPrograms::Records.into());
     }
     if is_journal(preset) {

@@ -151,15 +151,15 @@ fn still_svg(export: &PictureExport) -> String {
         at,
         ..
     } = export;
-    let mut run = report.timeline.restarted();
-    run.replay_to(&report.timeline, RunPosition::end_of_instant(*at));
-    let here = run.position();
+    let mut timeline = report.timeline.restarted();
+    timeline.replay_to(&report.timeline, RunPosition::end_of_instant(*at));
+    let here = timeline.position();
     let prompt = report
         .said
         .iter()
         .rfind(|(at, _)| *at == here)
         .map(|(_, prompt)| prompt);
-    let buffer = render_frame(&run, *focus, *options, prompt);
+    let buffer = render_frame(&timeline, *focus, *options, prompt);
     let title = format!(
         "laggard: {}, {} at {}",
         export.title(),

@@ -71,7 +71,7 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
 
     let preset = without_script(&*load(&args.preset)?)?;
     let changed = apply_changes(Arc::new(preset.clone()), &args.set.values)?;
-    let preset = args.code.install(&preset, changed)?;
+    let preset = args.program.install(&preset, changed)?;
     let runs = args.runs.map_or(args.default_runs(), u64::from);
     let threads = thread_count(args.threads.value);
     let options = SearchOptions {
@@ -113,7 +113,7 @@ impl FindArgs {
     }
 
     fn default_runs(&self) -> u64 {
-        match self.code.path() {
+        match self.program.path() {
             Some(_) => DEFAULT_PROGRAM_RUNS,
             None => DEFAULT_RUNS,
         }
@@ -133,7 +133,7 @@ fn report(args: &FindArgs, found: &str, run: u64, preset: &FoundPreset) -> CliRe
     }
     print(&found_text(found, run, preset));
     let file = shell_quote(&save(&text, args, found)?.to_string_lossy());
-    let arguments = with_program_option(&file, args.code.path());
+    let arguments = with_program_option(&file, args.program.path());
     print("Saved. Watch it (n runs the script), or read every event:\n");
     print(&format!(
         "  laggard {arguments}\n  laggard run {arguments}\n"
@@ -202,7 +202,7 @@ fn command_line(args: &FindArgs) -> String {
     } else {
         shell_quote(&args.preset)
     };
-    let preset = with_program_option(&preset, args.code.path());
+    let preset = with_program_option(&preset, args.program.path());
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
     if !args.set.values.is_empty() {
         words.push(set_options(&args.set.values));

@@ -32,7 +32,7 @@ use laggard_support::{
 use strum::{Display, VariantArray};
 
 use self::{
-    class_list::{ClassList, MARK_PREFIX, Mark},
+    class_list::{ClassList, MARK_PREFIX, SubmissionMark},
     files::{SubmissionFiles, SubmissionKind, is_archive},
     stage::load_stages,
     table::{DataTable, printable},
@@ -95,7 +95,7 @@ struct Report {
     /// The same results as a table for a terminal.
     table: String,
     /// The mark of each submission.
-    marks: Vec<Mark>,
+    marks: Vec<SubmissionMark>,
     /// The highest possible number of points.
     maximum: usize,
     /// Paragraphs about the class as a whole, which follow the rows.

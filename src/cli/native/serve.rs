@@ -22,7 +22,7 @@ use crate::cli::{
     admin_code::startup_text,
     error::CliResult,
     input::{apply_overrides, load},
-    output::{failure, flush, print, print_error},
+    output::{flush, print, print_error, report_failure},
 };
 
 /// The reason why `--resume` fails.
@@ -52,7 +52,7 @@ struct ServerState {
 
 /// A session to continue.
 struct ResumedSession {
-    run: Arc<SavedRun>,
+    saved: Arc<SavedRun>,
     journal: JournalFile,
 }
 
@@ -62,7 +62,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     let (scenario, resumed) = find_run(args, folder.as_ref())?;
     let earlier = resumed
         .as_ref()
-        .and_then(|session| session.run.state(StatePart::Server));
+        .and_then(|session| session.saved.state(StatePart::Server));
     let server = open_server(args, earlier)?;
 
     let start = LaboratoryOptions {
@@ -93,7 +93,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
 
     match runtime().and_then(|network| network.block_on(serving)) {
         Ok(()) => Ok(0),
-        Err(error) => Ok(failure(&error)),
+        Err(error) => Ok(report_failure(&error)),
     }
 }
 
@@ -141,13 +141,13 @@ fn find_run(
     if args.resume
         && let Some(session) = folder.and_then(|folder| last_session(folder, text))
     {
-        let (run, journal) = session.open().map_err(|source| ResumeError::Unreadable {
+        let (saved, journal) = session.open().map_err(|source| ResumeError::Unreadable {
             path: session.path.clone(),
             source,
         })?;
-        let scenario = Arc::clone(&run.scenario);
-        let run = Arc::new(run);
-        return Ok((scenario, Some(ResumedSession { run, journal })));
+        let scenario = Arc::clone(&saved.scenario);
+        let saved = Arc::new(saved);
+        return Ok((scenario, Some(ResumedSession { saved, journal })));
     }
 
     let scenario = named.ok_or(ResumeError::NoSession)?;
@@ -168,15 +168,15 @@ fn last_session(folder: &JournalFolder, preset: Option<&str>) -> Option<EndedSes
 
 /// Replays the session, and returns when that is done. Meanwhile, requests wait at the port.
 async fn resume(handle: &ActorHandle, session: ResumedSession, server: &ServerInfo) {
-    let ResumedSession { run, journal } = session;
-    if let Some(warning) = run.damage_warning() {
+    let ResumedSession { saved, journal } = session;
+    if let Some(warning) = saved.damage_warning() {
         print_error(&format!("warning: {warning}"));
     }
-    handle.resume(Arc::clone(&run), journal);
+    handle.resume(Arc::clone(&saved), journal);
 
     let mut snapshots = handle.snapshots.clone();
     let replayed = snapshots.wait_for(|snapshot| {
-        Arc::ptr_eq(&snapshot.scenario, &run.scenario) && snapshot.notification.number > 0
+        Arc::ptr_eq(&snapshot.scenario, &saved.scenario) && snapshot.notification.number > 0
     });
     if let Ok(snapshot) = replayed.await
         && let Some(message) = &snapshot.notification.message
@@ -271,7 +271,7 @@ fn spawn_cluster(
         clock: server.info.clock,
     };
     let (sender, receiver) = std::sync::mpsc::channel();
-    let run = move || {
+    let run_actor = move || {
         let cluster = runtime()?;
         let _context = cluster.enter();
         let (handle, task) = spawn_with_journal(scenario, start, journal);
@@ -279,7 +279,9 @@ fn spawn_cluster(
         drop(sender.send(handle));
         cluster.block_on(task).map_err(io::Error::other)
     };
-    let thread = thread::Builder::new().name("cluster".into()).spawn(run)?;
+    let thread = thread::Builder::new()
+        .name("cluster".into())
+        .spawn(run_actor)?;
 
     // If the thread ends without sending its handle, its own error gives the reason.
     receiver.recv().map_err(|disconnected| match thread.join() {

@@ -232,7 +232,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     let preset = load(args.preset.as_deref().expect("clap requires a preset"))?;
     let scenario = apply_changes(Arc::clone(&preset), &args.set.values)?;
     let mut variants = variants(&scenario, &args.over)?;
-    if let Some(program) = args.code.load()? {
+    if let Some(program) = args.program.load()? {
         for SweepVariant { scenario, .. } in &mut variants {
             *scenario =
                 with_program_after_changes(&preset, scenario, &program, "--set and --over")?;
@@ -271,7 +271,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     } else {
         play_all(&plan, args.threads.value, |row| printer.add(row));
     }
-    printer.finish(seeds, args.code.path());
+    printer.finish(seeds, args.program.path());
     Ok(0)
 }
 

@@ -14,7 +14,7 @@ use super::args::Args;
 use crate::cli::{
     command_tree::{all_commands, command_for, option_with_value},
     error::{CliResult, EXIT_REFUSED},
-    input::{hint, is_name},
+    input::{is_unknown_name, unknown_word_help},
 };
 
 /// The errors for a command line that names no subcommand but has more arguments than a single
@@ -26,7 +26,7 @@ enum UsageError {
          put a command's options after it: `laggard lesson quorum --remote`, `laggard run quorum --seed 7`"
     )]
     OptionBeforeCommand,
-    #[error("no command is called {}\n{}", quoted(.0), hint(.0))]
+    #[error("no command is called {}\n{}", quoted(.0), unknown_word_help(.0))]
     UnknownCommand(String),
     #[error("the screen shows one preset at a time\n`laggard check PRESET...` checks several")]
     SeveralPresets,
@@ -49,7 +49,7 @@ pub(super) fn report(mut error: clap::Error, arguments: &[OsString]) -> CliResul
             if has_second_word {
                 return Err(UsageError::OptionBeforeCommand.into());
             }
-        } else if is_name(&first) {
+        } else if is_unknown_name(&first) {
             return Err(UsageError::UnknownCommand(first.into_owned()).into());
         } else if has_second_word {
             return Err(UsageError::SeveralPresets.into());

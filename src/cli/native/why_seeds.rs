@@ -70,13 +70,13 @@ fn print_answer(args: &WhySeedsArgs, seeds: SeedRange) -> CliResult {
     print_result(&runs.text(&mut timeline, question.what())?)
 }
 
-/// Returns what `laggard why --seeds` prints for the finished `run`. It uses one thread.
+/// Returns what `laggard why --seeds` prints for the finished `timeline`. It uses one thread.
 ///
 /// # Errors
 ///
 /// Fails in the same cases as [`why_text`](crate::cli::why_text).
 pub fn why_with_seeds_text(
-    run: &Timeline,
+    timeline: &Timeline,
     seeds: SeedRange,
     scope: FixScope,
 ) -> Result<String, impl Display + use<>> {
@@ -85,7 +85,7 @@ pub fn why_with_seeds_text(
         threads: Some(1),
         scope,
     };
-    runs.text(&mut run.copy(None), "")
+    runs.text(&mut timeline.copy(None), "")
 }
 
 struct ManyRuns {
@@ -95,11 +95,11 @@ struct ManyRuns {
 }
 
 impl ManyRuns {
-    fn text(&self, run: &mut Timeline, what: &str) -> Result<String, WhyError> {
-        let scenario = Arc::clone(run.simulation().scenario());
-        let answer = WhyAnswer::of(run, what, self.scope)?;
+    fn text(&self, timeline: &mut Timeline, what: &str) -> Result<String, WhyError> {
+        let scenario = Arc::clone(timeline.simulation().scenario());
+        let answer = WhyAnswer::of(timeline, what, self.scope)?;
         let unchanged = self.measure([&scenario]).remove(0);
-        let own = answer.text(run, &[]);
+        let own = answer.text(timeline, &[]);
         if !answer.finds_nothing() {
             return Ok(own + &self.table(&scenario, &answer, &unchanged));
         }
@@ -144,15 +144,15 @@ impl ManyRuns {
             return Ok(None);
         };
         options.push(format!("--seed {}", seed.0));
-        let mut run = laggard_explain::run(scenario, seed, |_, _| {}).timeline;
-        let answer = WhyAnswer::of(&mut run, "", self.scope)?;
+        let mut timeline = laggard_explain::run(scenario, seed, |_, _| {}).timeline;
+        let answer = WhyAnswer::of(&mut timeline, "", self.scope)?;
         if answer.finds_nothing() {
             return Ok(None);
         }
         Ok(Some(format!(
             "   {}\n\n{}{}",
             options.join(" "),
-            answer.text(&run, &options),
+            answer.text(&timeline, &options),
             self.table(scenario, &answer, figures)
         )))
     }

@@ -193,11 +193,11 @@ impl HandoutContent {
 
     /// Plays the run again and calls `visit` at each of `moments`, which must be in order.
     pub fn replay(&self, moments: &[RunPosition], mut visit: impl FnMut(RunPosition, &Snapshot)) {
-        let mut run = self.report.timeline.restarted();
+        let mut timeline = self.report.timeline.restarted();
         let mut snapshots = SnapshotSeries::default();
         for moment in moments {
-            run.replay_to(&self.report.timeline, *moment);
-            let position = run.position();
+            timeline.replay_to(&self.report.timeline, *moment);
+            let position = timeline.position();
             let question = self.question_at(position);
             let step = self
                 .report
@@ -209,7 +209,7 @@ impl HandoutContent {
                 .or(self.focus_by_step.last());
             let key = focus.copied().unwrap_or(self.scenario().focus);
 
-            let mut snapshot = snapshots.take(&run, key);
+            let mut snapshot = snapshots.take(&timeline, key);
             let shown = question
                 .or_else(|| self.prompt_at(position))
                 .unwrap_or(step);
@@ -234,11 +234,11 @@ impl HandoutContent {
         let change = StepFocus::of(self.scenario(), step).comparison?;
         let key = self.focus_by_step[step];
 
-        let mut run = self.report.timeline.restarted();
-        run.replay_to(&self.report.timeline, line.position);
-        let mut snapshot = laggard_live::paused_snapshot(&run, key, None);
+        let mut timeline = self.report.timeline.restarted();
+        timeline.replay_to(&self.report.timeline, line.position);
+        let mut snapshot = laggard_live::paused_snapshot(&timeline, key, None);
         snapshot.comparison = Some(Arc::new(laggard_live::paused_comparison(
-            &run, change, key,
+            &timeline, change, key,
         )?));
         Some(snapshot)
     }
@@ -323,15 +323,15 @@ impl HandoutContent {
             reason: None,
         };
         let first_step = question_step + 1;
-        let mut run = self.report.timeline.restarted();
+        let mut timeline = self.report.timeline.restarted();
         let mut snapshots = SnapshotSeries::default();
 
         for (index, (step, at)) in self.steps().enumerate().skip(first_step) {
             if matches!(step.action, StepAction::Predict { .. }) {
                 break;
             }
-            run.replay_to(&self.report.timeline, *at);
-            let mut snapshot = snapshots.take(&run, self.scenario().focus);
+            timeline.replay_to(&self.report.timeline, *at);
+            let mut snapshot = snapshots.take(&timeline, self.scenario().focus);
             snapshot.script.next = index + 1;
             let judged = self
                 .report

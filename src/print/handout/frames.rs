@@ -17,32 +17,32 @@ const QUIET_GAP_DIVISOR: u64 = 2;
 /// Returns the moments to show, in order. Moments without a sentence or a question are at least
 /// `min_gap` apart.
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
-    let mut marks: Vec<RunPosition> = content.narration().map(|line| line.position).collect();
-    let times: Vec<SimTime> = marks.iter().map(|mark| mark.time).collect();
+    let mut milestones: Vec<RunPosition> = content.narration().map(|line| line.position).collect();
+    let times: Vec<SimTime> = milestones.iter().map(|milestone| milestone.time).collect();
     let events = content
         .events
         .iter()
         .map(|event| event.position.time)
         .chain([SimTime::ZERO]);
-    marks.extend(
+    milestones.extend(
         events
             .filter(|at| times.binary_search(at).is_err())
             .map(RunPosition::end_of_instant),
     );
-    marks.shared_sort_by_key(|mark| mark.by_time());
-    marks.dedup();
+    milestones.shared_sort_by_key(|milestone| milestone.by_time());
+    milestones.dedup();
 
-    let end = marks.last().copied();
+    let end = milestones.last().copied();
     let mut moments: Vec<RunPosition> = Vec::new();
-    for mark in marks {
+    for milestone in milestones {
         if let Some(last) = moments.last().map(|last| last.time) {
-            moments.extend(between(last, mark.time, min_gap).map(RunPosition::end_of_instant));
+            moments.extend(between(last, milestone.time, min_gap).map(RunPosition::end_of_instant));
         }
         let is_near = moments
             .last()
-            .is_some_and(|last| mark.time < last.time + min_gap);
-        if content.is_narrated(mark) || !is_near || Some(mark) == end {
-            moments.push(mark);
+            .is_some_and(|last| milestone.time < last.time + min_gap);
+        if content.is_narrated(milestone) || !is_near || Some(milestone) == end {
+            moments.push(milestone);
         }
     }
     moments

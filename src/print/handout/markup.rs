@@ -12,7 +12,7 @@ use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::NarrationLine;
-use crate::print::plate::{Plates, describe_cluster};
+use crate::print::illustration::{Illustrator, describe_cluster};
 
 /// The language in which a sheet is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -128,11 +128,11 @@ impl Markup {
         }
     }
 
-    /// Returns the plates that draw the cells for [`Self::picture`].
-    pub(super) fn plates(self) -> Plates {
+    /// Returns the illustrator that draws the cells for [`Self::picture`].
+    pub(super) fn illustrator(self) -> Illustrator {
         match self {
-            Self::Markdown => Plates::plain(),
-            Self::Html => plates(ThemeKind::Light),
+            Self::Markdown => Illustrator::plain(),
+            Self::Html => illustrator(ThemeKind::Light),
         }
     }
 
@@ -195,8 +195,8 @@ pub(super) fn fill_template(template: &str, parts: &[(&str, String)]) -> String 
     text
 }
 
-pub(super) fn plates(kind: ThemeKind) -> Plates {
-    Plates::new(Theme::new(kind, ColourDepth::True))
+pub(super) fn illustrator(kind: ThemeKind) -> Illustrator {
+    Illustrator::new(Theme::new(kind, ColourDepth::True))
 }
 
 /// Returns the picture as a Markdown code block, without empty rows above and below.

@@ -15,10 +15,10 @@ use laggard_term::{
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
-    markup::{Markup, describe_runs, fill_template, plates},
-    sheet::{rerun, terms},
+    markup::{Markup, describe_runs, fill_template, illustrator},
+    sheet::{repeat_section, terms},
 };
-use crate::print::plate::cluster_paragraph;
+use crate::print::illustration::cluster_paragraph;
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");
@@ -63,8 +63,8 @@ impl<'a> HandoutPage<'a> {
     fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
         let mut frames = FrameSequence::default();
         let mut stills = BTreeMap::new();
-        let mut light = plates(ThemeKind::Light);
-        let mut dark = plates(ThemeKind::Dark);
+        let mut light = illustrator(ThemeKind::Light);
+        let mut dark = illustrator(ThemeKind::Dark);
         content.replay(&moments, |moment, snapshot| {
             let frame = ThemedFrame {
                 light: light.cluster(snapshot),
@@ -130,7 +130,7 @@ impl<'a> HandoutPage<'a> {
             ("story", items),
             ("rule", self.rule()),
             ("events", self.events()),
-            ("footer", rerun(self.content, Markup::Html)),
+            ("footer", repeat_section(self.content, Markup::Html)),
         ];
         fill_template(PAGE, &parts)
     }
@@ -201,7 +201,7 @@ impl<'a> HandoutPage<'a> {
                 None if self.content.is_before_answers(index) => {
                     ("", format!("<p>{words}</p>{still}"))
                 }
-                None => ("", covered(&format!("<p>{words}</p>{still}"))),
+                None => ("", spoiler(&format!("<p>{words}</p>{still}"))),
                 Some(question) => {
                     number += 1;
                     (
@@ -296,7 +296,7 @@ impl<'a> HandoutPage<'a> {
             terms(self.content, Markup::Html)
         );
         let rule = if self.content.has_questions() {
-            covered(&rule)
+            spoiler(&rule)
         } else {
             rule
         };
@@ -339,7 +339,7 @@ fn hidden_description(snapshot: &Snapshot) -> String {
 /// Draws two runs side by side. This figure stays visible with JavaScript, because the moving
 /// picture shows only one run.
 fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
-    let draw = |kind| plates(kind).comparison(snapshot);
+    let draw = |kind| illustrator(kind).comparison(snapshot);
     let frame = ThemedFrame {
         light: draw(ThemeKind::Light),
         dark: draw(ThemeKind::Dark),
@@ -351,7 +351,7 @@ fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String 
 }
 
 /// Hides text that gives away an answer until the reader opens it.
-fn covered(html: &str) -> String {
+fn spoiler(html: &str) -> String {
     format!(
         "<details class=\"later\"><summary>Read this after you have chosen your answer</summary>{html}</details>"
     )

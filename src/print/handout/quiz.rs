@@ -17,9 +17,9 @@ use laggard_widgets::drawings::operation_sentences;
 
 use super::{
     content::{HandoutContent, PresetReference},
-    markup::plates,
+    markup::illustrator,
 };
-use crate::print::plate::cluster_paragraph;
+use crate::print::illustration::cluster_paragraph;
 
 /// The search for distinct cases ends after this many draws for each case that is wanted.
 const DRAWS_PER_CASE: usize = 4;
@@ -141,7 +141,7 @@ impl QuizPicture {
         let asked = content.items.iter().rfind(|item| item.question.is_some())?;
         let mut picture = None;
         content.replay(&[asked.line.position], |_, snapshot| {
-            let cells = plates(ThemeKind::Light).cluster(snapshot);
+            let cells = illustrator(ThemeKind::Light).cluster(snapshot);
             picture = Some(Self {
                 svg: svg(&cells, ThemeKind::Light, &scenario.title),
                 description: describe(snapshot),

@@ -70,7 +70,7 @@ pub(super) fn terms(content: &HandoutContent, markup: Markup) -> String {
 
 /// Returns the section that says how to repeat the run. It links to the web page only if the
 /// page's address is known.
-pub(super) fn rerun(content: &HandoutContent, markup: Markup) -> String {
+pub(super) fn repeat_section(content: &HandoutContent, markup: Markup) -> String {
     let PresetReference { page, link, .. } = &content.reference;
     let mut text = String::new();
     if let Some(page) = page {
@@ -134,7 +134,7 @@ impl Sheet<'_> {
         if !has_questions {
             text += &self.rule();
         }
-        text + &rerun(content, markup)
+        text + &repeat_section(content, markup)
     }
 
     /// Returns each answer with the event, the sentences and the pictures that explain it, and then
@@ -181,7 +181,7 @@ impl Sheet<'_> {
         if number == 0 {
             text += &markup.paragraph("This lesson has no questions.");
         }
-        text + &self.rule() + &rerun(content, markup)
+        text + &self.rule() + &repeat_section(content, markup)
     }
 
     /// Returns a sentence with its comparison or its picture. A slide always has the picture, but
@@ -228,9 +228,9 @@ impl Sheet<'_> {
     ) -> BTreeMap<RunPosition, String> {
         let moments: Vec<RunPosition> = lines.map(|line| line.position).collect();
         let mut pictures = BTreeMap::new();
-        let mut plates = self.markup.plates();
+        let mut illustrator = self.markup.illustrator();
         self.content.replay(&moments, |moment, snapshot| {
-            let cells = plates.cluster(snapshot);
+            let cells = illustrator.cluster(snapshot);
             pictures.insert(moment, self.markup.picture(&cells, snapshot));
         });
         pictures
@@ -239,7 +239,7 @@ impl Sheet<'_> {
     /// Draws two runs side by side, if the script compares them during `line`.
     fn comparison(&self, line: &NarrationLine) -> Option<String> {
         let snapshot = self.content.comparison(line)?;
-        let cells = self.markup.plates().comparison(&snapshot);
+        let cells = self.markup.illustrator().comparison(&snapshot);
         Some(self.markup.picture(&cells, &snapshot))
     }
 }

@@ -12,7 +12,7 @@ use crate::tui::{
     keys::Action,
     state::{
         ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Ui,
-        admin_entries, cache_fault_entries, message_entries, message_fault_entries, newcomer,
+        admin_entries, cache_fault_entries, message_entries, message_fault_entries, new_client,
         request_from_key,
     },
 };
@@ -52,9 +52,9 @@ impl Ui {
         if snapshot.view.active_clients().nth(1).is_some() || snapshot.scenario.has_no_clients() {
             self.selection.next_client(snapshot);
             let name = snapshot.client_name(self.selection.client);
-            return self.done(format!("{name} will make the next read or write"));
+            return self.confirm(format!("{name} will make the next read or write"));
         }
-        let client = newcomer(self.selection.replica, snapshot);
+        let client = new_client(self.selection.replica, snapshot);
         let name = client_name(&client.name);
         let confirmation =
             format!("{name} joins as a second client; press i again to act as {name}");
@@ -67,7 +67,7 @@ impl Ui {
     }
 
     pub(super) fn add_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let client = newcomer(self.selection.replica, snapshot);
+        let client = new_client(self.selection.replica, snapshot);
         let confirmation = format!("{} joins", client_name(&client.name));
         self.selection.joining = Some(client.name.clone());
         let plan = CommandPlan::new(Command::Join(client), confirmation);
@@ -147,7 +147,7 @@ impl Ui {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, entries);
-        Ok(hold_messages(snapshot).into_iter().collect())
+        Ok(pause_for_choice(snapshot).into_iter().collect())
     }
 
     pub(super) fn open_cache_faults(
@@ -178,7 +178,7 @@ impl Ui {
 }
 
 /// Returns the effect that stops the clock, so that messages do not arrive while the user chooses.
-pub(super) fn hold_messages(snapshot: &Snapshot) -> Option<Effect> {
+pub(super) fn pause_for_choice(snapshot: &Snapshot) -> Option<Effect> {
     snapshot
         .runs_by_itself()
         .then_some(Effect::Request(LaboratoryRequest::Interrupt))

@@ -38,11 +38,11 @@ impl Ui {
             && self.side_panel == SidePanel::Closed
             && self.view == View::Replicas
         {
-            return Some(vec![Effect::Action(Action::TellOn)]);
+            return Some(vec![Effect::Action(Action::NextSentence)]);
         }
         let is_forward = match action {
-            Action::Reveal | Action::TellOn | Action::Forward => true,
-            Action::TellBack | Action::Backward => false,
+            Action::Reveal | Action::NextSentence | Action::Forward => true,
+            Action::PreviousSentence | Action::Backward => false,
             _ => return None,
         };
         let is_asking = matches!(self.overlay, Overlay::Question);
@@ -161,7 +161,7 @@ impl Ui {
             practice.lesson,
             LaboratoryRequest::RunScriptTo(END_OF_SCRIPT),
         );
-        self.summary_page = SummaryPage::Shown;
+        self.summary_page = SummaryPage::Lesson;
         effects
     }
 
@@ -186,7 +186,7 @@ impl Ui {
         let favourite = supported.clone().max_by_key(|choice| votes[*choice]);
         let chosen = favourite.or(self.question.marked.map(usize::from));
         if chosen.is_none() && self.options.remote == Toggle::Off {
-            return self.done("press the letter of your answer first");
+            return self.confirm("press the letter of your answer first");
         }
         // A class sees the run against its most common mistake.
         let mistakes = supported
@@ -207,15 +207,15 @@ impl Ui {
             snapshot,
         );
 
-        let run = &question.choices[mistake.unwrap_or(question.answer)].evidence;
-        let request = match run.script.iter().position(is_prompt) {
+        let evidence = &question.choices[mistake.unwrap_or(question.answer)].evidence;
+        let request = match evidence.script.iter().position(is_prompt) {
             Some(sentence) if is_right && mistake.is_none() => {
                 LaboratoryRequest::SkipScriptTo(sentence + 1)
             }
             _ => LaboratoryRequest::NextSentence,
         };
         let panel = mem::take(&mut self.question);
-        let effects = self.load(self.exercise.as_lesson(run), request);
+        let effects = self.load(self.exercise.as_lesson(evidence), request);
         self.question = panel;
         let right = letter(question.answer);
         self.status

@@ -50,13 +50,13 @@ impl Ui {
         let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
         let moves_in_script = matches!(
             action,
-            Action::TellOn | Action::TellBack | Action::Forward | Action::Backward
+            Action::NextSentence | Action::PreviousSentence | Action::Forward | Action::Backward
         );
         let closes = match self.side_panel {
             SidePanel::Explanation => {
                 moves_in_script || is_command || action == Action::RunUntilConverged
             }
-            SidePanel::Inspector => moves_in_script,
+            SidePanel::Details => moves_in_script,
             SidePanel::Closed | SidePanel::Settings => false,
         };
         if closes {
@@ -95,7 +95,7 @@ impl Ui {
                 &mut self.explanation.chosen,
                 snapshot.explanation.choice_count().saturating_sub(1),
             ),
-            SidePanel::Inspector => (&mut self.explanation.scroll, self.frame.hidden_detail_rows),
+            SidePanel::Details => (&mut self.explanation.scroll, self.frame.hidden_detail_rows),
         };
         *position = (*position).min(last).saturating_add_signed(by).min(last);
         last > 0

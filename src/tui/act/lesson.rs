@@ -40,14 +40,14 @@ impl Ui {
         } else {
             mem::take(&mut self.summary_page)
         };
-        let on_page = page == SummaryPage::Shown;
+        let on_page = page == SummaryPage::Lesson;
         match (action, &snapshot.goal_attempt) {
-            (Action::Close | Action::TellBack | Action::Backward, _)
+            (Action::Close | Action::PreviousSentence | Action::Backward, _)
                 if page != SummaryPage::Hidden =>
             {
                 Some(Ok(Vec::new()))
             }
-            (Action::TellOn | Action::Forward, _)
+            (Action::NextSentence | Action::Forward, _)
                 if matches!(page, SummaryPage::Course(_) | SummaryPage::Closing) =>
             {
                 self.summary_page = page;
@@ -61,17 +61,21 @@ impl Ui {
                 let goal = snapshot.scenario.goal.as_ref()?;
                 Some(Ok(self.start_attempt(goal, snapshot)))
             }
-            (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
-                GoalProgress::Reached(_) => self.open_next_lesson(),
-                _ => self.give_hint(attempt),
-            }),
-            (Action::TellOn | Action::Forward, None) if on_page => Some(self.open_next_lesson()),
-            (Action::TellOn | Action::Forward, None) if self.is_lesson_over(snapshot) => {
+            (Action::NextSentence | Action::Forward, Some(attempt)) => {
+                Some(match attempt.progress() {
+                    GoalProgress::Reached(_) => self.open_next_lesson(),
+                    _ => self.give_hint(attempt),
+                })
+            }
+            (Action::NextSentence | Action::Forward, None) if on_page => {
+                Some(self.open_next_lesson())
+            }
+            (Action::NextSentence | Action::Forward, None) if self.is_lesson_over(snapshot) => {
                 match problems_of(&snapshot.scenario) {
                     Ok(problems) => self.practice_record.problems = problems.len(),
                     Err(error) => self.status.warn(error.to_string()),
                 }
-                self.summary_page = SummaryPage::Shown;
+                self.summary_page = SummaryPage::Lesson;
                 Some(Ok(Vec::new()))
             }
             (_, Some(_)) => {
@@ -99,7 +103,7 @@ impl Ui {
                 }
                 true
             }
-            (SummaryPage::Shown, _) | (_, Some(_)) => self.next_lesson_label().is_some(),
+            (SummaryPage::Lesson, _) | (_, Some(_)) => self.next_lesson_label().is_some(),
             (SummaryPage::Hidden | SummaryPage::Homework, None) => true,
         };
         if goes_on {
@@ -245,11 +249,11 @@ impl Ui {
                 self.question.start_second_vote(&class)?;
                 self.vote_log.add_round(title, &class, hands);
                 self.class.ask(question, choices);
-                Ok(self.done("discuss it, then vote again"))
+                Ok(self.confirm("discuss it, then vote again"))
             }
             Action::ShowVotes => {
                 self.question.shows_bars = !self.question.shows_bars;
-                Ok(self.done(if self.question.shows_bars {
+                Ok(self.confirm(if self.question.shows_bars {
                     "the votes are shown"
                 } else {
                     "the votes are hidden"
@@ -339,7 +343,7 @@ impl Ui {
     /// Hides the names of all participants, or shows them again.
     pub(super) fn toggle_names(&mut self) -> Vec<Effect> {
         let key = keys::main_key(Action::Names);
-        self.done(match self.class.toggle_names() {
+        self.confirm(match self.class.toggle_names() {
             NameVisibility::Hidden => format!("names are hidden; {key} shows them"),
             NameVisibility::Shown => format!("names are shown; {key} hides them"),
         })

@@ -7,7 +7,7 @@ use laggard_sim::NodeId;
 use laggard_term::platform::events::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position;
 
-use super::cluster::hold_messages;
+use super::cluster::pause_for_choice;
 use crate::tui::{
     keys::Action,
     state::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
@@ -71,7 +71,7 @@ impl Ui {
         let network = &self.frame.network;
         if let Some(message) = network.message_at(at) {
             let mut effects = self.open_message_faults(message, snapshot)?;
-            effects.extend(hold_messages(snapshot));
+            effects.extend(pause_for_choice(snapshot));
             return Ok(effects);
         }
         if network.walls.iter().any(|wall| wall.contains(at)) {
@@ -136,7 +136,7 @@ impl Ui {
     fn on_scroll(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
         if let Overlay::Choice(_, list) = &mut self.overlay {
             list.move_selection(by);
-            list.is_touched = true;
+            list.has_had_input = true;
         } else if self.selection.link.is_some() {
             let action = if by < 0 {
                 Action::MoreLatency

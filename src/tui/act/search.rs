@@ -8,7 +8,7 @@ use laggard_sim::action::Command;
 use crate::{
     presets::problems_of,
     tui::{
-        frame::still::visible_text,
+        frame::export::visible_text,
         keys::{self, Action, ActionGroup},
         state::{
             ACTION_ENTRIES, Effect, ListChoice, ListKind, SearchIndex, Ui, help_entries,
@@ -67,7 +67,7 @@ impl Ui {
                 !is_exercise && problems_of(&snapshot.scenario).is_ok_and(|all| !all.is_empty()),
                 "there are no problems to begin here",
             ),
-            (Action::TellOn, _) if snapshot.scenario.lesson.is_some() => {
+            (Action::NextSentence, _) if snapshot.scenario.lesson.is_some() => {
                 self.check_lesson_goes_on(snapshot)
             }
             (Action::Reveal | Action::ShowVotes, _) if self.question.is_open() => Ok(()),
@@ -102,12 +102,12 @@ impl Ui {
 fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
     use LaboratoryRequest as Request;
     let Snapshot {
-        run,
+        run: timeline,
         restarts,
         script,
         ..
     } = snapshot;
-    let step = run.position().step;
+    let step = timeline.position().step;
     match request {
         Request::Execute(..)
         | Request::Play
@@ -120,29 +120,33 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
         }
         Request::Execute(commands, _) => try_commands(commands, snapshot),
         Request::Undo => require(
-            restarts.is_next_to_undo || run.applied_commands() > 0,
+            restarts.is_next_to_undo || timeline.applied_commands() > 0,
             "there is nothing to undo",
         ),
         Request::Redo => require(
-            restarts.is_next_to_redo || run.can_redo(),
+            restarts.is_next_to_redo || timeline.can_redo(),
             "there is nothing to redo",
         ),
-        Request::Step => require(!is_quiescent(run), "nothing more will happen"),
-        Request::StepBack => require(run.position() != run.beginning(), "this is the beginning"),
-        Request::Seek(position) => run.check_reachable(*position).map_err(refusal),
+        Request::Step => require(!is_quiescent(timeline), "nothing more will happen"),
+        Request::StepBack => require(
+            timeline.position() != timeline.beginning(),
+            "this is the beginning",
+        ),
+        Request::Seek(position) => timeline.check_reachable(*position).map_err(refusal),
         Request::NextAnomaly => require(
-            run.known_anomalies().after(step).is_some() || !(run.is_in_past() || is_quiescent(run)),
+            timeline.known_anomalies().after(step).is_some()
+                || !(timeline.is_in_past() || is_quiescent(timeline)),
             "no later anomaly is known",
         ),
         Request::PreviousAnomaly => require(
-            run.ledger().anomalies().before(step).is_some(),
+            timeline.ledger().anomalies().before(step).is_some(),
             "nothing went wrong before this moment",
         ),
         Request::NextStep | Request::NextSentence => {
             require(script.next < script.steps, "the script is over")
         }
         Request::RunThrough(condition) if !snapshot.runs_program() => require(
-            why_never(condition, run).is_none(),
+            why_never(condition, timeline).is_none(),
             "waiting will not make the replicas agree",
         ),
         _ => Ok(()),

@@ -8,9 +8,9 @@ use crate::tui::state::{ListKind, Overlay, SidePanel, Ui, View, message_entries,
 impl Ui {
     /// Updates the selection, the status line, open lists and the class from a new snapshot.
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        if let Some(run) = self.left_runs.follow(&snapshot.scenario) {
-            self.preset = run.preset;
-            self.marks = run.marks;
+        if let Some(resumed) = self.inactive_runs.follow(&snapshot.scenario) {
+            self.preset = resumed.preset;
+            self.marks = resumed.marks;
         }
         if self.side_panel == SidePanel::Settings {
             self.settings.on_snapshot(snapshot);

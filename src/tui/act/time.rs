@@ -40,21 +40,21 @@ impl Ui {
             Action::ToLatest => LaboratoryRequest::ToEnd,
             Action::Undo => LaboratoryRequest::Undo,
             Action::Redo => LaboratoryRequest::Redo,
-            Action::TellOn if snapshot.stage_hint().is_some() => {
+            Action::NextSentence if snapshot.stage_hint().is_some() => {
                 self.program.shows_hint = !self.program.shows_hint;
                 return Ok(Vec::new());
             }
-            Action::NextStep | Action::TellOn | Action::TellBack
+            Action::NextStep | Action::NextSentence | Action::PreviousSentence
                 if snapshot.script.steps == 0 && !is_stage(&snapshot.scenario) =>
             {
                 return Err(Refusal::NoScript);
             }
-            Action::NextStep | Action::TellOn if self.question.is_open() => {
+            Action::NextStep | Action::NextSentence if self.question.is_open() => {
                 return self.on_question_action(Action::Reveal, snapshot);
             }
             Action::NextStep => LaboratoryRequest::NextStep,
-            Action::TellOn => LaboratoryRequest::NextSentence,
-            Action::TellBack => LaboratoryRequest::PreviousSentence,
+            Action::NextSentence => LaboratoryRequest::NextSentence,
+            Action::PreviousSentence => LaboratoryRequest::PreviousSentence,
             Action::NextAnomaly => LaboratoryRequest::NextAnomaly,
             Action::PreviousAnomaly => LaboratoryRequest::PreviousAnomaly,
             Action::RunUntilConverged if snapshot.run_until.is_some() => {
@@ -80,7 +80,7 @@ impl Ui {
             return self.on_question_action(Action::Reveal, snapshot);
         }
         if snapshot.script.waits_for.is_some() {
-            return self.control_time(Action::TellOn, snapshot);
+            return self.control_time(Action::NextSentence, snapshot);
         }
         if let Some(goal) = &snapshot.run_until {
             return Err(Refusal::Running(goal.clone()));
@@ -89,7 +89,7 @@ impl Ui {
         // Once the script has begun, the back key moves one sentence at a time, so the forward key
         // must do the same.
         if script.next < script.steps && (script.performed > 0 || !snapshot.is_in_past()) {
-            return self.control_time(Action::TellOn, snapshot);
+            return self.control_time(Action::NextSentence, snapshot);
         }
         if !snapshot.is_in_past() {
             let advised = coach::advised_action(self, snapshot);
@@ -111,7 +111,7 @@ impl Ui {
             .position(|mark| mark.generation == generation && mark.position == position)
         {
             let removed = self.marks.remove(index);
-            return Ok(self.done(format!("mark {} was removed", removed.number)));
+            return Ok(self.confirm(format!("mark {} was removed", removed.number)));
         }
 
         let is_free = |number: &u8| self.marks.iter().all(|mark| mark.number != *number);
@@ -122,7 +122,7 @@ impl Ui {
             position,
         });
         self.marks.shared_sort_by_key(|mark| mark.number);
-        Ok(self.done(format!(
+        Ok(self.confirm(format!(
             "{} is mark {number}; :branches goes back there",
             position.time
         )))

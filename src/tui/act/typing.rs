@@ -37,7 +37,7 @@ impl Ui {
     fn leave_help_page(&mut self) -> bool {
         let was_on_page = self.overlay.shows_help_page();
         if let Some(list) = self.overlay.list_of(ListKind::Help) {
-            list.is_touched = true;
+            list.has_had_input = true;
         }
         was_on_page
     }
@@ -169,7 +169,7 @@ impl Ui {
                 what: what.into(),
                 text,
             }],
-            ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
+            ListChoice::Lesson(name) => vec![Effect::OpenPreset(name)],
             ListChoice::Preset(name) => vec![Effect::OpenPreset(name.into())],
             ListChoice::Restart(restart) => self.restart(&restart, snapshot)?,
             ListChoice::Setting(row) => {
@@ -196,11 +196,11 @@ impl Ui {
             ListChoice::Picture(drawing) => self.show_picture(drawing),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
-                self.done(format!("motion {}: {}", motion.name(), motion.doc()))
+                self.confirm(format!("motion {}: {}", motion.name(), motion.doc()))
             }
             ListChoice::Remote(remote) => {
                 self.options.remote = remote;
-                self.done(match remote {
+                self.confirm(match remote {
                     Toggle::On => {
                         "presenter's remote: PageDown forward, PageUp back, . and b pause"
                     }

@@ -10,14 +10,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::tui::{
     keys::{self, Action},
-    state::{Overlay, QuestionPanel, StatusLine, Ui, VoteLog},
+    state::{Overlay, QuestionState, StatusLine, Ui, VoteLog},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct ScreenState {
     preset: Option<String>,
     course: Arc<[String]>,
-    question: QuestionPanel,
+    question: QuestionState,
     #[serde(default)]
     vote_log: VoteLog,
 }
@@ -71,7 +71,7 @@ impl SessionResumer {
 
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
         // A journal may have been deleted since it was listed, to make room for newer runs.
-        self.runs.retain(|run| run.path.exists());
+        self.runs.retain(|saved| saved.path.exists());
         if self.runs.is_empty()
             && let Some(folder) = &self.folder
             && let Some(session) = folder
@@ -84,12 +84,12 @@ impl SessionResumer {
         let session = self
             .chosen
             .insert(self.runs.pop_front().ok_or(Refusal::NothingToResume)?);
-        let (run, file) = session
+        let (saved, file) = session
             .open()
             .map_err(|why| format!("the session cannot be resumed: {why}"))?;
-        let run = Arc::new(run);
-        self.resuming = Some(Arc::clone(&run));
-        actor.resume(run, file);
+        let saved = Arc::new(saved);
+        self.resuming = Some(Arc::clone(&saved));
+        actor.resume(saved, file);
         Ok(())
     }
 
@@ -102,16 +102,16 @@ impl SessionResumer {
             return;
         }
         let is_cancelled =
-            |run: &mut Arc<SavedRun>| !Arc::ptr_eq(&run.scenario, &snapshot.scenario);
+            |saved: &mut Arc<SavedRun>| !Arc::ptr_eq(&saved.scenario, &snapshot.scenario);
         if self.resuming.take_if(is_cancelled).is_some()
-            && let Some(run) = self.chosen.take()
+            && let Some(saved) = self.chosen.take()
         {
-            self.runs.push_front(run);
+            self.runs.push_front(saved);
         }
         let has_resumed = self.resuming.is_some();
-        if let Some(run) = self.resuming.take() {
+        if let Some(saved) = self.resuming.take() {
             self.kept = None;
-            restore(ui, &run);
+            restore(ui, &saved);
             if let Some(warning) = self.skip_warning.take() {
                 ui.status
                     .warn(format!("this is an older session, because {warning}"));
@@ -147,14 +147,14 @@ impl SessionResumer {
     }
 }
 
-fn restore(ui: &mut Ui, run: &SavedRun) {
+fn restore(ui: &mut Ui, saved: &SavedRun) {
     ui.reset_screen();
     if let Some(ScreenState {
         preset,
         course,
         question,
         vote_log,
-    }) = run.state(StatePart::Screen)
+    }) = saved.state(StatePart::Screen)
     {
         ui.preset = preset;
         ui.options.course = course;
@@ -164,7 +164,7 @@ fn restore(ui: &mut Ui, run: &SavedRun) {
     if ui.question.is_open() {
         ui.overlay = Overlay::Question;
     }
-    if let Some(warning) = run.damage_warning() {
+    if let Some(warning) = saved.damage_warning() {
         ui.status.warn(warning);
     }
 }

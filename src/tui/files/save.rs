@@ -26,7 +26,7 @@ use tokio::time::Instant;
 
 use super::homework::{read_answers, working_file};
 use crate::tui::{
-    frame::still::render_for_export,
+    frame::export::render_for_export,
     state::{Assignment, Ui, UiOptions, VoteLog},
 };
 

@@ -25,7 +25,7 @@ use crate::{
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// A file that may be incomplete must stay the same for this many polls.
-const PATIENT_POLLS: u32 = 7;
+const POLLS_UNTIL_STABLE: u32 = 7;
 
 /// The lines that say why a file cannot be used.
 type Mistake = Vec<ReportLine>;
@@ -72,11 +72,11 @@ struct WatchedProgram {
 struct SaveDetector {
     /// The file at the last poll.
     seen: Option<FileVersion>,
-    /// The number of polls since `seen` changed, up to [`PATIENT_POLLS`].
+    /// The number of polls since `seen` changed, up to [`POLLS_UNTIL_STABLE`].
     unchanged_polls: u32,
     /// The last file that was loaded or refused.
-    judged: Option<FileVersion>,
-    /// Why `judged` was refused.
+    handled: Option<FileVersion>,
+    /// Why `handled` was refused.
     mistake: Option<Mistake>,
     /// The contents of the last good file.
     good: Vec<u8>,
@@ -135,15 +135,15 @@ impl SaveDetector {
     ) -> Option<Result<T, Mistake>> {
         let version = FileVersion::read(path)?;
         if self.seen.as_ref() == Some(&version) {
-            self.unchanged_polls = (self.unchanged_polls + 1).min(PATIENT_POLLS);
+            self.unchanged_polls = (self.unchanged_polls + 1).min(POLLS_UNTIL_STABLE);
         } else {
             self.seen = Some(version.clone());
             self.unchanged_polls = 0;
         }
-        let is_final = self.unchanged_polls == PATIENT_POLLS;
+        let is_final = self.unchanged_polls == POLLS_UNTIL_STABLE;
         let is_due =
             is_final || (self.unchanged_polls == 1 && !version.may_be_truncated(&self.good));
-        if !is_due || self.judged.as_ref() == Some(&version) {
+        if !is_due || self.handled.as_ref() == Some(&version) {
             return None;
         }
 
@@ -155,7 +155,7 @@ impl SaveDetector {
             self.good.clone_from(&version.bytes);
         }
         self.mistake = loaded.as_ref().err().cloned();
-        self.judged = Some(version);
+        self.handled = Some(version);
         Some(loaded)
     }
 }
@@ -224,7 +224,7 @@ impl PresetWatcher {
             load,
             saves: SaveDetector {
                 good: version.clone().unwrap_or_default().bytes,
-                judged: version,
+                handled: version,
                 ..SaveDetector::default()
             },
             starting: None,
@@ -287,7 +287,9 @@ impl PresetWatcher {
     /// Returns the watched file from which the run comes, even if the settings have changed it.
     fn open_file(&self, ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         let first = snapshot.restarts.first_scenario.as_ref();
-        let left = ui.left_runs.name_of(first.unwrap_or(&snapshot.scenario));
+        let left = ui
+            .inactive_runs
+            .name_of(first.unwrap_or(&snapshot.scenario));
         left.or(ui.preset.as_ref())
             .filter(|path| self.files.contains(path))
             .cloned()

@@ -129,7 +129,7 @@ impl<'a> Caption<'a> {
             format!("Fix {program}")
         };
         // A refusal takes the row of the advice.
-        let has_free_row = !matches!(Notice::of(ui, snapshot), Some(Notice::Trouble(_)));
+        let has_free_row = !matches!(Notice::of(ui, snapshot), Some(Notice::Warning(_)));
         let mut headline: Headline = snapshot.caption().into();
         if let Some(StageEnding::Judged(result)) = &snapshot.script.stage_ending {
             headline.lead = format!("{}: {}", result.word(), headline.lead);
@@ -313,7 +313,7 @@ fn fault_scores(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<Hea
     if !is_fault || ui.view != View::Metrics || !snapshot.run.simulation().has_had_workload() {
         return None;
     }
-    ui.calm_picture.shown(snapshot).fault_scores()
+    ui.picture_throttle.shown(snapshot).fault_scores()
 }
 
 /// Says what happens next and when, unless the user is advised to write, read or heal.
@@ -360,8 +360,8 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
         return Some(goal_headline(attempt, ui));
     }
     if let Some(mut ending) = lab_stage::ending(ui, snapshot) {
-        if let Some(way) = lab_stage::way_to_proof(ui, snapshot) {
-            ending.rest = format!("{} {way}", ending.rest);
+        if let Some(hint) = lab_stage::proof_hint(ui, snapshot) {
+            ending.rest = format!("{} {hint}", ending.rest);
         }
         return Some(ending);
     }

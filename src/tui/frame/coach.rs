@@ -31,10 +31,10 @@ use crate::tui::{
     state::{SidePanel, Ui, View, key_source, next_write},
 };
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
-type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
+type Advisor = fn(&Ui, &Snapshot) -> Option<Advice>;
 
-/// The topics, the most urgent first.
-const TOPICS: [Topic; 11] = [
+/// The advisors, the most urgent first.
+const ADVISORS: [Advisor; 11] = [
     about_stale_read,
     about_script,
     about_outage,
@@ -44,7 +44,7 @@ const TOPICS: [Topic; 11] = [
     replication::about_regions,
     partition::about_partitions,
     about_failure,
-    about_beliefs,
+    about_false_suspicion,
     about_divergence,
 ];
 
@@ -145,9 +145,9 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             "write in the past, which starts a branch",
         ));
     }
-    let mut advice = TOPICS
+    let mut advice = ADVISORS
         .iter()
-        .find_map(|topic| topic(ui, snapshot))
+        .find_map(|advise| advise(ui, snapshot))
         .or_else(|| about_agreement(ui, snapshot))?;
     // Do not ask the user to select a replica that is already selected.
     if advice.select == Some(ui.selection.replica) {
@@ -167,7 +167,7 @@ fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
     if let Some(lesson) = &scenario.lesson {
         let length = pluralize(u64::from(lesson.minutes), "minute");
         let purpose = format!("begin the lesson, which takes {length}");
-        return Some(Advice::new(Action::TellOn, purpose).remedy());
+        return Some(Advice::new(Action::NextSentence, purpose).remedy());
     }
     if scenario.stage.is_some() || is_stage(scenario) {
         let has_task = scenario
@@ -179,7 +179,7 @@ fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
         } else {
             "run the stage"
         };
-        return Some(Advice::new(Action::TellOn, purpose));
+        return Some(Advice::new(Action::NextSentence, purpose));
     }
     None
 }
@@ -215,7 +215,8 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Suggests the next step of a script that has begun.
 fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    is_within_script(snapshot).then(|| Advice::new(Action::TellOn, "continue the script").remedy())
+    is_within_script(snapshot)
+        .then(|| Advice::new(Action::NextSentence, "continue the script").remedy())
 }
 
 /// Returns true if the preset has a script, and nothing has happened yet.
@@ -267,8 +268,8 @@ fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Suggests inspecting a replica that wrongly believes another to be down, although there is no
 /// partition.
-fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
+fn about_false_suspicion(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Details {
         return None;
     }
     let is_up = |node: &NodeId| snapshot.is_up(*node) && !waits_for_copy(snapshot, *node);

@@ -308,7 +308,7 @@ impl Canvas<'_> {
 
     /// Draws the score of a run with a workload in the last row of `area`. Returns the rows above it.
     fn draw_score(&mut self, area: Rect) -> Rect {
-        let snapshot = self.ui.calm_picture.shown(self.snapshot);
+        let snapshot = self.ui.picture_throttle.shown(self.snapshot);
         if !snapshot.run.simulation().has_had_workload() || area.height <= LOW_CARDS {
             return area;
         }
@@ -323,7 +323,7 @@ impl Canvas<'_> {
 
     /// Draws the cluster with cards that keep their size when the last `reserved` rows are taken.
     fn draw_cluster_above(&mut self, reserved: u16, area: Rect) {
-        let snapshot = self.ui.calm_picture.shown(self.snapshot);
+        let snapshot = self.ui.picture_throttle.shown(self.snapshot);
         let mut picture = ClusterPicture::new(snapshot, self.ui.styles())
             .keys(self.ui.colours.in_rows(snapshot.shown_keys()))
             .reserving(reserved)
@@ -355,7 +355,7 @@ impl Canvas<'_> {
 
     fn draw_metrics(&mut self, area: Rect) {
         let metrics = Metrics {
-            snapshot: self.ui.calm_picture.shown(self.snapshot),
+            snapshot: self.ui.picture_throttle.shown(self.snapshot),
             styles: self.ui.styles(),
         };
         metrics.render(area, self.buffer);
@@ -376,7 +376,7 @@ impl Canvas<'_> {
                 .acting_client(self.snapshot)
                 .map(|client| client.id)
         };
-        let mut ribbons = Ribbons::new(ui.calm_picture.shown(self.snapshot), ui.styles())
+        let mut ribbons = Ribbons::new(ui.picture_throttle.shown(self.snapshot), ui.styles())
             .with_lanes(acting)
             .bookmarks(self.bookmarks());
         if !ui.is_export || ui.views.timeline.shows_causes {
@@ -401,16 +401,16 @@ impl Canvas<'_> {
             .collect()
     }
 
-    /// Returns the rows of the notice below a panel or a page. Only trouble gets more than one.
+    /// Returns the rows of the notice below a panel or a page. Only a warning gets more than one.
     fn status_height(&self, width: u16) -> u16 {
         if self.ui.is_export {
             return 0;
         }
         match Notice::of(self.ui, self.snapshot) {
-            Some(notice @ Notice::Trouble(_)) => {
+            Some(notice @ Notice::Warning(_)) => {
                 cells(notice.lines(width, MAX_NOTICE_ROWS, self.ui.styles()).len())
             }
-            Some(Notice::Quiet(_)) | None => 1,
+            Some(Notice::Confirmation(_)) | None => 1,
         }
     }
 
@@ -438,7 +438,7 @@ impl Canvas<'_> {
             _ if matches!(self.ui.overlay, Overlay::Question) => None,
             SidePanel::Settings => Some(Panel::Settings),
             SidePanel::Explanation => Some(Panel::Explanation),
-            SidePanel::Inspector => Some(Panel::Details),
+            SidePanel::Details => Some(Panel::Details),
             SidePanel::Closed => None,
         }
     }
@@ -450,7 +450,9 @@ impl Canvas<'_> {
             Panel::Prompt => self.prompt_height(width),
             Panel::List => self.list_height(width),
             Panel::Settings => panels::SettingsPanel::height(width),
-            Panel::Explanation => panels::WhyPanel::new(self.ui, self.snapshot).height(width),
+            Panel::Explanation => {
+                panels::ExplanationPanel::new(self.ui, self.snapshot).height(width)
+            }
             Panel::Details => panels::DetailsPanel::new(self.ui, self.snapshot).height(width),
         }
     }
@@ -487,7 +489,7 @@ impl Canvas<'_> {
     }
 
     fn draw_explanation(&mut self, area: Rect) {
-        panels::WhyPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+        panels::ExplanationPanel::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
     fn draw_details(&mut self, area: Rect) {

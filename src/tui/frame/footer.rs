@@ -34,7 +34,7 @@ use super::{
 use crate::tui::{
     keys::Action,
     panels::{QuestionLines, QuestionWidget},
-    state::{FooterHeight, LastFrame, Room, Ui},
+    state::{FooterHeight, FooterSpace, LastFrame, Ui},
 };
 
 /// An exported frame has no status row.
@@ -44,11 +44,11 @@ const STATUS_ROWS: u16 = 1;
 pub(crate) struct Footer<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
-    room: Room,
-    subject: Subject<'a>,
+    space: FooterSpace,
+    content: FooterContent<'a>,
 }
 
-enum Subject<'a> {
+enum FooterContent<'a> {
     Caption(Vec<Line<'static>>),
     Question(Box<QuestionWidget<'a>>),
 }
@@ -61,13 +61,13 @@ impl FooterHeight {
 
     /// Returns the height that all texts of the preset fit into.
     pub(crate) fn of_preset(ui: &Ui, snapshot: &Snapshot, width: u16, blank: u16) -> Self {
-        let room = Room {
+        let space = FooterSpace {
             width,
             blank,
             is_export: ui.is_export,
         };
         if let Some(known) = &ui.frame.footer
-            && known.room == room
+            && known.space == space
             && Arc::ptr_eq(&known.scenario, &snapshot.scenario)
         {
             return known.clone();
@@ -81,7 +81,7 @@ impl FooterHeight {
         };
         Self {
             scenario: Arc::clone(&snapshot.scenario),
-            room,
+            space,
             rows,
         }
     }
@@ -91,25 +91,25 @@ impl<'a> Footer<'a> {
     /// Creates the footer. If its text needs more than `height`, as a hint on a narrow screen may,
     /// `height` grows and stays so.
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, height: &mut FooterHeight) -> Self {
-        let room = height.room;
-        let subject = match QuestionWidget::of(ui, snapshot) {
-            Some(question) => Subject::Question(Box::new(question)),
-            None => Subject::Caption(Caption::new(ui, snapshot).lines(room.width)),
+        let space = height.space;
+        let content = match QuestionWidget::of(ui, snapshot) {
+            Some(question) => FooterContent::Question(Box::new(question)),
+            None => FooterContent::Caption(Caption::new(ui, snapshot).lines(space.width)),
         };
-        let needed = match &subject {
-            Subject::Caption(lines) => lines.len(),
+        let needed = match &content {
+            FooterContent::Caption(lines) => lines.len(),
             // A problem's long question keeps a row for the response to a key.
-            Subject::Question(question) => {
+            FooterContent::Question(question) => {
                 let has_response = ui.exercise.is_active() && ui.question.is_open();
-                question.lines(room.width, 0).lines.len() + usize::from(has_response)
+                question.lines(space.width, 0).lines.len() + usize::from(has_response)
             }
         };
         height.rows = height.rows.max(cells(needed));
         Self {
             ui,
             snapshot,
-            room,
-            subject,
+            space,
+            content,
         }
     }
 
@@ -118,15 +118,15 @@ impl<'a> Footer<'a> {
             return None;
         }
         let notice = Notice::of(self.ui, self.snapshot);
-        let is_redundant = match &self.subject {
-            Subject::Caption(_) => !caption::is_from_script(self.snapshot),
+        let is_redundant = match &self.content {
+            FooterContent::Caption(_) => !caption::is_from_script(self.snapshot),
             // The marks and the votes say the same as the response to the end of the vote.
-            Subject::Question(_) => {
+            FooterContent::Question(_) => {
                 !self.ui.question.is_open() && self.ui.previous_action != Some(Action::SaveVotes)
             }
         };
         match notice {
-            Some(Notice::Quiet(_)) if is_redundant => None,
+            Some(Notice::Confirmation(_)) if is_redundant => None,
             notice => notice,
         }
     }
@@ -136,19 +136,19 @@ impl StatefulWidget for Footer<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let usual_rows = area.height.saturating_sub(self.room.blank);
+        let usual_rows = area.height.saturating_sub(self.space.blank);
         let notice = self.notice();
 
-        let QuestionLines { mut lines, choices } = match self.subject {
-            Subject::Caption(lines) => QuestionLines {
+        let QuestionLines { mut lines, choices } = match self.content {
+            FooterContent::Caption(lines) => QuestionLines {
                 lines,
                 choices: Vec::new(),
             },
-            Subject::Question(question) => question.lines(area.width, usual_rows),
+            FooterContent::Question(question) => question.lines(area.width, usual_rows),
         };
 
         let notice_rows = match notice {
-            Some(Notice::Trouble(_)) => area.height,
+            Some(Notice::Warning(_)) => area.height,
             _ => area.height.saturating_sub(cells(lines.len())),
         };
         let notice = notice.map_or_else(Vec::new, |notice| {

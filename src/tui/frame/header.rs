@@ -220,7 +220,7 @@ impl<'a> Header<'a> {
         };
         let layer = self.ui.base_layer();
         let has_keys = !self.ui.is_export && keys::key_in(layer, Action::LessLatency).is_some();
-        let line = dial("latency", latency, has_keys, self.ui.styles());
+        let line = adjustable_value("latency", latency, has_keys, self.ui.styles());
         let [rest, place] = split_right(area, &line);
         line.render(place, buffer);
         if has_keys && !self.ui.overlay.is_open() {
@@ -281,7 +281,12 @@ impl StatefulWidget for Header<'_> {
 }
 
 /// Returns a setting with its value, which stands between `-` and `+` if these keys change it.
-pub(crate) fn dial(name: &str, value: String, has_keys: bool, styles: Styles<'_>) -> Line<'static> {
+pub(crate) fn adjustable_value(
+    name: &str,
+    value: String,
+    has_keys: bool,
+    styles: Styles<'_>,
+) -> Line<'static> {
     let mut line = Line::from(styles.span(format!("{name} "), ColourRole::Dim));
     if has_keys {
         line += styles.span("- ", ColourRole::Accent);

@@ -88,7 +88,7 @@ impl Hints {
             Action::Isolate => "cut off",
             Action::RunUntilConverged => "until all agree",
             Action::Inspect => "details",
-            Action::TellBack => "back",
+            Action::PreviousSentence => "back",
             Action::Compare if snapshot.comparison.is_some() => "end comparison",
             _ => keys::entry(action).map_or("", |entry| entry.label),
         };
@@ -132,7 +132,7 @@ impl<'a> KeyLine<'a> {
         }
 
         match layer {
-            KeymapLayer::Main | KeymapLayer::Events => add_main_keys(&mut hints, ui, snapshot),
+            KeymapLayer::Main | KeymapLayer::Table => add_main_keys(&mut hints, ui, snapshot),
             KeymapLayer::Question => add_question_keys(&mut hints, ui, snapshot),
             KeymapLayer::Help if ui.overlay.shows_help_page() => {
                 hints.add(Action::Down, "all other keys");
@@ -289,20 +289,20 @@ fn add_question_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         Exercise::Practice(_) => {
             hints.add(Action::Reveal, "check");
             hints.add(Action::Close, "experiment");
-            hints.add(Action::TellBack, "back to the rule");
+            hints.add(Action::PreviousSentence, "back to the rule");
         }
         Exercise::Homework(_) => {
             hints.add(Action::Reveal, "next question");
-            hints.add(Action::TellBack, "previous");
+            hints.add(Action::PreviousSentence, "previous");
             hints.add(Action::Close, "experiment");
         }
     }
 }
 
 fn add_summary_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
-    if ui.summary_page == SummaryPage::Shown {
+    if ui.summary_page == SummaryPage::Lesson {
         if let Some(label) = ui.next_lesson_label() {
-            hints.add(Action::TellOn, label);
+            hints.add(Action::NextSentence, label);
         }
         if ui.practice_record.offers_goal(&snapshot.scenario) {
             hints.add(Action::Inspect, "try it");
@@ -311,7 +311,7 @@ fn add_summary_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         }
     }
     if ui.summary_page == SummaryPage::Homework {
-        hints.add(Action::TellOn, "to the questions");
+        hints.add(Action::NextSentence, "to the questions");
     }
     if matches!(ui.summary_page, SummaryPage::Course(_))
         && let Some(part) = ui.finished_part()
@@ -321,9 +321,12 @@ fn add_summary_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         } else {
             "the next part"
         };
-        hints.add(Action::TellOn, label);
+        hints.add(Action::NextSentence, label);
     }
-    hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
+    hints.add_all(
+        &[Action::PreviousSentence, Action::Close, Action::Quit],
+        snapshot,
+    );
 }
 
 fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
@@ -340,7 +343,7 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
     match ui.side_panel {
         SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
-        SidePanel::Inspector => {
+        SidePanel::Details => {
             hints.add_group("←→", "another replica");
             hints.add_all(
                 &[Action::Close, Action::Explain, Action::PauseOrRun],
@@ -387,7 +390,7 @@ fn add_failure_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         } else {
             "a hint"
         };
-        hints.add(Action::TellOn, label);
+        hints.add(Action::NextSentence, label);
     }
     if ui.view == View::Replicas {
         hints.add(Action::Inspect, "its data");
@@ -431,34 +434,34 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     match &ui.exercise {
         Exercise::None => {}
         Exercise::Practice(practice) if practice.is_answered => {
-            return hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+            return hints.add_all(&[Action::NextSentence, Action::PreviousSentence], snapshot);
         }
-        _ => return hints.add(Action::TellOn, "back to the question"),
+        _ => return hints.add(Action::NextSentence, "back to the question"),
     }
     match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
-        Some(GoalProgress::Reached(_)) => hints.add(Action::TellOn, "go on"),
-        Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::TellOn, "a hint"),
+        Some(GoalProgress::Reached(_)) => hints.add(Action::NextSentence, "go on"),
+        Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::NextSentence, "a hint"),
         Some(_) => {
             hints.add(Action::Undo, "take one back");
-            hints.add(Action::TellOn, "a hint");
+            hints.add(Action::NextSentence, "a hint");
         }
         None if snapshot.stage_wait_text().is_some() => {
-            hints.add(Action::TellOn, "skip the wait");
-            hints.add_usual(Action::TellBack, snapshot);
+            hints.add(Action::NextSentence, "skip the wait");
+            hints.add_usual(Action::PreviousSentence, snapshot);
         }
         None if coach::is_within_script(snapshot) => {
-            hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+            hints.add_all(&[Action::NextSentence, Action::PreviousSentence], snapshot);
         }
         None if script.said.is_some() && snapshot.scenario.lesson.is_some() => {
-            hints.add(Action::TellOn, "what to remember");
-            hints.add_usual(Action::TellBack, snapshot);
+            hints.add(Action::NextSentence, "what to remember");
+            hints.add_usual(Action::PreviousSentence, snapshot);
         }
         None if coach::is_before_script(snapshot) && ui.view == View::Replicas => {
             if snapshot.scenario.lesson.is_some() {
-                hints.add(Action::TellOn, "begin");
+                hints.add(Action::NextSentence, "begin");
             } else {
                 hints.add_all(&[Action::Write, Action::Read], snapshot);
-                hints.add(Action::TellOn, "play the script");
+                hints.add(Action::NextSentence, "play the script");
             }
         }
         None => {}

@@ -18,9 +18,9 @@ use crate::tui::state::{StatusLine, Ui};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Notice {
     /// A confirmation. It may be shortened or left out if there is no room.
-    Quiet(String),
+    Confirmation(String),
     /// A refusal or a warning, which the user must be able to read.
-    Trouble(String),
+    Warning(String),
 }
 
 impl Notice {
@@ -28,19 +28,19 @@ impl Notice {
     /// response to the last key.
     pub(crate) fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
         if let Some(StatusLine::Refused(why)) = &ui.status.line {
-            return Some(Self::Trouble(why.to_string()));
+            return Some(Self::Warning(why.to_string()));
         }
         if let Some(warning) = ui.status.warnings.first() {
-            return Some(Self::Trouble(warning.clone()));
+            return Some(Self::Warning(warning.clone()));
         }
-        response(ui, snapshot).map(|line| Self::Quiet(line.to_string()))
+        response(ui, snapshot).map(|line| Self::Confirmation(line.to_string()))
     }
 
     /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.
     pub(crate) fn lines(&self, width: u16, rows: u16, styles: Styles<'_>) -> Vec<Line<'static>> {
         let (text, style) = match self {
-            Self::Quiet(text) => (text.clone(), styles.style(ColourRole::Dim)),
-            Self::Trouble(text) => {
+            Self::Confirmation(text) => (text.clone(), styles.style(ColourRole::Dim)),
+            Self::Warning(text) => {
                 let amber = styles.style(ColourRole::Trouble);
                 (format!("× {text}"), amber.remove_modifier(Modifier::BOLD))
             }

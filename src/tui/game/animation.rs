@@ -11,14 +11,14 @@ const FRAMES_PER_EVENT: u64 = 10;
 const MAX_FRAMES: u64 = 90;
 
 #[derive(Debug)]
-pub(super) struct StoryAnimation {
+pub(super) struct ScriptAnimation {
     /// The run at the time of the present frame.
     pub(super) timeline: Timeline,
     /// The times of the remaining frames, the next one last.
     frames: Vec<SimTime>,
 }
 
-impl StoryAnimation {
+impl ScriptAnimation {
     /// Returns the animation from `from` to the moment that `page` shows; `None` if no time passes.
     ///
     /// Each event takes the same time on the screen, because the events of one level can be

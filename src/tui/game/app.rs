@@ -34,7 +34,7 @@ pub(super) struct GameApp {
 
 impl GameApp {
     pub(super) fn new(game: GameScreen) -> Self {
-        let votes = game.class.as_ref().map(|class| class.room.follow());
+        let votes = game.class.as_ref().map(|class| class.classroom.follow());
         Self { game, votes }
     }
 }

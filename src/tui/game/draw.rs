@@ -19,7 +19,7 @@ use ratatui::{
 };
 
 use super::{
-    join_page::JoinPage,
+    join_page::GameJoinPage,
     lines::Shortcut,
     menu::ChoiceMenu,
     rows::PageRows,
@@ -41,7 +41,7 @@ pub(super) fn draw(game: &GameScreen, buffer: &mut Buffer) -> DrawnAreas {
     if let Some(class) = &game.class
         && let Some(address) = class.shown_address
     {
-        let page = JoinPage {
+        let page = GameJoinPage {
             class,
             address,
             styles,

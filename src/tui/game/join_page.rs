@@ -15,14 +15,14 @@ use super::{state::GameClass, text::TextWrapper};
 /// The columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 34;
 
-pub(super) struct JoinPage<'a> {
+pub(super) struct GameJoinPage<'a> {
     pub(super) class: &'a GameClass,
     /// The index of the server's address.
     pub(super) address: usize,
     pub(super) styles: Styles<'a>,
 }
 
-impl JoinPage<'_> {
+impl GameJoinPage<'_> {
     fn paragraphs(&self) -> Vec<PageParagraph> {
         let server = &self.class.server;
         let address = server.addresses.get(self.address).cloned();
@@ -33,7 +33,7 @@ impl JoinPage<'_> {
                 "Only this machine can open this address.",
             ),
         };
-        let joined = self.class.room.state().present().count();
+        let joined = self.class.classroom.state().present().count();
         let invitation = "Phones vote on each move. Scan the code, or open:";
         let onward = "Press Enter to start. In the game, Enter plays the most popular choice.";
         let mut paragraphs = vec![
@@ -53,7 +53,7 @@ impl JoinPage<'_> {
     }
 }
 
-impl Widget for JoinPage<'_> {
+impl Widget for GameJoinPage<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let url = self.class.server.join_url(self.address);
         let mut beside = area;

@@ -15,7 +15,7 @@ use thiserror::Error;
 
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
-pub(super) enum SaveError {
+pub(super) enum ProgressSaveError {
     #[error("Your progress is not saved: set HOME or XDG_STATE_HOME.")]
     NoStateFolder,
     #[error("Your progress is not saved: {} ({}).", describe_io_error(.source), .path.display())]
@@ -27,7 +27,7 @@ pub(super) enum SaveError {
 pub struct ProgressFile {
     path: Option<PathBuf>,
     /// The progress at the last reading or writing.
-    kept: GameProgress,
+    saved: GameProgress,
 }
 
 impl ProgressFile {
@@ -38,8 +38,8 @@ impl ProgressFile {
             path: state_folder().map(|folder| folder.join("play.json")),
             ..Self::default()
         };
-        file.kept = file.read().unwrap_or_default();
-        let progress = file.kept.clone();
+        file.saved = file.read().unwrap_or_default();
+        let progress = file.saved.clone();
         (file, progress)
     }
 
@@ -62,12 +62,15 @@ impl ProgressFile {
     /// # Errors
     ///
     /// Fails if the file cannot be written. A damaged file is left as it is.
-    pub(super) fn save(&mut self, progress: &GameProgress) -> Result<Option<String>, SaveError> {
-        if self.kept == *progress {
+    pub(super) fn save(
+        &mut self,
+        progress: &GameProgress,
+    ) -> Result<Option<String>, ProgressSaveError> {
+        if self.saved == *progress {
             return Ok(None);
         }
-        self.kept = progress.clone();
-        let path = self.path.as_ref().ok_or(SaveError::NoStateFolder)?;
+        self.saved = progress.clone();
+        let path = self.path.as_ref().ok_or(ProgressSaveError::NoStateFolder)?;
         let written = self.read().and_then(|mut all| {
             all.merge(progress);
             write_whole_file(
@@ -78,7 +81,7 @@ impl ProgressFile {
         });
         match written {
             Ok(()) => Ok(None),
-            Err(source) => Err(SaveError::Io {
+            Err(source) => Err(ProgressSaveError::Io {
                 path: path.clone(),
                 source,
             }),

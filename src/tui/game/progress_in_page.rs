@@ -14,24 +14,24 @@ const PROGRESS_SEQUENCE: u16 = 7000;
 #[derive(Debug, Default)]
 pub struct ProgressFile {
     /// The progress at the last reading or writing.
-    kept: GameProgress,
+    saved: GameProgress,
 }
 
 impl ProgressFile {
     /// Returns the record and the progress in it. A damaged record counts as empty.
     pub fn of_user() -> (Self, GameProgress) {
         let text = env::var("LAGGARD_PROGRESS").unwrap_or_default();
-        let kept: GameProgress = serde_json::from_str(&text).unwrap_or_default();
-        let progress = kept.clone();
-        (Self { kept }, progress)
+        let saved: GameProgress = serde_json::from_str(&text).unwrap_or_default();
+        let progress = saved.clone();
+        (Self { saved }, progress)
     }
 
     /// Returns the escape sequence that makes the page store `progress`, if that has changed.
     pub(super) fn save(&mut self, progress: &GameProgress) -> serde_json::Result<Option<String>> {
-        if self.kept == *progress {
+        if self.saved == *progress {
             return Ok(None);
         }
-        self.kept = progress.clone();
+        self.saved = progress.clone();
         let text = serde_json::to_string(progress)?;
         Ok(Some(format!("\x1b]{PROGRESS_SEQUENCE};{text}\x07")))
     }

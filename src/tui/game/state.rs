@@ -12,7 +12,7 @@ use laggard_term::{
 };
 use ratatui::layout::{Position, Rect};
 
-use super::{ProgressFile, animation::StoryAnimation};
+use super::{ProgressFile, animation::ScriptAnimation};
 use crate::tui::state::{ColourAssignment, Motion};
 
 /// One step of scrolling moves the text by this many lines.
@@ -51,7 +51,7 @@ pub struct GameScreen {
     pub(super) scroll: Scroll,
     /// True while the whole log is shown in place of the picture.
     pub(super) shows_log: bool,
-    animation: Option<StoryAnimation>,
+    animation: Option<ScriptAnimation>,
     snapshots: SnapshotSeries,
     /// The moment that the picture shows; `None` on a page without a picture.
     pub(super) snapshot: Option<Snapshot>,
@@ -73,7 +73,7 @@ pub(super) struct DrawnAreas {
 /// The class whose phones vote on each move.
 #[derive(Debug)]
 pub struct GameClass {
-    pub room: Arc<Classroom>,
+    pub classroom: Arc<Classroom>,
     pub server: Arc<ServerInfo>,
     /// The index of the address that the screen shows in place of the game.
     pub shown_address: Option<usize>,
@@ -132,7 +132,7 @@ impl GameScreen {
         let Some(class) = &self.class else {
             return Vec::new();
         };
-        let state = class.room.state();
+        let state = class.classroom.state();
         (0..page.choices.len())
             .map(|choice| state.votes(choice))
             .collect()
@@ -155,7 +155,7 @@ impl GameScreen {
             .zip(&page.choices)
             .map(|(letter, (text, _))| PredictionChoice::new(letter, text.as_str()))
             .collect();
-        class.room.ask(&page.question.into(), &choices);
+        class.classroom.ask(&page.question.into(), &choices);
     }
 
     /// Prepares the snapshot and the colours for the next frame.
@@ -178,7 +178,7 @@ impl GameScreen {
         let resumed_at = self.session.choose(choice);
         self.animation = match resumed_at {
             Some(from) if self.motion == Motion::Full => {
-                StoryAnimation::new(&self.session.page(), from)
+                ScriptAnimation::new(&self.session.page(), from)
             }
             _ => None,
         };

@@ -127,7 +127,7 @@ pub enum KeymapLayer {
     /// A question to the class.
     Question,
     /// The table of the Events tab, or that of the settings. Its keys come before those of `Main`.
-    Events,
+    Table,
     /// A presenter's remote. Its few keys come before those of `Main`.
     Remote,
     /// A question to the class, while a remote is in use.
@@ -138,7 +138,7 @@ impl KeymapLayer {
     /// Returns the layer that receives the keys which this one does not bind.
     pub(super) fn fallback(self) -> Option<Self> {
         match self {
-            Self::Events | Self::Remote => Some(Self::Main),
+            Self::Table | Self::Remote => Some(Self::Main),
             Self::RemoteQuestion => Some(Self::Question),
             Self::Main | Self::Prompt | Self::Choice | Self::Help | Self::Question => None,
         }
@@ -184,7 +184,7 @@ pub enum HintVisibility {
     /// It is shown if there is room.
     Shown,
     /// It is shown if there is room, but never on the main screen.
-    Aside,
+    Secondary,
     /// Only help lists it.
     Hidden,
 }

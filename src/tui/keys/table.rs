@@ -203,13 +203,13 @@ actions! {
         "Show the next key of the data.",
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
-    Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
+    Inspect "inspect" Move Secondary "explain", Main: Key(Enter) =>
         "Show the details of the selected replica"
         ". In a panel, a tab or the join page, act on the selected item.",
-    Filter "filter" Views Aside "filter", Main: key('/') =>
+    Filter "filter" Views Secondary "filter", Main: key('/') =>
         "Show only the operations and events that match a filter"
         ": client:bob key:cart kind:read outcome:unknown stale.",
-    Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
+    Close "close" Move Secondary "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close the open panel.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
         "Write with a value, key, level and client of your own.",
@@ -313,21 +313,21 @@ actions! {
     MarkMoment "mark" Time Hidden "mark" =>
         "Mark this moment, on the time axis and in the list of branches"
         "; at an existing mark, remove it.",
-    NextAnomaly "next-anomaly" Time Aside "next violation" =>
+    NextAnomaly "next-anomaly" Time Secondary "next violation" =>
         "Go to the next thing that goes wrong"
         ": a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
-    TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
+    NextSentence "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
         "Run the preset's script up to its next sentence or question"
         ". Press it again to skip the wait.",
-    TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
+    PreviousSentence "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the previous sentence or question.",
     Practice "practice" Time Hidden "practice" also "problems exercise" =>
         "Solve the practice problems of this lesson, with new cases each time.",
     NextStep "next-step" Time Hidden "next step" =>
         "Run only the next step of the preset.",
-    Verdicts "verdicts" Views Aside "verdicts" =>
+    Verdicts "verdicts" Views Secondary "verdicts" =>
         "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
         "Show the next view.",
@@ -402,13 +402,13 @@ actions! {
         "Move the cursor to the next word.",
     EraseAll "erase-all" Typing Hidden "erase all", Prompt Choice Help: Control('u') =>
         "Erase the line.",
-    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Events: Key(Home) =>
+    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Table: Key(Home) =>
         "Go to the beginning of the line or list.",
-    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Events: Key(End) =>
+    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Table: Key(End) =>
         "Go to the end of the line or list.",
-    PageUp "page-up" Typing Hidden "page up", Choice Help Events: Key(PageUp) =>
+    PageUp "page-up" Typing Hidden "page up", Choice Help Table: Key(PageUp) =>
         "Move up a page.",
-    PageDown "page-down" Typing Hidden "page down", Choice Help Events: Key(PageDown) =>
+    PageDown "page-down" Typing Hidden "page down", Choice Help Table: Key(PageDown) =>
         "Move down a page.",
     Answer(u8 = 0) "answer" Question Shown "answer", Question: Range('a', 'e') =>
         "Answer the question.",

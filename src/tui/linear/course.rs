@@ -31,7 +31,7 @@ impl Repl {
 
     /// Returns true if `request` plays the steps before a problem, or before a question about
     /// operations. Their events would give the answer away, because they name the anomalies.
-    pub(super) fn leads_to_verdict(&mut self, request: &LaboratoryRequest) -> bool {
+    pub(super) fn would_reveal_answer(&mut self, request: &LaboratoryRequest) -> bool {
         use LaboratoryRequest::{NextSentence, SkipScriptTo};
         if !matches!(request, NextSentence | SkipScriptTo(_)) {
             return false;
@@ -100,7 +100,7 @@ impl Repl {
     /// Prints the page that ends a lesson, a part or the course, if one is open.
     pub(super) fn print_summary(&mut self, say: LineOutput<'_>) {
         match self.ui.summary_page.clone() {
-            SummaryPage::Shown => {
+            SummaryPage::Lesson => {
                 let results = &self.ui.practice_record.results;
                 if !results.is_empty() {
                     let right = results.iter().filter(|is_right| **is_right).count();

@@ -28,7 +28,7 @@ const MIN_ROOMY_WIDTH: u16 = 58;
 /// The rows for the heading and two fixes. In a low panel, the rest of the list scrolls.
 const MIN_LIST_HEIGHT: u16 = 3;
 
-pub(crate) struct WhyPanel<'a> {
+pub(crate) struct ExplanationPanel<'a> {
     styles: Styles<'a>,
     snapshot: &'a Snapshot,
     question: &'a str,
@@ -36,7 +36,7 @@ pub(crate) struct WhyPanel<'a> {
     fixes: FixList<'a>,
 }
 
-impl<'a> WhyPanel<'a> {
+impl<'a> ExplanationPanel<'a> {
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
         let last = snapshot.explanation.choice_count().saturating_sub(1);
         Self {
@@ -162,7 +162,7 @@ impl<'a> WhyPanel<'a> {
     }
 }
 
-impl Widget for &WhyPanel<'_> {
+impl Widget for &ExplanationPanel<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let title = self
             .styles

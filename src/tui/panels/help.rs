@@ -98,7 +98,7 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
     ]),
     ("Understand", [
         keys(&[Action::Explain], "why?", "why?"),
-        keys(&[Action::TellOn, Action::TellBack], "script: next, back", "story"),
+        keys(&[Action::NextSentence, Action::PreviousSentence], "script: next, back", "story"),
         keys(&[Action::NextView], "other views", "other views"),
         keys(&[Action::Inspect], "details", "details"),
     ]),

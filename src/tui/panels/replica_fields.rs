@@ -626,7 +626,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
 pub(crate) fn copy_selected_replica(ui: &Ui, snapshot: &Snapshot) -> Effect {
     let node = ui.selection.replica;
     let name = snapshot.replica_name(node);
-    if ui.side_panel == SidePanel::Inspector {
+    if ui.side_panel == SidePanel::Details {
         let mut lines = vec![format!("replica   {name}")];
         for field in replica_fields(ui, snapshot) {
             let text = match field.value {

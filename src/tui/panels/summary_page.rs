@@ -64,7 +64,7 @@ impl<'a> SummaryWidget<'a> {
         ) {
             (SummaryPage::Course(rules), ..) => self.render_course(rules, area, buffer),
             (SummaryPage::Closing, ..) => self.render_closing(area, buffer),
-            (SummaryPage::Shown, Some(lesson), _) => {
+            (SummaryPage::Lesson, Some(lesson), _) => {
                 return self.render_lesson(lesson, area, buffer);
             }
             (SummaryPage::Homework, _, Exercise::Homework(assignment)) => {

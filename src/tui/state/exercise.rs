@@ -135,7 +135,7 @@ impl Exercise {
 
     /// Returns a run of the question as a lesson, which skips long waits and explains its own stale
     /// reads.
-    pub(crate) fn as_lesson(&self, run: &Scenario) -> Arc<Scenario> {
+    pub(crate) fn as_lesson(&self, scenario: &Scenario) -> Arc<Scenario> {
         let lesson = match self {
             Self::None => None,
             Self::Practice(practice) => practice.lesson.lesson.clone(),
@@ -143,7 +143,7 @@ impl Exercise {
         };
         Arc::new(Scenario {
             lesson,
-            ..run.clone()
+            ..scenario.clone()
         })
     }
 }

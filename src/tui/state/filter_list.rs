@@ -25,7 +25,7 @@ pub(crate) struct FilterList {
     /// An index into the filtered entries.
     pub(crate) selected: usize,
     /// True once the user has typed or moved. Until then help shows its first page.
-    pub(crate) is_touched: bool,
+    pub(crate) has_had_input: bool,
     /// True if the list was opened over a question, which comes back when the list closes.
     pub(crate) covers_question: bool,
 }
@@ -43,7 +43,7 @@ impl FilterList {
             is_folded: false,
             filter: String::new(),
             selected,
-            is_touched: false,
+            has_had_input: false,
             covers_question: false,
         }
     }
@@ -107,7 +107,7 @@ impl FilterList {
     }
 
     pub(crate) fn type_text(&mut self, text: &str) {
-        self.is_touched = true;
+        self.has_had_input = true;
         let room = MAX_FILTER_LENGTH.saturating_sub(self.filter.chars().count());
         self.filter
             .extend(text.chars().filter(|c| !is_unsafe_to_show(*c)).take(room));

@@ -8,13 +8,13 @@ use laggard_sim::scenario::Scenario;
 #[derive(Debug, Clone)]
 pub(crate) struct FooterHeight {
     pub(crate) scenario: Arc<Scenario>,
-    pub(crate) room: Room,
+    pub(crate) space: FooterSpace,
     pub(crate) rows: u16,
 }
 
 /// What the height of the footer depends on, besides the preset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Room {
+pub(crate) struct FooterSpace {
     pub(crate) width: u16,
     /// The blank rows between the picture and the caption.
     pub(crate) blank: u16,

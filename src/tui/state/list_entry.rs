@@ -48,7 +48,7 @@ pub(crate) enum ListChoice {
     /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
     Refused(Refusal),
     /// The name or the path of a lesson to open.
-    Name(String),
+    Lesson(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
     /// The condition that stops the clock. `None` removes the stop at anomalies.
@@ -143,7 +143,7 @@ impl ListEntry {
     pub(crate) fn preset(&self) -> Option<&'static SearchablePreset> {
         match &self.choice {
             ListChoice::Preset(name) => SearchablePreset::named(name),
-            ListChoice::Name(name) => SearchablePreset::named(name),
+            ListChoice::Lesson(name) => SearchablePreset::named(name),
             _ => None,
         }
     }

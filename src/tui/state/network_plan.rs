@@ -30,7 +30,7 @@ impl Sides {
     /// Returns the sides after `p` on a replica. It leaves a cluster without a wall, or else crosses
     /// to the smallest other side. If it has just crossed, it gets a side of its own. A replica that
     /// is alone returns to the largest side.
-    pub(crate) fn after_key(self, node: NodeId, is_repeated: bool) -> Self {
+    pub(crate) fn with_side_changed(self, node: NodeId, is_repeated: bool) -> Self {
         let others = || self.0.iter().rev().filter(|side| !side.contains(&node));
         let target = if self.0.contains(&vec![node]) {
             others().rev().max_by_key(|side| side.len())
@@ -101,7 +101,7 @@ impl Sides {
 }
 
 impl CommandPlan {
-    /// Plans `p` on a replica. See [`Sides::after_key`].
+    /// Plans `p` on a replica. See [`Sides::with_side_changed`].
     pub(crate) fn change_side(
         node: NodeId,
         is_repeated: bool,
@@ -115,7 +115,7 @@ impl CommandPlan {
             let name = snapshot.replica_name(node);
             return Ok(Self::new(isolate, format!("{name} is isolated")));
         }
-        Self::sides(&sides.after_key(node, is_repeated), node, snapshot)
+        Self::sides(&sides.with_side_changed(node, is_repeated), node, snapshot)
     }
 
     /// Plans to replace all walls by one that makes `sides`. Cuts of single links stay. A side
@@ -146,7 +146,9 @@ impl CommandPlan {
         // A script may heal its own partition by name.
         let name = snapshot.walls().find_map(|wall| wall.name.clone());
         commands.push(Command::Partition { name, shape });
-        commands.extend(side_clients::newcomers(&sides.0, selected, snapshot));
+        commands.extend(side_clients::clients_for_empty_sides(
+            &sides.0, selected, snapshot,
+        ));
         Ok(Self {
             commands,
             confirmation,

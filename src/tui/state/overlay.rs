@@ -52,7 +52,7 @@ impl Overlay {
 
     /// Returns true if help shows its first page, and not yet the full list.
     pub(crate) fn shows_help_page(&self) -> bool {
-        matches!(self, Self::Choice(ListKind::Help, list) if !list.is_touched)
+        matches!(self, Self::Choice(ListKind::Help, list) if !list.has_had_input)
     }
 
     /// Returns true if letters are typed as text, and do not run actions.

@@ -24,7 +24,7 @@ use laggard_sim::{
 use thiserror::Error;
 
 use super::{
-    Effect, Prompt, PromptKind, Selection, request_from_key, side_clients::submit_from_place,
+    Effect, Prompt, PromptKind, Selection, request_from_key, side_clients::submit_from_home,
 };
 use crate::tui::keys::Action;
 
@@ -159,7 +159,7 @@ impl Prompt {
             return Err(PromptError::ReadWithValue { words });
         }
         if names_client {
-            commands.extend(submit_from_place(operation, snapshot));
+            commands.extend(submit_from_home(operation, snapshot));
         } else {
             commands.extend(selection.submit_on_side(operation, snapshot));
         }

@@ -14,7 +14,7 @@ use laggard_widgets::{
 };
 
 use super::side_clients::{
-    client_beside, has_sided_clients, is_beside, newcomer, submit_from_place,
+    client_on_side_of, is_on_side_of, keeps_clients_on_sides, new_client, submit_from_home,
 };
 
 #[derive(Debug, Clone, Default)]
@@ -102,16 +102,16 @@ impl Selection {
     ) -> Vec<Command> {
         let mut commands = Vec::new();
         if let Some(node) = operation.node
-            && self.crosses_unasked(node, snapshot)
+            && self.would_cross_by_accident(node, snapshot)
         {
-            if let Some(client) = client_beside(node, snapshot) {
+            if let Some(client) = client_on_side_of(node, snapshot) {
                 operation.client = client;
             } else {
-                commands.push(Command::Join(newcomer(node, snapshot)));
+                commands.push(Command::Join(new_client(node, snapshot)));
                 operation.client = ClientId::at(snapshot.view.clients.len());
             }
         }
-        commands.extend(submit_from_place(operation, snapshot));
+        commands.extend(submit_from_home(operation, snapshot));
         commands
     }
 
@@ -126,7 +126,7 @@ impl Selection {
             return None;
         };
         let name = match &commands[0] {
-            Command::Join(newcomer) => client_name(&newcomer.name),
+            Command::Join(new_client) => client_name(&new_client.name),
             _ => snapshot.client_name(read.client),
         };
         Some(ActingClient {
@@ -138,9 +138,9 @@ impl Selection {
         })
     }
 
-    fn crosses_unasked(&self, node: NodeId, snapshot: &Snapshot) -> bool {
+    fn would_cross_by_accident(&self, node: NodeId, snapshot: &Snapshot) -> bool {
         let is_asked = self.may_cross && node == self.replica;
-        has_sided_clients(snapshot) && !is_asked && !is_beside(self.client, node, snapshot)
+        keeps_clients_on_sides(snapshot) && !is_asked && !is_on_side_of(self.client, node, snapshot)
     }
 
     /// Selects a client, and keeps it selected even if it is not connected to the selected replica.
@@ -156,7 +156,7 @@ impl Selection {
         self.client = others
             .find(|next| !clients[*next].has_left)
             .map_or(self.client, ClientId::at);
-        self.may_cross = !is_beside(self.client, self.replica, snapshot);
+        self.may_cross = !is_on_side_of(self.client, self.replica, snapshot);
     }
 
     /// Replaces a selected replica or client that no longer exists. If another replica has been
@@ -171,7 +171,7 @@ impl Selection {
         }
         let has_moved = self.client_chosen_for != Some(self.replica);
         self.client_chosen_for = Some(self.replica);
-        if has_moved || is_beside(self.client, self.replica, snapshot) {
+        if has_moved || is_on_side_of(self.client, self.replica, snapshot) {
             self.may_cross = false;
         }
         if self.is_routed {
@@ -180,8 +180,8 @@ impl Selection {
         if has_moved {
             self.select_local_client(snapshot);
         }
-        if self.crosses_unasked(self.replica, snapshot) {
-            self.client = client_beside(self.replica, snapshot).unwrap_or(self.client);
+        if self.would_cross_by_accident(self.replica, snapshot) {
+            self.client = client_on_side_of(self.replica, snapshot).unwrap_or(self.client);
         }
     }
 

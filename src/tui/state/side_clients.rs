@@ -16,12 +16,12 @@ use crate::tui::client_names::free_names;
 ///
 /// They do not in a preset without clients, where the user counts as a separate client at each
 /// replica. Nor do they in an attempt at a goal, where a client that joins would cost an action.
-pub(super) fn has_sided_clients(snapshot: &Snapshot) -> bool {
+pub(super) fn keeps_clients_on_sides(snapshot: &Snapshot) -> bool {
     !snapshot.scenario.has_no_clients() && snapshot.goal_attempt.is_none()
 }
 
 /// Returns true if `client` can use `node` without crossing a wall.
-pub(super) fn is_beside(client: ClientId, node: NodeId, snapshot: &Snapshot) -> bool {
+pub(super) fn is_on_side_of(client: ClientId, node: NodeId, snapshot: &Snapshot) -> bool {
     snapshot.view.sides.len() < 2
         || snapshot
             .replica_of_client(client)
@@ -30,11 +30,11 @@ pub(super) fn is_beside(client: ClientId, node: NodeId, snapshot: &Snapshot) -> 
 
 /// Returns a client on the side of `node`. One that waits for no answer comes first, and then one
 /// that is at `node` itself.
-pub(super) fn client_beside(node: NodeId, snapshot: &Snapshot) -> Option<ClientId> {
+pub(super) fn client_on_side_of(node: NodeId, snapshot: &Snapshot) -> Option<ClientId> {
     let simulation = snapshot.run.simulation();
     let clients = snapshot.view.active_clients().map(|(client, _)| client);
     clients
-        .filter(|client| is_beside(*client, node, snapshot))
+        .filter(|client| is_on_side_of(*client, node, snapshot))
         .min_by_key(|client| {
             let is_elsewhere = snapshot.replica_of_client(*client) != Some(node);
             (simulation.is_waiting(*client), is_elsewhere)
@@ -43,7 +43,7 @@ pub(super) fn client_beside(node: NodeId, snapshot: &Snapshot) -> Option<ClientI
 
 /// Returns the commands that submit `operation`. If its request could otherwise pass a wall, the
 /// client first gets its home where the screen shows it.
-pub(super) fn submit_from_place(operation: ClientOperation, snapshot: &Snapshot) -> Vec<Command> {
+pub(super) fn submit_from_home(operation: ClientOperation, snapshot: &Snapshot) -> Vec<Command> {
     let settle = new_home(&operation, snapshot).map(|home| Command::SetClient {
         client: operation.client,
         change: ClientChange {
@@ -74,12 +74,12 @@ fn new_home(operation: &ClientOperation, snapshot: &Snapshot) -> Option<NodeId> 
 
 /// Returns the commands that add a client to each of `sides` that has none. It joins at `selected`
 /// if that replica is on its side.
-pub(super) fn newcomers(
+pub(super) fn clients_for_empty_sides(
     sides: &[Vec<NodeId>],
     selected: NodeId,
     snapshot: &Snapshot,
 ) -> Vec<Command> {
-    if !has_sided_clients(snapshot) {
+    if !keeps_clients_on_sides(snapshot) {
         return Vec::new();
     }
     let clients = snapshot.view.active_clients();
@@ -100,7 +100,7 @@ pub(super) fn newcomers(
 }
 
 /// Returns a client that could join at `home`.
-pub(crate) fn newcomer(home: NodeId, snapshot: &Snapshot) -> ClientSpec {
+pub(crate) fn new_client(home: NodeId, snapshot: &Snapshot) -> ClientSpec {
     let name = free_names(snapshot.run.simulation())
         .next()
         .unwrap_or_default();

@@ -53,18 +53,18 @@ impl ColourAssignment {
 
     /// Gives colours first to the values that are held or drawn, and then to recent ones.
     fn assign_by_priority(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
-        let mut runs = vec![snapshot];
+        let mut snapshots = vec![snapshot];
         if let Some(comparison) = &snapshot.comparison {
-            runs.push(&comparison.other);
+            snapshots.push(&comparison.other);
         }
         let mut held = Vec::new();
         let mut recent = Vec::new();
-        for run in runs {
+        for shown in snapshots {
             // The other run lacks a new key until it has caught up.
-            let key_count = run.run.simulation().keys().len();
+            let key_count = shown.run.simulation().keys().len();
             for key in keys.iter().filter(|key| key.index() < key_count) {
-                held.extend(held_values(run, *key));
-                recent.extend(recent_values(run, *key).into_iter().enumerate());
+                held.extend(held_values(shown, *key));
+                recent.extend(recent_values(shown, *key).into_iter().enumerate());
             }
         }
 

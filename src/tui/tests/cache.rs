@@ -10,7 +10,7 @@ use super::{
     stage::{Stage, rows},
 };
 use crate::{
-    print::plate::describe_cluster,
+    print::illustration::describe_cluster,
     tui::state::{SettingRow, SummaryPage},
 };
 

@@ -60,7 +60,7 @@ impl Frame {
         };
         let clients = layer(Layer::Clients);
         Self {
-            snapshot: Arc::new(stage.ui.calm_picture.shown(&stage.snapshot()).clone()),
+            snapshot: Arc::new(stage.ui.picture_throttle.shown(&stage.snapshot()).clone()),
             buffer,
             cards: frame
                 .cards

@@ -113,22 +113,22 @@ fn the_table_takes_its_own_keys_and_leaves_the_others_to_the_main_layer() {
     stage.text(80, 24);
     assert_eq!(
         (stage.ui.layer(), chosen(&stage)),
-        (KeymapLayer::Events, Some(21))
+        (KeymapLayer::Table, Some(21))
     );
-    stage.act(KeymapLayer::Events, Action::Up);
+    stage.act(KeymapLayer::Table, Action::Up);
     assert_eq!(chosen(&stage), Some(20));
-    stage.act(KeymapLayer::Events, Action::PageUp);
+    stage.act(KeymapLayer::Table, Action::PageUp);
     let page = chosen(&stage).expect("one");
     assert!(page < 15, "{page}");
-    stage.act(KeymapLayer::Events, Action::ToFirst);
+    stage.act(KeymapLayer::Table, Action::ToFirst);
     assert_eq!(chosen(&stage), Some(0));
-    stage.act(KeymapLayer::Events, Action::PageDown);
-    stage.act(KeymapLayer::Events, Action::Down);
+    stage.act(KeymapLayer::Table, Action::PageDown);
+    stage.act(KeymapLayer::Table, Action::Down);
     assert_eq!(chosen(&stage), Some(21 - page));
     // The selection stays on its row when an operation is added.
     stage.keys("w");
     assert_eq!(chosen(&stage), Some(21 - page));
-    stage.act(KeymapLayer::Events, Action::ToLast);
+    stage.act(KeymapLayer::Table, Action::ToLast);
     stage.keys("r");
     assert_eq!(chosen(&stage), Some(23), "the newest is followed");
     assert_eq!(stage.snapshot().operations.operations.len(), 24);

@@ -15,7 +15,7 @@ use ratatui::{
 };
 
 use super::stage::Stage;
-use crate::tui::frame::still::render_for_export;
+use crate::tui::frame::export::render_for_export;
 
 /// One screen in the book.
 struct Plate {

@@ -9,7 +9,7 @@ use laggard_testkit::{proptest_config, scenario};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::stage::rows;
-use crate::print::plate::Plates;
+use crate::print::illustration::Illustrator;
 
 const NAMES: [&str; 4] = ["Ann", "Ben", "Cleo", "Dan"];
 
@@ -59,7 +59,7 @@ script:
 
 /// Returns the picture without colours, in which each bar stands between brackets.
 fn picture(snapshot: &Snapshot) -> String {
-    rows(&Plates::plain().cluster(snapshot)).join("\n")
+    rows(&Illustrator::plain().cluster(snapshot)).join("\n")
 }
 
 /// Returns the columns and the text of each bar of a client, from left to right.

@@ -287,7 +287,7 @@ fn check(
     for phrase in phrases {
         stage.keys(phrase.as_ref());
         stage.ui.view = View::Timeline;
-        let snapshot = stage.ui.calm_picture.shown(&stage.snapshot()).clone();
+        let snapshot = stage.ui.picture_throttle.shown(&stage.snapshot()).clone();
         let buffer = stage.buffer(width, height);
         let layout = stage.ui.frame.ribbons.clone().expect("ribbons");
         let frame = Frame {

@@ -38,7 +38,7 @@ pub(crate) struct FindArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(crate) preset: String,
     #[command(flatten)]
-    pub(in crate::cli) code: ProgramArgs,
+    pub(in crate::cli) program: ProgramArgs,
     #[command(flatten)]
     pub(in crate::cli) set: SetArg,
     /// The faults that a script may inject: none, or any of

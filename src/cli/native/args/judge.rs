@@ -135,7 +135,7 @@ fn one_of<T: Copy + Send + Sync>(
 ) -> impl TypedValueParser<Value = T> {
     let names = all
         .iter()
-        .map(|(_, name, says)| PossibleValue::new(*name).help(*says));
+        .map(|(_, name, help)| PossibleValue::new(*name).help(*help));
     PossibleValuesParser::new(names).try_map(|name| {
         all.iter()
             .find(|(_, known, _)| *known == name)

@@ -66,7 +66,7 @@ pub(crate) struct SweepArgs {
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
     #[command(flatten)]
-    pub(in crate::cli) code: ProgramArgs,
+    pub(in crate::cli) program: ProgramArgs,
     /// A setting (as for --set) and the values to try. If the option is repeated, every combination
     /// is run
     #[arg(long, value_name = "PATH=A,B,C")]

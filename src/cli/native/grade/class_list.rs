@@ -87,7 +87,7 @@ struct NewMark {
 
 /// The result of one submission, and the students to whom it may belong.
 #[derive(Debug)]
-pub(super) struct Mark {
+pub(super) struct SubmissionMark {
     pub(super) file: String,
     pub(super) account: Option<Account>,
     pub(super) result: GradeResult,
@@ -267,9 +267,14 @@ impl ClassList {
     /// Enters each student's highest mark in the column `heading`, which is added unless it exists.
     /// A student without a new mark keeps the earlier one.
     /// Returns the lines that tell the teacher what was entered and what was not.
-    pub(super) fn enter(&mut self, heading: &str, marks: &[Mark], maximum: usize) -> Vec<String> {
+    pub(super) fn enter(
+        &mut self,
+        heading: &str,
+        marks: &[SubmissionMark],
+        maximum: usize,
+    ) -> Vec<String> {
         let mut notes = self.mismatches(marks);
-        notes.extend(self.defuse_formulas());
+        notes.extend(self.escape_formulas());
 
         let column = self.column(heading);
         self.copy_imported_marks(column);
@@ -321,7 +326,7 @@ impl ClassList {
     }
 
     /// Returns true if each mark belongs to one student, whose grade the platform will change.
-    pub(super) fn accepts_all(&self, marks: &[Mark]) -> bool {
+    pub(super) fn accepts_all(&self, marks: &[SubmissionMark]) -> bool {
         marks.iter().all(|mark| match mark.rows[..] {
             [row] => points_of(row, marks).is_ok() && !self.is_locked(row),
             _ => false,
@@ -413,12 +418,12 @@ impl ClassList {
     }
 
     /// Returns a warning for each file that does not belong to exactly one student, and what to do.
-    fn mismatches(&self, marks: &[Mark]) -> Vec<String> {
+    fn mismatches(&self, marks: &[SubmissionMark]) -> Vec<String> {
         let mut notes: Vec<String> = marks
             .iter()
             .filter_map(|mark| self.mismatch(mark))
             .collect();
-        let is_unmatched = |mark: &&Mark| match mark.rows[..] {
+        let is_unmatched = |mark: &&SubmissionMark| match mark.rows[..] {
             [row] => points_of(row, marks) == Err(NoMark::SeveralAccounts),
             _ => true,
         };
@@ -441,7 +446,7 @@ impl ClassList {
     }
 
     /// Returns a warning if a file does not belong to exactly one student.
-    fn mismatch(&self, mark: &Mark) -> Option<String> {
+    fn mismatch(&self, mark: &SubmissionMark) -> Option<String> {
         let file = printable(&mark.file);
         match &mark.rows[..] {
             [_] => None,
@@ -525,7 +530,7 @@ impl ClassList {
 
     /// Puts an apostrophe before each formula, because students can edit their names on a platform.
     /// Returns a warning for each changed cell.
-    fn defuse_formulas(&mut self) -> Vec<String> {
+    fn escape_formulas(&mut self) -> Vec<String> {
         let mut warnings = Vec::new();
         for (number, row) in (1..).zip(&mut self.rows) {
             for cell in row.iter_mut().filter(|cell| is_formula(cell)) {
@@ -645,7 +650,7 @@ impl Student {
 }
 
 /// Returns the highest mark of the student in `row`, unless it could be too low or someone else's.
-fn points_of(row: usize, marks: &[Mark]) -> Result<usize, NoMark> {
+fn points_of(row: usize, marks: &[SubmissionMark]) -> Result<usize, NoMark> {
     let own = || marks.iter().filter(|mark| mark.rows == [row]);
     if own().next().is_none() {
         return Err(NoMark::NoSubmission);
@@ -728,7 +733,7 @@ mod tests {
             "Identifier,Status,Grade,Maximum,laggard lab\nParticipant 1,,7.50,20.00,3";
         let submission = (0..2_u8, option::weighted(0.7, 0..=8_usize));
         for_draws(runs(60, 2_000), &vec(submission, 1..4), |submissions| {
-            let mark = |&(account, points): &(u8, Option<usize>)| Mark {
+            let mark = |&(account, points): &(u8, Option<usize>)| SubmissionMark {
                 file: String::new(),
                 account: Some(Account::AnonymousCanvas {
                     id: account.to_string(),
@@ -737,12 +742,12 @@ mod tests {
                 points,
                 rows: vec![1],
             };
-            let marks: Vec<Mark> = submissions.iter().map(mark).collect();
+            let marks: Vec<SubmissionMark> = submissions.iter().map(mark).collect();
             let mut class = ClassList::parse(LIST).unwrap();
             class.enter("laggard lab", &marks, 8);
 
             let is_certain =
-                |mark: &Mark| mark.points.is_some() && mark.account == marks[0].account;
+                |mark: &SubmissionMark| mark.points.is_some() && mark.account == marks[0].account;
             let expected = match marks.iter().filter_map(|mark| mark.points).max() {
                 Some(best) if marks.iter().all(is_certain) => best,
                 _ => 3,

@@ -125,7 +125,7 @@ pub(super) fn write_sheets(folder: &Path, sheets: &BTreeMap<String, String>) -> 
 
 /// How many students were asked a problem, and how many of them missed it.
 #[derive(Clone, Copy, Default)]
-struct Tally {
+struct MissCount {
     asked: usize,
     missed: usize,
 }
@@ -133,7 +133,7 @@ struct Tally {
 /// Returns a table of the problems that students have missed, with the largest share first. Returns
 /// `None` if there are no such problems, or if there is only one student.
 pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<String> {
-    let mut tallies: BTreeMap<ProblemIndex, Tally> = BTreeMap::new();
+    let mut tallies: BTreeMap<ProblemIndex, MissCount> = BTreeMap::new();
     for (index, is_missed) in class.iter().flat_map(|feedback| &feedback.missed) {
         let tally = tallies.entry(*index).or_default();
         tally.asked += 1;
@@ -153,7 +153,7 @@ pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<St
             .map(str::to_owned)
             .to_vec(),
     ];
-    for (index, Tally { asked, missed }) in tallies {
+    for (index, MissCount { asked, missed }) in tallies {
         rows.push(vec![
             format!("{missed} of {asked}"),
             syllabus.lessons[index.lesson].name.clone(),

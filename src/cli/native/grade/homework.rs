@@ -8,7 +8,7 @@ use laggard_support::{text::join, threads};
 
 use super::{
     GradeResult, Report,
-    class_list::{ClassList, Mark, Matcher},
+    class_list::{ClassList, Matcher, SubmissionMark},
     feedback::{Feedback, most_missed, refusal_sheet, write_sheets},
     files::{SubmissionError, SubmissionKind, read_submission},
     list_files, nothing_written,
@@ -26,12 +26,13 @@ use crate::{
 
 const COLUMNS: [&str; 6] = ["file", "student", "result", "right", "questions", "reason"];
 
-/// The report adds this to a [`Refusal::Disputed`], because the file that remains gets the mark.
+/// The report adds this to a [`HomeworkRefusal::Disputed`], because the file that remains gets
+/// the mark.
 const DISPUTE_ADVICE: &str = "find out who the author is before you remove a file (if marking is anonymous, reveal the identities first)";
 
 /// The reason why a file has no score.
 #[derive(Debug, thiserror::Error)]
-enum Refusal {
+enum HomeworkRefusal {
     #[error(transparent)]
     Unreadable(#[from] SubmissionError),
     #[error(transparent)]
@@ -55,7 +56,7 @@ struct GradedFile<'a> {
     is_from_author: bool,
     /// The matching rows of the class list.
     rows: Vec<usize>,
-    feedback: Result<Feedback, Refusal>,
+    feedback: Result<Feedback, HomeworkRefusal>,
 }
 
 pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Report> {
@@ -137,12 +138,12 @@ impl<'a> GradedFile<'a> {
             return;
         }
         if !named.is_empty() && !self.rows.is_empty() {
-            return self.disown(Refusal::Copied(author));
+            return self.refuse_as_foreign(HomeworkRefusal::Copied(author));
         }
 
         self.is_from_author = is_named_after(&self.sender, &author);
         if !self.is_from_author && self.sender.account.is_none() {
-            return self.disown(Refusal::Misnamed(author));
+            return self.refuse_as_foreign(HomeworkRefusal::Misnamed(author));
         }
         let is_matched_by_number =
             class.is_some_and(|class| class.rows_by_number(&self.sender).is_some());
@@ -151,7 +152,7 @@ impl<'a> GradedFile<'a> {
         }
     }
 
-    fn disown(&mut self, refusal: Refusal) {
+    fn refuse_as_foreign(&mut self, refusal: HomeworkRefusal) {
         self.author = None;
         self.feedback = Err(refusal);
     }
@@ -178,13 +179,13 @@ impl<'a> GradedFile<'a> {
             && has_typed_own_name(other)
     }
 
-    fn mark(&self) -> Mark {
+    fn mark(&self) -> SubmissionMark {
         let score = self.feedback.as_ref().ok().map(|feedback| &feedback.score);
-        Mark {
+        SubmissionMark {
             file: self.path.to_string_lossy().into_owned(),
             account: match self.feedback {
                 // A known copy casts no doubt on the mark of its author.
-                Err(Refusal::Copied(_)) => None,
+                Err(HomeworkRefusal::Copied(_)) => None,
                 _ => self.sender.account.clone(),
             },
             result: match score {
@@ -225,7 +226,7 @@ impl<'a> GradedFile<'a> {
 
     /// Returns the cells of the [`COLUMNS`].
     fn data_row(&self, homework: &str, all: &[Self]) -> Vec<DataCell> {
-        let Mark { file, result, .. } = self.mark();
+        let SubmissionMark { file, result, .. } = self.mark();
         let [right, total] = match &self.feedback {
             Ok(Feedback { score, .. }) => [score.right, score.total()].map(DataCell::Count),
             Err(_) => [DataCell::Empty, DataCell::Empty],
@@ -261,7 +262,7 @@ impl<'a> GradedFile<'a> {
                     }
                 }
             }
-            Err(refusal @ Refusal::Disputed(_)) => {
+            Err(refusal @ HomeworkRefusal::Disputed(_)) => {
                 reasons.push(format!("{refusal}; {DISPUTE_ADVICE}"));
             }
             Err(refusal) => reasons.push(refusal.to_string()),
@@ -270,7 +271,7 @@ impl<'a> GradedFile<'a> {
     }
 
     fn text_row(&self, homework: &str, all: &[Self]) -> TextRow {
-        let Mark { file, result, .. } = self.mark();
+        let SubmissionMark { file, result, .. } = self.mark();
         let mut cells = vec![self.student(homework), result.to_string()];
         if let Ok(Feedback { score, .. }) = &self.feedback {
             cells.extend([score.right.to_string(), score.total().to_string()]);
@@ -286,7 +287,7 @@ impl<'a> GradedFile<'a> {
 }
 
 /// Returns the answers in a file, with the student whom it names.
-fn read_sheet(path: &Path) -> Result<(StudentName, AnswerSheet), Refusal> {
+fn read_sheet(path: &Path) -> Result<(StudentName, AnswerSheet), HomeworkRefusal> {
     let sheet = AnswerSheet::parse(&read_submission(path)?)?;
     Ok((sheet.student()?, sheet))
 }
@@ -297,7 +298,7 @@ fn mark_sheet(
     student: StudentName,
     syllabus: &Syllabus,
     seed: Seed,
-) -> Result<Feedback, Refusal> {
+) -> Result<Feedback, HomeworkRefusal> {
     let mut homework = Homework::new(syllabus, student, seed)?;
     homework.fill_in(sheet)?;
     Ok(Feedback::new(&homework, syllabus))
@@ -350,14 +351,14 @@ fn refuse_copies(files: &mut [GradedFile<'_>]) {
         }
         match (file.is_from_author, has_rival_author) {
             (true, false) => None,
-            (false, true) => Some(Refusal::Copied(author)),
-            (true, true) | (false, false) => Some(Refusal::Disputed(author)),
+            (false, true) => Some(HomeworkRefusal::Copied(author)),
+            (true, true) | (false, false) => Some(HomeworkRefusal::Disputed(author)),
         }
     };
-    let refusals: Vec<Option<Refusal>> = files.iter().map(refusal_of).collect();
+    let refusals: Vec<Option<HomeworkRefusal>> = files.iter().map(refusal_of).collect();
     for (file, refusal) in files.iter_mut().zip(refusals) {
         if let Some(refusal) = refusal {
-            file.disown(refusal);
+            file.refuse_as_foreign(refusal);
         }
     }
 }

@@ -11,11 +11,11 @@ use laggard_support::{encoding::normalize, files::is_pattern, text::join, thread
 
 use super::{
     GradeResult, Report,
-    class_list::{ClassList, Mark, Matcher},
+    class_list::{ClassList, Matcher, SubmissionMark},
     files::{SubmissionKind, read_submission},
     list_files,
     sender::{Sender, split_number},
-    stage::{MAX_STAGE_TIME, Stage, StageGrade},
+    stage::{GradingStage, MAX_STAGE_TIME, StageGrade},
     submission::{LabFile, Submission, group},
     table::{DataCell, DataTable, TextRow, fits_terminal, printable, text_table, wrap},
 };
@@ -47,7 +47,7 @@ struct ProgramGrade<'a> {
     file: &'a LabFile,
     result: GradeResult,
     /// A program that is refused or not graded has no score.
-    score: Option<Score>,
+    score: Option<LabScore>,
     /// The result of each stage. It is empty if the program was refused.
     stages: Vec<GradeResult>,
     reason: String,
@@ -55,14 +55,14 @@ struct ProgramGrade<'a> {
 }
 
 #[derive(Clone, Copy)]
-struct Score {
+struct LabScore {
     points: usize,
     maximum: usize,
     passed: usize,
 }
 
 pub(super) fn grade(
-    stages: &[Stage],
+    stages: &[GradingStage],
     class: Option<&ClassList>,
     args: &GradeArgs,
 ) -> CliResult<Report> {
@@ -90,7 +90,7 @@ pub(super) fn grade(
     for (submission, grade) in submissions.iter().zip(&grades) {
         let sender = &grade.file.sender;
         let senders: Vec<&Sender> = submission.files.iter().map(|file| &file.sender).collect();
-        marks.push(Mark {
+        marks.push(SubmissionMark {
             file: grade.path(),
             account: sender.account.clone(),
             result: grade.result,
@@ -119,20 +119,20 @@ pub(super) fn grade(
     })
 }
 
-fn maximum(stages: &[Stage]) -> usize {
+fn maximum(stages: &[GradingStage]) -> usize {
     stages.iter().map(|stage| stage.weight).sum()
 }
 
 /// Returns the grade that counts for each submission. It uses all threads, and shows the progress.
 fn grade_all<'a>(
     submissions: &[Submission<'a>],
-    stages: &[Stage],
+    stages: &[GradingStage],
     args: &GradeArgs,
 ) -> Result<Vec<ProgramGrade<'a>>, LoadError> {
     let programs = submissions
         .iter()
         .flat_map(|submission| submission.programs.iter().flatten());
-    let tasks: Vec<(&LabFile, &Stage)> = programs
+    let tasks: Vec<(&LabFile, &GradingStage)> = programs
         .flat_map(|&program| stages.iter().map(move |stage| (program, stage)))
         .collect();
     let runs = tasks.iter().map(|(_, stage)| stage.runs.len() as u64);
@@ -165,12 +165,16 @@ fn grade_all<'a>(
 }
 
 impl<'a> ProgramGrade<'a> {
-    fn new(file: &'a LabFile, stages: &[Stage], results: &[Result<StageGrade, LoadError>]) -> Self {
+    fn new(
+        file: &'a LabFile,
+        stages: &[GradingStage],
+        results: &[Result<StageGrade, LoadError>],
+    ) -> Self {
         let mut grade = Self {
             result: GradeResult::Pass,
             ..Self::refused(file, String::new())
         };
-        let mut score = Score {
+        let mut score = LabScore {
             points: 0,
             maximum: maximum(stages),
             passed: 0,
@@ -277,7 +281,7 @@ impl<'a> ProgramGrade<'a> {
 }
 
 /// Returns a heading for each stage that differs from all other headings.
-fn column_names(stages: &[Stage]) -> Vec<String> {
+fn column_names(stages: &[GradingStage]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for (number, stage) in (1..).zip(stages) {
         let mut name = lesson_name(&stage.name).to_owned();

@@ -34,7 +34,7 @@ const ADVICE_ON_TIME: &str = "Grade this submission again when the machine is le
 const ADVICE_ON_MODULE: &str = "Add that module to the submission or install it, and grade again. From Moodle, download the submissions in folders.";
 
 /// A preset that a program must pass.
-pub(super) struct Stage {
+pub(super) struct GradingStage {
     /// The argument that opens the preset.
     pub(super) name: String,
     /// The points that a pass earns.
@@ -83,7 +83,10 @@ enum StageError {
 
 /// Returns the stages that `argument` names, or `None` if it names homework. Only this argument
 /// decides whether code is run, so no student's file can turn homework into a lab.
-pub(super) fn load_stages(argument: &str, first_seed: Seed) -> CliResult<Option<Vec<Stage>>> {
+pub(super) fn load_stages(
+    argument: &str,
+    first_seed: Seed,
+) -> CliResult<Option<Vec<GradingStage>>> {
     // Standard input can be read only once, and no printed command could open it again.
     if argument == "-" {
         return Ok(None);
@@ -99,7 +102,7 @@ pub(super) fn load_stages(argument: &str, first_seed: Seed) -> CliResult<Option<
     }
     let mut stages = Vec::new();
     for (name, preset) in presets {
-        stages.push(Stage::new(name, &preset, first_seed)?);
+        stages.push(GradingStage::new(name, &preset, first_seed)?);
     }
     Ok((!stages.is_empty()).then_some(stages))
 }
@@ -150,7 +153,7 @@ fn runs_of(preset: &Arc<Scenario>, first_seed: Seed) -> Result<Vec<StageRun>, St
     Ok(runs)
 }
 
-impl Stage {
+impl GradingStage {
     fn new(name: String, preset: &Arc<Scenario>, first_seed: Seed) -> CliResult<Self> {
         if !preset.has_checks() {
             return Err(StageError::NoChecks(name).into());
@@ -295,8 +298,8 @@ mod tests {
 
     use super::*;
 
-    fn first_stage() -> Stage {
-        let stage = Stage::new("lab-1".to_owned(), &Arc::new(built_in("lab-1")), Seed(0));
+    fn first_stage() -> GradingStage {
+        let stage = GradingStage::new("lab-1".to_owned(), &Arc::new(built_in("lab-1")), Seed(0));
         stage.expect("a stage")
     }
 

@@ -141,9 +141,9 @@ impl TrialPlan {
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
         let zeros = || vec![ProbeCounts::default(); waits.len()];
-        let parts = threads::fold(self.count.into(), self.threads, zeros, |part, run| {
-            let seed = Seed(self.seed.0.wrapping_add(run));
-            let (writer, reader) = model.coordinators(self.seed, run);
+        let parts = threads::fold(self.count.into(), self.threads, zeros, |part, trial| {
+            let seed = Seed(self.seed.0.wrapping_add(trial));
+            let (writer, reader) = model.coordinators(self.seed, trial);
             let outcomes = probe.run(seed, writer, reader, waits);
             for (counts, outcome) in part.iter_mut().zip(outcomes) {
                 counts.record(outcome);

@@ -71,7 +71,7 @@ impl WatchedScreen {
                 drop(self.laboratory.handle(request));
             }
         }
-        self.poll(2 * PATIENT_POLLS);
+        self.poll(2 * POLLS_UNTIL_STABLE);
     }
 
     fn follow(&mut self) -> Snapshot {
@@ -108,9 +108,9 @@ fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
     let mut screen = WatchedScreen::at(2, "slowly");
     let text = PRESET.replace("Two.", "Second.");
     fs::remove_file(&screen.path).expect("a file");
-    screen.poll(PATIENT_POLLS);
+    screen.poll(POLLS_UNTIL_STABLE);
     for length in 0..PRESET.len() {
-        screen.save(&text[..length], PATIENT_POLLS);
+        screen.save(&text[..length], POLLS_UNTIL_STABLE);
         assert_eq!(
             (screen.reloads, &screen.ui.watch_notice),
             (0, &None),
@@ -119,24 +119,24 @@ fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
     }
     screen.save(&text, 2);
     assert!(screen.text(80, 24).contains("Second."));
-    screen.save(&text, 2 * PATIENT_POLLS);
+    screen.save(&text, 2 * POLLS_UNTIL_STABLE);
     assert_eq!(screen.reloads, 1);
 }
 
 #[test]
 fn a_file_that_stays_shorter_or_missing_counts_after_all() {
     let mut screen = WatchedScreen::at(2, "shorter");
-    screen.save("title: T\nscript:\n  - say: One.\n", PATIENT_POLLS + 1);
+    screen.save("title: T\nscript:\n  - say: One.\n", POLLS_UNTIL_STABLE + 1);
     assert_eq!(screen.reloads, 1);
     fs::remove_file(&screen.path).expect("a file");
-    screen.poll(PATIENT_POLLS + 1);
+    screen.poll(POLLS_UNTIL_STABLE + 1);
     assert!(screen.has_mistake() && screen.text(80, 24).contains("One."));
 }
 
 #[test]
 fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
     let mut screen = WatchedScreen::at(3, "mistake");
-    screen.save(&PRESET.replace("say:", "sey:"), PATIENT_POLLS + 1);
+    screen.save(&PRESET.replace("say:", "sey:"), POLLS_UNTIL_STABLE + 1);
     let snapshot = screen.follow();
     for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
         assert!(
@@ -165,7 +165,7 @@ fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
     );
     let snapshot = screen.follow();
     screen.ui.on_action(Action::Close, &snapshot);
-    screen.poll(2 * PATIENT_POLLS);
+    screen.poll(2 * POLLS_UNTIL_STABLE);
     assert_eq!(screen.ui.watch_notice, None);
 }
 
@@ -176,7 +176,10 @@ fn a_cluster_from_the_settings_is_still_watched_and_undo_returns_to_it() {
         screen.act(action);
     }
     assert_eq!(screen.follow().view.replicas.len(), 4);
-    screen.save(&PRESET.replace("title: T", "title: New"), PATIENT_POLLS);
+    screen.save(
+        &PRESET.replace("title: T", "title: New"),
+        POLLS_UNTIL_STABLE,
+    );
     assert_eq!(screen.follow().scenario.title, "New");
     screen.act(Action::Undo);
     assert_eq!(
@@ -197,7 +200,7 @@ fn a_cluster_from_the_settings_is_still_watched_and_undo_returns_to_it() {
 fn another_open_preset_is_left_alone() {
     let mut screen = WatchedScreen::at(1, "other");
     screen.ui.preset = Some("quorum".into());
-    screen.save(&PRESET.replace("One.", "First."), 2 * PATIENT_POLLS);
+    screen.save(&PRESET.replace("One.", "First."), 2 * POLLS_UNTIL_STABLE);
     assert_eq!(screen.reloads, 0);
 }
 

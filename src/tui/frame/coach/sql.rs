@@ -123,8 +123,8 @@ fn about_partition(
 /// Returns advice about a running server that does not or cannot follow the primary. The selected
 /// server comes first.
 fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let astray = SqlStatus::all(snapshot).filter(|server| is_astray(*server, primary.node));
-    let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
+    let detached = SqlStatus::all(snapshot).filter(|server| fails_to_follow(*server, primary.node));
+    let server = detached.min_by_key(|server| server.node != ui.selection.replica)?;
     let follows_primary = server.view.follows == Some(primary.node);
     let own = name(snapshot, server.node);
     let primary = name(snapshot, primary.node);
@@ -141,7 +141,7 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
 }
 
 /// Returns true if `server` runs, and does not or cannot follow `primary`.
-fn is_astray(server: SqlStatus<'_>, primary: NodeId) -> bool {
+fn fails_to_follow(server: SqlStatus<'_>, primary: NodeId) -> bool {
     let is_following = server.view.follows == Some(primary) && server.view.fault.is_none();
     let is_promoting = matches!(server.view.role, SqlRole::Promoting(_));
     server.node != primary && server.is_running() && !is_promoting && !is_following

@@ -101,8 +101,9 @@ impl Rules {
     /// Keeps only the rules that also hold in the other run of a comparison.
     pub(super) fn keep_common(&mut self, own: &Snapshot, other: &Snapshot, selection: &Selection) {
         // With other regions, words such as "a majority" mean other replicas.
-        let regions = |run: &Snapshot| {
-            run.view
+        let regions = |snapshot: &Snapshot| {
+            snapshot
+                .view
                 .settings
                 .regions()
                 .map(|regions| regions.names.len())

@@ -1,7 +1,7 @@
 //! Keys that change the view, and keys that control the program itself.
 
 use super::{Opens, PAUSE, Scene, close, hides, laboratory::TWO_KEYS, lead, redraws, shows};
-use crate::tui::keys::KeymapLayer::{Events, Main};
+use crate::tui::keys::KeymapLayer::{Main, Table};
 
 pub(super) const SCENES: &[Scene] = &[
     Scene {
@@ -70,10 +70,10 @@ pub(super) const SCENES: &[Scene] = &[
         rows: &[
             lead(" wwwwwwwwwwwwwwwwwwwwwwww", &["version 25"]),
             lead("⇥⇥", &["►", " v25 "]),
-            shows(Events, "to-first", "Home", &["►", " v2 "]),
-            shows(Events, "to-last", "End", &["►", " v25 "]),
-            hides(Events, "page-up", "PageUp", &["►", " v25 "]),
-            shows(Events, "page-down", "PageDown", &["►", " v25 "]),
+            shows(Table, "to-first", "Home", &["►", " v2 "]),
+            shows(Table, "to-last", "End", &["►", " v25 "]),
+            hides(Table, "page-up", "PageUp", &["►", " v25 "]),
+            shows(Table, "page-down", "PageDown", &["►", " v25 "]),
         ],
     },
 ];

@@ -10,21 +10,21 @@ use laggard_sim::scenario::Scenario;
 use super::TimelineMark;
 
 #[derive(Debug, Default)]
-pub(crate) struct LeftRuns {
-    runs: Vec<LeftRun>,
+pub(crate) struct InactiveRuns {
+    runs: Vec<InactiveRun>,
     shown: Weak<Scenario>,
 }
 
 #[derive(Debug)]
-pub(crate) struct LeftRun {
+pub(crate) struct InactiveRun {
     /// Identifies the run. It expires when the laboratory forgets the run.
     pub(crate) scenario: Weak<Scenario>,
     pub(crate) preset: Option<String>,
     pub(crate) marks: Vec<TimelineMark>,
 }
 
-impl LeftRuns {
-    pub(crate) fn add(&mut self, run: LeftRun) {
+impl InactiveRuns {
+    pub(crate) fn add(&mut self, run: InactiveRun) {
         self.runs.retain(|other| {
             other.scenario.strong_count() > 0 && !other.scenario.ptr_eq(&run.scenario)
         });
@@ -38,7 +38,7 @@ impl LeftRuns {
     }
 
     /// Notes which run is shown. Returns it if the screen has just come back to it.
-    pub(crate) fn follow(&mut self, scenario: &Arc<Scenario>) -> Option<LeftRun> {
+    pub(crate) fn follow(&mut self, scenario: &Arc<Scenario>) -> Option<InactiveRun> {
         if ptr::eq(self.shown.as_ptr(), Arc::as_ptr(scenario)) {
             return None;
         }

@@ -2,7 +2,7 @@
 //! opens.
 
 #[derive(Debug, Default)]
-pub(crate) struct ExplanationPanel {
+pub(crate) struct ExplanationState {
     /// True while the panel explains the problem that the picture shows. Picking a replica ends that.
     pub(crate) follows_latest: bool,
     /// The chosen entry of the list of changes.
@@ -11,7 +11,7 @@ pub(crate) struct ExplanationPanel {
     pub(crate) scroll: usize,
 }
 
-impl ExplanationPanel {
+impl ExplanationState {
     /// Goes back to the top. From now on the panel explains the selection.
     pub(crate) fn restart(&mut self) {
         *self = Self::default();

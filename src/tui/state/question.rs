@@ -18,7 +18,7 @@ use crate::tui::keys::{self, Action, ActionGroup};
 pub(crate) type Votes = [u32; 5];
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct QuestionPanel {
+pub(crate) struct QuestionState {
     pub(crate) phase: QuestionPhase,
     /// The script step that follows the question.
     pub(crate) step: Option<usize>,
@@ -57,7 +57,7 @@ pub(crate) struct QuestionResult {
     votes: Vec<(u32, u32)>,
 }
 
-impl QuestionPanel {
+impl QuestionState {
     /// Starts a new vote. `step` is the step of the script that follows the question.
     pub(crate) fn open(&mut self, step: usize) {
         let results = mem::take(&mut self.results);
@@ -205,7 +205,7 @@ impl QuestionPanel {
             QuestionPhase::Open | QuestionPhase::Closed => true,
             _ if action == Action::Close => false,
             QuestionPhase::Locked => {
-                !matches!(action, Action::TellBack | Action::Backward) && !has_moved_on()
+                !matches!(action, Action::PreviousSentence | Action::Backward) && !has_moved_on()
             }
             QuestionPhase::Answered => {
                 matches!(

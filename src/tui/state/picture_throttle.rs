@@ -11,14 +11,14 @@ use laggard_live::Snapshot;
 /// The wall time for which the picture shows one instant.
 const HOLD: Duration = Duration::from_millis(500);
 /// A cluster is busy if its clients start more operations than this during one [`HOLD`].
-const MAX_CALM_OPERATIONS: usize = 5;
+const MAX_UNTHROTTLED_OPERATIONS: usize = 5;
 
 #[derive(Debug, Default)]
-pub(crate) struct CalmPicture {
+pub(crate) struct PictureThrottle {
     held: Option<Snapshot>,
 }
 
-impl CalmPicture {
+impl PictureThrottle {
     /// Takes the newest snapshot. Returns false if the picture stays as it is.
     pub(crate) fn update(&mut self, snapshot: &Snapshot) -> bool {
         if self
@@ -44,7 +44,7 @@ impl CalmPicture {
 fn is_busy(snapshot: &Snapshot) -> bool {
     let now = snapshot.run.position().time;
     let mut operations = snapshot.operations.operations.iter().rev();
-    let earlier = operations.nth(MAX_CALM_OPERATIONS);
+    let earlier = operations.nth(MAX_UNTHROTTLED_OPERATIONS);
     snapshot.run.simulation().workload_running()
         && earlier.is_some_and(|operation| {
             now.since(operation.invoked.time()) < snapshot.speed.virtual_span(HOLD)

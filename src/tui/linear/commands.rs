@@ -291,7 +291,7 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Line
         if action == Action::ShowVotes {
             return Some(needs_screen);
         }
-        if matches!(action, Action::Close | Action::TellBack)
+        if matches!(action, Action::Close | Action::PreviousSentence)
             || entry.group == ActionGroup::Question
         {
             return None;

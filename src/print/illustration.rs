@@ -1,4 +1,4 @@
-//! Draws the figures ("plates") of a handout, and describes them in sentences. A plate has no
+//! Draws the illustrations of a handout, and describes them in sentences. An illustration has no
 //! header, because the page around it shows the title and the time.
 
 use laggard_live::Snapshot;
@@ -21,15 +21,15 @@ use crate::tui::{
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 
-/// Draws the plates of one handout. Each value has the same colour in all of them.
+/// Draws the illustrations of one handout. Each value has the same colour in all of them.
 #[derive(Debug)]
-pub(crate) struct Plates {
+pub(crate) struct Illustrator {
     ui: Ui,
     /// True if only the characters of the pictures are kept, without their styles.
     is_plain: bool,
 }
 
-impl Plates {
+impl Illustrator {
     pub(crate) fn new(theme: Theme) -> Self {
         let mut ui = Ui::new(theme, &UNICODE);
         ui.is_export = true;
@@ -39,7 +39,7 @@ impl Plates {
         }
     }
 
-    /// Returns plates for plain text, in which cards have outlines instead of colours.
+    /// Returns an illustrator for plain text, in which cards have outlines instead of colours.
     pub(crate) fn plain() -> Self {
         Self {
             is_plain: true,
@@ -64,29 +64,29 @@ impl Plates {
     }
 
     fn assign_colours(&mut self, snapshot: &Snapshot) {
-        // Plain plates assign no colours, because the newest value would be drawn in reverse video.
+        // Plain text gets no colours, because the newest value would be drawn in reverse video.
         if !self.is_plain {
             self.ui.assign_colours(snapshot);
         }
     }
 
-    /// In a plain plate, replaces the reversed cells of block letters with characters that look the
+    /// For plain text, replaces the reversed cells of block letters with characters that look the
     /// same.
     fn finish(&self, mut buffer: Buffer) -> Buffer {
         if !self.is_plain {
             return buffer;
         }
         let is_reversed = |cell: &Cell| cell.modifier.contains(Modifier::REVERSED);
-        for run in buffer
+        for stretch in buffer
             .content
             .chunk_by_mut(|one, other| is_reversed(one) == is_reversed(other))
         {
-            // A reversed run with other characters is a label, whose spaces must stay.
-            if run
+            // A reversed stretch with other characters is a label, whose spaces must stay.
+            if stretch
                 .iter()
                 .all(|cell| is_reversed(cell) && cell.symbol() == " ")
             {
-                for cell in run {
+                for cell in stretch {
                     cell.set_char('█');
                 }
             }
@@ -106,7 +106,7 @@ impl Plates {
     }
 }
 
-/// Returns the size of a cluster's plate. It is narrow, because the page may be read on a phone.
+/// Returns the size of a cluster's picture. It is narrow, because the page may be read on a phone.
 fn size(snapshot: &Snapshot) -> Size {
     match snapshot.view.replicas.len() {
         0..=3 if snapshot.drawing() != Drawing::Operations => Size::new(66, 15),

@@ -109,6 +109,6 @@ impl Ui {
 
     pub(super) fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.theme = theme;
-        self.done(format!("the theme is now {}", theme.kind.name()))
+        self.confirm(format!("the theme is now {}", theme.kind.name()))
     }
 }

@@ -15,9 +15,9 @@ use laggard_preset::settings::Restart;
 use laggard_run::{CommandSource, check::Verdict};
 
 use super::{
+    commands::parse_setting_change,
     output::LineOutput,
     state::{Repl, print_target},
-    words::parse_setting_change,
 };
 use crate::{
     course::lessons::lesson_name,
@@ -78,7 +78,7 @@ impl Repl {
             return;
         };
         // After practice, the lesson is replayed only to restore the picture on its summary page.
-        let is_silent_replay = self.ui.summary_page == SummaryPage::Shown
+        let is_silent_replay = self.ui.summary_page == SummaryPage::Lesson
             && matches!(request, LaboratoryRequest::RunScriptTo(_));
         let changes_time = changes_time(&request);
         let before = self.laboratory.timeline().position();
@@ -157,7 +157,7 @@ impl Repl {
             LaboratoryRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
             _ => false,
         };
-        let prints_events = !self.leads_to_verdict(&request);
+        let prints_events = !self.would_reveal_answer(&request);
         let result = self.laboratory.handle(request);
         if prints_events && (has_events || plays_script) {
             print_events(&self.laboratory, &mut self.reported_step, say);
