@@ -19,20 +19,4 @@ impl PresetChange {
             description: words.into(),
         }
     }
-
-    /// Returns true if `other` is a stronger form of this change, and so need not be tried if this
-    /// one helps.
-    pub fn covers(&self, other: &Self) -> bool {
-        let (Some(own), Some(other)) = (self.set.first(), other.set.first()) else {
-            return false;
-        };
-        match own.split_once('=') {
-            Some(("levels", "local_quorum")) => {
-                other == "levels=all" || other.contains("each_quorum")
-            }
-            Some(("levels", "quorum")) => other == "levels=all",
-            Some((path, "majority")) => other.starts_with(path),
-            _ => false,
-        }
-    }
 }
