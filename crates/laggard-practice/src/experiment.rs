@@ -12,7 +12,7 @@ use serde_yaml::Value;
 
 use crate::{
     error::{Mistake, Within, setting_path},
-    problem::Problem,
+    problem::{KnownResults, Problem},
     template::{Item, Scope, inline, words},
 };
 
@@ -21,7 +21,8 @@ pub(crate) const MAX_STEPS: u64 = 200_000;
 
 /// The parts of a preset.
 #[derive(Debug, Clone)]
-pub(crate) struct Experiment {
+pub(crate) struct Experiment<'a> {
+    known: &'a KnownResults,
     /// The lines of all sections but the title and the script.
     sections: Vec<String>,
     steps: Vec<Item>,
@@ -29,9 +30,9 @@ pub(crate) struct Experiment {
     opening: usize,
 }
 
-impl Experiment {
+impl<'a> Experiment<'a> {
     /// Returns the run up to the question.
-    pub(crate) fn opening(problem: &Problem, scope: &Scope) -> Result<Self, Mistake> {
+    pub(crate) fn opening(problem: &'a Problem, scope: &Scope) -> Result<Self, Mistake> {
         let mut sections = Vec::new();
         let mut steps = Vec::new();
         for (name, section) in &problem.preset {
@@ -45,6 +46,7 @@ impl Experiment {
             }
         }
         Ok(Self {
+            known: &problem.known,
             sections,
             opening: steps.len(),
             steps,
@@ -52,7 +54,7 @@ impl Experiment {
     }
 
     /// Returns the whole run, with the steps after the question.
-    pub(crate) fn new(problem: &Problem, scope: &Scope) -> Result<Self, Mistake> {
+    pub(crate) fn new(problem: &'a Problem, scope: &Scope) -> Result<Self, Mistake> {
         let mut experiment = Self::opening(problem, scope)?;
         let then = scope.fill_list(&problem.then, "then")?;
         experiment.steps.extend(then);
@@ -74,8 +76,16 @@ impl Experiment {
         self.steps[..self.opening].iter().map(|step| &step.value)
     }
 
-    /// Returns the scenario of all steps. It expects the `conditions`.
-    pub(crate) fn scenario(&self, title: &str, conditions: &[Item]) -> Result<Scenario, Mistake> {
+    /// Returns the scenario of all steps.
+    pub(crate) fn scenario(&self, title: &str) -> Result<Scenario, Mistake> {
+        let text = self.preset_text(title, &[]);
+        self.known
+            .scenarios
+            .get_or_compute(&text, || self.parse(&text, &[]))
+    }
+
+    /// Returns the preset of all steps. It expects the `conditions`.
+    fn preset_text(&self, title: &str, conditions: &[Item]) -> String {
         let mut lines = vec![format!("title: {}", inline(&title.into()))];
         lines.extend(self.sections.iter().cloned());
         for (name, items) in [("script:", &self.steps[..]), ("expect:", conditions)] {
@@ -88,7 +98,10 @@ impl Experiment {
                 );
             }
         }
-        let text = lines.join("\n") + "\n";
+        lines.join("\n") + "\n"
+    }
+
+    fn parse(&self, text: &str, conditions: &[Item]) -> Result<Scenario, Mistake> {
         laggard_preset::parse("the filled-in problem", text.as_bytes()).map_err(|errors| {
             let origin = self.origin_of(&errors, conditions);
             Mistake::InvalidPreset(errors).at(origin)
@@ -114,7 +127,14 @@ impl Experiment {
 
     /// Simulates all steps, and returns the index of the first condition that then holds.
     pub(crate) fn first_that_holds(&self, conditions: &[Item]) -> Result<Option<usize>, Mistake> {
-        let scenario = Arc::new(self.scenario("An experiment", conditions)?);
+        let text = self.preset_text("An experiment", conditions);
+        self.known
+            .verdicts
+            .get_or_compute(&text, || self.judge(&text, conditions))
+    }
+
+    fn judge(&self, text: &str, conditions: &[Item]) -> Result<Option<usize>, Mistake> {
+        let scenario = Arc::new(self.parse(text, conditions)?);
         let timeline = self.play(&scenario)?;
         for (index, (expected, item)) in scenario.expect.iter().zip(conditions).enumerate() {
             match timeline.judge(&expected.condition) {

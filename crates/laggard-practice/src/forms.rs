@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// The choices of one case.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Decision {
     pub(crate) offers: Vec<Offer>,
     /// The index of the right choice.
@@ -44,13 +44,14 @@ pub(crate) struct Evidence {
 
 /// Decides the case that `scope` describes. Returns `None` if none of the choices is right.
 pub(crate) fn decide(problem: &Problem, scope: &Scope) -> Result<Option<Decision>, Mistake> {
-    match problem.form()? {
+    let decisions = &problem.known.decisions;
+    decisions.get_or_compute(&scope.values_text(), || match problem.form()? {
         Form::Outcome(choices) => outcome(problem, choices, scope),
         Form::Possible(form, test) => Search { problem, test }.possible(form, scope),
         Form::Least(form, test) => Search { problem, test }.least(form, scope),
         Form::Which(form, test) => Search { problem, test }.which(form, scope),
         Form::Chance(form, test) => Search { problem, test }.chance(form, scope),
-    }
+    })
 }
 
 fn outcome(problem: &Problem, choices: &Value, scope: &Scope) -> Result<Option<Decision>, Mistake> {

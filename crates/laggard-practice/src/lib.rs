@@ -21,6 +21,7 @@ mod experiment;
 mod forms;
 mod homework;
 mod measure;
+mod memo;
 mod problem;
 mod question;
 mod template;

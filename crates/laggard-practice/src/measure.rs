@@ -41,8 +41,8 @@ pub(crate) fn with_measurements(problem: &Problem, scope: &Scope) -> Result<Scop
 }
 
 /// Returns what the screen shows after the last step.
-fn end_of(experiment: &Experiment) -> Result<Snapshot, Mistake> {
-    let scenario = experiment.scenario("An experiment", &[])?;
+fn end_of(experiment: &Experiment<'_>) -> Result<Snapshot, Mistake> {
+    let scenario = experiment.scenario("An experiment")?;
     let options = LaboratoryOptions {
         seed: scenario.seed,
         first_stale_read: StaleReadAction::Ignore,

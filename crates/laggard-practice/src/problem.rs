@@ -6,11 +6,16 @@ use laggard_preset::{
     DocumentError,
     document::{DocumentPath, DocumentTree, PathSegment},
 };
+use laggard_sim::scenario::Scenario;
 use serde::{Deserialize, Deserializer};
 use serde_path_to_error::Segment;
 use serde_yaml::{Mapping, Value};
 
-use crate::error::{Mistake, ProblemError};
+use crate::{
+    error::{Mistake, ProblemError},
+    forms::Decision,
+    memo::Memo,
+};
 
 /// The template of a question. [`Problem::question`] makes a case of it.
 #[derive(Debug, Deserialize)]
@@ -44,6 +49,19 @@ pub struct Problem {
     pub is_built_in: bool,
     #[serde(skip)]
     origin: Option<Origin>,
+    #[serde(skip)]
+    pub(crate) known: KnownResults,
+}
+
+/// What the earlier cases of a problem have computed.
+#[derive(Debug, Default)]
+pub(crate) struct KnownResults {
+    /// The choices of a case, by the values of its variables.
+    pub(crate) decisions: Memo<Option<Decision>, 256>,
+    /// The first expectation that holds at the end of a run, by the text of its preset.
+    pub(crate) verdicts: Memo<Option<usize>, 2_048>,
+    /// The runs that are shown, by the texts of their presets.
+    pub(crate) scenarios: Memo<Scenario, 64>,
 }
 
 /// The place at which a problem is written.

@@ -206,7 +206,7 @@ impl Problem {
             lettered.insert(letter.to_string().into(), offer.text.clone().into());
             choices.push(Choice {
                 text: offer.text,
-                evidence: experiment.scenario(&self.title, &[])?,
+                evidence: experiment.scenario(&self.title)?,
             });
         }
 
@@ -216,7 +216,7 @@ impl Problem {
         opening.push(step, "ask");
         Ok(Question {
             text,
-            scenario: opening.scenario(&self.title, &[])?,
+            scenario: opening.scenario(&self.title)?,
             choices,
             answer: decision.answer,
         })

@@ -10,6 +10,8 @@
 //! | `$(2 * n - 1)` | a whole number |
 //! | `{for: x, in: LIST, do: ITEM}` in a list | one item for each value of `x` |
 
+use std::sync::Arc;
+
 use laggard_preset::document::DocumentPath;
 use serde_yaml::{Mapping, Value};
 
@@ -21,10 +23,10 @@ const MAX_SIZE: usize = 50_000;
 /// The variables that have a value. A later one hides an earlier one of the same name.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Scope {
-    variables: Vec<Variable>,
+    variables: Vec<Arc<Variable>>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 struct Variable {
     name: String,
     value: Value,
@@ -60,8 +62,14 @@ impl Scope {
     pub(crate) fn with(&self, name: &str, value: Value) -> Self {
         let mut scope = self.clone();
         let name = name.to_owned();
-        scope.variables.push(Variable { name, value });
+        scope.variables.push(Arc::new(Variable { name, value }));
         scope
+    }
+
+    /// Returns the values of all variables, one on each line.
+    pub(crate) fn values_text(&self) -> String {
+        let values = self.variables.iter().map(|known| inline(&known.value));
+        values.collect::<Vec<_>>().join("\n")
     }
 
     pub(crate) fn fill(&self, template: &Value) -> Result<Value, Mistake> {

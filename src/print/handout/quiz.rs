@@ -42,7 +42,7 @@ pub(crate) struct QuizCase {
     pub(super) answer: usize,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct QuizPicture {
     /// A complete SVG file.
     pub(super) svg: String,
@@ -70,11 +70,17 @@ pub(crate) fn distinct_cases(
     let mut random = seed.stream(RandomPurpose::Prediction, [0, 0]);
     let mut cases: Vec<QuizCase> = Vec::new();
     let mut identities = BTreeSet::new();
+    // A problem with few cases repeats them, and drawing takes long.
+    let mut pictures = BTreeMap::new();
     for _ in 0..wanted * DRAWS_PER_CASE {
         if cases.len() == wanted {
             break;
         }
-        let case = QuizCase::of(&problem.question(Seed(random.bits()))?, lesson);
+        let question = problem.question(Seed(random.bits()))?;
+        let picture = pictures
+            .entry(Arc::clone(&question.scenario.text))
+            .or_insert_with(|| QuizPicture::at_question(&question, lesson));
+        let case = QuizCase::of(&question, picture.clone());
         let same_answer = cases
             .iter()
             .filter(|other| other.right_text() == case.right_text());
@@ -105,15 +111,10 @@ fn guessable_case(cases: &[QuizCase]) -> Option<usize> {
 }
 
 impl QuizCase {
-    fn of(question: &Question, lesson: Option<&Arc<Lesson>>) -> Self {
-        // The screen also draws a problem as a part of its lesson.
-        let scenario = Arc::new(Scenario {
-            lesson: lesson.cloned(),
-            ..question.scenario.clone()
-        });
+    fn of(question: &Question, picture: Option<QuizPicture>) -> Self {
         Self {
             text: question.text.clone(),
-            picture: QuizPicture::at_question(&scenario),
+            picture,
             choices: question.choices.iter().map(QuizChoice::of).collect(),
             answer: question.answer,
         }
@@ -135,9 +136,14 @@ impl QuizCase {
 }
 
 impl QuizPicture {
-    /// Draws the moment of the question, which is the last step of `scenario`.
-    fn at_question(scenario: &Arc<Scenario>) -> Option<Self> {
-        let content = HandoutContent::of(scenario, scenario.seed, PresetReference::default());
+    /// Draws the moment of the question, which is the last step of its run.
+    fn at_question(question: &Question, lesson: Option<&Arc<Lesson>>) -> Option<Self> {
+        // The screen also draws a problem as a part of its lesson.
+        let scenario = Arc::new(Scenario {
+            lesson: lesson.cloned(),
+            ..question.scenario.clone()
+        });
+        let content = HandoutContent::of(&scenario, scenario.seed, PresetReference::default());
         let asked = content.items.iter().rfind(|item| item.question.is_some())?;
         let mut picture = None;
         content.replay(&[asked.line.position], |_, snapshot| {
