@@ -10,7 +10,7 @@ mod operations;
 mod set_steps;
 pub(crate) mod similar_path;
 
-use std::sync::Arc;
+use std::{cell::RefCell, sync::Arc};
 
 use assignment::Assignment;
 pub use commands::CommandChange;
@@ -285,7 +285,7 @@ impl WithChanges for Scenario {
     ) -> Result<Self, ChangeError> {
         assert_eq!(expanded.len(), written.len());
         let assignments = parse_assignments(expanded, written)?;
-        let mut preset = preset_value(self)?;
+        let mut preset = original_value(self)?;
         let mut insertions = Vec::new();
         for (assignment, change) in assignments.iter().zip(written) {
             apply(assignment, &mut preset, self)
@@ -332,6 +332,24 @@ fn inapplicable(change: &str, problem: ChangeProblem) -> ChangeError {
         change: change.to_owned(),
         problem,
     }
+}
+
+/// Works like [`preset_value`], and remembers the latest result. A search for fixes and a sweep
+/// apply many changes to one preset, whose text is thus parsed only once.
+fn original_value(scenario: &Scenario) -> Result<Value, ChangeError> {
+    thread_local! {
+        static LATEST: RefCell<Option<(Arc<str>, Value)>> = const { RefCell::new(None) };
+    }
+    LATEST.with_borrow_mut(|latest| {
+        if let Some((text, value)) = latest
+            && *text == scenario.text
+        {
+            return Ok(value.clone());
+        }
+        let value = preset_value(scenario)?;
+        *latest = Some((Arc::clone(&scenario.text), value.clone()));
+        Ok(value)
+    })
 }
 
 /// Returns the text of a scenario's preset as a YAML value.

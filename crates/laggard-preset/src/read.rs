@@ -9,7 +9,6 @@ use crate::{
     file::Preset,
     problem::{DocumentError, DocumentErrors, ErrorCollector},
     protocol::PROTOCOLS,
-    schema::SCHEMA,
     systems::{SystemProfile, profile_of},
     validate,
 };
@@ -25,7 +24,7 @@ pub(crate) struct ParsedPreset {
 pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<ParsedPreset, DocumentErrors> {
     let mut document = DocumentTree::new(name, text)?;
     let mut report = ErrorCollector::new(&document);
-    validate::check(&SCHEMA, &mut report);
+    validate::check(&mut report);
     report.finish()?;
     let mut preset: Preset = document.read().map_err(|error| {
         let problem = DocumentError::general(format!("this cannot be read: {error}"));

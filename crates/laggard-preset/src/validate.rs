@@ -6,7 +6,7 @@
 pub(crate) mod alternative;
 pub(crate) mod rules;
 
-use std::{collections::BTreeMap, rc::Rc};
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use laggard_sim::{SharedSort, units::UnitError};
 use serde_json::Value as Json;
@@ -15,6 +15,7 @@ use serde_yaml::Value;
 use crate::{
     document::{BorrowedPath, LocatedValue, NodeContent, PathRef, PathSegment},
     problem::{Corrections, ErrorCollector, RelatedRange, quoted},
+    schema::SCHEMA,
     suggest::{
         proposals::{for_unknown_key, for_wrong_value},
         unmodelled_settings::{LOCAL_CACHE_HELP, unmodelled_help},
@@ -29,31 +30,29 @@ use crate::{
     },
 };
 
-/// Reports every value of the document that does not fit `schema`.
-pub(crate) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
+type Alternatives = Rc<[SchemaAlternative<'static>]>;
+
+thread_local! {
+    /// The alternatives of each subschema, by its address. All presets visit the same subschemas.
+    static ALTERNATIVES: RefCell<BTreeMap<*const Json, Alternatives>> = RefCell::default();
+}
+
+/// Reports every value of the document that does not fit the schema.
+pub(crate) fn check(report: &mut ErrorCollector<'_>) {
     let document = report.document.root;
-    let mut validator = SchemaValidator {
-        root: schema,
-        report,
-        cache: BTreeMap::new(),
-    };
-    validator.check_value(document, schema, &BorrowedPath::Root);
+    SchemaValidator { report }.check_value(document, &SCHEMA, &BorrowedPath::Root);
 }
 
 struct SchemaValidator<'a, 'b> {
-    root: &'a Json,
     report: &'a mut ErrorCollector<'b>,
-    /// The alternatives of each subschema, keyed by its address. A long script visits the same
-    /// subschemas many times.
-    cache: BTreeMap<*const Json, Rc<[SchemaAlternative<'a>]>>,
 }
 
-impl<'a> SchemaValidator<'a, '_> {
-    fn check_value(&mut self, value: LocatedValue, schema: &'a Json, path: PathRef) {
+impl SchemaValidator<'_, '_> {
+    fn check_value(&mut self, value: LocatedValue, schema: &'static Json, path: PathRef) {
         if self.report.is_full() {
             return;
         }
-        let forms = self.alternatives_of(schema);
+        let forms = alternatives_of(schema);
         let document = self.report.document;
         let form_of = |kind| forms.iter().find(|form| form.has_type(kind));
         let mut unit_error = None;
@@ -82,46 +81,10 @@ impl<'a> SchemaValidator<'a, '_> {
         self.add_mismatch(document.content(value), schema, &forms, unit_error, path);
     }
 
-    fn alternatives_of(&mut self, schema: &'a Json) -> Rc<[SchemaAlternative<'a>]> {
-        if let Some(forms) = self.cache.get(&std::ptr::from_ref(schema)) {
-            return Rc::clone(forms);
-        }
-        let mut forms = Vec::new();
-        self.collect_alternatives(schema, "Preset", &mut forms);
-        let forms: Rc<[SchemaAlternative<'a>]> = forms.into();
-        self.cache
-            .insert(std::ptr::from_ref(schema), Rc::clone(&forms));
-        forms
-    }
-
-    /// Appends every form that a value of `schema` may take, following `$ref`, `anyOf` and `oneOf`.
-    fn collect_alternatives(
-        &self,
-        schema: &'a Json,
-        name: &'a str,
-        forms: &mut Vec<SchemaAlternative<'a>>,
-    ) {
-        if schema.get("x-unit").is_some() {
-            forms.push(SchemaAlternative { name, schema });
-        } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
-            let name = reference.rsplit('/').next().unwrap_or_default();
-            self.collect_alternatives(&self.root["$defs"][name], name, forms);
-        } else if let Some(choices) = ["anyOf", "oneOf"]
-            .iter()
-            .find_map(|many| schema.get(many)?.as_array())
-        {
-            for choice in choices {
-                self.collect_alternatives(choice, name, forms);
-            }
-        } else {
-            forms.push(SchemaAlternative { name, schema });
-        }
-    }
-
     fn check_map(
         &mut self,
         map: &BTreeMap<String, LocatedValue>,
-        form: SchemaAlternative<'a>,
+        form: SchemaAlternative<'static>,
         path: PathRef,
     ) {
         if form.schema["additionalProperties"] == true {
@@ -288,7 +251,7 @@ impl<'a> SchemaValidator<'a, '_> {
         problem.help = Some("keep one of them here".to_owned());
     }
 
-    fn check_list(&mut self, items: &[LocatedValue], schema: &'a Json, path: PathRef) {
+    fn check_list(&mut self, items: &[LocatedValue], schema: &'static Json, path: PathRef) {
         if let Some(item_schema) = schema.get("items") {
             if self.is_flat(items, item_schema) {
                 let document = self.report.document;
@@ -318,13 +281,12 @@ impl<'a> SchemaValidator<'a, '_> {
 
     /// Returns true if all `items` are scalars although each should be a list, as in `partition:
     /// [a, b]`.
-    fn is_flat(&mut self, items: &[LocatedValue], item_schema: &'a Json) -> bool {
+    fn is_flat(&self, items: &[LocatedValue], item_schema: &'static Json) -> bool {
         let is_name = |item: &LocatedValue| {
             matches!(self.report.document.content(*item), NodeContent::Scalar(_))
         };
         let flat = !items.is_empty() && items.iter().all(is_name);
-        flat && self
-            .alternatives_of(item_schema)
+        flat && alternatives_of(item_schema)
             .iter()
             .all(|form| form.has_type("array"))
     }
@@ -438,6 +400,40 @@ impl<'a> SchemaValidator<'a, '_> {
             }
             NodeContent::Scalar(_) => written(),
         }
+    }
+}
+
+fn alternatives_of(schema: &'static Json) -> Alternatives {
+    ALTERNATIVES.with_borrow_mut(|known| {
+        let forms = known.entry(std::ptr::from_ref(schema)).or_insert_with(|| {
+            let mut forms = Vec::new();
+            collect_alternatives(schema, "Preset", &mut forms);
+            forms.into()
+        });
+        Rc::clone(forms)
+    })
+}
+
+/// Appends every form that a value of `schema` may take, following `$ref`, `anyOf` and `oneOf`.
+fn collect_alternatives(
+    schema: &'static Json,
+    name: &'static str,
+    forms: &mut Vec<SchemaAlternative<'static>>,
+) {
+    if schema.get("x-unit").is_some() {
+        forms.push(SchemaAlternative { name, schema });
+    } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
+        let name = reference.rsplit('/').next().unwrap_or_default();
+        collect_alternatives(&SCHEMA["$defs"][name], name, forms);
+    } else if let Some(choices) = ["anyOf", "oneOf"]
+        .iter()
+        .find_map(|many| schema.get(many)?.as_array())
+    {
+        for choice in choices {
+            collect_alternatives(choice, name, forms);
+        }
+    } else {
+        forms.push(SchemaAlternative { name, schema });
     }
 }
 
