@@ -38,10 +38,8 @@ pub(super) struct FigureRuns {
 impl FigureRuns {
     pub(super) fn new(schedule: &Schedule, report: &FixReport) -> Self {
         let fixed = report.groups().into_iter().flat_map(|group| group.fixes);
-        let presets = fixed.map(|tested| ChangedPreset {
-            change: tested.fix.change.clone(),
-            scenario: tested.scenario.clone(),
-        });
+        let presets = fixed
+            .map(|tested| ChangedPreset::new(tested.fix.change.clone(), tested.scenario.clone()));
         let presets = std::iter::once(schedule.unchanged()).chain(presets);
         Self {
             rows: presets

@@ -15,7 +15,7 @@ use laggard_run::{
 use laggard_sim::{
     EventKind, RunPosition, Seed, SimTime,
     action::{Command, KeyOperation},
-    scenario::{PresetChange, Scenario, StepAction, StepTiming},
+    scenario::{Scenario, StepAction, StepTiming},
 };
 
 use crate::{
@@ -118,11 +118,10 @@ impl Playback {
         Self::new(CommandReplay::unwatched(run), phase)
     }
 
-    /// Repeats the `commands` of a run of `original` in `run`, whose scenario has `change`.
+    /// Repeats the `commands` of another run in `run`, whose scenario has `change`.
     pub(super) fn of_commands(
         run: Timeline,
-        change: &PresetChange,
-        original: &Scenario,
+        change: Option<CommandChange>,
         commands: Arc<[TimedCommand]>,
         end: Option<SimTime>,
     ) -> Self {
@@ -131,16 +130,13 @@ impl Playback {
         let read = given.find(
             |command| matches!(command, Command::Submit(it) if it.action == KeyOperation::Read),
         );
-        let latencies = match (
-            read,
-            CommandChange::new(&change.set, original, run.simulation().scenario()),
-        ) {
-            (Some(read), Ok(change)) => {
+        let latencies = match (read, &change) {
+            (Some(read), Some(change)) => {
                 LatencyRecorder::new(change.inserted_steps(Placement::Before, read))
             }
             _ => LatencyRecorder::default(),
         };
-        let replay = CommandReplay::with_change(run, change, original);
+        let replay = CommandReplay::with_change(run, change);
         Self {
             latencies,
             ..Self::new(replay, PlaybackPhase::Commands { commands, end })

@@ -1,7 +1,8 @@
 //! What happens in a run, as opposed to its settings: the script, or the commands that were given.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
+use laggard_preset::CommandChange;
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     Seed, SimTime,
@@ -38,6 +39,18 @@ pub(super) enum ScheduleSource {
 pub(super) struct ChangedPreset {
     pub(super) change: PresetChange,
     pub(super) scenario: Arc<Scenario>,
+    /// Preparing this can parse the preset, so all replays share it.
+    command_change: OnceLock<Option<CommandChange>>,
+}
+
+impl ChangedPreset {
+    pub(super) fn new(change: PresetChange, scenario: Arc<Scenario>) -> Self {
+        Self {
+            change,
+            scenario,
+            command_change: OnceLock::new(),
+        }
+    }
 }
 
 impl Schedule {
@@ -71,13 +84,11 @@ impl Schedule {
     }
 
     pub(super) fn unchanged(&self) -> ChangedPreset {
-        ChangedPreset {
-            change: PresetChange {
-                set: Vec::new(),
-                description: String::new(),
-            },
-            scenario: Arc::clone(&self.scenario),
-        }
+        let change = PresetChange {
+            set: Vec::new(),
+            description: String::new(),
+        };
+        ChangedPreset::new(change, Arc::clone(&self.scenario))
     }
 
     /// Plays the schedule with a changed preset.
@@ -121,7 +132,11 @@ impl Schedule {
         end: Option<SimTime>,
     ) -> Playback {
         let run = Timeline::new(Arc::clone(&preset.scenario), seed);
-        Playback::of_commands(run, &preset.change, &self.scenario, commands, end)
+        // This cannot fail, because `with_changes` has accepted the same assignments.
+        let change = preset.command_change.get_or_init(|| {
+            CommandChange::new(&preset.change.set, &self.scenario, &preset.scenario).ok()
+        });
+        Playback::of_commands(run, change.clone(), commands, end)
     }
 }
 

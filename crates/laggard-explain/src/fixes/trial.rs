@@ -252,10 +252,8 @@ impl BetweenRuns<'_> {
 }
 
 fn changed_preset(fix: &Fix, original: &Scenario) -> Option<ChangedPreset> {
-    Some(ChangedPreset {
-        scenario: Arc::new(original.with_changes(&fix.change.set).ok()?),
-        change: fix.change.clone(),
-    })
+    let scenario = original.with_changes(&fix.change.set).ok()?;
+    Some(ChangedPreset::new(fix.change.clone(), Arc::new(scenario)))
 }
 
 fn has_same_settings(changed: &Scenario, original: &Scenario) -> bool {

@@ -137,9 +137,12 @@ impl CommandReplay {
     }
 
     /// Prepares an unwatched replay for [`Self::repeat_changed`]. `run` must be a new run of
-    /// `original.with_changes(&change.set)`.
-    pub(crate) fn with_change(run: Timeline, change: &PresetChange, original: &Scenario) -> Self {
-        Self::unwatched(run).under(change, original)
+    /// the scenario that has `change`.
+    pub(crate) fn with_change(run: Timeline, change: Option<CommandChange>) -> Self {
+        Self {
+            change,
+            ..Self::unwatched(run)
+        }
     }
 
     /// Makes [`Self::repeat_changed`] apply `change`. The scenario of the run must be
