@@ -79,6 +79,10 @@ fn uses(text: &str, term: &GlossaryTerm) -> bool {
 /// Returns a message for each term that a lesson uses too early. The message quotes the first
 /// sentence with that term. A term that no lesson of `course` introduces is taken as known.
 pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
+    // Without a later lesson there is nothing to find, and the glossary need not be parsed.
+    if course.len() < 2 {
+        return Vec::new();
+    }
     let mut found = Vec::new();
     for term in TERMS.iter() {
         let Some(introduced_in) = course.iter().position(|lesson| introduces(lesson, term)) else {
