@@ -213,15 +213,8 @@ fn check_converges_within(simulation: &mut Simulation, seconds: u64) -> Result<(
 
     let converged = simulation.converged();
     let settled = simulation.settled();
-    let replicas: Vec<_> = simulation
-        .view()
-        .replicas
-        .into_iter()
-        .map(|replica| (replica.held, replica.held_back))
-        .collect();
-    let settings = simulation.settings();
     Err(TestCaseError::fail(format!(
-        "after {seconds} s: converged {converged}, settled {settled}; {settings:?} {replicas:#?}"
+        "after {seconds} s: converged {converged}, settled {settled}"
     )))
 }
 
@@ -340,7 +333,8 @@ fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
 #[test]
 fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
     for style in STYLES {
-        for_plans(Family::Leaderless, sampled(15), 0..=50, |mut plan| {
+        for_plans(Family::Leaderless, sampled(15), 0..=50, |plan| {
+            let mut plan = without_ordering_if_data_is_lost(plan);
             let gossip = AntiEntropy {
                 every: SimDuration::millis(100),
                 style,

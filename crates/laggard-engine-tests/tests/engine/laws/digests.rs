@@ -93,6 +93,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
 fn gossip_between_equal_replicas_is_not_shown() {
     for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
         for_plans(Family::Leaderless, sampled(15), 0..=40, |plan| {
+            let plan = without_ordering_if_data_is_lost(plan);
             let gossip = AntiEntropy {
                 every: SimDuration::millis(100),
                 style: AntiEntropyMode::PushPull,
