@@ -12,6 +12,8 @@ mod dice;
 mod leaderless;
 mod network;
 mod plan;
+mod preset;
+mod recording;
 mod regions;
 mod replica_set;
 mod run_dependent;
@@ -19,11 +21,11 @@ pub mod sql;
 mod stories;
 mod systems;
 
-use std::ops::RangeInclusive;
+use std::{ops::RangeInclusive, sync::Arc};
 
 use laggard_sim::{
-    Seed,
-    action::{Command, ReadConsistency},
+    Seed, SimDuration,
+    action::{Command, ReadConsistency, TrafficLevel},
     scenario::Scenario,
 };
 use proptest::{
@@ -39,6 +41,7 @@ pub use self::{
     leaderless::{any_guest, any_leaderless_cluster},
     network::any_delay,
     plan::{Move, Plan, play_move, play_moves, run, run_moves},
+    recording::{RecordedRun, record},
     regions::{MAX_VERSIONS_BEHIND, RegionFaults},
     replica_set::FailoverKind,
     sql::SqlFaults,
@@ -87,7 +90,7 @@ pub enum Family {
 ///
 /// # Panics
 ///
-/// Panics with the smallest plan that was found to fail.
+/// Panics with the smallest run that was found to fail, as a preset.
 #[track_caller]
 pub fn for_plans(
     protocols: impl Into<Protocols>,
@@ -174,6 +177,7 @@ fn any_turn(dice: &mut Dice<'_>, family: Family, scenario: &Scenario, number: i6
     // The pauses of a failover would be too long for a workload.
     let can_fail_over = !scenario.settings.protocol.has_no_leader() && scenario.workload.is_none();
     match dice.below(60) {
+        0 => turn_under_traffic(dice, family, scenario, number),
         10..=17 => vec![any_move(dice, scenario)],
         18..=26 => vec![Move::Choose(dice.rest().to_vec())],
         27 => racing_updates(scenario, number),
@@ -185,6 +189,31 @@ fn any_turn(dice: &mut Dice<'_>, family: Family, scenario: &Scenario, number: i6
         33.. if has_cache => vec![cache::any_cache_move(dice)],
         _ => family.any_moves(dice, scenario, number),
     }
+}
+
+/// Returns any turn and one further command, during which clients read and write by themselves. The
+/// traffic ends with the turn, because many laws wait for minutes until the cluster is quiet.
+fn turn_under_traffic(
+    dice: &mut Dice<'_>,
+    family: Family,
+    scenario: &Scenario,
+    number: i64,
+) -> Vec<Move> {
+    let traffic = command::any_traffic(dice, scenario);
+    // The longest pause includes a write of heavy traffic, and two of them one of light traffic.
+    let mut any_pause = || Move::Advance(SimDuration::millis(dice.pick(&[300, 1_500, 4_500])));
+    let pause_before = any_pause();
+    let pause_after = any_pause();
+    let draws = draws_from(dice.below_u64(65_000), 20);
+
+    let mut moves = vec![Move::Apply(Command::Traffic(traffic.into())), pause_before];
+    moves.extend(any_turn(&mut Dice::new(&draws), family, scenario, number));
+    moves.extend([
+        Move::Choose(dice.rest().to_vec()),
+        pause_after,
+        Move::Apply(Command::Traffic(Arc::new(TrafficLevel::Off.into()))),
+    ]);
+    moves
 }
 
 impl Family {

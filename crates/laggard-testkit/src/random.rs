@@ -16,7 +16,7 @@ use std::{
 
 use proptest::{
     strategy::Strategy,
-    test_runner::{Config, RngAlgorithm, RngSeed, TestCaseResult, TestRunner},
+    test_runner::{Config, RngAlgorithm, RngSeed, TestCaseResult, TestError, TestRunner},
 };
 use rand::SeedableRng;
 
@@ -29,7 +29,8 @@ pub type TestRng = rand::rngs::Xoshiro256PlusPlus;
 ///
 /// # Panics
 ///
-/// Panics with the smallest input that was found to fail.
+/// Panics with the smallest input that was found to fail. If the property plays moves of the
+/// engine, the message has their run as a preset.
 #[track_caller]
 pub fn for_draws<S: Strategy>(
     cases: u32,
@@ -39,8 +40,18 @@ pub fn for_draws<S: Strategy>(
     // The runner accepts only `Fn`.
     let property = RefCell::new(property);
     let mut runner = TestRunner::new(proptest_config(cases));
-    if let Err(failure) = runner.run(strategy, |value| property.borrow_mut()(value)) {
-        panic!("{failure}");
+    match runner.run(strategy, |value| property.borrow_mut()(value)) {
+        Ok(()) => {}
+        Err(TestError::Abort(reason)) => panic!("{reason}"),
+        Err(TestError::Fail(reason, value)) => {
+            let input = format!("The smallest failing input: {value:?}");
+            #[cfg(feature = "engine")]
+            let input = match crate::generate::record(|| drop(property.borrow_mut()(value))) {
+                Some(run) => run.failure_text(&input),
+                None => input,
+            };
+            panic!("{reason}\n{input}");
+        }
     }
 }
 

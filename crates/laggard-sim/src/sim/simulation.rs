@@ -155,6 +155,11 @@ pub(super) enum ScheduledEvent {
 }
 
 impl Simulation {
+    /// Returns the seed with which the run began.
+    pub fn seed(&self) -> Seed {
+        self.seed
+    }
+
     /// Starts a run of `scenario` at time zero. `seed` determines every random draw.
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let count = scenario.replicas.len();

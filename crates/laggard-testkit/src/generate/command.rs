@@ -6,7 +6,7 @@ use laggard_sim::{
     KeyId, NodeId, PartitionId, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
-        OperationKind, ProtocolOption, SettingChange, WorkloadSwitch,
+        OperationKind, ProtocolOption, SettingChange, Traffic, TrafficLevel, WorkloadSwitch,
     },
     data::{CrdtUpdate, Timestamp, Value},
     net::PartitionShape,
@@ -59,7 +59,7 @@ fn command_kind(command: &Command) -> usize {
         Command::Skew { .. } => 8,
         Command::SetLink { .. } => 9,
         Command::Set(_) => 10,
-        Command::Workload(_) | Command::Traffic(_) => 11,
+        Command::Workload(_) => 11,
         Command::Fault(NodeFault::Destroy, _) => 12,
         Command::Repair(_) => 13,
         Command::SetClient { .. } => 14,
@@ -68,6 +68,7 @@ fn command_kind(command: &Command) -> usize {
         | Command::Join(_)
         | Command::Leave(_)
         | Command::DropNext(..) => unreachable!("see `run_dependent`"),
+        Command::Traffic(_) => unreachable!("see `turn_under_traffic`"),
         Command::Cache(_) => unreachable!("only some runs have a cache: see `cache`"),
         Command::Admin(..) => unreachable!("only SQL servers take orders: see `sql`"),
         Command::Promote(..) => unreachable!("only a replica set has a primary: see `replica_set`"),
@@ -165,6 +166,21 @@ pub fn any_value(dice: &mut Dice<'_>) -> Value {
         Value::Number(_) | Value::Text(_) | Value::Tombstone => value,
         Value::Set(_) | Value::Update(_) => unreachable!("nobody writes one"),
     }
+}
+
+/// Returns light or heavy traffic, which may be limited to one client, one key or two values.
+pub(super) fn any_traffic(dice: &mut Dice<'_>, scenario: &Scenario) -> Traffic {
+    let mut traffic = Traffic::from(dice.pick(&[TrafficLevel::Light, TrafficLevel::Heavy]));
+    if dice.one_in(3) {
+        traffic.clients = vec![any_client_id(dice, scenario)];
+    }
+    if dice.one_in(3) {
+        traffic.keys = vec![KeyId::at(dice.below(scenario.keys.len()))];
+    }
+    if dice.one_in(3) {
+        traffic.values = vec![Value::text("red"), Value::text("green")];
+    }
+    traffic
 }
 
 fn any_update(dice: &mut Dice<'_>) -> CrdtUpdate {

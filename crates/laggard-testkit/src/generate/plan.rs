@@ -1,19 +1,14 @@
 //! A run as data, and the functions that play it.
 
-use std::{
-    fmt,
-    panic::{self, AssertUnwindSafe},
-    sync::Arc,
-};
+use std::{fmt, sync::Arc};
 
-use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{Fact, Seed, SimDuration, Simulation, action::Command, scenario::Scenario};
 
-use super::{dice::Dice, run_dependent};
+use super::{dice::Dice, recording, run_dependent};
 
 /// [`Move::Steps`] performs no event that is further ahead than this.
-const STEP_HORIZON: SimDuration = SimDuration::secs(5);
+pub(super) const STEP_HORIZON: SimDuration = SimDuration::secs(5);
 
 /// One action of a test on a simulation.
 #[derive(Debug, Clone)]
@@ -41,7 +36,7 @@ impl Move {
     }
 }
 
-/// A complete test run. When a law fails, it is printed as a preset if one can express it.
+/// A complete test run.
 #[derive(Clone)]
 pub struct Plan {
     /// The cluster. Its `text` is empty if it was built in code.
@@ -64,19 +59,10 @@ impl Plan {
         play_moves(&mut timeline, &self.moves);
         timeline
     }
-
-    fn to_preset(&self) -> Option<String> {
-        // The plan may be printed because it makes the simulation panic.
-        let run = panic::catch_unwind(AssertUnwindSafe(|| self.play())).ok()?;
-        encode_session(&self.scenario, self.seed, run.log(), run.position()).ok()
-    }
 }
 
 impl fmt::Debug for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(preset) = self.to_preset() {
-            return write!(f, "\n{preset}");
-        }
         if self.scenario.text.is_empty() {
             writeln!(f, "{:?}\n{:?}", self.seed, self.scenario)?;
         } else {
@@ -98,6 +84,8 @@ pub fn play_moves(timeline: &mut Timeline, moves: &[Move]) {
 
 /// Plays one move on a timeline, and asserts that a refused command takes no step.
 pub fn play_move(timeline: &mut Timeline, step: &Move) {
+    recording::note_log(timeline);
+    recording::note_move(timeline.simulation(), step);
     let before = timeline.position();
     match step {
         Move::Advance(span) => {
@@ -116,6 +104,7 @@ pub fn play_move(timeline: &mut Timeline, step: &Move) {
             }
         }
     }
+    recording::note_position(timeline.simulation());
 }
 
 /// Plays the plan on a new simulation. `after` receives the simulation and the new facts after
@@ -134,6 +123,7 @@ pub fn run_moves(
 ) {
     let mut facts = Vec::new();
     for step in moves {
+        recording::note_move(simulation, step);
         let now = simulation.position().time;
         let (limit, mut left) = match step {
             Move::Advance(span) => (now + *span, u64::MAX),
@@ -159,6 +149,7 @@ pub fn run_moves(
             simulation.advance_clock(limit);
         }
     }
+    recording::note_position(simulation);
 }
 
 /// Returns a pause that lies anywhere between a message's delay and a failure's detection.

@@ -196,6 +196,7 @@ fn is_fault_or_order(run: &Timeline, logged: &LoggedCommand) -> bool {
         | Command::AddKey(_)
         | Command::Join(_)
         | Command::Workload(_)
+        | Command::Traffic(_)
         | Command::Heal(_) => false,
         Command::Fault(fault, _) => !matches!(fault, NodeFault::Restart | NodeFault::Thaw),
         _ => {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_run::{CommandSource, Timeline, check::AnomalyKind};
+use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationOutcome, Seed, SimDuration,
     action::{CausalContext, ClientOperation, Command, KeyOperation},
@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{
     expect_at_least, for_draws,
-    generate::{Dice, node},
+    generate::{Dice, Move, node, play_move},
     sampled,
 };
 use proptest::prelude::*;
@@ -73,7 +73,7 @@ fn play(
         };
         let op = timeline.simulation().next_op();
         // A refused fault changes nothing.
-        drop(timeline.apply(command, CommandSource::Program));
+        play_move(&mut timeline, &Move::Apply(command));
         let answer = timeline
             .history()
             .operation(op)
@@ -82,7 +82,7 @@ fn play(
             on_read(&timeline, at, found);
         }
         let pause = SimDuration::millis(1 + dice.below(500) as u64);
-        timeline.advance_to(timeline.position().time + pause);
+        play_move(&mut timeline, &Move::Advance(pause));
     }
     timeline
 }

@@ -6,7 +6,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_run::{
-    CommandSource, Timeline,
+    Timeline,
     check::{AnomalyKind, ConsistencyChecker, Verdict, VerdictSubject},
 };
 use laggard_sim::{
@@ -21,7 +21,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{
     expect_at_least, for_draws,
-    generate::{Dice, node},
+    generate::{Dice, Move, node, play_move},
     runs,
 };
 use proptest::prelude::*;
@@ -137,7 +137,7 @@ impl WatchedRun {
 
     fn apply(&mut self, command: Command) {
         // A refused fault changes nothing.
-        drop(self.timeline.apply(command, CommandSource::Program));
+        play_move(&mut self.timeline, &Move::Apply(command));
         self.look();
     }
 

@@ -16,7 +16,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{
     built_in, expect_at_least, for_draws,
-    generate::{Move, Plan, Protocols, for_plans, plans, play_move},
+    generate::{Move, Plan, Protocols, for_plans, plans, play_move, record},
     runs, sample,
 };
 use proptest::prelude::*;
@@ -101,9 +101,10 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
 }
 
 /// The preset keys that must each occur in at least one saved session.
-const EXPECTED_KEYS: [&str; 47] = [
+const EXPECTED_KEYS: [&str; 48] = [
     "add_replica",
     "remove_replica",
+    "traffic",
     "admin",
     "cache",
     "ttl",
@@ -203,6 +204,25 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
         encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
     let (loaded, _) = load_and_run(&text, scenario.seed, end);
     assert_eq!(visible_state(&loaded), visible_state(&timeline), "{text}");
+}
+
+/// The generator also draws what a preset rejects, so the preset of a failure is not always exact.
+#[test]
+fn the_preset_that_a_failed_law_prints_can_be_played() {
+    let mut exact = 0;
+    for_plans(Protocols::Any, runs(4, 200), 0..=6, |plan| {
+        let recorded = record(|| drop(laggard_testkit::generate::run(&plan, |_, _| ())));
+        let recorded = recorded.expect("it has played a run");
+        let preset = recorded.to_preset();
+        if recorded.difference_from(&preset).is_none() {
+            let timeline = plan.play();
+            let (loaded, _) = load_and_run(&preset, plan.seed, timeline.position());
+            prop_assert_eq!(loaded.ledger().tally.sent, timeline.ledger().tally.sent);
+            exact += 1;
+        }
+        Ok(())
+    });
+    expect_at_least(exact, 120, "runs that a preset gives exactly");
 }
 
 /// Checks `law` on random clusters, and on the clusters of the built-in presets. A cluster that was
