@@ -9,25 +9,26 @@ use laggard_testkit::{
     proptest_config, runs,
 };
 use proptest::prelude::*;
+use strum::VariantArray;
 
 use super::{
     members::on_ring,
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     programs::running,
+    random_user::{Feature, RandomUser, Transcript},
     regions::stage as of_preset,
     stage::{Stage, favourite_colour, key_event},
 };
 use crate::tui::keys::{Action, KeymapLayer, TABLE};
 
-/// The actions that change the number of replicas. They are drawn more often than the others.
-const MEMBER_ACTIONS: [&str; 4] = ["add-replica", "add-empty-replica", "remove-replica", "undo"];
-
 #[derive(Debug, Clone)]
 enum Input {
     /// Runs the action with this index in the table, by its first key or else by its name.
     Bound(usize),
-    /// Runs the action with this name.
-    Named(&'static str),
+    /// Runs any action and answers what it asks, with the choices that follow from this seed.
+    Complete(u64),
+    /// Uses a feature, with the choices that follow from this seed.
+    Use(Feature, u64),
     Key(char),
     Code(KeyCode),
     Paste(String),
@@ -57,10 +58,15 @@ fn input() -> impl Strategy<Value = Input> {
         MouseEventKind::ScrollUp,
         MouseEventKind::Moved,
     ]);
+    let features = prop_oneof![
+        Just(Feature::NewMember),
+        prop::sample::select(Feature::VARIANTS)
+    ];
     prop_oneof![
-        6 => (0..TABLE.len()).prop_map(Input::Bound),
+        2 => (0..TABLE.len()).prop_map(Input::Bound),
+        4 => any::<u64>().prop_map(Input::Complete),
         4 => prop::char::range(' ', '~').prop_map(Input::Key),
-        1 => prop::sample::select(&MEMBER_ACTIONS[..]).prop_map(Input::Named),
+        1 => (features, any::<u64>()).prop_map(|(feature, seed)| Input::Use(feature, seed)),
         2 => codes.prop_map(Input::Code),
         1 => "\\PC{0,20}|[\\x00-\\x20a-z=]{0,30}".prop_map(Input::Paste),
         1 => (mouse, 0..90_u16, 0..30_u16).prop_map(|(kind, x, y)| Input::Mouse(kind, x, y)),
@@ -79,7 +85,12 @@ fn perform(stage: &mut Stage, input: &Input) {
                 None => stage.run(entry.name),
             }
         }
-        Input::Named(name) => stage.run(name),
+        Input::Complete(seed) => {
+            RandomUser::new(stage, *seed, &mut Transcript::default()).run_any_action()
+        }
+        Input::Use(feature, seed) => {
+            RandomUser::new(stage, *seed, &mut Transcript::default()).use_feature(*feature);
+        }
         Input::Key(character) => stage.code(KeyCode::Char(*character)),
         Input::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),
         Input::Paste(text) => {

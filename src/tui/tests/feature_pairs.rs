@@ -1,0 +1,175 @@
+//! No two features make the screen panic when they meet.
+//!
+//! Each run aims at one pair of features, among other random actions. With `--nocapture`, the law
+//! prints the number of runs in which each pair was active together and each action was reached.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    panic::{self, AssertUnwindSafe},
+    sync::Arc,
+};
+
+use laggard_testkit::{expect_at_least, for_draws, programs::Gossip, runs, scenario};
+use proptest::{collection::vec, option, prelude::*, sample::select};
+use strum::VariantArray;
+
+use super::{
+    random_user::{Feature, RandomUser, Transcript},
+    stage::Stage,
+};
+use crate::tui::keys::TABLE;
+
+type Pair = [Feature; 2];
+
+const TURNS: usize = 10;
+
+const PLAIN_CLUSTER: &str = "cluster: {replicas: 3}";
+/// In these, a write at the level ALL takes longer than a usual one.
+const ASYNCHRONOUS_CLUSTERS: [&str; 6] = [
+    PLAIN_CLUSTER,
+    "cluster: {replicas: 4, conflicts: siblings, replication: {leaderless: {anti_entropy: {every: 2s}}}}",
+    "cluster: {replicas: 3, replication: {primary: {}}}",
+    "system: cassandra\ncluster: {replicas: 4}",
+    "system: postgres\ncluster: {replicas: 3}",
+    "cache: {ttl: 2s}\ncluster: {replicas: 3}",
+];
+const OTHER_CLUSTERS: [&str; 4] = [
+    "cluster: {replicas: 3, replication: {chain: {}}}",
+    "system: mongodb\ncluster: {replicas: 3}",
+    "system: mysql\ncluster: {replicas: 3}",
+    "system: dynamodb-global\ncluster: {replicas: [{name: a, zone: us}, {name: b, zone: eu}]}",
+];
+
+/// A program has fixed members, and no level that could make the other run wait.
+const IMPOSSIBLE_PAIRS: [Pair; 2] = [
+    [Feature::NewMember, Feature::Program],
+    [Feature::LaggingComparison, Feature::Program],
+];
+
+fn possible_pairs() -> Vec<Pair> {
+    let mut pairs = Vec::new();
+    for (index, first) in Feature::VARIANTS.iter().enumerate() {
+        pairs.extend(
+            Feature::VARIANTS[index + 1..]
+                .iter()
+                .map(|second| [*first, *second]),
+        );
+    }
+    pairs.retain(|pair| !IMPOSSIBLE_PAIRS.contains(pair));
+    pairs
+}
+
+fn clusters_for(aim: Pair) -> Vec<&'static str> {
+    if aim.contains(&Feature::Program) {
+        vec![PLAIN_CLUSTER]
+    } else if aim.contains(&Feature::LaggingComparison) {
+        ASYNCHRONOUS_CLUSTERS.to_vec()
+    } else {
+        [&ASYNCHRONOUS_CLUSTERS[..], &OTHER_CLUSTERS].concat()
+    }
+}
+
+fn open(cluster: &str, aim: Pair) -> Stage {
+    let mut scenario = scenario(&format!(
+        "title: Two features
+{cluster}
+network: {{latency: 400ms}}
+clients: [{{name: ann, at: a}}, {{name: ben, at: b}}]
+script:
+  - {{predict: What does Ben read?, choices: {{a: green, b: ~}}}}
+  - read: {{by: ben, key: color}}
+  - write: {{by: ann, key: color, value: green}}"
+    ));
+    if aim.contains(&Feature::Program) {
+        scenario = scenario
+            .with_program(Arc::new(Gossip::default()))
+            .expect("it suits a program");
+    }
+    Stage::new(scenario)
+}
+
+/// Draws a frame after each turn. Returns the pairs that were active together in one of them.
+fn play(
+    mut stage: Stage,
+    aim: Pair,
+    turns: &[Option<u64>],
+    transcript: &mut Transcript,
+) -> BTreeSet<Pair> {
+    let mut active = BTreeSet::new();
+    for seed in turns.iter().flatten() {
+        let mut user = RandomUser::new(&mut stage, *seed, transcript);
+        match user.below(12) {
+            0..4 => {
+                user.use_feature(aim[0]);
+                user.use_feature(aim[1]);
+            }
+            4 => user.use_feature(aim[0]),
+            5 => user.use_feature(aim[1]),
+            6 => {
+                let feature = user.pick(Feature::VARIANTS);
+                user.use_feature(feature);
+            }
+            7 => user.wait(),
+            _ => {
+                user.run_any_action();
+                user.run_any_action();
+            }
+        }
+        user.draw();
+
+        let snapshot = stage.snapshot();
+        let is_active = |pair: &Pair| pair.iter().all(|feature| feature.is_active(&snapshot));
+        active.extend(possible_pairs().into_iter().filter(is_active));
+    }
+    active
+}
+
+#[test]
+#[expect(
+    clippy::print_stderr,
+    reason = "the counts show what a long run has covered"
+)]
+fn no_pair_of_features_panics() {
+    let pairs = possible_pairs();
+    let mut runs_by_pair: BTreeMap<Pair, u32> = pairs.iter().map(|pair| (*pair, 0)).collect();
+    let mut runs_by_action: BTreeMap<&str, u32> =
+        TABLE.iter().map(|entry| (entry.name, 0)).collect();
+
+    let pair_count = u32::try_from(pairs.len()).expect("a small number");
+    // A turn shrinks to `None`, which leaves it out.
+    let turn = option::weighted(0.99, any::<u64>().no_shrink());
+    for aim in pairs {
+        let draws = (select(clusters_for(aim)), vec(turn.clone(), TURNS));
+        for_draws(
+            runs(pair_count, 400).div_ceil(pair_count),
+            &draws,
+            |(cluster, turns)| {
+                let mut transcript = Transcript::default();
+                let played = panic::catch_unwind(AssertUnwindSafe(|| {
+                    play(open(cluster, aim), aim, &turns, &mut transcript)
+                }));
+                let Ok(active) = played else {
+                    let inputs = transcript.inputs.join(" ");
+                    return Err(TestCaseError::fail(format!(
+                        "{aim:?} panics after\n {inputs}"
+                    )));
+                };
+                for pair in active {
+                    *runs_by_pair.entry(pair).or_default() += 1;
+                }
+                for name in transcript.actions {
+                    *runs_by_action.entry(name).or_default() += 1;
+                }
+                Ok(())
+            },
+        );
+    }
+
+    eprintln!("Runs by pair: {runs_by_pair:?}\nRuns by action: {runs_by_action:?}");
+    for (pair, count) in runs_by_pair {
+        expect_at_least(count, 5, &format!("runs with {pair:?}"));
+    }
+    for (name, count) in runs_by_action {
+        expect_at_least(count, 1, &format!("runs with the action {name}"));
+    }
+}
