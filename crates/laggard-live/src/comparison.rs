@@ -24,7 +24,9 @@ use thiserror::Error;
 
 use crate::{
     sentences::StatusMessage,
-    snapshot::{ClockState, Comparison, ComparisonKind, Snapshot, cache::SnapshotCache},
+    snapshot::{
+        ClockState, Comparison, ComparisonKind, Snapshot, cache::SnapshotCache, counterpart_of_key,
+    },
 };
 use laggard_explain::{
     is_quiescent,
@@ -237,6 +239,8 @@ impl ComparisonRun {
         let missing = main_run
             .applied_commands()
             .saturating_sub(self.replay.repeated.len());
+        let focus = counterpart_of_key(focus, main_run, &self.replay.run)
+            .unwrap_or(self.replay.run.simulation().scenario().focus);
         let other = Snapshot {
             clock,
             ..Snapshot::of(&self.replay.run, focus, &mut self.cache)

@@ -511,8 +511,12 @@ impl Snapshot {
         if focus == self.focus {
             return self.clone();
         }
+        // The same id can mean another key in the other run, or none.
+        let name = &run.simulation().keys()[focus.index()];
         let refocus = |comparison: &Comparison| Comparison {
-            other: comparison.other.with_focus(focus),
+            other: comparison
+                .other
+                .with_focus(comparison.other.key_or_focus(name)),
             kind: comparison.kind.clone(),
             waiting: comparison.waiting,
         };
@@ -525,6 +529,11 @@ impl Snapshot {
             comparison: self.comparison.as_deref().map(refocus).map(Arc::new),
             ..self.clone()
         }
+    }
+
+    /// Returns the id that a `key` of the `other` run has in this run, if it exists here.
+    pub fn counterpart_of_key(&self, key: KeyId, other: &Self) -> Option<KeyId> {
+        counterpart_of_key(key, &other.run, &self.run)
     }
 
     /// Returns the key called `name`, or the focused key if there is none.
@@ -792,6 +801,13 @@ fn known_key(run: &Timeline, key: KeyId) -> KeyId {
     } else {
         run.simulation().scenario().focus
     }
+}
+
+/// Finds a key of the run `from` in the run `to`, which may lack it or number its keys differently.
+pub(crate) fn counterpart_of_key(key: KeyId, from: &Timeline, to: &Timeline) -> Option<KeyId> {
+    let name = from.simulation().keys().get(key.index())?;
+    let mut names = to.simulation().keys().iter();
+    names.position(|other| other == name).map(KeyId::at)
 }
 
 /// Returns a value that is computed from the run when it is first read.

@@ -66,6 +66,24 @@ impl Selection {
         snapshot.replica_name(self.replica)
     }
 
+    /// Returns the id that the replica which is selected in `own` has in `other`, if it exists there.
+    pub(crate) fn replica_in(&self, other: &Snapshot, own: &Snapshot) -> Option<NodeId> {
+        let replica = own.view.replicas.get(self.replica.index())?;
+        other.view.names.node_named(&replica.name)
+    }
+
+    /// Returns the selection with the ids of the `other` run of a comparison. The first replica or
+    /// client stands in for one that this run lacks.
+    pub(crate) fn in_other_run(&self, other: &Snapshot, own: &Snapshot) -> Self {
+        let client = own.view.clients.get(self.client.index());
+        let client = client.and_then(|client| other.run.simulation().client_named(&client.name));
+        Self {
+            replica: self.replica_in(other, own).unwrap_or_default(),
+            client: client.unwrap_or_default(),
+            ..Self::default()
+        }
+    }
+
     /// Returns the key that the user chose, unless the script has named one since.
     pub(crate) fn key(&self, snapshot: &Snapshot) -> KeyId {
         match self.chosen_key {

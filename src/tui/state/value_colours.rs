@@ -60,11 +60,13 @@ impl ColourAssignment {
         let mut held = Vec::new();
         let mut recent = Vec::new();
         for shown in snapshots {
-            // The other run lacks a new key until it has caught up.
-            let key_count = shown.run.simulation().keys().len();
-            for key in keys.iter().filter(|key| key.index() < key_count) {
-                held.extend(held_values(shown, *key));
-                recent.extend(recent_values(shown, *key).into_iter().enumerate());
+            for key in keys {
+                // The other run lacks a new key until it has caught up.
+                let Some(key) = shown.counterpart_of_key(*key, snapshot) else {
+                    continue;
+                };
+                held.extend(held_values(shown, key));
+                recent.extend(recent_values(shown, key).into_iter().enumerate());
             }
         }
 

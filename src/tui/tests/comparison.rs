@@ -267,3 +267,13 @@ script:
     stage.wait_secs(5);
     stage.assert_shows(&["Both runs have 1 failed request"]);
 }
+
+#[test]
+fn a_branch_that_numbers_its_keys_differently_shows_the_same_key() {
+    let mut stage = Stage::after(3, "W1 key=x⏎W1 key=y⏎:to-start⏎W2 key=y⏎Vbranch⏎..");
+    let snapshot = stage.snapshot();
+    let other = &snapshot.comparison.as_ref().expect("a comparison").other;
+    assert_ne!(other.focus, snapshot.focus);
+    assert_eq!(&*other.view.keys[other.focus.index()], "y");
+    stage.text(80, 24);
+}

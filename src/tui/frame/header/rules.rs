@@ -108,7 +108,7 @@ impl Rules {
                 .regions()
                 .map(|regions| regions.names.len())
         };
-        let theirs = Self::of(other, selection);
+        let theirs = Self::of(other, &selection.in_other_run(other, own));
         self.0
             .retain(|rule| regions(own) == regions(other) && theirs.0.contains(rule));
         self.0.insert(

@@ -151,8 +151,13 @@ impl<'a> ComparisonPicture<'a> {
             .patch_style(styles.style(ColourRole::Raised))
             .render(title, buffer);
         let mut cluster = ClusterPicture::new(side.snapshot, styles);
-        let selected = self.ui.selection.replica;
-        if !self.ui.is_export && selected.index() < side.snapshot.view.replicas.len() {
+        let selected = self
+            .ui
+            .selection
+            .replica_in(side.snapshot, self.sides[0].snapshot);
+        if !self.ui.is_export
+            && let Some(selected) = selected
+        {
             cluster = cluster.selected(selected);
         }
         StatefulWidget::render(cluster, picture, buffer, cards);
