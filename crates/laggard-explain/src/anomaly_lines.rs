@@ -59,8 +59,8 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
     }
 }
 
-/// Describes an anomaly without the names of versions. Returns `None` if its evidence has none, or
-/// if the run has forgotten its writes.
+/// Describes an anomaly without the names of versions. Returns `None` if the evidence for this kind
+/// names no version anyway, or if the run has forgotten its writes.
 fn brief_text(timeline: &Timeline, anomaly: &Anomaly) -> Option<String> {
     let names = timeline.simulation().names();
     let node = names.replica(anomaly.node);

@@ -100,12 +100,13 @@ impl Cause {
         subject: &DiagnosisSubject,
         depth: CauseDepth,
     ) -> Option<Self> {
-        let then;
+        let run_at_anomaly;
         let mut builder;
         match subject {
             DiagnosisSubject::Anomaly(anomaly) => {
-                then = run_at(timeline, anomaly.position);
-                builder = CauseBuilder::new(then.as_deref().unwrap_or(timeline), anomaly.key);
+                run_at_anomaly = run_at(timeline, anomaly.position);
+                builder =
+                    CauseBuilder::new(run_at_anomaly.as_deref().unwrap_or(timeline), anomaly.key);
                 builder.show_anomaly(anomaly);
             }
             DiagnosisSubject::Violation(violation) => {
@@ -126,22 +127,20 @@ impl Cause {
                 builder.show_cache_entry(entry);
             }
         }
-        // Replicas that are only in conflict have no verdict that a rerun could change.
-        let is_conflict =
-            matches!(subject, DiagnosisSubject::Replica(..)) && builder.write.is_none();
-        let mut reruns = Reruns::default();
-        if depth != CauseDepth::Events && !is_conflict {
-            let write = builder.write.as_ref().and_then(|write| write.operation);
-            let symptom = Symptom::new(builder.words.timeline, subject, write);
-            let reach =
-                (depth == CauseDepth::NearbyReruns && is_long(timeline)).then_some(NEARBY_STEPS);
-            reruns = find_decisive_steps(&symptom, reach);
-        }
+        let reach =
+            (depth == CauseDepth::NearbyReruns && is_long(timeline)).then_some(NEARBY_STEPS);
+        let reruns = match depth {
+            CauseDepth::Events => Reruns::default(),
+            CauseDepth::Reruns | CauseDepth::NearbyReruns => {
+                rerun_without_faults(&builder, subject, reach)
+            }
+        };
         Some(Self::new(builder, reruns))
     }
 
-    /// Works like [`Self::find`], but asks about the answer to `read` if there is one. The present
-    /// state of a replica is not the cause of an answer.
+    /// Works like [`Self::find`], but if there is a `read`, asks about its answer and makes sure
+    /// that the lines reach that answer. Returns `None` for a read and a replica as the subject,
+    /// because the present state of a replica is not the cause of an earlier answer.
     pub fn find_for_answer(
         timeline: &Timeline,
         subject: &DiagnosisSubject,
@@ -204,13 +203,28 @@ impl Cause {
     fn new(mut builder: CauseBuilder<'_>, reruns: Reruns) -> Self {
         Self {
             has_untried_steps: reruns.is_incomplete,
-            lines: builder.lines(reruns),
+            lines: builder.take_lines(reruns),
             question: builder.question,
             notes: Vec::new(),
             rule: builder.rule,
             kinds: builder.kinds,
         }
     }
+}
+
+/// Tests which faults and commands decided `subject`, going back at most `reach` steps.
+fn rerun_without_faults(
+    builder: &CauseBuilder<'_>,
+    subject: &DiagnosisSubject,
+    reach: Option<u64>,
+) -> Reruns {
+    // Replicas that are only in conflict have no verdict that a rerun could change.
+    if matches!(subject, DiagnosisSubject::Replica(..)) && builder.write.is_none() {
+        return Reruns::default();
+    }
+    let write = builder.write.as_ref().and_then(|write| write.operation);
+    let symptom = Symptom::new(builder.words.timeline, subject, write);
+    find_decisive_steps(&symptom, reach)
 }
 
 /// Returns the question about the answer to a read, or `None` if the run has no such answer.

@@ -25,7 +25,8 @@ pub(crate) fn was_dropped_on_order(run: &Timeline, operation: &RunOperation) -> 
         })
 }
 
-/// Returns the home that `client` had at `at`, or `None` if it had none.
+/// Returns the home replica of `client` at `at`. That is the replica to which a command last moved
+/// the client, or else the one that it began with, if it had any.
 pub(crate) fn home_at(run: &Timeline, client: ClientId, at: RunPosition) -> Option<NodeId> {
     let earlier = run.log().iter().filter(|logged| logged.position < at);
     let moved = earlier.rev().find_map(|logged| match &logged.command {

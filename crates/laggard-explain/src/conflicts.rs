@@ -48,16 +48,8 @@ pub(crate) fn conflicts_in(
     let owners: Vec<NodeId> = simulation.owners(key).collect();
     // A thousand replicas make half a million pairs, but usually hold only two or three distinct
     // states. Comparing one replica for each state is enough to tell whether there is any conflict.
-    let mut states: Vec<NodeId> = Vec::new();
-    for node in &owners {
-        if !states
-            .iter()
-            .any(|other| simulation.held(*node, key) == simulation.held(*other, key))
-        {
-            states.push(*node);
-        }
-    }
-    if !pairs(&states).any(|(a, b)| conflict(a, b).is_some()) {
+    let representatives = one_replica_per_state(simulation, &owners, key);
+    if !pairs(&representatives).any(|(a, b)| conflict(a, b).is_some()) {
         return conflicts;
     }
 
@@ -75,6 +67,20 @@ pub(crate) fn conflicts_in(
         }
     }
     conflicts
+}
+
+/// Returns the first of `owners` for each distinct state of `key`.
+fn one_replica_per_state(simulation: &Simulation, owners: &[NodeId], key: KeyId) -> Vec<NodeId> {
+    let mut chosen: Vec<NodeId> = Vec::new();
+    for node in owners {
+        if !chosen
+            .iter()
+            .any(|other| simulation.held(*node, key) == simulation.held(*other, key))
+        {
+            chosen.push(*node);
+        }
+    }
+    chosen
 }
 
 /// Returns a write at another replica that is concurrent to the one that a user's program shows at
@@ -146,6 +152,7 @@ fn are_ordered_by_time(simulation: &Simulation, ledger: &Ledger, a: &Version, b:
     precedes(a, b) || precedes(b, a)
 }
 
+/// Returns true if two writes are concurrent, and no replica has yet dropped one for the other.
 fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
     let lost_against = |version: &Version, winner: &Version| {
         let record = ledger.find(version.id);
@@ -161,6 +168,7 @@ pub(crate) fn kept_conflict(timeline: &Timeline) -> Option<(KeyId, [WriteId; 2])
     let simulation = timeline.simulation();
     simulation.key_ids().find_map(|key| {
         let rule = simulation.settings().conflict_resolution(key);
+        // These rules keep only one of two concurrent writes.
         if rule.uses_timestamps() || rule.uses_log_order() {
             return None;
         }
@@ -196,15 +204,15 @@ fn conflicting_versions<'a>(
     there: &'a KeyState,
 ) -> Option<(&'a Arc<Version>, &'a Arc<Version>)> {
     // Siblings that both replicas hold are not a conflict between them.
-    let own = here
+    let only_here = here
         .all_versions()
         .iter()
         .filter(|version| !there.contains(version));
-    let others: Vec<_> = there
+    let only_there: Vec<_> = there
         .all_versions()
         .iter()
         .filter(|version| !here.contains(version))
         .collect();
-    let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
+    let mut pairs = only_here.flat_map(|a| only_there.iter().map(move |b| (a, *b)));
     pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
 }

@@ -13,6 +13,7 @@
 //! The caller does the work in slices, which keeps the screen responsive.
 
 mod admin_options;
+pub(crate) mod delivery;
 mod repair_attempt;
 mod repair_options;
 mod second_attempt;
@@ -22,12 +23,12 @@ use std::{
     task::Poll,
 };
 
+pub use delivery::delivery_effects;
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{DisplayNames, MessageId, NodeId, SimDuration, action::Command};
 use repair_attempt::{
     AttemptOutcome, LONG_WAIT, LOOK_AHEAD, MissingWrites, RepairAttempt, RepairGoal, SimulationFork,
 };
-pub use repair_options::delivery_effects;
 
 use crate::{
     cached_read::{cached_read, last_load_sources},
@@ -47,7 +48,7 @@ pub type DeliveryPreviews = BTreeMap<MessageId, String>;
 pub struct DiagnosisResult {
     /// What repairs the replica. `None` if nothing is missing or the answer is not known yet.
     pub repair: Option<RepairPlan>,
-    /// What the repair does to the run, if it changes a count.
+    /// What the repair does to the run, if it changes a count such as that of lost writes.
     pub repair_effect: Option<Rerun>,
     /// The result of sending a failed operation again, if it then succeeds.
     pub second_attempt: Option<Rerun>,
@@ -56,10 +57,11 @@ pub struct DiagnosisResult {
     /// The other replica, if the subject is a conflict. A repair then ends the conflict.
     pub conflict_with: Option<NodeId>,
 
-    /// What became of waiting, if that neither helped soon nor was ruled out.
+    /// The result of waiting without any command, if that took very long or the experiment
+    /// stopped before it had an answer.
     pub long_wait: Option<LongWait>,
     /// True if a user's program is the protocol, which has no built-in repairs to try.
-    pub is_of_program: bool,
+    pub uses_program: bool,
 }
 
 /// The result of a wait that was too long to be the only advice.
@@ -81,7 +83,8 @@ impl DiagnosisResult {
         }
         let plan = self.repair.as_ref()?;
         let text = match &self.repair_effect {
-            _ if self.is_of_program && *plan == RepairPlan::Nothing => {
+            // A user's program has no built-in repairs, so the text lists what was tried.
+            _ if self.uses_program && *plan == RepairPlan::Nothing => {
                 "Waiting, healing and restarting all fail to deliver the write.".to_owned()
             }
             Some(effect) => format!("{} Result: {effect}", repair_text(plan, names)),
@@ -111,7 +114,7 @@ impl DiagnosisResult {
 pub struct Diagnosis {
     findings: DiagnosisResult,
     /// The moment that the question is about. Every repair is tried from there.
-    here: SimulationFork,
+    start: SimulationFork,
     goal: Option<RepairGoal>,
     /// Commands that may help, the smallest set first.
     repairs: VecDeque<Vec<Command>>,
@@ -131,9 +134,9 @@ impl Diagnosis {
     }
 
     fn with_search(timeline: &Timeline, subject: &DiagnosisSubject, search: FixSearch) -> Self {
-        let here = SimulationFork::of(timeline);
-        let goal = repair_goal(timeline, &here, subject);
-        let mut diagnosis = Self::with_goal(here, goal);
+        let start = SimulationFork::of(timeline);
+        let goal = repair_goal(timeline, &start, subject);
+        let mut diagnosis = Self::with_goal(start, goal);
         diagnosis.findings.fixes.clone_from(search.report());
         diagnosis.fixes = Some(search);
         if let DiagnosisSubject::Anomaly(anomaly) = subject
@@ -147,15 +150,15 @@ impl Diagnosis {
 
     /// Prepares the experiments that find out how all replicas can converge.
     pub fn for_convergence(timeline: &Timeline) -> Self {
-        let here = SimulationFork::of(timeline);
-        let goal = RepairGoal::convergence(&here.simulation);
-        Self::with_goal(here, goal)
+        let start = SimulationFork::of(timeline);
+        let goal = RepairGoal::convergence(&start.simulation);
+        Self::with_goal(start, goal)
     }
 
-    fn with_goal(here: SimulationFork, goal: Option<RepairGoal>) -> Self {
+    fn with_goal(start: SimulationFork, goal: Option<RepairGoal>) -> Self {
         let repairs = goal
             .as_ref()
-            .map(|goal| repair_options::repair_candidates(&here, goal));
+            .map(|goal| repair_options::repair_candidates(&start, goal));
         let conflict_with = if let Some(RepairGoal::ConflictEnded { other, .. }) = goal {
             Some(other)
         } else {
@@ -165,11 +168,11 @@ impl Diagnosis {
         Self {
             findings: DiagnosisResult {
                 conflict_with,
-                is_of_program: here.simulation.settings().program().is_some(),
+                uses_program: start.simulation.settings().program().is_some(),
 
                 ..DiagnosisResult::default()
             },
-            here,
+            start,
             goal,
             repairs: repairs.unwrap_or_default(),
             attempt: None,
@@ -208,6 +211,7 @@ impl Diagnosis {
         let mut steps_left = steps;
         while steps_left > 0 && !self.is_over() {
             self.work(&mut steps_left);
+            // Starting or ending an experiment performs no step, but counts as one.
             steps_left = steps_left.saturating_sub(1);
         }
         if let Some(search) = &self.fixes {
@@ -233,6 +237,7 @@ impl Diagnosis {
         }
     }
 
+    /// Continues the current attempt or starts the next one, and concludes after the last.
     fn search_repair(&mut self, steps_left: &mut u64) {
         if let (Some(attempt), Some(goal)) = (&mut self.attempt, &self.goal) {
             let Poll::Ready(outcome) = attempt.advance(goal, steps_left) else {
@@ -240,32 +245,45 @@ impl Diagnosis {
             };
             // The last attempt that helps becomes the plan.
             if let AttemptOutcome::Helped(_) = outcome {
-                let effect = attempt.effect(&self.here, goal);
+                let effect = attempt.settle_and_compare(&self.start, goal);
                 self.findings.repair_effect = (!effect.is_empty()).then_some(effect);
             }
             let commands = std::mem::take(&mut attempt.commands);
             self.attempt = None;
             self.add_outcome(commands, outcome);
         } else if let Some(commands) = self.repairs.pop_front() {
-            // A command must save at least half of the wait, or it may have had no part in it.
-            let limit = match self.findings.long_wait {
-                Some(LongWait::Helps(time)) => time.scaled(50),
-                Some(LongWait::Unfinished(time)) => time,
-                None => LOOK_AHEAD,
-            };
-            self.attempt = RepairAttempt::new(&self.here, commands, limit);
+            self.attempt = RepairAttempt::new(&self.start, commands, self.attempt_limit());
         }
 
         if self.attempt.is_none() && self.repairs.is_empty() && self.findings.repair.is_none() {
-            if let Some(LongWait::Helps(time)) = self.findings.long_wait {
-                self.findings.long_wait = None;
-                self.choose(Vec::new(), time);
-            } else {
-                self.findings.repair = Some(RepairPlan::Nothing);
-            }
+            self.conclude_without_commands();
         }
     }
 
+    /// Returns the simulated time within which the next attempt must succeed.
+    fn attempt_limit(&self) -> SimDuration {
+        match self.findings.long_wait {
+            // Waiting alone helps after `time`. A command that does not save at least 50 % of that
+            // may have contributed nothing to the repair.
+            Some(LongWait::Helps(time)) => time.scaled(50),
+            // Beyond `time`, it is unknown whether waiting alone would have helped too.
+            Some(LongWait::Unfinished(time)) => time,
+            None => LOOK_AHEAD,
+        }
+    }
+
+    /// Ends a search in which no command has helped. A long wait that helps becomes the plan.
+    fn conclude_without_commands(&mut self) {
+        if let Some(LongWait::Helps(time)) = self.findings.long_wait {
+            self.findings.long_wait = None;
+            self.choose(Vec::new(), time);
+        } else {
+            self.findings.repair = Some(RepairPlan::Nothing);
+        }
+    }
+
+    /// Records how an attempt ended. Success ends the search, unless it took a long wait. After a
+    /// long or unfinished wait, the search goes on with the commands that are not drastic.
     fn add_outcome(&mut self, commands: Vec<Command>, outcome: AttemptOutcome) {
         let is_wait = commands.is_empty();
         // A question about convergence is about whether it comes by itself, however late.
@@ -305,10 +323,10 @@ impl Diagnosis {
 /// Returns what a repair of `subject` must achieve, or `None` if nothing can repair it.
 fn repair_goal(
     timeline: &Timeline,
-    here: &SimulationFork,
+    start: &SimulationFork,
     subject: &DiagnosisSubject,
 ) -> Option<RepairGoal> {
-    let missing = |node, key| MissingWrites::at(here, node, key).map(RepairGoal::CaughtUp);
+    let missing = |node, key| MissingWrites::at(start, node, key).map(RepairGoal::CaughtUp);
     match *subject {
         DiagnosisSubject::Replica(node, key) => {
             match find_conflicts(timeline, key).swap_remove(node.index()) {
@@ -334,15 +352,15 @@ fn repair_goal(
         }
         DiagnosisSubject::Anomaly(ref anomaly) if cached_read(timeline, anomaly).is_some() => {
             let sources = last_load_sources(timeline, anomaly);
-            RepairGoal::fresh_cache(here, anomaly.key, &sources)
+            RepairGoal::fresh_cache(start, anomaly.key, &sources)
         }
         DiagnosisSubject::Anomaly(ref anomaly) => {
             missing(lagging_replica(timeline, anomaly), anomaly.lagging_key())
         }
         DiagnosisSubject::Violation(ref violation) if violation.is_divergence() => {
-            RepairGoal::convergence(&here.simulation)
+            RepairGoal::convergence(&start.simulation)
         }
         DiagnosisSubject::Violation(_) => None,
-        DiagnosisSubject::CacheEntry(key) => RepairGoal::fresh_cache(here, key, &[]),
+        DiagnosisSubject::CacheEntry(key) => RepairGoal::fresh_cache(start, key, &[]),
     }
 }

@@ -1,38 +1,27 @@
-//! Builds an explanation from the state of a replica and the results of the experiments. Also
-//! explains why a script would wait for ever.
+//! Builds an explanation from the state of a replica and the results of the experiments.
 
-use laggard_preset::as_step;
-use laggard_run::{
-    Timeline,
-    check::{StalenessExplanation, explain, run_history::RunOperation},
-};
+use laggard_run::check::{Staleness, StalenessExplanation, explain, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome, SharedSort,
-    SimDuration,
-    action::{Command, Membership},
-    data::KeyState,
+    EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome, SimDuration,
+    action::Membership, data::KeyState,
 };
-use laggard_support::text::join;
 
 use crate::{
     cached_read::cached_read,
     cause::{Cause, CauseDepth, read_question, short_name},
-    conflicts::{VersionConflict, find_conflicts, undecided_by_program},
-    diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, delivery_effects},
+    conflicts::{find_conflicts, undecided_by_program},
+    diagnosis::{DiagnosisResult, RepairPlan},
     fixes::{FixReport, SearchState},
     lagging_replica::lagging_replica,
     narrate::{EventCategory, Narrator},
-    quiescence::EndlessWait,
     sentences::{
-        FRESH_READ, OutlivedBy, ReplicaBehind, ReplicaFinding, commands_text, delivery_text,
-        endless_wait_text, monitoring_text, outlived_text, read_text, standby_lines, stranded_text,
+        FRESH_READ, OutlivedBy, ReplicaFinding, monitoring_text, outlived_text, read_text,
+        standby_lines, stranded_text,
     },
     subject::DiagnosisSubject,
 };
 
-/// The maximum number of messages that get a delivery preview.
-const MAX_PREVIEWS: usize = 32;
-/// The number of facts that take the place of a cause.
+/// Without a cause, [`Explanation::remarks`] returns this many sentences about the replica.
 const MAX_SHOWN_FACTS: usize = 3;
 
 /// Why something went wrong, what will repair it, and what would have prevented it.
@@ -48,7 +37,8 @@ pub struct Explanation {
     pub question: String,
     /// The cause, or `None` if nothing is wrong with the subject.
     pub cause: Option<Cause>,
-    /// The state of the replica at the playhead.
+    /// Sentences about the state of the replica at the playhead. Without a cause, they begin with
+    /// the answer to `read`.
     pub facts: Vec<String>,
     /// What will repair the replica. `None` if it recovers by itself or no repair is known yet.
     pub repair: Option<String>,
@@ -57,7 +47,8 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    /// Returns the sentences without a time that end the cause, or the first facts if there is none.
+    /// Returns the closing sentences of the cause, which follow its list of events. Without a
+    /// cause, returns the first sentences of [`Self::facts`].
     pub fn remarks(&self) -> Vec<&str> {
         match &self.cause {
             Some(cause) => cause.closing_sentences().collect(),
@@ -75,25 +66,6 @@ impl Explanation {
         let has_all_changes = self.fixes.state == SearchState::Done;
         self.fixes.named.len() + usize::from(has_all_changes)
     }
-}
-
-/// Describes, for each of the next messages to arrive, what it would do if it arrived now.
-pub fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
-    let names = timeline.simulation().names();
-    let mut messages = timeline.simulation().view().messages;
-    messages.retain(|message| !message.is_lost() && !message.is_blocked());
-    messages.shared_sort_by_key(|message| (message.arrives, message.id));
-    let preview = |id| {
-        (
-            id,
-            delivery_text(&delivery_effects(timeline, id), focus, &names),
-        )
-    };
-    messages
-        .iter()
-        .take(MAX_PREVIEWS)
-        .map(|message| preview(message.id))
-        .collect()
 }
 
 impl Narrator<'_> {
@@ -118,7 +90,7 @@ impl Narrator<'_> {
         findings: &DiagnosisResult,
     ) -> Explanation {
         let names = self.timeline.simulation().names();
-        let facts = self.facts(cause.as_ref(), subject, read);
+        let facts = self.detail_lines(cause.as_ref(), subject, read);
         let mut lines = cause.as_ref().map(Cause::sentences).unwrap_or_default();
         lines.extend_from_slice(&facts);
         let question = match (&cause, subject) {
@@ -148,45 +120,37 @@ impl Narrator<'_> {
     }
 
     /// Returns the details about `subject` that `cause` does not give.
-    fn facts(
+    fn detail_lines(
         self,
         cause: Option<&Cause>,
         subject: &DiagnosisSubject,
         read: Option<OperationId>,
     ) -> Vec<String> {
-        let report = |node, key| {
-            explain(
-                node,
-                key,
-                self.timeline.simulation(),
-                self.timeline.ledger(),
-            )
-        };
+        let simulation = self.timeline.simulation();
+        let report = |node, key| explain(node, key, simulation, self.timeline.ledger());
 
         let mut lines = Vec::new();
-        if cause.is_none() {
-            lines.extend(
-                read.and_then(|read| self.read_lines(read))
-                    .unwrap_or_default(),
-            );
+        if cause.is_none()
+            && let Some(read) = read
+        {
+            lines.extend(self.read_lines(read).unwrap_or_default());
         }
         match subject {
             DiagnosisSubject::Replica(node, key) => {
                 let report = report(*node, *key);
-                lines.extend(self.staleness_lines(&report));
-                match self.timeline.simulation().status(*node) {
-                    _ if report.lost_disk.is_some() => {}
-                    NodeStatus::Up => {}
-                    NodeStatus::Crashed => lines.push("The replica is down.".into()),
-                    NodeStatus::Frozen => lines.push("The replica is frozen.".into()),
+                lines.extend(self.replica_lines(&report));
+                // The sentence about a lost disk already names the status.
+                if report.lost_disk.is_none() {
+                    lines.extend(status_line(simulation.status(*node)));
                 }
             }
             DiagnosisSubject::Anomaly(anomaly) => {
+                // A read that the cache answered has asked no replica.
                 if cached_read(self.timeline, anomaly).is_none() {
                     let replica = lagging_replica(self.timeline, anomaly);
                     let report = report(replica, anomaly.lagging_key());
                     if report.staleness.is_some() {
-                        lines.extend(self.staleness_lines(&report));
+                        lines.extend(self.replica_lines(&report));
                     }
                 }
             }
@@ -205,13 +169,14 @@ impl Narrator<'_> {
         if line.category == EventCategory::Read {
             let operation = self.timeline.history().operation(read);
             lines.push(FRESH_READ.to_owned());
-            lines.extend(operation.and_then(|operation| self.outlived_line(operation)));
+            lines.extend(operation.and_then(|operation| self.only_in_cache_line(operation)));
         }
         Some(lines)
     }
 
-    /// Says why the store no longer has what the cache gave to `read`, if that is so.
-    fn outlived_line(self, read: &RunOperation) -> Option<String> {
+    /// Returns a sentence if the cache answered `read` with a version that the store has lost, or
+    /// that has expired there.
+    fn only_in_cache_line(self, read: &RunOperation) -> Option<String> {
         let Some(OperationOutcome::Found(KeyState::One(version))) = &read.answer else {
             return None;
         };
@@ -236,136 +201,139 @@ impl Narrator<'_> {
         ))
     }
 
-    /// Describes the state of a replica.
-    fn staleness_lines(self, report: &StalenessExplanation) -> Vec<String> {
+    /// Describes the state of a key at a replica. The replica is called stale or fresh only if it
+    /// owns the key and is not in conflict with another replica.
+    fn replica_lines(self, report: &StalenessExplanation) -> Vec<String> {
+        if let Some(finding) = self.non_owner_finding(report.node, report.key) {
+            return vec![self.finding_line(report, &finding)];
+        }
+        if let Some(line) = self.conflict_line(report) {
+            return vec![line];
+        }
+        match &report.staleness {
+            Some(staleness) => self.stale_replica_lines(report, staleness),
+            None => self.fresh_replica_lines(report),
+        }
+    }
+
+    fn finding_line(self, report: &StalenessExplanation, finding: &ReplicaFinding<'_>) -> String {
+        finding.text(report.node, report.key, &self.timeline.simulation().names())
+    }
+
+    /// Returns the finding for a replica that has left the cluster or does not own `key`.
+    fn non_owner_finding(self, node: NodeId, key: KeyId) -> Option<ReplicaFinding<'static>> {
         let simulation = self.timeline.simulation();
-        let now = self.timeline.position().time;
-        let node = report.node;
-        let names = simulation.names();
-        let owners: Vec<NodeId> = simulation.owners(report.key).collect();
-        let conflicts = find_conflicts(self.timeline, report.key);
-        let text = |finding: ReplicaFinding| finding.text(node, report.key, &names);
+        let owners: Vec<NodeId> = simulation.owners(key).collect();
         if simulation.membership(node) == Membership::Left {
-            return vec![text(ReplicaFinding::HasLeft)];
-        }
-        if !owners.contains(&node) {
-            let finding = if simulation.held(node, report.key).is_empty() {
-                ReplicaFinding::NoCopy { owners }
-            } else {
-                ReplicaFinding::UnreadCopy { owners }
-            };
-            return vec![text(finding)];
-        }
-        if let Some(Some(VersionConflict { here, with, there })) = conflicts.get(node.index()) {
-            return vec![text(ReplicaFinding::Conflict {
-                here,
-                other: *with,
-                there,
-            })];
-        }
-
-        let lost_disk = report.lost_disk.map(ReplicaFinding::LostDisk).map(text);
-        let Some(staleness) = &report.staleness else {
-            if let Some(conflict) = undecided_by_program(simulation, node, report.key) {
-                return vec![text(ReplicaFinding::Undecided(&conflict))];
-            }
-            let leads =
-                lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
-            let mut lines = vec![lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh))];
-            if leads && let Some(role) = simulation.settings().protocol.leader_role() {
-                let later = simulation.promoted_after(node);
-                lines.push(text(ReplicaFinding::Leader { role, later }));
-            }
-            return lines;
-        };
-
-        let versions = staleness.versions;
-        let time = now.since(staleness.since);
-        let gap = self.timeline.ledger().last_gap(node, report.key);
-        let finding = if gap.is_some_and(|gap| gap.position.time > staleness.since) {
-            ReplicaFinding::StaleSinceGap {
-                versions,
-                age: time,
-            }
+            Some(ReplicaFinding::HasLeft)
+        } else if owners.contains(&node) {
+            None
+        } else if simulation.held(node, key).is_empty() {
+            Some(ReplicaFinding::NoCopy { owners })
         } else {
-            ReplicaFinding::Stale { versions, time }
-        };
-        let mut lines = vec![text(finding)];
-        lines.extend(lost_disk);
-        let stranded = self.timeline.ledger().stranded_writes(simulation);
-        let newest = simulation.newest_primary();
-        for trace in &report.traces {
-            let is_stranded = stranded.iter().any(|write| write.id == trace.write);
-            if is_stranded && let Some(newest) = newest {
-                lines.push(format!(
-                    "The write {} is stranded: {}.",
-                    names.version(trace.name),
-                    stranded_text(newest, &names)
-                ));
-            }
+            Some(ReplicaFinding::UnreadCopy { owners })
         }
-        if let Some(view) = simulation.sql_view(node) {
-            lines.extend(standby_lines(node, &view, newest, &names));
-            lines.extend(monitoring_text(node, &view, &names));
+    }
+
+    fn conflict_line(self, report: &StalenessExplanation) -> Option<String> {
+        let conflicts = find_conflicts(self.timeline, report.key);
+        let conflict = conflicts.get(report.node.index())?.as_ref()?;
+        let finding = ReplicaFinding::Conflict {
+            here: &conflict.here,
+            other: conflict.with,
+            there: &conflict.there,
+        };
+        Some(self.finding_line(report, &finding))
+    }
+
+    /// Describes a replica that misses no write which the ledger remembers, and says whether it is
+    /// the leader. It is not called fresh if it has lost its disk, or if a user's program shows a
+    /// concurrent write at another replica.
+    fn fresh_replica_lines(self, report: &StalenessExplanation) -> Vec<String> {
+        let simulation = self.timeline.simulation();
+        if let Some(conflict) = undecided_by_program(simulation, report.node, report.key) {
+            return vec![self.finding_line(report, &ReplicaFinding::Undecided(&conflict))];
+        }
+        if let Some(status) = report.lost_disk {
+            return vec![self.finding_line(report, &ReplicaFinding::LostDisk(status))];
+        }
+        let mut lines = vec![self.finding_line(report, &ReplicaFinding::Fresh)];
+        let is_leader = simulation.primaries().any(|primary| primary == report.node);
+        if is_leader && let Some(role) = simulation.settings().protocol.leader_role() {
+            let later = simulation.promoted_after(report.node);
+            lines.push(self.finding_line(report, &ReplicaFinding::Leader { role, later }));
         }
         lines
     }
 
-    /// Returns the message that the replicas will never converge, with the commands that would
-    /// help. Returns `None` if they converge by themselves.
-    pub(crate) fn never_converges(self, findings: &DiagnosisResult) -> Option<EndlessWait> {
-        let (repairs, words) = match findings.repair.as_ref() {
-            None => (Vec::new(), String::new()),
-            Some(RepairPlan::ByItself(_)) => return None,
-            Some(
-                RepairPlan::Commands(commands, _) | RepairPlan::BeforeEviction { commands, .. },
-            ) => {
-                let names = self.timeline.simulation().names();
-                (
-                    commands.clone(),
-                    format!("; what helps: {}", commands_text(commands, &names)),
-                )
-            }
-            Some(RepairPlan::Nothing) => (Vec::new(), "; no repair that was tried helps".into()),
-        };
-        Some(EndlessWait::NeverConverges { repairs, words })
+    /// Says how far a replica is behind, and what keeps it there: a lost disk, stranded writes, or
+    /// the state of a SQL standby.
+    fn stale_replica_lines(
+        self,
+        report: &StalenessExplanation,
+        staleness: &Staleness,
+    ) -> Vec<String> {
+        let simulation = self.timeline.simulation();
+        let mut lines = vec![self.lag_line(report, staleness)];
+        if let Some(status) = report.lost_disk {
+            lines.push(self.finding_line(report, &ReplicaFinding::LostDisk(status)));
+        }
+        lines.extend(self.stranded_write_lines(report));
+        if let Some(view) = simulation.sql_view(report.node) {
+            let names = simulation.names();
+            let newest_primary = simulation.newest_primary();
+            lines.extend(standby_lines(report.node, &view, newest_primary, &names));
+            lines.extend(monitoring_text(report.node, &view, &names));
+        }
+        lines
     }
 
-    /// Explains why a script would wait for convergence for ever, and which earlier steps would
-    /// help.
-    pub(crate) fn endless_wait_text(self, repairs: &[Command]) -> String {
+    fn lag_line(self, report: &StalenessExplanation, staleness: &Staleness) -> String {
+        let versions = staleness.versions;
+        let age = self.timeline.position().time.since(staleness.since);
+        // A replica that lost data after the write may have had the write until then, so the age
+        // of the write does not tell how long the replica has been behind.
+        let gap = self.timeline.ledger().last_gap(report.node, report.key);
+        let finding = if gap.is_some_and(|gap| gap.position.time > staleness.since) {
+            ReplicaFinding::StaleSinceGap { versions, age }
+        } else {
+            ReplicaFinding::Stale {
+                versions,
+                time: age,
+            }
+        };
+        self.finding_line(report, &finding)
+    }
+
+    /// Returns a sentence for each missing write that the newest primary lacks too, although
+    /// another server still has it.
+    fn stranded_write_lines(self, report: &StalenessExplanation) -> Vec<String> {
         let simulation = self.timeline.simulation();
-        let ledger = self.timeline.ledger();
+        let Some(newest_primary) = simulation.newest_primary() else {
+            return Vec::new();
+        };
         let names = simulation.names();
-        let copies = simulation
-            .key_ids()
-            .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
-        let behind = copies
-            .map(|(node, key)| explain(node, key, simulation, ledger))
-            .find_map(|report| {
-                report.staleness.as_ref()?;
-                let subject = DiagnosisSubject::Replica(report.node, report.key);
-                let text = join(
-                    Cause::find(self.timeline, &subject, CauseDepth::Events)?
-                        .lines
-                        .iter(),
-                    " ",
-                );
-                Some(ReplicaBehind {
-                    name: names.node(report.node),
-                    reason: text,
-                })
-            });
-        let step =
-            |repair: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), repair)?));
-        let steps: Option<Vec<String>> = repairs.iter().map(step).collect();
-        let settings = simulation.settings();
-        let lacks_repair = settings.leaderless().is_some() && settings.anti_entropy.is_none();
-        endless_wait_text(
-            behind,
-            &steps.unwrap_or_default(),
-            lacks_repair.then_some("anti_entropy"),
-        )
+        let reason = stranded_text(newest_primary, &names);
+        let stranded = self.timeline.ledger().stranded_writes(simulation);
+        report
+            .traces
+            .iter()
+            .filter(|trace| stranded.iter().any(|write| write.id == trace.write))
+            .map(|trace| {
+                format!(
+                    "The write {} is stranded: {reason}.",
+                    names.version(trace.name)
+                )
+            })
+            .collect()
+    }
+}
+
+fn status_line(status: NodeStatus) -> Option<String> {
+    match status {
+        NodeStatus::Up => None,
+        NodeStatus::Crashed => Some("The replica is down.".into()),
+        NodeStatus::Frozen => Some("The replica is frozen.".into()),
     }
 }
 

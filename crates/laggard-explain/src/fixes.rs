@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! cause ──► the table ──► a change, sized from the run ──► the run again ──► is the problem gone?
-//!                                                                       └──► what do last reads return?
+//!                                                                       └──► what do final reads return?
 //!                                                                       └──► and with shifted faults?
 //! ```
 //!

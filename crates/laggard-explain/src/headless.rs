@@ -17,8 +17,7 @@ use laggard_sim::{
 use laggard_support::distinct;
 
 use crate::{
-    narrate::Narrator,
-    quiescence::{EndlessWait, why_never},
+    quiescence::{EndlessWait, never_converges_text, why_never},
     statistics::{LatencyRecorder, RunCount, RunFigures},
 };
 
@@ -81,23 +80,35 @@ pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
 ///
 /// A `compare` step fails if its changes do not fit the preset, which the script runner cannot know.
 pub fn describe_failure(step: &StepResult, timeline: &Timeline) -> Option<String> {
-    let Some(failure) = &step.failed else {
-        let scenario = timeline.simulation().scenario();
-        let StepAction::Compare(change) = &scenario.script.get(step.step)?.action else {
-            return None;
-        };
-        let error = scenario.with_changes(&change.set).err()?;
-        return Some(error.to_string());
-    };
-    if let StepFailure::ConditionNeverHeld { condition, .. } = failure
-        && let Some(EndlessWait::NeverConverges { repairs, .. }) = why_never(condition, timeline)
-    {
-        return Some(Narrator { timeline }.endless_wait_text(&repairs));
+    match &step.failed {
+        Some(failure) => Some(failure_text(failure, timeline)),
+        None => comparison_error(step, timeline),
     }
-    if let StepFailure::ConditionNeverHeld {
+}
+
+/// Returns the error of a `compare` step whose changes do not fit the preset.
+fn comparison_error(step: &StepResult, timeline: &Timeline) -> Option<String> {
+    let scenario = timeline.simulation().scenario();
+    let StepAction::Compare(change) = &scenario.script.get(step.step)?.action else {
+        return None;
+    };
+    let error = scenario.with_changes(&change.set).err()?;
+    Some(error.to_string())
+}
+
+/// Describes a failure. For a condition that never held, it adds why the replicas do not converge,
+/// or which outcome a user's program produced in place of the allowed ones.
+fn failure_text(failure: &StepFailure, timeline: &Timeline) -> String {
+    let StepFailure::ConditionNeverHeld {
         condition, until, ..
     } = failure
-        && timeline.simulation().settings().program().is_some()
+    else {
+        return failure.to_string();
+    };
+    if let Some(EndlessWait::NeverConverges { repairs, .. }) = why_never(condition, timeline) {
+        return never_converges_text(timeline, &repairs);
+    }
+    if timeline.simulation().settings().program().is_some()
         && let Some(evidence) = unmet_choice(condition, timeline)
     {
         let failure = StepFailure::ConditionNeverHeld {
@@ -105,9 +116,9 @@ pub fn describe_failure(step: &StepResult, timeline: &Timeline) -> Option<String
             until: *until,
             evidence,
         };
-        return Some(failure.to_string());
+        return failure.to_string();
     }
-    Some(failure.to_string())
+    failure.to_string()
 }
 
 /// Says what was seen, if the first unmet part of `condition` allows several outcomes.

@@ -13,8 +13,10 @@ fn read_of<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Option<&'a RunOpera
 }
 
 /// Returns the replica that explains `anomaly`. Of several replicas that answered a read, it is the
-/// one that lacked the missed write for the longest time.
+/// one that lacked the missed write for the longest time. In a tie, the replica that the anomaly
+/// names is preferred.
 pub fn lagging_replica(timeline: &Timeline, anomaly: &Anomaly) -> NodeId {
+    // Only a leaderless read combines the values of several replicas.
     let is_leaderless = timeline.simulation().settings().leaderless().is_some();
     let answered = match read_of(timeline, anomaly) {
         Some(read) if is_leaderless => &*read.answered,

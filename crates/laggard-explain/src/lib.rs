@@ -72,7 +72,8 @@ mod violation;
 
 pub use anomaly_lines::{anomaly_lines, anomaly_lines_with};
 pub use conflicts::{VersionConflict, conflicting_write, find_conflicts, kept_conflict_text};
-pub use explanation::{Explanation, preview_deliveries};
+pub use diagnosis::delivery::preview_deliveries;
+pub use explanation::Explanation;
 pub use headless::{describe_failure, measure, run, trace};
 pub use lagging_replica::lagging_replica;
 pub use narrate::{EventCategory, EventLine, Narrator, node_of, operation_of};

@@ -1,12 +1,19 @@
 //! Tells whether anything will still happen by itself, and whether an awaited condition can still come.
 
-use laggard_run::{Timeline, script::waits_for_time};
+use laggard_preset::as_step;
+use laggard_run::{Timeline, check::explain, script::waits_for_time};
 use laggard_sim::{
-    Simulation,
+    NodeId, Simulation,
     action::{Command, Condition},
 };
+use laggard_support::text::join;
 
-use crate::{diagnosis::Diagnosis, narrate::Narrator};
+use crate::{
+    cause::{Cause, CauseDepth},
+    diagnosis::{Diagnosis, RepairPlan},
+    sentences::{ReplicaBehind, commands_text, endless_wait_text},
+    subject::DiagnosisSubject,
+};
 
 /// The step limit of the diagnosis. It is low, because the user waits for the result.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;
@@ -59,13 +66,69 @@ pub fn why_never(condition: &Condition, timeline: &Timeline) -> Option<EndlessWa
         && !has_commands_left
         && simulation.settled()
     {
-        let mut diagnosis = Diagnosis::for_convergence(timeline);
-        diagnosis.advance(MAX_DIAGNOSIS_STEPS);
-        return Narrator { timeline }.never_converges(diagnosis.findings());
+        return why_never_converges(timeline);
     }
     if waits_for_time(condition) {
         None
     } else {
         is_quiescent(timeline).then_some(EndlessWait::Quiescent)
     }
+}
+
+/// Finds out by experiment which commands would make the replicas converge. Returns `None` if they
+/// converge by themselves.
+fn why_never_converges(timeline: &Timeline) -> Option<EndlessWait> {
+    let mut diagnosis = Diagnosis::for_convergence(timeline);
+    diagnosis.advance(MAX_DIAGNOSIS_STEPS);
+    let (repairs, advice) = match &diagnosis.findings().repair {
+        // The diagnosis has no result within its step limit.
+        None => (Vec::new(), String::new()),
+        Some(RepairPlan::ByItself(_)) => return None,
+        Some(RepairPlan::Commands(commands, _) | RepairPlan::BeforeEviction { commands, .. }) => {
+            let list = commands_text(commands, &timeline.simulation().names());
+            (commands.clone(), format!("; what helps: {list}"))
+        }
+        Some(RepairPlan::Nothing) => (Vec::new(), "; no repair that was tried helps".into()),
+    };
+    Some(EndlessWait::NeverConverges {
+        repairs,
+        words: advice,
+    })
+}
+
+/// Explains why a script would wait for convergence for ever. It suggests `repairs` as earlier
+/// steps if a script can express all of them, and anti-entropy if a leaderless cluster has none.
+pub(crate) fn never_converges_text(timeline: &Timeline, repairs: &[Command]) -> String {
+    let simulation = timeline.simulation();
+    let names = simulation.names();
+    let behind = stale_replica_with_cause(timeline).map(|(node, reason)| ReplicaBehind {
+        name: names.node(node),
+        reason,
+    });
+    let step = |repair: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), repair)?));
+    let steps: Option<Vec<String>> = repairs.iter().map(step).collect();
+    let settings = simulation.settings();
+    let lacks_anti_entropy = settings.leaderless().is_some() && settings.anti_entropy.is_none();
+    endless_wait_text(
+        behind,
+        &steps.unwrap_or_default(),
+        lacks_anti_entropy.then_some("anti_entropy"),
+    )
+}
+
+/// Returns the first stale replica whose cause is known, and the sentences of that cause.
+fn stale_replica_with_cause(timeline: &Timeline) -> Option<(NodeId, String)> {
+    let simulation = timeline.simulation();
+    for key in simulation.key_ids() {
+        for node in simulation.owners(key) {
+            let report = explain(node, key, simulation, timeline.ledger());
+            let subject = DiagnosisSubject::Replica(node, key);
+            if report.staleness.is_some()
+                && let Some(cause) = Cause::find(timeline, &subject, CauseDepth::Events)
+            {
+                return Some((node, join(cause.lines.iter(), " ")));
+            }
+        }
+    }
+    None
 }

@@ -45,23 +45,24 @@ impl ReportedRead {
 
     /// Returns the newest command if it is a read that ended at this instant. A stale read made by
     /// the script qualifies until the next command, because the script does not stop for it.
+    /// Returns `None` if the current step is later than the read and has an anomaly of its own.
     pub fn newest(timeline: &Timeline) -> Option<Self> {
         let logged = timeline.log()[..timeline.applied_commands()].last()?;
         if !matches!(logged.command, Command::Submit(_)) {
             return None;
         }
         let operation = timeline.history().operation(logged.op)?;
-        let now = timeline.position();
-        let is_kept =
+        let playhead = timeline.position();
+        let is_stale_scripted_read =
             matches!(logged.cause, CommandSource::Script(_)) && operation.staleness.is_some();
-        let has_newer_anomaly = operation.returned?.position.step < now.step
+        let has_newer_anomaly = operation.returned?.position.step < playhead.step
             && timeline
                 .ledger()
                 .anomalies()
-                .in_step(now.step)
+                .in_step(playhead.step)
                 .next()
                 .is_some();
-        let is_current = operation.returned?.time() == now.time || is_kept;
+        let is_current = operation.returned?.time() == playhead.time || is_stale_scripted_read;
         if !is_current || has_newer_anomaly {
             return None;
         }
@@ -73,8 +74,8 @@ impl ReportedRead {
     /// current state of its replica. A read that misses a lost write is explained by that loss.
     pub fn subject(&self, timeline: &Timeline) -> DiagnosisSubject {
         let anomaly = self
-            .own_anomaly(timeline)
-            .map(|own| root_cause(timeline, own))
+            .revealed_anomaly(timeline)
+            .map(|revealed| root_cause(timeline, revealed))
             .or_else(|| self.included_double_count(timeline))
             .or_else(|| self.shown_loss(timeline));
         match anomaly {
@@ -90,7 +91,7 @@ impl ReportedRead {
     }
 
     /// Returns the first anomaly that the read has revealed, which is its staleness if it is stale.
-    fn own_anomaly<'a>(&self, timeline: &'a Timeline) -> Option<&'a Arc<Anomaly>> {
+    fn revealed_anomaly<'a>(&self, timeline: &'a Timeline) -> Option<&'a Arc<Anomaly>> {
         let returned = timeline.history().operation(self.op)?.returned?;
         let mut in_step = timeline
             .ledger()
@@ -99,7 +100,7 @@ impl ReportedRead {
         in_step.find(|anomaly| anomaly.op == Some(self.op))
     }
 
-    /// Returns the latest lost write or lost update without which the answer would be another.
+    /// Returns the latest lost write or lost update whose effect is visible in the answer.
     fn shown_loss(&self, timeline: &Timeline) -> Option<Arc<Anomaly>> {
         let history = timeline.history();
         let read = history.operation(self.op)?;
@@ -134,7 +135,7 @@ impl ReportedRead {
         })
     }
 
-    /// Returns the latest update of which the answer to this read includes two attempts.
+    /// Returns the latest `CountedTwice` anomaly whose update this answer counts more than once.
     fn included_double_count(&self, timeline: &Timeline) -> Option<Arc<Anomaly>> {
         let history = timeline.history();
         let Some(OperationOutcome::Found(found)) = &history.operation(self.op)?.answer else {
@@ -174,8 +175,9 @@ pub(crate) fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Ano
     Arc::clone(anomaly)
 }
 
-/// Returns true if `found` has nothing that would have replaced the `lost` write in good order. It
-/// has only older writes, or the write that beat the lost one. A counter or a set misses it for ever.
+/// Returns true if the answer `found` reveals that the write `lost` is gone. That is so if it has
+/// only older writes, or the one that won against `lost`, because any other newer write would have
+/// replaced `lost` anyway. Updates of counters and sets accumulate, so their loss always shows.
 fn shows_loss(timeline: &Timeline, found: &KeyState, key: KeyId, lost: WriteId) -> bool {
     let record = timeline.ledger().record(key, lost);
     let winner = record.and_then(|record| Some(record.dropped_for?.winner));

@@ -27,8 +27,8 @@ use crate::{
     violation::Violation,
 };
 
-/// A latency is reported if it grows to more than this percentage.
-const NOTABLE_GROWTH: u32 = 110;
+/// A latency is reported only if it exceeds this percentage of the original latency.
+const NOTABLE_LATENCY_PERCENT: u32 = 110;
 
 /// The difference that a fix or a repair has made to a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -160,7 +160,8 @@ impl Rerun {
     /// Returns the time of the slowest operation of this kind, if the change makes it longer.
     pub fn slower(&self, kind: OperationKind) -> Option<SimDuration> {
         let after = self.slowest_after.get(kind);
-        (after > self.slowest_before.get(kind).scaled(NOTABLE_GROWTH)).then_some(after)
+        let before = self.slowest_before.get(kind);
+        (after > before.scaled(NOTABLE_LATENCY_PERCENT)).then_some(after)
     }
 
     /// Returns the sentences about the operations, unless the counts say everything.
@@ -271,18 +272,19 @@ impl Rerun {
         ));
     }
 
-    /// Adds that the changed `run` has acknowledged `write` and has not lost it.
+    /// Adds that the changed `run` has acknowledged `write` and has not lost it, and whether it
+    /// loses another write instead.
     pub(crate) fn add_kept_write(&mut self, run: &Timeline, write: &RunOperation) {
         let owner = possessive(&client_of(run, write));
 
         self.results
             .push(format!("{owner} {} is not lost", write.act.verb()));
         // An unchanged total would hide that the loss has only moved.
-        let is_same = self
+        let is_total_unchanged = self
             .counts
             .iter()
             .all(|change| change.count != Count::LostWrites);
-        if is_same && RunEnd::from(run).count(Count::LostWrites) > 0 {
+        if is_total_unchanged && RunEnd::from(run).count(Count::LostWrites) > 0 {
             self.results
                 .push("Another write is lost instead".to_owned());
             self.moves_the_loss = true;
@@ -322,8 +324,9 @@ impl Rerun {
         }
     }
 
-    /// Adds the `failed` operations of the changed `run`, which had succeeded without the change.
-    /// The total would hide a new error behind an old one that the change removes.
+    /// Counts and describes the `failed` operations of the changed `run`, which had succeeded
+    /// without the change. The total would hide a new error behind an old one that the change
+    /// removes. `reported` already has a sentence, so it is not described again.
     pub(crate) fn add_failures(
         &mut self,
         run: &Timeline,
@@ -331,13 +334,14 @@ impl Rerun {
         reported: Option<&RunOperation>,
     ) {
         self.new_failures = self.new_failures.max(failed.len() as u64);
-        failed.retain(|failed| reported.is_none_or(|own| own.op != failed.op));
+        failed.retain(|failed| reported.is_none_or(|reported| reported.op != failed.op));
         let Some(first) = failed.first() else {
             return;
         };
-        let is_alike =
-            |own: &RunOperation| (own.client, own.act.kind()) == (first.client, first.act.kind());
-        let has_twin = reported.is_some_and(is_alike);
+        let is_alike = |reported: &RunOperation| {
+            (reported.client, reported.act.kind()) == (first.client, first.act.kind())
+        };
+        let resembles_reported = reported.is_some_and(is_alike);
         let sentence = if failed.len() > 1 {
             let which = if reported.is_some() {
                 "other operations"
@@ -346,7 +350,7 @@ impl Rerun {
             };
             format!("{} {which} now fail", capitalize(&count_word(failed.len())))
         } else {
-            let article = if has_twin { "Another" } else { "A" };
+            let article = if resembles_reported { "Another" } else { "A" };
             let kind = if first.act.is_read() { "read" } else { "write" };
             let client = client_of(run, first);
             format!(
@@ -355,8 +359,12 @@ impl Rerun {
                 ending_text(first)
             )
         };
-        // A write that has failed explains why a later read may return the old value.
-        if failed.len() == 1 && !has_twin && reported.is_none_or(|own| first.op < own.op) {
+        // An earlier failure comes first, because a failed write explains why a later read may
+        // return the old value. A sentence that says "another" or "other" must come second.
+        if failed.len() == 1
+            && !resembles_reported
+            && reported.is_none_or(|reported| first.op < reported.op)
+        {
             self.results.insert(0, sentence);
         } else {
             self.results.push(sentence);

@@ -16,7 +16,7 @@ use crate::{
     violation::Violation,
 };
 
-/// The number of recent operations in which newer ones than the latest anomaly are looked for.
+/// The searches in this module examine at most this many recent operations or anomalies.
 const MAX_LOOKBACK: usize = 64;
 
 /// What the screen shows at one moment, as the subject of an explanation.
@@ -36,7 +36,8 @@ impl ShownProblem {
     /// Returns the problem at the playhead, or `None` if there is only the state of the replicas.
     ///
     /// It is the read that was `reported` last, if something is wrong with it or the script has judged
-    /// it. Otherwise it is the latest anomaly, unless a newer operation has taken its place.
+    /// it. Otherwise it is the latest anomaly, unless a newer operation or conflict has taken its
+    /// place. Without an anomaly, it is the reported read or else a violation.
     pub fn of(timeline: &Timeline, reported: Option<ReportedRead>) -> Option<Self> {
         let reported_problem = reported.map(|read| Self::of_read(timeline, read));
         if reported_problem.as_ref().is_some_and(Self::is_wrong_answer) {
@@ -51,10 +52,10 @@ impl ShownProblem {
                 latest.kind,
                 AnomalyKind::LostWrite | AnomalyKind::CountedTwice
             );
-            if !is_lasting || latest.key != read.key {
-                return reported_problem;
+            if is_lasting && latest.key == read.key {
+                return Some(Self::of_anomaly(Arc::clone(latest)));
             }
-            return Some(Self::of_anomaly(Arc::clone(latest)));
+            return reported_problem;
         }
 
         let newer = newer_operations(timeline, latest);
@@ -65,15 +66,9 @@ impl ShownProblem {
         if !timeline.simulation().workload_running() && has_newer_conflict(timeline, latest) {
             return reported_problem;
         }
-        let is_replaced = operation_of(timeline, latest).is_some_and(|old| {
-            let kind = |operation: &RunOperation| {
-                (operation.client, operation.key, operation.act.is_read())
-            };
-            newer
-                .iter()
-                .any(|new| new.op > old.op && kind(new) == kind(old))
-        });
-        if is_replaced || newest.as_ref().is_some_and(Self::is_wrong_answer) {
+        if was_repeated(timeline, latest, &newer)
+            || newest.as_ref().is_some_and(Self::is_wrong_answer)
+        {
             return newest;
         }
         Some(Self::of_anomaly(root_cause(timeline, latest)))
@@ -110,7 +105,8 @@ impl ShownProblem {
         }
     }
 
-    /// Returns `None` for a write that the cluster has served.
+    /// Returns the failure of `operation`, or what explains the answer if it is a read. Returns
+    /// `None` for a write that the cluster has served.
     fn of_operation(timeline: &Timeline, operation: &RunOperation) -> Option<Self> {
         if let Some(failure) = repeated_failure(timeline, operation) {
             return Some(Self::of_anomaly(Arc::new(failure)));
@@ -118,6 +114,7 @@ impl ShownProblem {
         ReportedRead::of(timeline, operation.op).map(|read| Self::of_read(timeline, read))
     }
 
+    /// A read falls back to the subject `Replica` only if nothing is wrong with its answer.
     fn is_wrong_answer(&self) -> bool {
         !matches!(self.subject, DiagnosisSubject::Replica(..))
     }
@@ -163,7 +160,7 @@ fn latest_anomaly(timeline: &Timeline) -> Option<&Arc<Anomaly>> {
     )
 }
 
-/// Returns the operation by which the picture shows an anomaly.
+/// Returns the operation that revealed `anomaly`, or else the one that made its write.
 fn operation_of<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Option<&'a RunOperation> {
     let writer = || Some(timeline.ledger().record(anomaly.key, anomaly.write?)?.op);
     timeline.history().operation(anomaly.op.or_else(writer)?)
@@ -188,6 +185,19 @@ fn newer_operations<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Vec<&'a Ru
         .collect()
 }
 
+/// Returns true if the client of `anomaly` has since read or written the same key again, with the
+/// same kind of operation. That operation takes the place of the one that went wrong.
+fn was_repeated(timeline: &Timeline, anomaly: &Anomaly, newer: &[&RunOperation]) -> bool {
+    operation_of(timeline, anomaly).is_some_and(|old| {
+        let kind =
+            |operation: &RunOperation| (operation.client, operation.key, operation.act.is_read());
+        newer
+            .iter()
+            .any(|new| new.op > old.op && kind(new) == kind(old))
+    })
+}
+
+/// Returns true if the key of `anomaly` has been written since, and its replicas are in conflict.
 fn has_newer_conflict(timeline: &Timeline, anomaly: &Anomaly) -> bool {
     let mut writes = timeline.ledger().records(anomaly.key);
     writes.any(|record| record.accepted > anomaly.position)
@@ -197,7 +207,8 @@ fn has_newer_conflict(timeline: &Timeline, anomaly: &Anomaly) -> bool {
 }
 
 /// Returns the anomaly of an operation that the cluster did not serve. The log has only the first
-/// failure of a client after a success, so this one is made from that.
+/// failure of a client after a success, so the result is a copy of that anomaly with the details
+/// of `operation`.
 fn repeated_failure(timeline: &Timeline, operation: &RunOperation) -> Option<Anomaly> {
     let outcome = operation.answer.as_ref()?;
     if !is_failure(outcome) {

@@ -16,7 +16,7 @@ const UNSAVED_TIME: SimDuration = SimDuration::millis(100);
 
 struct Simplification {
     systems: &'static [DatabaseSystem],
-    is_met: fn(&Timeline) -> bool,
+    applies: fn(&Timeline) -> bool,
     /// What the real system does instead.
     text: &'static str,
 }
@@ -24,47 +24,47 @@ struct Simplification {
 const SIMPLIFICATIONS: &[Simplification] = &[
     Simplification {
         systems: &[Dynamo],
-        is_met: timed_out_beside_spare_nodes,
+        applies: timed_out_beside_spare_nodes,
         text: "a request timed out where real Dynamo may have turned to other nodes",
     },
     Simplification {
         systems: &[Riak],
-        is_met: timed_out_after_freeze,
+        applies: timed_out_after_freeze,
         text: "no fallback replaces a frozen node, as one does in real Riak after a minute",
     },
     Simplification {
         systems: &[Dynamo, Riak],
-        is_met: found_no_owner,
+        applies: found_no_owner,
         text: "a request failed with no owner in reach, where real stand-ins may serve it",
     },
     Simplification {
         systems: &[Cassandra, Mongodb],
-        is_met: crashed_just_after_write,
+        applies: crashed_just_after_write,
         text: "a real server can lose a write in a crash so soon after it, unlike this one",
     },
     Simplification {
         systems: &[Cassandra],
-        is_met: raised_copies,
+        applies: raised_copies,
         text: "after N is raised, real QUORUM reads and incremental repairs miss more keys",
     },
     Simplification {
         systems: &[Cassandra, Dynamo, Riak],
-        is_met: changed_members_in_partition,
+        applies: changed_members_in_partition,
         text: "all nodes learned of the new ring across a partition, which real ones may not",
     },
     Simplification {
         systems: &[Couchdb],
-        is_met: restarted_without_disk,
+        applies: restarted_without_disk,
         text: "real replication may not refill a database that has lost its disk",
     },
     Simplification {
         systems: &[Redis],
-        is_met: restarted_after_order,
+        applies: restarted_after_role_change,
         text: "real Redis forgets REPLICAOF at a restart, unless its configuration has it",
     },
     Simplification {
         systems: &[Mysql],
-        is_met: promoted_again,
+        applies: promoted_again,
         text: "a real source that is promoted again passes on the commits that only it has",
     },
 ];
@@ -78,7 +78,7 @@ pub fn simplification_lines(run: &Timeline) -> Vec<String> {
     SIMPLIFICATIONS
         .iter()
         .filter(|simplification| {
-            simplification.systems.contains(&system) && (simplification.is_met)(run)
+            simplification.systems.contains(&system) && (simplification.applies)(run)
         })
         .map(|simplification| format!("Simplified: {}.", simplification.text))
         .collect()
@@ -107,6 +107,8 @@ fn timed_out_beside_spare_nodes(run: &Timeline) -> bool {
     timeouts_beside_spare_nodes(run).next().is_some()
 }
 
+/// A request timed out while the latest fault was a freeze, and no failure detector could have
+/// replaced the frozen node by a spare one.
 fn timed_out_after_freeze(run: &Timeline) -> bool {
     let has_detector = run
         .simulation()
@@ -191,15 +193,17 @@ fn restarted_without_disk(run: &Timeline) -> bool {
 }
 
 /// A server without Sentinel restarted after an administrator had changed its role.
-fn restarted_after_order(run: &Timeline) -> bool {
+fn restarted_after_role_change(run: &Timeline) -> bool {
     if !run.simulation().settings().needs_replicaof() {
         return false;
     }
-    let mut ordered = Vec::new();
+    let mut reconfigured = Vec::new();
     for logged in run.log() {
         match logged.command {
-            Command::Promote(node, _) | Command::Admin(node, _) => ordered.push(node),
-            Command::Fault(NodeFault::Restart, node) if ordered.contains(&node) => return true,
+            Command::Promote(node, _) | Command::Admin(node, _) => reconfigured.push(node),
+            Command::Fault(NodeFault::Restart, node) if reconfigured.contains(&node) => {
+                return true;
+            }
             _ => {}
         }
     }

@@ -45,15 +45,15 @@ impl DiagnosisSubject {
     /// this step, a lost write or split brain anywhere in this instant, or the state of `key`.
     pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
         let log = timeline.ledger().anomalies();
-        let now = timeline.position();
+        let playhead = timeline.position();
         let in_step = log
-            .in_step(now.step)
+            .in_step(playhead.step)
             .filter(|anomaly| anomaly.node == node || concerns_all_replicas(anomaly.kind))
             .last();
         let in_instant = || {
             log.iter()
                 .rev()
-                .take_while(|anomaly| anomaly.position.time == now.time)
+                .take_while(|anomaly| anomaly.position.time == playhead.time)
                 .find(|anomaly| concerns_all_replicas(anomaly.kind))
         };
         let anomaly = in_step.or_else(in_instant);
@@ -64,9 +64,10 @@ impl DiagnosisSubject {
 
     /// Returns the worst problem of a finished run. With `None`, no verdict is violated.
     ///
-    /// That is the first anomaly of the most serious kind, or of stale reads the stalest. If the
-    /// first stale read reveals writes out of order, it is their order. `docs/why.md` lists the other
-    /// problems in their order. The caller seeks to the position of an anomaly.
+    /// Anomalies that harm data come first, the most serious kind before the others. They are
+    /// followed by a stranded write, an outdated cache entry, a broken guarantee, a failed
+    /// operation, a stale replica and divergence (see `docs/why.md`). The playhead does not move,
+    /// so the caller must seek to the position of an anomaly.
     pub fn worst(timeline: &Timeline) -> Option<Self> {
         if let Some(first) = RANKS.iter().find_map(|kinds| first_of(timeline, kinds)) {
             return Some(Self::Anomaly(most_telling(timeline, first)));
@@ -104,7 +105,8 @@ fn concerns_all_replicas(kind: AnomalyKind) -> bool {
     )
 }
 
-/// Returns the first anomaly of these kinds to which the run can still go back, or else the first.
+/// Returns the first anomaly of these kinds to which the run can still rewind. If the run has
+/// forgotten all their positions, returns the very first.
 fn first_of(timeline: &Timeline, kinds: &[AnomalyKind]) -> Option<Arc<Anomaly>> {
     let log = timeline.ledger().anomalies();
     let firsts = kinds.iter().filter_map(|kind| Some(&log.of(*kind)?.first));
@@ -141,13 +143,16 @@ fn first_misdirected(timeline: &Timeline) -> Option<Arc<Anomaly>> {
     })
 }
 
+/// Returns `first`, unless it is a stale read. A stale read is replaced by the writes out of order
+/// that caused it, or else by the stalest read of the run.
 fn most_telling(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
-    revealed_order(timeline, &first).unwrap_or_else(|| stalest(timeline, first))
+    underlying_order_anomaly(timeline, &first).unwrap_or_else(|| stalest(timeline, first))
 }
 
-/// Returns the broken order that the read `stale` reveals: its client has just seen somebody else's
-/// write at that replica, and now misses the write on which that one depends.
-fn revealed_order(timeline: &Timeline, stale: &Anomaly) -> Option<Arc<Anomaly>> {
+/// Returns the anomaly of writes out of order, if the read `stale` is only a symptom of one. For
+/// example, a client has just seen another client's reply, and now misses the original post at the
+/// same replica.
+fn underlying_order_anomaly(timeline: &Timeline, stale: &Anomaly) -> Option<Arc<Anomaly>> {
     // Random clients read in no meaningful order.
     if stale.kind != AnomalyKind::StaleRead || timeline.is_by_workload(stale) {
         return None;

@@ -64,7 +64,8 @@ impl Violation {
         }
     }
 
-    /// Returns the violation in a short run that has no anomaly. It is cheap enough for the screen.
+    /// Returns the weakest violation, other than divergence, of a run that has no anomaly. Returns
+    /// `None` for a long run, because checking its history would be too slow for the screen.
     pub(crate) fn without_anomaly(run: &Timeline) -> Option<Self> {
         const MAX_OPERATIONS: usize = 64;
         if run.ledger().anomalies().iter().next().is_some()
@@ -112,6 +113,7 @@ pub fn broken_guarantees_text(run: &Timeline) -> Option<String> {
                 .ledger()
                 .anomalies()
                 .count_of(AnomalyKind::Broken(guarantee)),
+            // These are verdicts on the whole run, so they have no number of violations.
             VerdictSubject::Model(_)
             | VerdictSubject::Linearizable
             | VerdictSubject::Convergence => 0,

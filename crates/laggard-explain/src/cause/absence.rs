@@ -2,7 +2,7 @@
 
 use laggard_run::check::{GapKind, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, NodeId, RunPosition, SimDuration,
+    EventKind, Fact, NodeId, RunPosition, SimDuration,
     action::{AdminTask, Command, ConsistencyLevel, Membership, SettingChange},
     data::KeyState,
     protocol::{
@@ -56,6 +56,7 @@ impl CauseBuilder<'_> {
             .versions()
             .iter()
             .find(|shown| resolution.prefers(shown, version));
+        // A CRDT merges its writes, so none of them loses to another.
         if !settings.is_crdt(version.key)
             && let Some(winner) = winner.and_then(|winner| self.words.write(version.key, winner.id))
         {
@@ -126,6 +127,7 @@ impl CauseBuilder<'_> {
             {
                 return Some(Observation::Has(holder, version.id));
             }
+            // The remaining remarks assume that the cluster should have a single primary.
             if self.words.has_several_regions() {
                 return None;
             }
@@ -140,6 +142,7 @@ impl CauseBuilder<'_> {
         })
     }
 
+    /// Shows a stand-in of a sloppy quorum whose reply counted for the read or for the write.
     fn show_stand_in(&mut self, absence: Absence<'_>) {
         for operation in [absence.read, absence.write.operation]
             .into_iter()
@@ -193,21 +196,23 @@ impl CauseBuilder<'_> {
         } = absence;
         let simulation = self.words.simulation();
         let key = write.version.key;
+        // A gap is a moment after which the replica may lack earlier writes of the key.
         let Some(gap) = self.words.ledger().last_gap(node, key) else {
             return false;
         };
         if !(write.accepted..=at).contains(&gap.position) {
             return false;
         }
-        let own = self.in_step(gap.position, |event| {
+        let at_replica = self.in_step(gap.position, |event| {
             changes_copies(event, key) && node_of(event) == Some(node)
         });
-        let any = || self.in_step(gap.position, |event| changes_copies(event, key));
+        let anywhere = || self.in_step(gap.position, |event| changes_copies(event, key));
         let membership = self.in_step(gap.position, |event| {
             matches!(event, EventKind::Membership { .. })
         });
-        self.show(Role::Essential, membership.or(own).or_else(any));
+        self.show(Role::Essential, membership.or(at_replica).or_else(anywhere));
         match gap.kind {
+            // A rollback is only a consequence, so the caller goes on to look for its reason.
             GapKind::RolledBack => return false,
             GapKind::DiskLost | GapKind::MemoryLost if simulation.is_primary(node) => {
                 self.suggest(CauseKind::RestartedPrimary);
@@ -220,8 +225,9 @@ impl CauseBuilder<'_> {
         true
     }
 
-    /// Cites the rule by which a replica leaves a write that it has out of its answer.
-    /// Returns false if no such rule applies.
+    /// Explains why a replica that had the write left it out of its answer. Either the write was
+    /// not known to be committed, or it is a deletion whose tombstone had expired. Returns false if
+    /// neither applies.
     fn cite_withheld_write(&mut self, absence: Absence<'_>) -> bool {
         let Absence { write, node, .. } = absence;
         let Some(read) = absence.read else {
@@ -280,7 +286,7 @@ impl CauseBuilder<'_> {
             Some(Observation::Follows(..)) => CauseKind::NotFollowing,
             _ => return false,
         };
-        if self.show_own_promotion(write).is_none() {
+        if self.show_promotion_of_coordinator(write).is_none() {
             return false;
         }
         self.suggest(kind);
@@ -288,22 +294,13 @@ impl CauseBuilder<'_> {
         true
     }
 
-    /// Shows the last event in which the replica stopped replicating, unless it has resumed.
-    /// Returns true if there is such an event.
+    /// Shows a pause by an operator, and the last event in which the replica stopped replicating by
+    /// itself, unless it has resumed. Returns true only if there is such an event.
     fn show_stopped_replication(&mut self, absence: Absence<'_>) -> bool {
         let Absence {
             write, node, at, ..
         } = absence;
-        let view = self.observe(at, |then| then.sql_view(node));
-        if view.is_some_and(|view| {
-            view.apply == ApplyState::Paused || view.receiver == ReceiverState::Paused
-        }) {
-            self.suggest(CauseKind::Paused);
-            let order = self.last(..=at, |event| {
-                node_of(event) == Some(node) && pauses_replication(event)
-            });
-            self.show(Role::Context, order);
-        }
+        self.show_paused_replication(node, at);
         let Some(change) = self.last(..=at, |event| {
             node_of(event) == Some(node)
                 && (stoppage(event).is_some() || resumes_replication(event))
@@ -320,60 +317,49 @@ impl CauseBuilder<'_> {
         self.suggest(kind);
         match kind {
             CauseKind::LongQuery => self.suggest(CauseKind::Lag),
-            CauseKind::NotFollowing if self.show_own_promotion(write).is_some() => {
-                self.cite(rule::NOT_FOLLOWING);
+            CauseKind::NotFollowing => {
+                let promotion = self.show_promotion_of_coordinator(write);
+                if promotion.is_some() {
+                    self.cite(rule::NOT_FOLLOWING);
+                }
             }
             _ => {}
         }
         true
     }
 
-    /// Shows what has happened to the messages and the hint with the write.
+    /// Shows the order that has paused replication at `node`, if it is still paused at `at`.
+    fn show_paused_replication(&mut self, node: NodeId, at: RunPosition) {
+        let view = self.observe(at, |then| then.sql_view(node));
+        if view.is_some_and(|view| {
+            view.apply == ApplyState::Paused || view.receiver == ReceiverState::Paused
+        }) {
+            self.suggest(CauseKind::Paused);
+            let order = self.last(..=at, |event| {
+                node_of(event) == Some(node) && pauses_replication(event)
+            });
+            self.show(Role::Context, order);
+        }
+    }
+
+    /// Shows what has happened to the messages and the hint that carry the write, and suggests
+    /// whether the replica has missed the write or only lags.
     fn show_copy(&mut self, absence: Absence<'_>) {
         let Absence {
             write, node, at, ..
         } = absence;
         let id = write.version.id;
-        let period = write.accepted..=at;
-        let dropped = self.first(period.clone(), |event| {
+
+        let dropped = self.first(write.accepted..=at, |event| {
             matches!(event, EventKind::Dropped { to, carries, .. } if *to == node && *carries == Some(id))
         });
         let is_dropped = self.show(Role::Context, dropped).is_some();
-        let barrier = self.observe(at, |then| {
-            then.partitions().first_partition(write.coordinator?, node)
-        });
-        self.show(
-            Role::Context,
-            self.last(
-                ..=at,
-                |event| matches!(event, EventKind::PartitionStarted { id } if Some(*id) == barrier),
-            ),
-        );
-        let latest = self.last(period, |event| match event {
-            EventKind::HintStored { target, write, .. }
-            | EventKind::HintExpired { target, write, .. } => (*target, *write) == (node, id),
-            EventKind::HeldBack {
-                node: same, write, ..
-            }
-            | EventKind::Stored {
-                node: same, write, ..
-            } if *write == id => *same == node,
-
-            EventKind::ConfigChanged(command) => {
-                matches!(**command, Command::Set(SettingChange::Copies(_)))
-            }
-            _ => node_of(event) == Some(node) && removes(event, write.version),
-        });
+        self.show(Role::Context, self.separating_partition(absence));
+        let latest = self.last_event_of_copy(absence);
         let last_event = latest.as_ref().map(|fact| &fact.kind);
-        let pause = self.last(
-            ..=at,
-            |event| matches!(event, EventKind::JobWaits { between, .. } if between.contains(&node)),
-        );
-        let pause = pause.filter(|fact| match fact.kind {
-            EventKind::JobWaits { wait, .. } => fact.position.time + wait > write.accepted.time,
-            _ => false,
-        });
-        let is_interrupted = self.show(Role::Context, pause).is_some();
+        let is_interrupted = self
+            .show(Role::Context, self.waiting_job(absence))
+            .is_some();
         let is_hinted = matches!(last_event, Some(EventKind::HintStored { .. }));
         if matches!(last_event, Some(EventKind::HintExpired { .. })) {
             self.suggest(CauseKind::HintExpired);
@@ -397,12 +383,65 @@ impl CauseBuilder<'_> {
         self.cite_replication_rule(absence);
     }
 
+    /// Returns the start of the partition that separated the replica from the write's coordinator.
+    fn separating_partition(&self, absence: Absence<'_>) -> Option<Fact> {
+        let Absence {
+            write, node, at, ..
+        } = absence;
+        let barrier = self.observe(at, |then| {
+            then.partitions().first_partition(write.coordinator?, node)
+        });
+        self.last(
+            ..=at,
+            |event| matches!(event, EventKind::PartitionStarted { id } if Some(*id) == barrier),
+        )
+    }
+
+    /// Returns the last event that affected the copy or the hint that was meant for the replica.
+    fn last_event_of_copy(&self, absence: Absence<'_>) -> Option<Fact> {
+        let Absence {
+            write, node, at, ..
+        } = absence;
+        let id = write.version.id;
+        self.last(write.accepted..=at, |event| match event {
+            EventKind::HintStored { target, write, .. }
+            | EventKind::HintExpired { target, write, .. } => (*target, *write) == (node, id),
+            EventKind::HeldBack {
+                node: same, write, ..
+            }
+            | EventKind::Stored {
+                node: same, write, ..
+            } if *write == id => *same == node,
+
+            EventKind::ConfigChanged(command) => {
+                matches!(**command, Command::Set(SettingChange::Copies(_)))
+            }
+            _ => node_of(event) == Some(node) && removes(event, write.version),
+        })
+    }
+
+    /// Returns the last wait of a replication job of the replica, unless it ended before the write.
+    fn waiting_job(&self, absence: Absence<'_>) -> Option<Fact> {
+        let Absence {
+            write, node, at, ..
+        } = absence;
+        let pause = self.last(
+            ..=at,
+            |event| matches!(event, EventKind::JobWaits { between, .. } if between.contains(&node)),
+        );
+        pause.filter(|fact| match fact.kind {
+            EventKind::JobWaits { wait, .. } => fact.position.time + wait > write.accepted.time,
+            _ => false,
+        })
+    }
+
     /// Cites the rule that lets a read miss a write although nothing has failed.
     fn cite_replication_rule(&mut self, absence: Absence<'_>) {
         let Absence { write, node, .. } = absence;
         let simulation = self.words.simulation();
         if simulation.settings().leaderless().is_some() {
             let copies = simulation.owners(write.version.key).count();
+            // With R + W <= N, the two quorums need not overlap.
             if let (Some(read), Some(write)) = (absence.read, write.operation)
                 && usize::from(read.required + write.required) <= copies
             {
@@ -413,7 +452,8 @@ impl CauseBuilder<'_> {
         }
     }
 
-    /// Returns the hint window if the write's replica had given the other up for longer than that.
+    /// Returns the hint window if the replica had been down or unreachable for longer than that
+    /// when the write was accepted. The coordinator then stores no hint.
     fn outlasted_hint_window(&self, absence: Absence<'_>) -> Option<SimDuration> {
         let Absence { write, node, .. } = absence;
         self.words.simulation().settings().protocol.hints()?;

@@ -19,30 +19,7 @@ use crate::{
 impl<'a> CauseBuilder<'a> {
     /// Selects the events of `anomaly`, as far as the run remembers them.
     pub(super) fn show_anomaly(&mut self, anomaly: &Anomaly) {
-        let (question, likeliest) = match anomaly.kind {
-            AnomalyKind::StaleRead => ("Why was the read stale?".into(), CauseKind::Lag),
-            AnomalyKind::Broken(guarantee) => (
-                format!("Why was \"{}\" violated?", guarantee_text(guarantee)),
-                CauseKind::Lag,
-            ),
-            AnomalyKind::LostWrite => (
-                "Why was the write lost?".into(),
-                CauseKind::ConcurrentWrites,
-            ),
-            AnomalyKind::LostUpdate => (
-                "Why was the update lost?".into(),
-                CauseKind::ReadModifyWrite,
-            ),
-            AnomalyKind::SplitBrain => (
-                "Why did a split brain occur?".into(),
-                CauseKind::TwoPrimaries,
-            ),
-            AnomalyKind::CountedTwice => (
-                "Why was the update counted more than once?".into(),
-                CauseKind::Retry,
-            ),
-            AnomalyKind::Unavailable => ("Why did the operation fail?".into(), CauseKind::Failure),
-        };
+        let (question, likeliest) = general_question_and_kind(anomaly.kind);
         self.question = question;
         let history = self.words.timeline.history();
         let operation = anomaly.op.and_then(|op| history.operation(op));
@@ -86,15 +63,7 @@ impl<'a> CauseBuilder<'a> {
         let Some(write) = missed.and_then(|missed| words.write(anomaly.key, missed)) else {
             return self.show_detection(anomaly);
         };
-        let mut broken = Vec::new();
-        for other in words.ledger().anomalies().in_step(anomaly.position.step) {
-            if let AnomalyKind::Broken(guarantee) = other.kind
-                && other.op == anomaly.op
-            {
-                broken.push(guarantee);
-                self.show_earlier_operation(other, guarantee, read);
-            }
-        }
+        let broken = self.show_broken_guarantees(anomaly, read);
         let mut observations = Vec::new();
         if let Some(hit) = read.cached {
             self.show_old_entry(found, Some(&write), hit.race);
@@ -108,18 +77,10 @@ impl<'a> CauseBuilder<'a> {
             };
             self.show_absence(absence);
             self.show_arrival(absence);
-            let is_only_source =
-                read.contacts.last() == Some(&absence.node) && words.quorum_of(read).len() <= 1;
-            let is_newer = write.coordinator.is_some()
-                && absence
-                    .shown
-                    .versions()
-                    .iter()
-                    .all(|shown| shown.id < write.version.id);
-            observations.extend(self.observe_replica(absence));
-            if observations.is_empty() && is_only_source && is_newer {
-                observations.extend(self.observe_lack(absence.at, absence.node, write.version));
-            }
+            observations.extend(
+                self.observe_replica(absence)
+                    .or_else(|| self.observe_lack_at_contact(absence, read)),
+            );
         }
         if !broken.is_empty() {
             observations.push(Observation::Breaks(broken));
@@ -128,15 +89,62 @@ impl<'a> CauseBuilder<'a> {
         self.write = Some(write);
     }
 
+    /// Shows the earlier operation for each session guarantee that `read` broke, and returns those
+    /// guarantees.
+    fn show_broken_guarantees(
+        &mut self,
+        anomaly: &Anomaly,
+        read: &RunOperation,
+    ) -> Vec<SessionGuarantee> {
+        let words = self.words;
+        let mut broken = Vec::new();
+        for other in words.ledger().anomalies().in_step(anomaly.position.step) {
+            if let AnomalyKind::Broken(guarantee) = other.kind
+                && other.op == anomaly.op
+            {
+                broken.push(guarantee);
+                self.show_earlier_operation(other, guarantee, read);
+            }
+        }
+        broken
+    }
+
+    /// Returns the remark "which did not have the newer write" for the answer to `read`. That is
+    /// true only if the contacted replica answered alone, and the missed write is the newer one.
+    fn observe_lack_at_contact(
+        &self,
+        absence: Absence<'_>,
+        read: &RunOperation,
+    ) -> Option<Observation> {
+        let write = absence.write;
+        let is_only_source =
+            read.contacts.last() == Some(&absence.node) && self.words.quorum_of(read).len() <= 1;
+        let is_newer = write.coordinator.is_some()
+            && absence
+                .shown
+                .versions()
+                .iter()
+                .all(|shown| shown.id < write.version.id);
+        if is_only_source && is_newer {
+            self.observe_lack(absence.at, absence.node, write.version)
+        } else {
+            None
+        }
+    }
+
     /// Returns the newest write that a stale read missed, preferring those of its own client.
     fn missed_write(&self, read: &RunOperation) -> Option<WriteId> {
         let missing = &read.staleness.as_ref()?.missing;
-        let is_own = |write: &&WriteId| {
+        let is_by_reader = |write: &&WriteId| {
             let record = self.words.ledger().record(read.key, **write);
             read.cached.is_none()
                 && record.is_some_and(|record| record.writer() == Some(read.client))
         };
-        missing.iter().rfind(is_own).or(missing.last()).copied()
+        missing
+            .iter()
+            .rfind(is_by_reader)
+            .or(missing.last())
+            .copied()
     }
 
     /// Shows the earlier operation of the same client, because of which `read` broke a guarantee.
@@ -163,6 +171,8 @@ impl<'a> CauseBuilder<'a> {
         let (Some(seen), Some(writer)) = (seen, write.operation) else {
             return;
         };
+        // A SQL server can show a commit that is still waiting for a standby. If the earlier read
+        // saw such a commit, the rule says how that was possible.
         let is_acknowledged =
             has_succeeded(writer) && writer.returned.is_some_and(|end| end.position < seen);
         if !is_acknowledged && let Some(sql) = self.words.simulation().settings().sql() {
@@ -317,9 +327,9 @@ impl<'a> CauseBuilder<'a> {
         let Some(first) = self.find_rival_write(anomaly) else {
             return self.show_detection(anomaly);
         };
-        self.show_own_promotion(&first);
+        self.show_promotion_of_coordinator(&first);
         self.show(Role::Essential, self.acceptance(&first));
-        self.show_own_promotion(second);
+        self.show_promotion_of_coordinator(second);
         let leaders = self.observe_rival_leaders(second);
         self.show_with(Role::Trouble, self.acceptance(second), leaders);
 
@@ -362,5 +372,33 @@ impl<'a> CauseBuilder<'a> {
             }
             _ => false,
         })
+    }
+}
+
+/// Returns the question and the likeliest kind of cause, for use where the events give no better.
+fn general_question_and_kind(kind: AnomalyKind) -> (String, CauseKind) {
+    match kind {
+        AnomalyKind::StaleRead => ("Why was the read stale?".into(), CauseKind::Lag),
+        AnomalyKind::Broken(guarantee) => (
+            format!("Why was \"{}\" violated?", guarantee_text(guarantee)),
+            CauseKind::Lag,
+        ),
+        AnomalyKind::LostWrite => (
+            "Why was the write lost?".into(),
+            CauseKind::ConcurrentWrites,
+        ),
+        AnomalyKind::LostUpdate => (
+            "Why was the update lost?".into(),
+            CauseKind::ReadModifyWrite,
+        ),
+        AnomalyKind::SplitBrain => (
+            "Why did a split brain occur?".into(),
+            CauseKind::TwoPrimaries,
+        ),
+        AnomalyKind::CountedTwice => (
+            "Why was the update counted more than once?".into(),
+            CauseKind::Retry,
+        ),
+        AnomalyKind::Unavailable => ("Why did the operation fail?".into(), CauseKind::Failure),
     }
 }

@@ -12,7 +12,7 @@ use laggard_sim::{
 };
 
 use super::{
-    experiment::{Reruns, position_after},
+    experiment::{DecisiveStep, Reruns, position_after},
     kind::CauseKind,
     line::{CauseLine, Event, LineBasis, Role},
     observation::{Observation, has_write},
@@ -115,7 +115,8 @@ impl<'a> CauseBuilder<'a> {
         self.show_with(role, fact, [])
     }
 
-    /// Works like [`Self::show`], and adds what held at the moment of the fact.
+    /// Works like [`Self::show`], and adds what held at the moment of the fact. A fact that is
+    /// selected twice keeps its more important role and its first observations.
     pub(super) fn show_with(
         &mut self,
         role: Role,
@@ -124,6 +125,7 @@ impl<'a> CauseBuilder<'a> {
     ) -> Option<RunPosition> {
         let fact = fact?;
         let mut observations: Vec<Observation> = observations.into_iter().collect();
+        // These two remarks can hold at several events, and a cause makes each only once.
         observations.retain(|new| {
             !matches!(new, Observation::Primaries(_) | Observation::Lacks(..))
                 || self
@@ -186,29 +188,18 @@ impl<'a> CauseBuilder<'a> {
         }
     }
 
-    /// Returns the lines for the most important events and for the results of `reruns`, by time.
-    pub(super) fn lines(&mut self, reruns: Reruns) -> Vec<CauseLine> {
+    /// Turns the most important selected events and the results of `reruns` into lines, in the
+    /// order of time. No event remains selected.
+    pub(super) fn take_lines(&mut self, reruns: Reruns) -> Vec<CauseLine> {
         for command in &reruns.joint {
             self.show(Role::Essential, self.report_of(command));
         }
         let mut bases = Vec::new();
         for step in reruns.decisive {
-            let event = self.report_of(step.command()).map(|fact| {
-                match self.events.iter().position(|event| event.fact == fact) {
-                    Some(index) => {
-                        let mut event = self.events.remove(index);
-                        // The result of the rerun speaks of the loss already.
-                        event
-                            .observations
-                            .retain(|it| !matches!(it, Observation::Lost(_)));
-                        event
-                    }
-                    None => Event::new(Role::Essential, fact),
-                }
-            });
+            let event = self.take_report_of(&step);
             bases.push(LineBasis::Step(Box::new(step), event));
         }
-        self.drop_repeated_writes();
+        self.drop_redundant_acceptances();
         self.events.sort_by_key(|event| event.role);
         for event in self.events.drain(..) {
             let has_room = match event.role {
@@ -220,6 +211,25 @@ impl<'a> CauseBuilder<'a> {
                 bases.push(LineBasis::Event(event));
             }
         }
+        self.sorted_lines(bases)
+    }
+
+    /// Returns the event that reports `step`, and unselects it so that it gets no second line.
+    fn take_report_of(&mut self, step: &DecisiveStep) -> Option<Event> {
+        let fact = self.report_of(step.command())?;
+        let Some(index) = self.events.iter().position(|event| event.fact == fact) else {
+            return Some(Event::new(Role::Essential, fact));
+        };
+        let mut event = self.events.remove(index);
+        // The result of the rerun speaks of the loss already.
+        event
+            .observations
+            .retain(|it| !matches!(it, Observation::Lost(_)));
+        Some(event)
+    }
+
+    /// Returns the lines in the order in which their facts were recorded, without repetitions.
+    fn sorted_lines(&self, bases: Vec<LineBasis>) -> Vec<CauseLine> {
         let lines = bases
             .into_iter()
             .map(|basis| CauseLine::new(self.words.timeline, basis));
@@ -247,10 +257,11 @@ impl<'a> CauseBuilder<'a> {
             .filter(|other| other.command == logged.command)
             .count()
             == 1;
-        let until = match next {
-            _ if !is_unique => at,
-            Some(next) => next.position,
-            None => self.words.timeline.position(),
+        let until = if is_unique {
+            next.map_or(self.words.timeline.position(), |next| next.position)
+        } else {
+            // A later fact might report another command that is equal to this one.
+            at
         };
         self.first(at..=until, |event| reports(event, &logged.command))
             .or_else(|| {
@@ -261,8 +272,9 @@ impl<'a> CauseBuilder<'a> {
             })
     }
 
-    /// Drops the acceptance of a write if its acknowledgement is the next event, and says as much.
-    fn drop_repeated_writes(&mut self) {
+    /// Drops the acceptance of a write if its acknowledgement is the next event, because both lines
+    /// would say the same. The acceptance stays if it has a remark or is the problem itself.
+    fn drop_redundant_acceptances(&mut self) {
         let all = self.events.clone();
         self.events.retain(|event| {
             let EventKind::Accepted { version, .. } = &event.fact.kind else {

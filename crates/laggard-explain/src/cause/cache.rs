@@ -22,6 +22,44 @@ impl CauseBuilder<'_> {
         missed: Option<&Write<'_>>,
         race: Option<CacheRace>,
     ) {
+        self.classify_old_entry(value, missed, race);
+        let stored = self.last_at_cache(|event| {
+            matches!(
+                event.kind,
+                CacheEventKind::Stored { .. } | CacheEventKind::Restored(_)
+            ) && event.kind.value() == Some(value)
+        });
+        // The operation that stored the value also loaded it, unless it shared the load of another.
+        let filler = stored.as_ref().and_then(|fact| operation_of(&fact.kind));
+        let loaded = self.last_at_cache(|event| {
+            matches!(&event.kind, CacheEventKind::Loaded { value: loaded, .. } if loaded == value)
+                && (event.op == filler || race == Some(CacheRace::JoinedOldLoad))
+        });
+        let stored = self.show(Role::Essential, stored.or_else(|| loaded.clone()));
+
+        self.show_losses_in_store(value);
+        let Some(write) = missed else { return };
+        if race == Some(CacheRace::LaggingReplica)
+            && let Some(loaded) = loaded
+        {
+            self.show_stale_load(loaded, value, write);
+            return;
+        }
+        self.show(Role::Essential, self.acceptance(write));
+        // The old value was stored after the write, so it matters when it had been loaded.
+        if stored > Some(write.accepted) {
+            self.show(Role::Detail, loaded);
+        }
+        self.show_invalidations(write, race);
+    }
+
+    /// Suggests the kinds of cause for an old entry, and cites the definition of its race.
+    fn classify_old_entry(
+        &mut self,
+        value: &KeyState,
+        missed: Option<&Write<'_>>,
+        race: Option<CacheRace>,
+    ) {
         if value.shows_nothing() {
             self.suggest(CauseKind::CachedNotFound);
         }
@@ -31,19 +69,10 @@ impl CauseBuilder<'_> {
         } else if missed.is_none() {
             self.cite(rule::SILENT_EXPIRY);
         }
-        let stored = self.last_at_cache(|event| {
-            matches!(
-                event.kind,
-                CacheEventKind::Stored { .. } | CacheEventKind::Restored(_)
-            ) && event.kind.value() == Some(value)
-        });
-        let filler = stored.as_ref().and_then(|fact| operation_of(&fact.kind));
-        let loaded = self.last_at_cache(|event| {
-            matches!(&event.kind, CacheEventKind::Loaded { value: loaded, .. } if loaded == value)
-                && (event.op == filler || race == Some(CacheRace::JoinedOldLoad))
-        });
-        let stored = self.show(Role::Essential, stored.or_else(|| loaded.clone()));
+    }
 
+    /// Shows how the store lost a write that the cache still has in `value`, if it did.
+    fn show_losses_in_store(&mut self, value: &KeyState) {
         for version in value.versions() {
             if let Some(loss) = loss_of(self.words.timeline, version.id)
                 && let Some(lost) = self.words.write(version.key, version.id)
@@ -51,17 +80,10 @@ impl CauseBuilder<'_> {
                 self.show_loss(&lost, loss.position, Role::Essential);
             }
         }
-        let Some(write) = missed else { return };
-        if race == Some(CacheRace::LaggingReplica)
-            && let Some(loaded) = loaded
-        {
-            self.show_stale_load(loaded, value, write);
-            return;
-        }
-        self.show(Role::Essential, self.acceptance(write));
-        if stored > Some(write.accepted) {
-            self.show(Role::Detail, loaded);
-        }
+    }
+
+    /// Shows what became of the invalidations for `write`, or the answer that prevented them.
+    fn show_invalidations(&mut self, write: &Write<'_>, race: Option<CacheRace>) {
         let Some(writer) = write.operation else {
             return;
         };
@@ -79,6 +101,8 @@ impl CauseBuilder<'_> {
         }
     }
 
+    /// Shows the load of the old `value`, and why the replica that served it did not return
+    /// `write`.
     fn show_stale_load(&mut self, loaded: Fact, value: &KeyState, write: &Write<'_>) {
         let Some(op) = operation_of(&loaded.kind) else {
             return;
@@ -96,6 +120,7 @@ impl CauseBuilder<'_> {
             read: self.words.timeline.history().operation(op),
         };
         self.show_absence(absence);
+        // The replica had the write, so the rule about a lagging replica must be replaced.
         if self.kinds.contains(&CauseKind::NotCommitted) {
             self.rule = Some(rule::NOT_COMMITTED);
         }

@@ -29,7 +29,8 @@ pub struct Conflict<'a> {
 }
 
 impl<'a> Conflict<'a> {
-    /// Returns the conflict that has arisen since the last write of `key`.
+    /// Returns the conflict that has arisen since the last write of `key`. A CRDT merges its writes
+    /// and a log orders them, so neither has one.
     pub fn latest(timeline: &'a Timeline, key: KeyId) -> Option<Self> {
         let words = RunWords::new(timeline, key);
         let settings = words.simulation().settings();
@@ -117,6 +118,7 @@ impl<'a> Conflict<'a> {
         let drop_step =
             |record: &&WriteRecord| record.dropped_for.map(|dropped| dropped.position.step);
         let last_loser = ledger.records(key).filter(is_loser).max_by_key(drop_step)?;
+        // Prefer a write that the checker has reported as lost.
         let loser = match lost_since(words, since).filter(is_loser) {
             Some(lost) => lost,
             None if drop_step(&last_loser) >= Some(since) => last_loser,

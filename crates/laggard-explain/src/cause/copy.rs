@@ -59,9 +59,10 @@ pub fn copy_state(
     let (CopyState::InFlight(due) | CopyState::Gossiped(due)) = state else {
         return state;
     };
+    // Another route may be faster than this message, so the forecast overrules its due time.
     match arrival().map(|time| time.since(timeline.position().time)) {
-        Some(left) if left == due => state,
-        Some(left) => CopyState::InFlight(left),
+        Some(remaining) if remaining == due => state,
+        Some(remaining) => CopyState::InFlight(remaining),
         None => CopyState::Due(due),
     }
 }
@@ -137,11 +138,13 @@ fn job_wait(simulation: &Simulation, version: &Version, node: NodeId) -> Option<
                 .reflects(version, rule)
         })
         .map(|holder| simulation.job_resumes_at(holder, node))
-        // `None` is the least of all options.
+        // `None` sorts first, so one holder whose job does not wait makes the result `None`.
         .min()??;
     Some(resumes_at.since(simulation.position().time))
 }
 
+/// Returns the state of a copy from its trace. Of several messages in flight, one that nothing
+/// hinders counts first.
 fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState {
     if trace.waits_for.is_some() {
         return CopyState::HeldBack;
@@ -159,15 +162,15 @@ fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState
             CopyState::Dropped(*reason, *at)
         });
     };
-    let left = arrives.since(simulation.position().time);
+    let remaining = arrives.since(simulation.position().time);
     // A repair by hand sends the same messages as gossip.
     let is_gossip = simulation.settings().anti_entropy.is_some()
         && simulation.messages().any(|sent| {
             sent.id == *message && matches!(sent.kind, MessageKind::Sync | MessageKind::SyncReply)
         });
     match obstacle {
-        None if is_gossip => CopyState::Gossiped(left),
-        None => CopyState::InFlight(left),
+        None if is_gossip => CopyState::Gossiped(remaining),
+        None => CopyState::InFlight(remaining),
         Some(DeliveryObstacle::Held) => CopyState::HeldByUser,
         Some(DeliveryObstacle::Dropped(DropReason::Lost)) => CopyState::WillBeLost,
         Some(

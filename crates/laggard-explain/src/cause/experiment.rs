@@ -121,19 +121,7 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
         }
     }
 
-    // A repair only brings to light what another step has caused.
-    let is_repair = |step: &DecisiveStep| matches!(step.command.command, Command::Repair(_));
-    if !decisive.iter().all(is_repair) {
-        decisive.retain(|step| !is_repair(step));
-    }
-    // A step without which an operation fails has only made the problem possible.
-    decisive.sort_by_key(|step| (step.outcome, step.position()));
-    let preventing = decisive.partition_point(|step| step.outcome == RerunOutcome::Prevented);
-    decisive.truncate(preventing.max(1));
-    if preventing > MAX_NAMED {
-        // The first steps prepare the problem, and the last one sets the problem off.
-        decisive.drain(MAX_NAMED - 1..preventing - 1);
-    }
+    keep_most_telling(&mut decisive);
     let mut joint = Vec::new();
     if decisive.is_empty() && !is_incomplete && all.len() > 1 {
         let needed = experiment.find_joint_cause(all).unwrap_or_default();
@@ -151,6 +139,23 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
     }
 }
 
+/// Reduces `decisive` to the steps that a cause names, which are at most [`MAX_NAMED`].
+fn keep_most_telling(decisive: &mut Vec<DecisiveStep>) {
+    // A repair only brings to light what another step has caused.
+    let is_repair = |step: &DecisiveStep| matches!(step.command.command, Command::Repair(_));
+    if !decisive.iter().all(is_repair) {
+        decisive.retain(|step| !is_repair(step));
+    }
+    // A step without which an operation fails has only made the problem possible.
+    decisive.sort_by_key(|step| (step.outcome, step.position()));
+    let preventing = decisive.partition_point(|step| step.outcome == RerunOutcome::Prevented);
+    decisive.truncate(preventing.max(1));
+    if preventing > MAX_NAMED {
+        // The first steps prepare the problem, and the last one sets the problem off.
+        decisive.drain(MAX_NAMED - 1..preventing - 1);
+    }
+}
+
 impl Experiment<'_> {
     /// Returns suspects that must all be left out to end the problem, if any do that.
     fn find_joint_cause(&mut self, mut omitted: Vec<Suspect>) -> Result<Vec<Suspect>, Untried> {
@@ -160,18 +165,24 @@ impl Experiment<'_> {
         for index in (0..omitted.len()).rev() {
             let mut fewer = omitted.clone();
             fewer.remove(index);
-            if fewer.len() > 1 && self.play_without(&fewer)? == Some(RerunOutcome::Prevented) {
+            // Each suspect has already been tried alone.
+            if fewer.len() <= 1 {
+                continue;
+            }
+            if self.play_without(&fewer)? == Some(RerunOutcome::Prevented) {
                 omitted = fewer;
             }
         }
         Ok(omitted)
     }
 
-    /// Returns `None` if the problem also occurs without `omitted`, of which the latest comes first.
+    /// Plays the run without the `omitted` suspects, which are sorted with the latest first.
+    /// Returns how that avoids the problem, or `None` if the problem still occurs.
     fn play_without(&mut self, omitted: &[Suspect]) -> Result<Option<RerunOutcome>, Untried> {
         let symptom = self.symptom;
         let original = symptom.timeline;
         let first = omitted.last().ok_or(Untried)?.start;
+        // A state is compared at the playhead, but an event may recur at any later time.
         let (count, end) = if symptom.is_state() {
             (original.applied_commands(), original.position().time)
         } else {
@@ -191,10 +202,14 @@ impl Experiment<'_> {
                 .any(|suspect| suspect.start == index || suspect.end == Some(index))
             {
                 skipped.push(logged);
-            } else if let Some(command) = translate(original, logged, &skipped)?
-                // The end of an omitted fault is refused, and so is whatever needs that fault.
-                && run.apply_in_place_of(command, logged).is_err()
-            {
+                continue;
+            }
+            let Some(command) = translate(original, logged, &skipped)? else {
+                continue;
+            };
+            let applied = run.apply_in_place_of(command, logged);
+            // The end of an omitted fault is refused, and so is whatever needs that fault.
+            if applied.is_err() {
                 // The later clients would get other ids.
                 if matches!(logged.command, Command::Join(_)) {
                     return Err(Untried);
@@ -202,6 +217,17 @@ impl Experiment<'_> {
                 skipped.push(logged);
             }
         }
+        self.finish_and_judge(run, end)
+    }
+
+    /// Plays `run` up to `end`, and returns how it avoids the problem, if it does. A problem that is
+    /// an event gets [`MARGIN`] to appear later than in the original.
+    fn finish_and_judge(
+        &mut self,
+        mut run: Timeline,
+        end: SimTime,
+    ) -> Result<Option<RerunOutcome>, Untried> {
+        let symptom = self.symptom;
         self.advance(&mut run, end)?;
         if !symptom.is_state() {
             // A run without a workload refuses this.
@@ -252,9 +278,12 @@ impl Experiment<'_> {
     fn advance(&mut self, run: &mut Timeline, time: SimTime) -> Result<(), Untried> {
         while run.position().time < self.symptom.position().time || !self.symptom.is_settled_in(run)
         {
-            let mut left = SLICE;
-            let has_arrived = run.seek_time_within(time, &mut left);
-            self.steps_left = self.steps_left.checked_sub(SLICE - left).ok_or(Untried)?;
+            let mut unused_steps = SLICE;
+            let has_arrived = run.seek_time_within(time, &mut unused_steps);
+            self.steps_left = self
+                .steps_left
+                .checked_sub(SLICE - unused_steps)
+                .ok_or(Untried)?;
             if has_arrived {
                 break;
             }
@@ -274,15 +303,16 @@ fn translate(
         |logged: &LoggedCommand| matches!(logged.command, Command::Members(MemberChange::Add(_)));
     Ok(match logged.command {
         Command::Heal(HealTarget::One(id)) => {
-            let mut own = id;
+            // Partitions are numbered in order, so each skipped one lowers the later ids.
+            let mut rerun_id = id;
             for logged in skipped {
                 match partition_of(original, logged).map(|missing| missing.cmp(&id)) {
-                    Some(Ordering::Less) => own.0 -= 1,
+                    Some(Ordering::Less) => rerun_id.0 -= 1,
                     Some(Ordering::Equal) => return Ok(None),
                     Some(Ordering::Greater) | None => {}
                 }
             }
-            Some(Command::Heal(HealTarget::One(own)))
+            Some(Command::Heal(HealTarget::One(rerun_id)))
         }
         // This replica would get the id of the missing one, and with it all commands for that one.
         _ if adds_replica(logged) && skipped.iter().copied().any(adds_replica) => {

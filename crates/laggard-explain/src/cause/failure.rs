@@ -3,7 +3,7 @@
 
 use laggard_run::check::{Anomaly, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, NodeId, OperationOutcome, Simulation,
+    EventKind, NodeId, OperationOutcome, RunPosition, Simulation,
     action::{FailoverMode, NodeFault, NodeStatus},
     protocol::{
         primary::{MongoError, ReplicationEvent},
@@ -47,6 +47,7 @@ impl Voters {
 }
 
 impl CauseBuilder<'_> {
+    /// Asks why `operation` failed, and shows its attempts, what hindered it, and its answer.
     pub(super) fn show_failure(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
         let words = self.words;
         self.question = format!(
@@ -56,9 +57,41 @@ impl CauseBuilder<'_> {
         );
         self.show_attempts(anomaly, operation);
 
-        let is_own = |event: &EventKind| operation_of(event) == Some(operation.op);
+        let is_cut_off = self.show_obstacle(operation);
+
+        let simulation = words.simulation();
+        let Some(answer) = &operation.answer else {
+            return self.show_detection(anomaly);
+        };
+        let outcome = answer.last_answer();
+        let has_no_primary = lacks_primary(simulation, operation, outcome);
+        self.show_reason(operation, answer, is_cut_off);
+        if !has_no_primary && !is_cut_off {
+            self.show(Role::Detail, self.last(.., is_promotion));
+        }
+        if is_about_its_server(outcome) {
+            self.suggest(CauseKind::WrongServer);
+        }
+        // A write that went to the wrong server is explained by naming the right one.
+        let is_misdirected = is_about_its_server(outcome) && !operation.act.is_read();
+        let leaders = if has_no_primary || is_misdirected {
+            self.observe(anomaly.position, |then| {
+                let leaders: Vec<NodeId> = then.primaries().collect();
+                let has_single_leader = leaders.len() == 1 && !words.has_several_regions();
+                (has_no_primary || has_single_leader).then_some(Observation::Primaries(leaders))
+            })
+        } else {
+            None
+        };
+        self.show_with(Role::Trouble, self.answer(operation.op), leaders);
+    }
+
+    /// Shows the last event in which `operation` was deferred or lost a message of its client.
+    /// Returns true if a partition dropped that message.
+    fn show_obstacle(&mut self, operation: &RunOperation) -> bool {
+        let is_of_operation = |event: &EventKind| operation_of(event) == Some(operation.op);
         let obstacle = self.last(.., |event| {
-            is_own(event)
+            is_of_operation(event)
                 && matches!(
                     event,
                     EventKind::ClientMessageDropped { .. } | EventKind::Deferred { .. }
@@ -74,22 +107,31 @@ impl CauseBuilder<'_> {
             )
         });
         self.show(Role::Essential, obstacle);
+        is_cut_off
+    }
 
-        let simulation = words.simulation();
-        let Some(answer) = &operation.answer else {
-            return self.show_detection(anomaly);
-        };
+    /// Suggests the kinds of cause that fit the error `answer`, and shows the events behind it.
+    fn show_reason(
+        &mut self,
+        operation: &RunOperation,
+        answer: &OperationOutcome,
+        is_cut_off: bool,
+    ) {
+        // The retry was refused because an earlier attempt of the same write had taken effect.
+        if answer.has_met_itself() {
+            return self.suggest(CauseKind::Retry);
+        }
+        let simulation = self.words.simulation();
         let outcome = answer.last_answer();
-        let has_no_primary = lacks_primary(simulation, operation, outcome);
         match *outcome {
-            _ if answer.has_met_itself() => self.suggest(CauseKind::Retry),
             OperationOutcome::TimedOut { lost: Some(_), .. } if is_cut_off => {
                 self.suggest(CauseKind::ClientCutOff);
             }
             OperationOutcome::TimedOut { lost: Some(_), .. } => {
                 self.suggest(CauseKind::LostMessage);
             }
-            _ if has_no_primary => self.show_missing_primary(),
+            // Without a primary, the errors below are only consequences.
+            _ if lacks_primary(simulation, operation, outcome) => self.show_missing_primary(),
             OperationOutcome::Mongo(MongoError::NoPrimaryFound)
                 if !simulation.partitions().active().is_empty() =>
             {
@@ -100,6 +142,7 @@ impl CauseBuilder<'_> {
                 self.show_missing_replies(operation, required.into());
             }
             OperationOutcome::NoReplicas { required, .. } => {
+                // This error counts only the replicas, so add the primary.
                 self.show_missing_replies(operation, usize::from(required) + 1);
             }
             OperationOutcome::NotFresh(_) => {
@@ -108,32 +151,14 @@ impl CauseBuilder<'_> {
             }
             _ => {}
         }
-        if !has_no_primary && !is_cut_off {
-            self.show(Role::Detail, self.last(.., is_promotion));
-        }
-        let mut leaders = None;
-        if is_about_its_server(outcome) {
-            self.suggest(CauseKind::WrongServer);
-        }
-        if has_no_primary || (is_about_its_server(outcome) && !operation.act.is_read()) {
-            leaders = self.observe(anomaly.position, |then| {
-                let leaders: Vec<NodeId> = then.primaries().collect();
-                (has_no_primary || leaders.len() == 1 && !words.has_several_regions())
-                    .then_some(Observation::Primaries(leaders))
-            });
-        }
-        self.show_with(Role::Trouble, self.answer(operation.op), leaders);
     }
 
     /// Shows the attempts of a failed operation, or its request if nothing else has happened to it.
     fn show_attempts(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
-        let is_own = |event: &EventKind| operation_of(event) == Some(operation.op);
-        let accepted = self.first(.., |event| {
-            is_own(event) && matches!(event, EventKind::Accepted { .. })
-        });
-        self.show(Role::Essential, accepted);
+        let is_of_operation = |event: &EventKind| operation_of(event) == Some(operation.op);
+        self.show(Role::Essential, self.first_acceptance(operation.op));
         self.show_retry(operation);
-        let is_uneventful = self.first(..anomaly.position, is_own).is_none();
+        let is_uneventful = self.first(..anomaly.position, is_of_operation).is_none();
         if is_uneventful && operation.invoked.time() < anomaly.position.time {
             let asked = self.in_step(
                 operation.invoked.position,
@@ -143,7 +168,7 @@ impl CauseBuilder<'_> {
         }
     }
 
-    /// Shows the last event since a promotion that concerns the choice of a new primary.
+    /// Shows how the last primary went down, and what has kept the others from taking over.
     fn show_missing_primary(&mut self) {
         self.suggest(CauseKind::NoPrimary);
         let since = self
@@ -171,6 +196,14 @@ impl CauseBuilder<'_> {
             self.cite(rule::SYNCHRONOUS_MODE);
         }
         self.show(Role::Essential, last);
+        self.show_outage_of_leader(since);
+        if let Some(rule) = failover_rule(self.words.simulation()) {
+            self.cite(rule);
+        }
+    }
+
+    /// Shows the first crash or stop of the replica that was the leader at `since`.
+    fn show_outage_of_leader(&mut self, since: RunPosition) {
         let leader = self
             .last_promoted()
             .or_else(|| self.observe(since, |then| then.primaries().next()));
@@ -183,12 +216,11 @@ impl CauseBuilder<'_> {
             _ => false,
         });
         self.show(Role::Context, outage);
-        if let Some(rule) = failover_rule(self.words.simulation()) {
-            self.cite(rule);
-        }
     }
 
-    /// `required` counts the replicas that had to take part, with the server that was asked.
+    /// Explains why too few replicas replied: they were unreachable, not listed as synchronous, or
+    /// late. `required` counts the replicas that had to take part, including the server that was
+    /// asked.
     fn show_missing_replies(&mut self, operation: &RunOperation, required: usize) {
         let simulation = self.words.simulation();
         let Some(server) = operation.coordinator.or(operation.contacts.last().copied()) else {
@@ -214,6 +246,7 @@ impl CauseBuilder<'_> {
             }
             return self.suggest(CauseKind::Unreachable);
         }
+        // Only a listed standby can confirm a commit. Patroni maintains that list itself.
         if let Some(sql) = simulation.settings().sql()
             && sql.patroni.is_none()
             && !operation.act.is_read()

@@ -55,74 +55,16 @@ impl WriteHistory {
     /// or if the timeline has dropped that part of the run.
     pub fn new(timeline: &Timeline, write: WriteId) -> Option<Self> {
         let mut history = Self::find(timeline, |version| version.id == write)?;
-        let Self { version, op, facts } = &mut history;
-        let holds = |then: &Simulation, node| then.held(node, version.key).contains(version);
-        let mut holders = BTreeSet::new();
-        if op.is_none() {
-            let start = timeline.restarted();
-            holders.extend(
-                start
-                    .simulation()
-                    .node_ids()
-                    .filter(|node| holds(start.simulation(), *node)),
-            );
-        }
-        let mut refusers = BTreeSet::new();
-        let mut was_read = false;
+        let mut tracker = WriteTracker::new(timeline, &history.version, history.op);
         replay(timeline, usize::MAX, |then, fact| {
-            let is_wanted = match (&fact.kind, node_of(&fact.kind)) {
-                // What a crash destroys has a fact of its own.
-                (
-                    EventKind::NodeFault {
-                        fault: NodeFault::Crash,
-                        ..
-                    }
-                    | EventKind::Cache(_),
-                    _,
-                ) => false,
-                (event, _) if op.is_some() && operation_of(event) == *op => true,
-                (
-                    EventKind::Answered {
-                        outcome: OperationOutcome::Found(found),
-                        ..
-                    },
-                    _,
-                ) => {
-                    let is_first_read =
-                        !was_read && found.contains_id(write) && found.shows(version);
-                    was_read |= is_first_read;
-                    is_first_read
-                }
-                (
-                    EventKind::Replication {
-                        event: ReplicationEvent::Expired { key },
-                        ..
-                    },
-                    Some(node),
-                ) => *key == version.key && holders.remove(&node),
-                (event @ EventKind::Rejected { .. }, Some(node)) => {
-                    removes(event, version) && refusers.insert(node)
-                }
-                (event, Some(node))
-                    if changes_copies(event, version.key)
-                        && version.key.index() < then.simulation().keys().len() =>
-                {
-                    if holds(then.simulation(), node) {
-                        holders.insert(node)
-                    } else {
-                        holders.remove(&node) || removes(event, version)
-                    }
-                }
-                _ => false,
-            };
-            if is_wanted {
-                facts.push(fact.clone());
-            }
+            tracker.record(then.simulation(), fact);
         });
+        history.facts = tracker.facts;
         Some(history)
     }
 
-    /// Returns a double count of the write, a replica that lacks it, or a broken order that it shows.
+    /// Returns a problem that involves the write: it was counted twice, a replica lacks it, or it
+    /// appeared before a write on which it depends.
     pub fn problem(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let simulation = timeline.simulation();
         let ledger = timeline.ledger();
@@ -229,5 +171,95 @@ impl WriteHistory {
             });
         }
         found
+    }
+}
+
+/// Follows one write through a replay, and collects [`WriteHistory::facts`].
+struct WriteTracker<'a> {
+    version: &'a Version,
+    op: Option<OperationId>,
+    /// The replicas that have the write at this point of the replay.
+    holders: BTreeSet<NodeId>,
+    /// The replicas that have rejected the write. Only the first rejection by each is kept.
+    refusers: BTreeSet<NodeId>,
+    was_read: bool,
+    facts: Vec<Fact>,
+}
+
+impl<'a> WriteTracker<'a> {
+    fn new(timeline: &Timeline, version: &'a Version, op: Option<OperationId>) -> Self {
+        let mut holders = BTreeSet::new();
+        // An initial value is at its replicas before the first event.
+        if op.is_none() {
+            let start = timeline.restarted();
+            let start = start.simulation();
+            holders.extend(
+                start
+                    .node_ids()
+                    .filter(|node| start.held(*node, version.key).contains(version)),
+            );
+        }
+        Self {
+            version,
+            op,
+            holders,
+            refusers: BTreeSet::new(),
+            was_read: false,
+            facts: Vec::new(),
+        }
+    }
+
+    /// Keeps `fact` if it says something new about the write. `then` is the cluster after its step.
+    fn record(&mut self, then: &Simulation, fact: &Fact) {
+        let is_news = match &fact.kind {
+            // What a crash destroys has a fact of its own, and the cache is not a replica.
+            EventKind::NodeFault {
+                fault: NodeFault::Crash,
+                ..
+            }
+            | EventKind::Cache(_) => false,
+            event if self.op.is_some() && operation_of(event) == self.op => true,
+            EventKind::Answered {
+                outcome: OperationOutcome::Found(found),
+                ..
+            } => {
+                let is_first_read = !self.was_read
+                    && found.contains_id(self.version.id)
+                    && found.shows(self.version);
+                self.was_read |= is_first_read;
+                is_first_read
+            }
+            event => self.update_replicas(then, event),
+        };
+        if is_news {
+            self.facts.push(fact.clone());
+        }
+    }
+
+    /// Notes that a replica got, gave up or first rejected the write in `event`. Returns false if
+    /// none did.
+    fn update_replicas(&mut self, then: &Simulation, event: &EventKind) -> bool {
+        let version = self.version;
+        let Some(node) = node_of(event) else {
+            return false;
+        };
+        // A command may add the key later in the run.
+        let key_exists = version.key.index() < then.keys().len();
+        match event {
+            EventKind::Replication {
+                event: ReplicationEvent::Expired { key },
+                ..
+            } if *key == version.key => self.holders.remove(&node),
+            EventKind::Rejected { .. } if removes(event, version) => self.refusers.insert(node),
+            _ if key_exists && changes_copies(event, version.key) => {
+                if then.held(node, version.key).contains(version) {
+                    self.holders.insert(node)
+                } else {
+                    let was_holder = self.holders.remove(&node);
+                    was_holder || removes(event, version)
+                }
+            }
+            _ => false,
+        }
     }
 }

@@ -113,6 +113,8 @@ impl Event {
 
     fn sentence(&self, timeline: &Timeline) -> Phrase {
         let position = self.fact.position;
+        // The narrator looks up the operation of the fact. If the fact lies ahead, or its operation
+        // may be forgotten, it needs the run as it is at that fact.
         let is_known =
             position <= timeline.position() && timeline.history().operations.forgotten() == 0;
         let then = if is_known {

@@ -53,6 +53,7 @@ pub fn loss_summary(timeline: &Timeline, key: KeyId, write: WriteId) -> String {
     }
     let last = loser.record.and_then(|record| record.discards().last());
     match last.map(|discard| discard.kind) {
+        // The checker cannot tell why a user's program has dropped a write.
         _ if words.has_program() => "no replica or message still contains it".into(),
         Some(DiscardKind::RolledBack) => {
             let source = rollback_source_text(&words.simulation().settings().protocol);
@@ -143,43 +144,18 @@ impl CauseBuilder<'_> {
             words.simulation().settings().clocks,
         );
         for (write, stamp) in [earlier, later].into_iter().zip(stamps) {
-            let Some(node) = write.coordinator else {
-                continue;
-            };
-            let stamping = write
-                .record
-                .map(|record| record.stamping)
-                .unwrap_or_default();
-            let has_stamp = conflict_rule == ConflictRule::LastWriteWins;
-            let mut observations =
-                Vec::from_iter(has_stamp.then_some(Observation::Timestamp(stamp)));
-            if has_stamp && stamping.is_by_client {
-                observations.push(Observation::StampedByClient);
-                self.suggest(CauseKind::ClientTimestamp);
-            }
-            if write.accepted > earlier.accepted {
-                observations.extend(self.observe_lack(write.accepted, node, earlier.version));
-            }
-            if has_stamp && !stamping.is_by_client && stamping.skew != 0 {
-                observations.push(Observation::ClockOffset(node, stamping.skew));
-            }
-            observations.extend(self.observe_rival_leaders(write));
-            self.show_with(Role::Essential, self.acceptance(write), observations);
-            if let Some(operation) = write.operation
-                && operation.all_accepted().len() > 1
-                && self.show_retry(operation)
-            {
-                self.suggest(CauseKind::Retry);
-            }
+            let stamp = (conflict_rule == ConflictRule::LastWriteWins).then_some(stamp);
+            self.show_conflicting_write(write, earlier, stamp);
         }
         match conflict_rule {
             ConflictRule::LastWriteWins => self.cite_tiebreak(pair),
             ConflictRule::Siblings => self.cite(rule::SIBLINGS),
             ConflictRule::Winner => self.cite(rule::REVISIONS),
             ConflictRule::Opaque => {}
+            // One leader orders all its writes, so a conflict needs a second leader.
             ConflictRule::LogOrder => {
-                self.show_own_promotion(earlier);
-                self.show_own_promotion(later);
+                self.show_promotion_of_coordinator(earlier);
+                self.show_promotion_of_coordinator(later);
                 self.suggest(CauseKind::TwoPrimaries);
                 self.suggest(CauseKind::Failover);
                 return;
@@ -195,7 +171,43 @@ impl CauseBuilder<'_> {
         }
     }
 
-    /// Returns true if `node` was out of reach for `write` at its acceptance or at `until`.
+    /// Shows the acceptance and the retry of one write of a conflict. `earlier` is the first of the
+    /// two writes, and may be `write` itself. `stamp` is given only if timestamps decide.
+    fn show_conflicting_write(
+        &mut self,
+        write: &Write<'_>,
+        earlier: &Write<'_>,
+        stamp: Option<String>,
+    ) {
+        // No replica has accepted an initial value.
+        let Some(node) = write.coordinator else {
+            return;
+        };
+        let stamping = write
+            .record
+            .map(|record| record.stamping)
+            .unwrap_or_default();
+        let has_stamp = stamp.is_some();
+        let mut observations = Vec::from_iter(stamp.map(Observation::Timestamp));
+        if has_stamp && stamping.is_by_client {
+            observations.push(Observation::StampedByClient);
+            self.suggest(CauseKind::ClientTimestamp);
+        }
+        if write.accepted > earlier.accepted {
+            observations.extend(self.observe_lack(write.accepted, node, earlier.version));
+        }
+        if has_stamp && !stamping.is_by_client && stamping.skew != 0 {
+            observations.push(Observation::ClockOffset(node, stamping.skew));
+        }
+        observations.extend(self.observe_rival_leaders(write));
+        self.show_with(Role::Essential, self.acceptance(write), observations);
+        if let Some(operation) = write.operation {
+            self.show_duplicating_retry(operation);
+        }
+    }
+
+    /// Returns true if a fault or a partition may have kept `write` from `node` at some time
+    /// between its acceptance and `until`.
     pub(super) fn was_out_of_reach(
         &self,
         write: &Write<'_>,
@@ -217,7 +229,8 @@ impl CauseBuilder<'_> {
             || self.observe(until, |then| Some(then.can_reach(from, node))) == Some(false)
     }
 
-    /// Shows the last purge of a deletion up to `until`. Returns false if there is none.
+    /// Shows the last purge of a deletion up to `until`, and a replica that still had the deleted
+    /// value then. Returns false if there is no purge.
     pub(super) fn show_purge(&mut self, write: &Write<'_>, until: RunPosition) -> bool {
         let version = write.version;
         let Some(purge) = self.last(
@@ -237,9 +250,11 @@ impl CauseBuilder<'_> {
             Some(purge),
             keeper.map(|(node, old)| Observation::Keeps(node, old)),
         );
-        if let Some((node, _)) = keeper
-            && self.show_former_owner(write, node)
-        {
+        let is_explained = match keeper {
+            Some((node, _)) => self.show_former_owner(write, node),
+            None => false,
+        };
+        if is_explained {
             return true;
         }
         self.suggest(CauseKind::TombstonePurged);
@@ -328,14 +343,25 @@ impl CauseBuilder<'_> {
             }
             _ => false,
         });
-        if rollback.is_none()
-            && write
+        let is_rolled_back = rollback.is_some()
+            || write
                 .record
-                .is_none_or(|record| record.loss_reason() != LossReason::RolledBack)
-        {
+                .is_some_and(|record| record.loss_reason() == LossReason::RolledBack);
+        if is_rolled_back {
+            self.show_reason_for_rollback(write, successor, lost);
+        } else {
             self.suggest(CauseKind::StorageLost);
-            return;
         }
+    }
+
+    /// Shows why the leader's log lacked `write`, so that the replicas rolled it back. `successor` is
+    /// the replica that was promoted without the write, if there is one.
+    fn show_reason_for_rollback(
+        &mut self,
+        write: &Write<'_>,
+        successor: Option<NodeId>,
+        lost: RunPosition,
+    ) {
         if let Some(erasure) = self.erasure_at_leader(write, successor, lost) {
             let node = node_of(&erasure.kind);
             let restart = self.first(erasure.position..=lost, |event| {
@@ -346,11 +372,12 @@ impl CauseBuilder<'_> {
             self.suggest(CauseKind::RestartedPrimary);
             self.suggest(CauseKind::StorageLost);
         } else if successor.is_none() {
-            if self.show_own_promotion(write).is_some() {
+            if self.show_promotion_of_coordinator(write).is_some() {
                 self.suggest(CauseKind::TwoPrimaries);
             }
             self.suggest(CauseKind::Failover);
         }
+        // The rule speaks of a "primary", which is the wrong word for other kinds of leader.
         if self.words.leader_role() == "primary" {
             self.cite(rule::ROLLBACK);
         }

@@ -51,11 +51,6 @@ impl Observation {
     pub(super) fn continuation(&self, event: &EventKind, narrator: Narrator<'_>) -> Phrase {
         let simulation = narrator.timeline.simulation();
         let names = simulation.names();
-        let leader = simulation
-            .settings()
-            .protocol
-            .leader_role()
-            .unwrap_or("primary");
         let name = |node: &NodeId| in_prose(names.node(*node));
         match self {
             Self::Timestamp(stamp) => format!(" with timestamp {stamp}").into(),
@@ -110,24 +105,7 @@ impl Observation {
                 " by then"
             ],
             Self::OnlyCopy(..) => ", while no other replica had it".into(),
-            Self::Primaries(nodes) => {
-                let all: Vec<String> = nodes
-                    .iter()
-                    .map(|node| names.node(*node).to_owned())
-                    .collect();
-                match nodes.len() {
-                    0 => format!(". No {leader} was running"),
-                    1 => format!(
-                        ". {} was acting as the cluster's {leader}",
-                        replicas_subject(&all)
-                    ),
-                    _ => format!(
-                        ". {} were acting as {leader} at the same time",
-                        replicas_subject(&all)
-                    ),
-                }
-                .into()
-            }
+            Self::Primaries(nodes) => primaries_text(simulation, nodes).into(),
             Self::Follows(node, source) => format!(
                 ". Replica {} was set to follow {}",
                 names.node(*node),
@@ -145,8 +123,34 @@ impl Observation {
     }
 }
 
+/// Returns the continuation for [`Observation::Primaries`].
+fn primaries_text(simulation: &Simulation, nodes: &[NodeId]) -> String {
+    let names = simulation.names();
+    let leader = simulation
+        .settings()
+        .protocol
+        .leader_role()
+        .unwrap_or("primary");
+    let all: Vec<String> = nodes
+        .iter()
+        .map(|node| names.node(*node).to_owned())
+        .collect();
+    match nodes.len() {
+        0 => format!(". No {leader} was running"),
+        1 => format!(
+            ". {} was acting as the cluster's {leader}",
+            replicas_subject(&all)
+        ),
+        _ => format!(
+            ". {} were acting as {leader} at the same time",
+            replicas_subject(&all)
+        ),
+    }
+}
+
 /// Returns true if `node` has `write` or a write on top of it, whether it shows that or not.
 pub(super) fn has_write(simulation: &Simulation, node: NodeId, write: &Version) -> bool {
+    // `simulation` may be an earlier state, from before the replica joined.
     if node.index() >= simulation.replicas().len() {
         return false;
     }

@@ -33,8 +33,10 @@ pub(crate) fn run_at(timeline: &Timeline, position: RunPosition) -> Option<Cow<'
 /// long run, it returns only the newest.
 pub(super) fn notable_facts(timeline: &Timeline) -> Vec<Fact> {
     let is_complete = timeline.fact_log().complete_since().step == 0;
-    let is_busy = timeline.history().operations.forgotten() > 0;
-    if !is_complete && !is_busy {
+    let has_forgotten_operations = timeline.history().operations.forgotten() > 0;
+    // A replay recovers the facts that the log has dropped. It is not tried for a run that is so
+    // long that it has dropped operations too.
+    if !is_complete && !has_forgotten_operations {
         let mut facts = Vec::new();
         let has_arrived = replay(timeline, MAX_REPLAYED_STEPS, |_, fact| {
             facts.push(fact.clone());

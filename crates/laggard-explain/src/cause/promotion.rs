@@ -20,7 +20,7 @@ pub struct Promotion {
     pub cause: Option<PromotionCause>,
 }
 
-/// Returns the recent promotions, the oldest first. The restart of a primary is none.
+/// Returns the recent promotions, the oldest first. The restart of a primary does not count.
 pub fn promotions(timeline: &Timeline) -> impl DoubleEndedIterator<Item = Promotion> {
     let events = timeline.ledger().turning_points();
     events.filter_map(|point| {

@@ -1,6 +1,6 @@
 //! Asks about a problem for which the checker has logged no anomaly.
 
-use laggard_run::check::OutdatedCacheEntry;
+use laggard_run::check::{OutdatedCacheEntry, run_history::RunOperation};
 use laggard_sim::{EventKind, NodeId, OperationOutcome};
 
 use super::{
@@ -20,7 +20,7 @@ use crate::{
 
 /// What is wrong with the state of a key at a replica.
 pub(super) enum ReplicaProblem<'a> {
-    /// The replicas hold different ones of two writes.
+    /// One replica holds the winner of a conflict, and another still holds the loser.
     Conflict(Box<ConflictingWrites<'a>>),
     /// The replica lacks this write.
     Behind(Box<Write<'a>>),
@@ -121,30 +121,7 @@ impl<'a> CauseBuilder<'a> {
             .iter()
             .filter_map(|op| history.operation(*op))
         {
-            if operation.all_accepted().len() > 1 && self.show_retry(operation) {
-                self.suggest(CauseKind::Retry);
-                self.cite(rule::RETRY);
-            }
-            let write = operation
-                .write()
-                .and_then(|write| words.write(operation.key, write));
-            let accepted = self.show(
-                Role::Essential,
-                write.and_then(|write| self.acceptance(&write)),
-            );
-            let Some(answer) = self.answer(operation.op) else {
-                continue;
-            };
-            let is_implied = accepted == Some(answer.position)
-                && matches!(operation.answer, Some(OperationOutcome::Written(_)));
-            if !is_implied {
-                let role = if answer.position == violation.position {
-                    Role::Trouble
-                } else {
-                    Role::Essential
-                };
-                self.show(role, Some(answer));
-            }
+            self.show_operation_of_proof(violation, operation);
         }
         if words.conflict_rule(violation.key) == ConflictRule::Winner {
             self.show_deleted_revision(violation);
@@ -152,10 +129,40 @@ impl<'a> CauseBuilder<'a> {
         if let Some(definition) = rule::define_model(violation.verdict.subject) {
             self.cite(definition);
         }
+        // The proof does not say what went wrong, so the fixes for the common causes are tried.
         if self.kinds.is_empty() {
             self.suggest(CauseKind::Lag);
             self.suggest(CauseKind::MissedWrite);
             self.suggest(CauseKind::ConcurrentWrites);
+        }
+    }
+
+    /// Shows the attempts, the acceptance and the answer of one operation of `violation`.
+    fn show_operation_of_proof(&mut self, violation: &Violation, operation: &RunOperation) {
+        let words = self.words;
+        if self.show_duplicating_retry(operation) {
+            self.cite(rule::RETRY);
+        }
+        let write = operation
+            .write()
+            .and_then(|write| words.write(operation.key, write));
+        let accepted = self.show(
+            Role::Essential,
+            write.and_then(|write| self.acceptance(&write)),
+        );
+        let Some(answer) = self.answer(operation.op) else {
+            return;
+        };
+        // An acknowledgement in the step of the acceptance would only repeat that line.
+        let is_implied = accepted == Some(answer.position)
+            && matches!(operation.answer, Some(OperationOutcome::Written(_)));
+        if !is_implied {
+            let role = if answer.position == violation.position {
+                Role::Trouble
+            } else {
+                Role::Essential
+            };
+            self.show(role, Some(answer));
         }
     }
 

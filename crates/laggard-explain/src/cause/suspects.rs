@@ -11,7 +11,8 @@ use laggard_sim::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Suspect {
     pub(super) start: usize,
-    /// A heal or a restart is not listed. It may end other faults too, and does nothing otherwise.
+    /// The command that ends it, such as `ResumeApply` after `PauseApply`. A heal or a restart is
+    /// not listed, and so stays in a rerun. It may end other faults too, and is harmless otherwise.
     pub(super) end: Option<usize>,
 }
 
@@ -41,6 +42,7 @@ pub(super) fn suspects(log: &[LoggedCommand], until: RunPosition) -> Vec<Suspect
 /// At most this many suspects are tried.
 pub(super) const MAX_SUSPECTS: usize = 32;
 
+/// Returns false for what clients do, and for the heals and restarts that only end a fault.
 fn is_intervention(command: &Command) -> bool {
     !matches!(
         command,

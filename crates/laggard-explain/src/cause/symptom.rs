@@ -10,7 +10,7 @@ use laggard_run::{
 use laggard_sim::{KeyId, NodeStatus, OperationOutcome, RunPosition, WriteId};
 
 use super::{observation::has_write, words::RunWords};
-use crate::{sentences::guarantee_text, subject::DiagnosisSubject};
+use crate::{answers::has_succeeded, sentences::guarantee_text, subject::DiagnosisSubject};
 
 /// A problem, with the operations by which it is recognised.
 pub(super) struct Symptom<'a> {
@@ -91,25 +91,28 @@ impl<'a> Symptom<'a> {
             return false;
         }
         let mut operations = [self.witness, self.write].into_iter().flatten();
-        operations.all(|own| {
-            !(has_forgotten || own.by_workload) || other.history().counterpart(own).is_some()
+        operations.all(|original| {
+            let may_be_missing = has_forgotten || original.by_workload;
+            !may_be_missing || other.history().counterpart(original).is_some()
         })
     }
 
-    /// Returns `None` if `other` has the problem too.
+    /// Returns how `other` avoids the problem, or `None` if it has the problem too.
     pub(super) fn outcome_in(&self, other: &Timeline) -> Option<RerunOutcome> {
         if self.recurs_in(other) {
             return None;
         }
-        for own in [self.witness, self.write].into_iter().flatten() {
-            let has_succeeded = own.answer.as_ref().is_some_and(OperationOutcome::is_ok);
-            let fails = match other.history().counterpart(own) {
+        for original in [self.witness, self.write].into_iter().flatten() {
+            let fails = match other.history().counterpart(original) {
                 Some(same) => same.answer.as_ref().is_some_and(|answer| !answer.is_ok()),
                 None => true,
             };
-            if has_succeeded && fails {
+            if has_succeeded(original) && fails {
                 return Some(
-                    if self.witness.is_some_and(|witness| witness.op == own.op) {
+                    if self
+                        .witness
+                        .is_some_and(|witness| witness.op == original.op)
+                    {
                         RerunOutcome::WitnessFails
                     } else {
                         RerunOutcome::WriteFails
@@ -126,44 +129,44 @@ impl<'a> Symptom<'a> {
 
     /// Returns the clause that says what a run with this `outcome` shows.
     pub(super) fn outcome_text(&self, outcome: RerunOutcome) -> String {
-        let own = self.name(self.witness);
+        let witness = self.name(self.witness);
         match (outcome, self.subject) {
             (RerunOutcome::Partial, _) => {
-                format!("{own} would have survived, though not at every replica")
+                format!("{witness} would have survived, though not at every replica")
             }
-            (RerunOutcome::WitnessFails, _) => format!("{own} would have failed"),
+            (RerunOutcome::WitnessFails, _) => format!("{witness} would have failed"),
             (RerunOutcome::WriteFails, _) => format!("{} would have failed", self.name(self.write)),
             (_, DiagnosisSubject::Replica(..)) => "the replica would not be behind".into(),
             (_, DiagnosisSubject::CacheEntry(_)) => "the cache would not be outdated".into(),
             (_, DiagnosisSubject::Violation(_)) => "the guarantee would have held".into(),
             (_, DiagnosisSubject::Anomaly(anomaly)) => match anomaly.kind {
-                AnomalyKind::StaleRead => format!("{own} would not have been stale"),
+                AnomalyKind::StaleRead => format!("{witness} would not have been stale"),
                 AnomalyKind::Broken(guarantee) => format!(
-                    "{own} would not have broken \"{}\"",
+                    "{witness} would not have broken \"{}\"",
                     guarantee_text(guarantee)
                 ),
-                AnomalyKind::LostWrite => format!("{own} would not have been lost"),
+                AnomalyKind::LostWrite => format!("{witness} would not have been lost"),
                 AnomalyKind::LostUpdate => "this lost update would not have occurred".into(),
                 AnomalyKind::SplitBrain => "there would have been no split brain".into(),
-                AnomalyKind::CountedTwice => format!("{own} would not have been counted again"),
-                AnomalyKind::Unavailable => format!("{own} would have succeeded"),
+                AnomalyKind::CountedTwice => format!("{witness} would not have been counted again"),
+                AnomalyKind::Unavailable => format!("{witness} would have succeeded"),
             },
         }
     }
 
     /// Returns `Ann's read`. Only an initial value has no operation.
     fn name(&self, operation: Option<&RunOperation>) -> String {
-        let Some(own) = operation else {
+        let Some(original) = operation else {
             return "the value".to_owned();
         };
-        let noun = match own.act.verb() {
+        let noun = match original.act.verb() {
             "delete" => "deletion",
             "add" | "remove" => "update",
             verb => verb,
         };
         format!(
             "{} {noun}",
-            RunWords::new(self.timeline, own.key).owner(operation)
+            RunWords::new(self.timeline, original.key).owner(operation)
         )
     }
 
@@ -175,7 +178,7 @@ impl<'a> Symptom<'a> {
         }
         let write = self
             .write
-            .and_then(|own| other.history().counterpart(own)?.accepted.as_ref());
+            .and_then(|original| other.history().counterpart(original)?.accepted.as_ref());
         let Some(Accepted { version, .. }) = write else {
             return false;
         };
@@ -197,6 +200,7 @@ impl<'a> Symptom<'a> {
             DiagnosisSubject::Anomaly(anomaly) => self.has_anomaly(other, anomaly),
             DiagnosisSubject::Violation(violation) => !violation.is_ruled_out_in(other),
             DiagnosisSubject::Replica(node, key) => {
+                // A replica that does not own the key in `other` has not caught up either.
                 !simulation.owners(*key).any(|owner| owner == *node)
                     || other
                         .ledger()
@@ -218,17 +222,22 @@ impl<'a> Symptom<'a> {
 
     fn has_anomaly(&self, other: &Timeline, anomaly: &Anomaly) -> bool {
         let anomalies = other.ledger().anomalies();
-        let same = self.witness.map(|own| other.history().counterpart(own));
-        match (anomaly.kind, same) {
-            (AnomalyKind::Unavailable, _) => {
-                !self.answer_in(other).is_some_and(OperationOutcome::is_ok)
+        match anomaly.kind {
+            AnomalyKind::Unavailable => !self.answer_in(other).is_some_and(OperationOutcome::is_ok),
+            // A split brain concerns the cluster, whichever write reveals it.
+            AnomalyKind::SplitBrain => anomalies.of(anomaly.kind).is_some(),
+            _ => {
+                let counterpart = self
+                    .witness
+                    .and_then(|original| other.history().counterpart(original));
+                if self.witness.is_some() && counterpart.is_none() {
+                    return false;
+                }
+                anomalies.iter().any(|found| {
+                    (found.kind, found.key) == (anomaly.kind, anomaly.key)
+                        && witness_of(other, found).map(|it| it.op) == counterpart.map(|it| it.op)
+                })
             }
-            (AnomalyKind::SplitBrain, _) => anomalies.of(anomaly.kind).is_some(),
-            (_, Some(None)) => false,
-            _ => anomalies.iter().any(|found| {
-                (found.kind, found.key) == (anomaly.kind, anomaly.key)
-                    && witness_of(other, found).map(|it| it.op) == same.flatten().map(|it| it.op)
-            }),
         }
     }
 }

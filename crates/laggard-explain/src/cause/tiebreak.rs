@@ -11,8 +11,8 @@ use crate::sentences::{
     ConflictRule, WriteKind, in_prose, mid_sentence, possessive, short_duration,
 };
 
-/// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds
-/// nanoseconds to keep its own timestamps apart.
+/// A timestamp may be this many nanoseconds ahead of the true time although every clock is right,
+/// because a replica adds nanoseconds to keep its own timestamps apart.
 const STAMP_TOLERANCE: i64 = 1_000_000;
 
 /// What decided between two writes.
@@ -98,23 +98,21 @@ impl<'a> WritePair<'a> {
         let true_time =
             |write: &Write<'_>| i64::try_from(write.accepted.time.as_nanos()).unwrap_or(i64::MAX);
         let error = |write: &Write<'_>| write.version.stamp.time.saturating_sub(true_time(write));
-        let ahead = stamping(winner).skew;
-        let behind = stamping(loser).skew.saturating_neg();
 
-        // A client's timestamp takes the place of the clock, whether that was right or wrong.
+        // Blame the timestamp that is further off: the winner's ahead, or the loser's behind.
         let (side, write) = if error(winner) >= error(loser).saturating_neg() {
             (Side::Winner, winner)
         } else {
             (Side::Loser, loser)
         };
+        // A client's timestamp takes the place of the clock, whether that was right or wrong.
         if stamping(write).is_by_client {
             return Some(Tiebreak::ClientStamp(side));
         }
         let skew = stamping(write).skew;
-        let is_off = if side == Side::Winner {
-            ahead > 0
-        } else {
-            behind > 0
+        let is_off = match side {
+            Side::Winner => skew > 0,
+            Side::Loser => skew < 0,
         };
         if is_off && let Some(node) = write.coordinator {
             return Some(Tiebreak::WrongClock { node, skew });
@@ -273,6 +271,7 @@ pub(super) fn stamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [String;
             }
         });
     }
+    // Beyond milliseconds, the precision goes straight to microseconds and nanoseconds.
     let decimals = [1, 2, 3, 6]
         .into_iter()
         .find(|decimals| seconds(one.time, *decimals) != seconds(other.time, *decimals))

@@ -22,7 +22,7 @@ const VALUE_WIDTH: usize = 16;
 const NAME_WIDTH: usize = 12;
 /// The maximum width of a key, in columns. A question with a longer key would not fit on one line.
 const KEY_WIDTH: usize = 32;
-/// The maximum width of a key that shares the width of a value with that value, in columns.
+/// The maximum width of the key in `key=value`, in columns. The whole must fit [`VALUE_WIDTH`].
 const KEY_PREFIX_WIDTH: usize = 8;
 /// A question names at most this many siblings.
 const MAX_SIBLINGS: usize = 2;
@@ -37,7 +37,8 @@ pub fn short_name(name: &str) -> String {
     clip(name, NAME_WIDTH, "…")
 }
 
-/// A run at its playhead, and the key whose values sentences give without the name of the key.
+/// Looks up the names, values and writes of a run for sentences about one key. A value of that key
+/// appears as `green`, and a value of another key as `size=large`.
 #[derive(Debug, Clone, Copy)]
 pub struct RunWords<'a> {
     pub(super) timeline: &'a Timeline,
@@ -86,7 +87,8 @@ impl<'a> RunWords<'a> {
         self.keyed_value(key, &values_text(held))
     }
 
-    /// Returns `None` for a read, and for a write that no replica has accepted.
+    /// Returns the words for the write of `operation`. Returns `None` for a read, and for a write
+    /// that no replica has accepted.
     pub fn write_words(self, operation: &RunOperation) -> Option<WriteWords> {
         let version = &operation.accepted.as_ref()?.version;
         Some(WriteWords {
@@ -202,66 +204,77 @@ impl<'a> RunWords<'a> {
 
     /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.
     pub(super) fn write(self, key: KeyId, id: WriteId) -> Option<Write<'a>> {
-        if let Some(version) = self
-            .ledger()
-            .initial_version(key)
-            .filter(|initial| initial.id == id)
-        {
-            return Some(Write {
-                version,
-                record: None,
-                operation: None,
-                accepted: RunPosition::default(),
-                coordinator: None,
-                words: self.version_words(version, None),
-            });
+        let initial = self.ledger().initial_version(key);
+        if let Some(version) = initial.filter(|initial| initial.id == id) {
+            return Some(self.initial_write(version));
         }
+        // The ledger and the history forget old writes independently, so either may still have it.
+        match self.ledger().record(key, id) {
+            Some(record) => Some(self.write_from_ledger(record)),
+            None => self.write_from_history(id),
+        }
+    }
 
-        let history = self.timeline.history();
-        let record = self.ledger().record(key, id);
-        let (version, accepted, coordinator, operation) = if let Some(record) = record {
-            let operation = history.operation(record.op);
-            (
-                &record.version,
-                record.accepted,
-                record.coordinator,
-                operation,
-            )
-        } else {
-            let operation = history
-                .operations
-                .iter()
-                .rev()
-                .find(|operation| operation.write() == Some(id))?;
-            let accepted = operation.accepted.as_ref()?;
-            (
-                &accepted.version,
-                accepted.position,
-                operation.coordinator?,
-                Some(operation),
-            )
-        };
+    fn initial_write(self, version: &'a Version) -> Write<'a> {
+        Write {
+            version,
+            record: None,
+            operation: None,
+            accepted: RunPosition::default(),
+            coordinator: None,
+            words: self.version_words(version, None),
+        }
+    }
+
+    fn write_from_ledger(self, record: &'a WriteRecord) -> Write<'a> {
+        let operation = self.timeline.history().operation(record.op);
         let writer = operation
             .map(|operation| operation.client)
-            .or_else(|| record?.writer());
+            .or_else(|| record.writer());
+        Write {
+            version: &record.version,
+            record: Some(record),
+            operation,
+            accepted: record.accepted,
+            coordinator: Some(record.coordinator),
+            words: self.accepted_words(&record.version, operation, writer, record.coordinator),
+        }
+    }
+
+    fn write_from_history(self, id: WriteId) -> Option<Write<'a>> {
+        let mut operations = self.timeline.history().operations.iter();
+        let operation = operations.rfind(|operation| operation.write() == Some(id))?;
+        let accepted = operation.accepted.as_ref()?;
+        let coordinator = operation.coordinator?;
+        let writer = Some(operation.client);
+        Some(Write {
+            version: &accepted.version,
+            record: None,
+            operation: Some(operation),
+            accepted: accepted.position,
+            coordinator: Some(coordinator),
+            words: self.accepted_words(&accepted.version, Some(operation), writer, coordinator),
+        })
+    }
+
+    /// Returns the words for a version that `coordinator` accepted from `writer`.
+    fn accepted_words(
+        self,
+        version: &Version,
+        operation: Option<&RunOperation>,
+        writer: Option<ClientId>,
+        coordinator: NodeId,
+    ) -> WriteWords {
         // The attempts of one operation may have gone to different replicas.
         let replica = match operation {
             Some(operation) if operation.attempts.is_none() => self.contact(operation),
             _ => self.replica(coordinator),
         };
-        let words = WriteWords {
+        WriteWords {
             client: writer.map_or_else(|| "Somebody".into(), |client| self.client(client)),
             replica,
             ..self.version_words(version, operation)
-        };
-        Some(Write {
-            version,
-            record,
-            operation,
-            accepted,
-            coordinator: Some(coordinator),
-            words,
-        })
+        }
     }
 
     /// Returns the question about the answer to `read`, or `None` if it has no value.

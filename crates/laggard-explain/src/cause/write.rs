@@ -3,7 +3,7 @@
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
-    EventKind, NodeId, OperationOutcome, RunPosition,
+    EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, WriteId,
     protocol::{CoordinatorAction, primary::ReplicationEvent, sql::SqlEvent},
 };
 
@@ -16,37 +16,77 @@ use super::{
     rule,
     words::Write,
 };
-use crate::narrate::{node_of, operation_of};
+use crate::{
+    answers::has_succeeded,
+    narrate::{node_of, operation_of},
+};
+
+/// Whether a SQL primary waits for a replica before it acknowledges a commit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum CommitMode {
+    Synchronous,
+    Asynchronous,
+}
 
 impl CauseBuilder<'_> {
-    /// Shows where `write` was accepted, and the answer to its client.
+    /// Shows where `write` was accepted, and the answer to its client. If an outdated leader
+    /// accepted it, also shows the other leaders and the last fault of the outdated one.
     pub(super) fn show_origin(&mut self, write: &Write<'_>) {
+        // The replica that was promoted last is the rightful leader, even if an older one still
+        // runs.
         let leaders = if self.last_promoted() == write.coordinator {
             None
         } else {
             self.observe_rival_leaders(write)
         };
-        let has_rival = leaders.is_some();
-        if has_rival {
+        let acknowledgement_role = if leaders.is_some() {
             self.suggest(CauseKind::TwoPrimaries);
-            let comeback = self.last(..write.accepted, |event| {
+            let last_fault = self.last(..write.accepted, |event| {
                 matches!(event, EventKind::NodeFault { .. }) && node_of(event) == write.coordinator
             });
-            self.show(Role::Essential, comeback);
-        }
+            self.show(Role::Essential, last_fault);
+            // The two leaders explain the problem, so the acknowledgement may be left out.
+            Role::Context
+        } else {
+            Role::Essential
+        };
         self.show_with(Role::Essential, self.acceptance(write), leaders);
+        self.show_answer_to_writer(write, acknowledgement_role);
+    }
+
+    /// Shows the answer to the client of `write`, and whether only one replica had the write then.
+    fn show_answer_to_writer(&mut self, write: &Write<'_>, acknowledgement_role: Role) {
         let Some(operation) = write.operation else {
             return;
         };
         let Some(answer) = self.answer(operation.op) else {
             return;
         };
-        let mut only_copy = None;
-        if answer.position > write.accepted
-            && operation.answer == Some(OperationOutcome::Written(write.version.id))
-        {
-            only_copy = self.observe_only_copy(answer.position, write);
+        if !has_succeeded(operation) {
+            self.show(Role::Detail, Some(answer));
+            return;
         }
+        // In the step of the acceptance no other replica can have the write, so a single copy is
+        // worth a remark only if the acknowledgement came later.
+        let is_acknowledged_later = answer.position > write.accepted
+            && operation.answer == Some(OperationOutcome::Written(write.version.id));
+        let only_copy = if is_acknowledged_later {
+            self.observe_only_copy(answer.position, write)
+        } else {
+            None
+        };
+        if only_copy.is_some() {
+            self.show_recognised_retry(operation);
+        }
+        // A cause about a cache tells of a write by its acceptance (see `show_old_entry`).
+        if self.words.simulation().settings().cache.is_none() {
+            self.show_with(acknowledgement_role, Some(answer), only_copy);
+        }
+    }
+
+    /// Shows that a replica recognised a retry of `operation`, if one did. Such a retry can be
+    /// acknowledged before any standby has the write.
+    fn show_recognised_retry(&mut self, operation: &RunOperation) {
         let recognition = self.last(.., |event| match event {
             EventKind::CoordinatorActed {
                 op,
@@ -55,41 +95,25 @@ impl CauseBuilder<'_> {
             } => *op == operation.op,
             _ => false,
         });
-        if only_copy.is_some() && self.show(Role::Essential, recognition).is_some() {
+        if recognition.is_some() {
+            self.show(Role::Essential, recognition);
             self.cite(rule::IDLE_RETRY);
-        }
-        let is_acknowledged = operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok);
-        let has_cache = self.words.simulation().settings().cache.is_some();
-        if !is_acknowledged {
-            self.show(Role::Detail, Some(answer));
-        } else if !has_cache {
-            let role = if has_rival {
-                Role::Context
-            } else {
-                Role::Essential
-            };
-            self.show_with(role, Some(answer), only_copy);
         }
     }
 
-    /// Shows why `operation` was sent again, and its last repetition. Returns false if it has none.
+    /// Shows the first acceptance of `operation`, why it was sent again, and its last repetition.
+    /// Returns false, and shows nothing, if it was never repeated.
     pub(super) fn show_retry(&mut self, operation: &RunOperation) -> bool {
-        let is_own = |event: &EventKind| operation_of(event) == Some(operation.op);
+        let is_of_operation = |event: &EventKind| operation_of(event) == Some(operation.op);
         let repetition = self.last(.., |event| {
-            is_own(event) && matches!(event, EventKind::WriteRepeated { .. })
+            is_of_operation(event) && matches!(event, EventKind::WriteRepeated { .. })
         });
         if self.show(Role::Essential, repetition).is_none() {
             return false;
         }
-        let first = self.first(.., |event| {
-            is_own(event) && matches!(event, EventKind::Accepted { .. })
-        });
-        self.show(Role::Essential, first);
+        self.show(Role::Essential, self.first_acceptance(operation.op));
         let reason = self.first(.., |event| {
-            is_own(event)
+            is_of_operation(event)
                 && matches!(
                     event,
                     EventKind::ClientMessageDropped { .. } | EventKind::AttemptFailed { .. }
@@ -99,18 +123,41 @@ impl CauseBuilder<'_> {
         true
     }
 
-    /// Shows the promotion up to `until` that has left `write` behind, and returns the new leader.
+    /// Shows the retry of `operation` and suggests it as a cause, if replicas accepted more than one
+    /// attempt. Returns true if it has shown a retry.
+    pub(super) fn show_duplicating_retry(&mut self, operation: &RunOperation) -> bool {
+        if operation.all_accepted().len() <= 1 {
+            return false;
+        }
+        let is_shown = self.show_retry(operation);
+        if is_shown {
+            self.suggest(CauseKind::Retry);
+        }
+        is_shown
+    }
+
+    /// Returns the first fact in which a replica accepted an attempt of `op`.
+    pub(super) fn first_acceptance(&self, op: OperationId) -> Option<Fact> {
+        self.first(.., |event| {
+            operation_of(event) == Some(op) && matches!(event, EventKind::Accepted { .. })
+        })
+    }
+
+    /// Shows the promotion, up to `until`, of a replica that lacked `write`, and suggests the fixes
+    /// for a failover. Returns the new leader, or `None` if there was no such promotion.
     pub(super) fn show_failover(
         &mut self,
         write: &Write<'_>,
         until: RunPosition,
     ) -> Option<NodeId> {
         let protocol = &self.words.simulation().settings().protocol;
+        // Each replica set has its own leader, so promotions in other sets do not matter.
         let group = write.coordinator.and_then(|node| protocol.group_of(node));
         let (before, after): (Vec<_>, Vec<_>) = promotions(self.words.timeline)
             .filter(|promotion| promotion.position <= until)
             .filter(|promotion| group.is_none_or(|group| group.members.contains(&promotion.node)))
             .partition(|promotion| promotion.position < write.accepted);
+        // Either the write went to a leader that had already been replaced.
         if let Some(rival) = before.last()
             && Some(rival.node) != write.coordinator
         {
@@ -119,11 +166,10 @@ impl CauseBuilder<'_> {
             self.suggest(CauseKind::Failover);
             return Some(rival.node);
         }
+        // Or the leader was replaced afterwards, by a replica that had not received the write.
         let (promotion, lack) = after.iter().find_map(|promotion| {
-            Some((
-                promotion,
-                self.observe_lack(promotion.position, promotion.node, write.version)?,
-            ))
+            let lack = self.observe_lack(promotion.position, promotion.node, write.version)?;
+            Some((promotion, lack))
         })?;
         self.show_with(
             Role::Essential,
@@ -139,8 +185,12 @@ impl CauseBuilder<'_> {
         Some(promotions(self.words.timeline).next_back()?.node)
     }
 
-    /// Shows how the replica that accepted `write` had become the leader, if it was promoted.
-    pub(super) fn show_own_promotion(&mut self, write: &Write<'_>) -> Option<RunPosition> {
+    /// Shows how the replica that accepted `write` had become the leader. Returns the position of
+    /// that promotion, or `None` if there was none.
+    pub(super) fn show_promotion_of_coordinator(
+        &mut self,
+        write: &Write<'_>,
+    ) -> Option<RunPosition> {
         let promotion = promotions(self.words.timeline).rfind(|promotion| {
             promotion.position < write.accepted && Some(promotion.node) == write.coordinator
         })?;
@@ -150,11 +200,13 @@ impl CauseBuilder<'_> {
         )
     }
 
-    /// Shows the event after which the commit of `write` no longer waited for a replica.
+    /// Suggests [`CauseKind::StoppedWaiting`] if `write` was answered without the confirmations
+    /// that it should have waited for. For a SQL server, also shows the event that ended the wait.
     pub(super) fn show_end_of_waiting(&mut self, write: &Write<'_>) {
         let Some(operation) = write.operation else {
             return;
         };
+        // This answer itself says that too few replicas had confirmed the write.
         if let Some(OperationOutcome::Waited {
             replicas, wanted, ..
         }) = operation.answer
@@ -162,23 +214,15 @@ impl CauseBuilder<'_> {
         {
             self.suggest(CauseKind::StoppedWaiting);
         }
-        let waits_after = |event: &EventKind| match sql_event(event)? {
-            SqlEvent::CommitCancelled { write: cancelled } if cancelled == write.version.id => {
-                Some(false)
-            }
-            SqlEvent::SemiSyncSuspended => Some(false),
-            SqlEvent::ChoseStandbys { count, .. } => Some(count > 0),
-            SqlEvent::SemiSyncResumed | SqlEvent::Promoted { .. } => Some(true),
-            _ => None,
-        };
         let Some(returned) = operation.returned else {
             return;
         };
         let change = self.last(..=returned.position, |event| {
-            waits_after(event).is_some() && node_of(event) == write.coordinator
+            commit_mode_after(event, write.version.id).is_some()
+                && node_of(event) == write.coordinator
         });
         if let Some(change) = change
-            && waits_after(&change.kind) == Some(false)
+            && commit_mode_after(&change.kind, write.version.id) == Some(CommitMode::Asynchronous)
         {
             self.show(Role::Essential, Some(change));
             self.suggest(CauseKind::StoppedWaiting);
@@ -188,6 +232,7 @@ impl CauseBuilder<'_> {
     /// Returns the leaders at the acceptance of `write`, unless its replica was the only one.
     pub(super) fn observe_rival_leaders(&self, write: &Write<'_>) -> Option<Observation> {
         let protocol = &self.words.simulation().settings().protocol;
+        // In these clusters it is normal that several replicas accept writes.
         if protocol.has_no_leader() || self.words.has_several_regions() {
             return None;
         }
@@ -200,10 +245,13 @@ impl CauseBuilder<'_> {
             .then_some(Observation::Primaries(leaders))
     }
 
+    /// Returns an observation if, at `at`, only the replica that accepted `write` had it.
     fn observe_only_copy(&self, at: RunPosition, write: &Write<'_>) -> Option<Observation> {
         let simulation = self.words.simulation();
         let node = write.coordinator?;
-        // Without a leader, the acknowledgement itself names the replicas that have replied.
+        // Without a leader, the acknowledgement itself names the replicas that have replied. The
+        // remark says "no other replica had it", so there must be other replicas, and the client
+        // must have contacted the one with the copy.
         if simulation.settings().protocol.has_no_leader()
             || simulation.replicas().len() == 1
             || write.operation?.contacts.last() != Some(&node)
@@ -218,6 +266,22 @@ impl CauseBuilder<'_> {
                 .eq([node])
                 .then_some(Observation::OnlyCopy(node, write.version.id))
         })
+    }
+}
+
+/// Returns how the primary commits `write` after `event`, or `None` if the event does not affect that.
+fn commit_mode_after(event: &EventKind, write: WriteId) -> Option<CommitMode> {
+    match sql_event(event)? {
+        SqlEvent::CommitCancelled { write: cancelled } if cancelled == write => {
+            Some(CommitMode::Asynchronous)
+        }
+        SqlEvent::SemiSyncSuspended | SqlEvent::ChoseStandbys { count: 0, .. } => {
+            Some(CommitMode::Asynchronous)
+        }
+        SqlEvent::SemiSyncResumed | SqlEvent::ChoseStandbys { .. } | SqlEvent::Promoted { .. } => {
+            Some(CommitMode::Synchronous)
+        }
+        _ => None,
     }
 }
 

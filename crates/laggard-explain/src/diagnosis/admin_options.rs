@@ -10,11 +10,17 @@ use laggard_sim::{
 /// list is empty if the cluster takes no such orders.
 pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
     if simulation.settings().needs_replicaof() {
-        return replicaof_candidates(simulation, node);
+        replicaof_candidates(simulation, node)
+    } else if simulation.settings().sql().is_some() {
+        sql_candidates(simulation, node)
+    } else {
+        Vec::new()
     }
-    if simulation.settings().sql().is_none() {
-        return Vec::new();
-    }
+}
+
+/// Returns the orders that resume whatever has stopped, and then those that make standbys follow,
+/// rewind to or copy the primary. If no primary runs, the latter begin with a promotion.
+fn sql_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
     let resume: Vec<Command> = simulation
         .node_ids()
         .flat_map(|node| resumptions(simulation, node))
@@ -42,9 +48,9 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
             let view = simulation.sql_view(*other);
             view.is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
         };
-        let own: Vec<Command> = others().filter(|other| *other == node).map(order).collect();
+        let for_node: Vec<Command> = others().filter(|other| *other == node).map(order).collect();
         for orders in [
-            own,
+            for_node,
             others().filter(needs_order).map(order).collect(),
             others().map(order).collect(),
         ] {
@@ -52,6 +58,7 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
         }
     }
 
+    // The last resort is to resume everything and also copy the primary to all other servers.
     let with_resumptions = candidates
         .last()
         .map(|copies| [&resume[..], copies].concat());
@@ -103,23 +110,19 @@ fn replicaof_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Comman
     let Some(primary) = newest.or(successor) else {
         return Vec::new();
     };
-    let order = AdminOrder {
-        primary: Some(primary),
-        ..AdminTask::Follow.into()
-    };
-    let mut own =
+    let mut for_node =
         Vec::from_iter(successor.map(|standby| Command::Promote(standby, PromotionMethod::Hand)));
-    let mut all = own.clone();
+    let mut for_all = for_node.clone();
     for other in simulation.member_ids() {
         if other == primary || simulation.follows(other) == Some(primary) {
             continue;
         }
-        all.push(Command::Admin(other, order));
+        for_all.push(admin_command(other, AdminTask::Follow, primary));
         if other == node {
-            own.push(Command::Admin(other, order));
+            for_node.push(admin_command(other, AdminTask::Follow, primary));
         }
     }
-    vec![own, all]
+    vec![for_node, for_all]
 }
 
 /// Returns the orders that restart whatever an administrator, a query or an outage has stopped. The

@@ -49,7 +49,7 @@ impl SimulationFork {
         }
     }
 
-    /// Performs the next step if it is due by `limit`.
+    /// Performs the next step if it is due by `limit`, and returns whether it was.
     pub(super) fn step(&mut self, limit: SimTime) -> bool {
         self.facts.clear();
         let is_due = self.simulation.next_at().is_some_and(|at| at <= limit);
@@ -61,7 +61,7 @@ impl SimulationFork {
     }
 
     /// Returns true if `node` has received every acknowledged write that is not lost.
-    pub(super) fn is_complete(&self, node: NodeId) -> bool {
+    pub(super) fn has_all_writes(&self, node: NodeId) -> bool {
         let simulation = &self.simulation;
         simulation.key_ids().all(|key| {
             let staleness = self
@@ -72,7 +72,7 @@ impl SimulationFork {
         })
     }
 
-    /// Returns false if the simulation refuses the command.
+    /// Applies `command`, and returns false if the simulation refuses it.
     pub(super) fn apply(&mut self, command: &Command) -> bool {
         self.facts.clear();
         let is_accepted = self.simulation.apply(command, &mut self.facts).is_ok();
@@ -137,18 +137,18 @@ impl RepairGoal {
     /// Returns the first goal on the way to a fresh cache, or `None` if it has no stale entry.
     /// `sources` are the replicas that answered its last load.
     pub(super) fn fresh_cache(
-        here: &SimulationFork,
+        start: &SimulationFork,
         key: KeyId,
         sources: &[NodeId],
     ) -> Option<Self> {
         let goal = Self::FreshCache(key);
-        if goal.is_reached(here) {
+        if goal.is_reached(start) {
             return None;
         }
         // One fresh answer is enough for a load that asks several replicas.
         let missing = sources
             .iter()
-            .map(|node| MissingWrites::at(here, *node, key));
+            .map(|node| MissingWrites::at(start, *node, key));
         let missing: Option<Vec<MissingWrites>> = missing.collect();
         let first = missing.and_then(|all| all.into_iter().next());
         Some(first.map_or(goal, Self::FreshSource))
@@ -221,18 +221,19 @@ pub(super) struct MissingWrites {
 }
 
 impl MissingWrites {
-    pub(super) fn at(here: &SimulationFork, node: NodeId, key: KeyId) -> Option<Self> {
-        if !here.simulation.is_owner(node, key) {
+    pub(super) fn at(start: &SimulationFork, node: NodeId, key: KeyId) -> Option<Self> {
+        if !start.simulation.is_owner(node, key) {
             return None;
         }
         let staleness =
-            here.ledger
-                .staleness(key, here.simulation.held(node, key), &here.simulation)?;
+            start
+                .ledger
+                .staleness(key, start.simulation.held(node, key), &start.simulation)?;
         Some(Self {
             node,
             key,
             writes: staleness.missing,
-            shown: here.simulation.held(node, key).clone(),
+            shown: start.simulation.held(node, key).clone(),
         })
     }
 
@@ -307,26 +308,32 @@ pub(super) struct RepairAttempt {
 }
 
 impl RepairAttempt {
-    /// Begins an attempt that ends after `limit`. Returns `None` if all commands are refused.
+    /// Applies `commands` to a copy of the run, and begins an attempt that ends after `limit`.
+    /// Returns `None` if all commands are refused.
     pub(super) fn new(
-        here: &SimulationFork,
-        mut commands: Vec<Command>,
+        start: &SimulationFork,
+        commands: Vec<Command>,
         limit: SimDuration,
     ) -> Option<Self> {
-        let mut copy = here.clone();
+        let mut copy = start.clone();
         if copy.simulation.workload_running() {
             // Stop the workload, because one of its later writes would look like a repair.
             copy.apply(&Command::Workload(WorkloadSwitch::Stop));
         }
         let waits_only = commands.is_empty();
-        commands.retain(|command| copy.apply(command));
-        if commands.is_empty() && !waits_only {
+        let mut accepted = Vec::new();
+        for command in commands {
+            if copy.apply(&command) {
+                accepted.push(command);
+            }
+        }
+        if accepted.is_empty() && !waits_only {
             return None;
         }
         let began = copy.simulation.position().time;
         Some(Self {
             copy,
-            commands,
+            commands: accepted,
             began,
             until: began + limit,
             next_check: LONG_WAIT,
@@ -341,14 +348,7 @@ impl RepairAttempt {
         steps_left: &mut u64,
     ) -> Poll<AttemptOutcome> {
         loop {
-            let is_change = |fact: &Fact| match fact.kind {
-                EventKind::Purged { .. }
-                | EventKind::Rejected { .. }
-                | EventKind::Cache(_)
-                | EventKind::Replication { .. } => true,
-                _ => fact.kind.changes_data(),
-            };
-            let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
+            let has_changed = self.steps == 0 || self.copy.facts.iter().any(may_affect_goal);
             let simulation = &self.copy.simulation;
             let elapsed = simulation.position().time.since(self.began);
             if has_changed && goal.is_reached(&self.copy) {
@@ -357,11 +357,12 @@ impl RepairAttempt {
             if self.is_hopeless(goal) {
                 return Poll::Ready(AttemptOutcome::Failed);
             }
+            self.schedule_next_check();
             if self.steps == MAX_STEPS {
-                return Poll::Ready(self.stop(elapsed));
+                return Poll::Ready(self.outcome_at_limit(elapsed));
             }
             if !self.copy.step(self.until) {
-                return Poll::Ready(self.stop(self.until.since(self.began)));
+                return Poll::Ready(self.outcome_at_limit(self.until.since(self.began)));
             }
             self.steps += 1;
             if *steps_left == 0 {
@@ -371,9 +372,14 @@ impl RepairAttempt {
         }
     }
 
-    /// Returns what an attempt that has reached `goal` has done to the run at `here`. Its commands
-    /// may harm other keys later, so the copy first comes to rest.
-    pub(super) fn effect(&mut self, here: &SimulationFork, goal: &RepairGoal) -> Rerun {
+    /// Completes an attempt that has reached `goal`, and compares the result with the run at
+    /// `start`. It evicts the cache entry if the goal calls for that. It then lets the copy settle,
+    /// because the commands may harm other keys later.
+    pub(super) fn settle_and_compare(
+        &mut self,
+        start: &SimulationFork,
+        goal: &RepairGoal,
+    ) -> Rerun {
         let copy = &mut self.copy;
         if let RepairGoal::FreshSource(missing) = goal {
             copy.apply(&Command::Cache(CacheCommand::Evict(missing.key)));
@@ -383,30 +389,45 @@ impl RepairAttempt {
             for step in 0..MAX_AFTERMATH_STEPS {
                 let is_at_rest =
                     step.is_multiple_of(REACHABILITY_INTERVAL) && copy.simulation.settled();
-                if is_at_rest || !copy.step(limit) {
+                if is_at_rest {
+                    break;
+                }
+                let has_stepped = copy.step(limit);
+                if !has_stepped {
                     break;
                 }
             }
         }
-        Rerun::between(here.end(), copy.end())
+        Rerun::between(start.end(), copy.end())
     }
 
-    /// The question whether data may still change is costly, so it is asked ever more rarely.
-    fn is_hopeless(&mut self, goal: &RepairGoal) -> bool {
+    /// Returns true if a check is due and shows that `goal` can no longer be reached. The check is
+    /// costly, so it is due every [`REACHABILITY_INTERVAL`] steps at first, and after [`LONG_WAIT`]
+    /// only at `next_check`.
+    fn is_hopeless(&self, goal: &RepairGoal) -> bool {
         let simulation = &self.copy.simulation;
-        let next = simulation.next_at().unwrap_or(self.until).since(self.began);
-        if next <= LONG_WAIT {
-            return self.steps.is_multiple_of(REACHABILITY_INTERVAL)
-                && goal.is_unreachable(simulation);
+        let elapsed = self.elapsed_at_next_step();
+        if elapsed <= LONG_WAIT {
+            self.steps.is_multiple_of(REACHABILITY_INTERVAL) && goal.is_unreachable(simulation)
+        } else {
+            elapsed >= self.next_check && simulation.settled() && !goal.awaits_start(simulation)
         }
-        if next < self.next_check {
-            return false;
-        }
-        self.next_check = next.scaled(200);
-        simulation.settled() && !goal.awaits_start(simulation)
     }
 
-    fn stop(&self, after: SimDuration) -> AttemptOutcome {
+    /// Once `next_check` has come, moves it to twice the elapsed time.
+    fn schedule_next_check(&mut self) {
+        let elapsed = self.elapsed_at_next_step();
+        if elapsed > LONG_WAIT && elapsed >= self.next_check {
+            self.next_check = elapsed.scaled(200);
+        }
+    }
+
+    fn elapsed_at_next_step(&self) -> SimDuration {
+        let next_step = self.copy.simulation.next_at().unwrap_or(self.until);
+        next_step.since(self.began)
+    }
+
+    fn outcome_at_limit(&self, after: SimDuration) -> AttemptOutcome {
         if self.copy.simulation.settled() {
             AttemptOutcome::Failed
         } else {
@@ -421,4 +442,15 @@ fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
     simulation
         .sql_view(node)
         .is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
+}
+
+/// Returns true if a goal must be checked again after `fact`.
+fn may_affect_goal(fact: &Fact) -> bool {
+    match fact.kind {
+        EventKind::Purged { .. }
+        | EventKind::Rejected { .. }
+        | EventKind::Cache(_)
+        | EventKind::Replication { .. } => true,
+        _ => fact.kind.changes_data(),
+    }
 }

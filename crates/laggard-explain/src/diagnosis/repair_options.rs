@@ -1,11 +1,9 @@
-//! Commands that may repair a replica, and the effect of a message if it arrived now.
+//! Commands that may repair a replica or an entry of the cache.
 
 use std::collections::VecDeque;
 
-use laggard_run::Timeline;
 use laggard_sim::{
-    BlockedBy, DropReason, EventKind, KeyId, MessageId, NodeId, Probability, SharedSort,
-    Simulation,
+    BlockedBy, KeyId, NodeId, Probability, SharedSort, Simulation,
     action::{AdminTask, Command, HealTarget, MessageFault, PromotionMethod},
     cache::{CacheCommand, CacheFault},
     net::{LinkChange, LinkSelector},
@@ -16,19 +14,18 @@ use super::{
     admin_options::{admin_candidates, best_successor, takeover_candidates},
     repair_attempt::{RepairGoal, SimulationFork},
 };
-use crate::sentences::{DeliveryEffect, values_text};
 
 /// At most this many deliveries and this many recoveries are tried one at a time.
 const MAX_SINGLE_REPAIRS: usize = 8;
 
 /// Returns the sets of commands to try, from none at all to everything at once.
 pub(super) fn repair_candidates(
-    here: &SimulationFork,
+    start: &SimulationFork,
     goal: &RepairGoal,
 ) -> VecDeque<Vec<Command>> {
     match (goal, goal.node()) {
-        (RepairGoal::FreshCache(key), _) => cache_repairs(&here.simulation, *key),
-        (_, Some(target)) => replica_repairs(here, goal, target),
+        (RepairGoal::FreshCache(key), _) => cache_repairs(&start.simulation, *key),
+        (_, Some(target)) => replica_repairs(start, goal, target),
         (_, None) => VecDeque::new(),
     }
 }
@@ -52,78 +49,117 @@ fn has_lossy_link(simulation: &Simulation) -> bool {
     nodes().any(|a| nodes().any(|b| loses(a, b)))
 }
 
+/// Returns the sets of commands that may repair `target`, the mildest first. The first set is empty,
+/// which means to wait.
 fn replica_repairs(
-    here: &SimulationFork,
+    start: &SimulationFork,
     goal: &RepairGoal,
     target: NodeId,
 ) -> VecDeque<Vec<Command>> {
-    let simulation = &here.simulation;
-    let recovery = |node| simulation.recovery(node);
-    let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
-    let first = recovery(target);
-    recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());
-
-    let deliveries = held_deliveries(simulation);
-
-    let is_partitioned = !simulation.partitions().active().is_empty();
-    let no_loss = LinkChange::Loss(Probability::NEVER);
-    // A replica that follows a leader gets its data from the leader, so it cannot be repaired by
-    // hand.
-    let can_repair = simulation.settings().protocol.has_no_leader();
-    let single = [
-        is_partitioned.then_some(Command::Heal(HealTarget::All)),
-        can_repair.then_some(Command::Repair(Some(target))),
-        can_repair.then_some(Command::Repair(None)),
-        has_lossy_link(simulation).then_some(Command::SetLink {
-            scope: LinkSelector::All,
-            change: no_loss,
-        }),
-        best_successor(simulation).map(|node| Command::Promote(node, PromotionMethod::Hand)),
-    ];
-    let [heal, repair, repair_all, stop_loss, promote] = single.each_ref().map(Option::as_slice);
-
-    let deliver = &*deliveries;
-    let recover = &*recoveries;
+    let simulation = &start.simulation;
+    let basic = BasicRepairs::new(simulation, target);
     let mut candidates = vec![Vec::new()];
-    for commands in [deliver, heal, recover, repair, stop_loss] {
+    candidates.extend(basic.single_commands());
+    candidates.extend(basic.combinations());
+
+    let heal = basic.heal.as_slice();
+    let orders = admin_candidates(simulation, target);
+    for preparation in [Vec::new(), [heal, basic.recover.as_slice()].concat()] {
         candidates.extend(
-            commands
+            orders
                 .iter()
-                .take(MAX_SINGLE_REPAIRS)
-                .map(|command| vec![command.clone()]),
+                .map(|orders| [&preparation[..], orders].concat()),
         );
     }
 
-    for parts in [
-        [heal, recover].as_slice(),
-        &[heal, repair],
-        &[recover, repair],
-        &[deliver, repair],
-        &[stop_loss, repair],
-        &[deliver, heal, recover, stop_loss],
-        &[heal, recover, stop_loss, repair],
-        &[deliver, heal, recover, stop_loss, repair],
-        &[deliver, heal, recover, stop_loss, repair_all],
-        &[promote],
-        &[heal, promote],
-    ] {
-        candidates.push(parts.concat());
-    }
-
-    let orders = admin_candidates(simulation, target);
-    for first in [Vec::new(), [heal, recover].concat()] {
-        candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
-    }
-
-    // A takeover discards what the other servers have, so its replica must have all of that.
+    // A takeover discards what only the other servers have, so the new primary needs every write.
     let mut holders = goal.holders(simulation).into_iter();
-    if let Some(holder) = holders.find(|holder| here.is_complete(*holder)) {
+    if let Some(holder) = holders.find(|holder| start.has_all_writes(*holder)) {
         let takeovers = takeover_candidates(simulation, holder);
-        for first in [&[], heal] {
-            candidates.extend(takeovers.iter().map(|orders| [first, orders].concat()));
+        for preparation in [&[], heal] {
+            candidates.extend(
+                takeovers
+                    .iter()
+                    .map(|orders| [preparation, orders].concat()),
+            );
         }
     }
     distinct(candidates).into()
+}
+
+/// The commands from which repairs are composed. A field is empty if it does not apply to the run.
+struct BasicRepairs {
+    deliver: Vec<Command>,
+    heal: Option<Command>,
+    /// The commands that bring failed replicas back, beginning with the replica to repair.
+    recover: Vec<Command>,
+    repair: Option<Command>,
+    repair_all: Option<Command>,
+    stop_loss: Option<Command>,
+    promote: Option<Command>,
+}
+
+impl BasicRepairs {
+    fn new(simulation: &Simulation, target: NodeId) -> Self {
+        let recovery = |node| simulation.recovery(node);
+        let mut recover: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
+        let target_recovery = recovery(target);
+        recover.shared_sort_by_key(|command| Some(command) != target_recovery.as_ref());
+
+        let is_partitioned = !simulation.partitions().active().is_empty();
+        // A replica that follows a leader gets its data from the leader, so it cannot be repaired
+        // by hand.
+        let can_repair = simulation.settings().protocol.has_no_leader();
+        Self {
+            deliver: held_deliveries(simulation),
+            heal: is_partitioned.then_some(Command::Heal(HealTarget::All)),
+            recover,
+            repair: can_repair.then_some(Command::Repair(Some(target))),
+            repair_all: can_repair.then_some(Command::Repair(None)),
+            stop_loss: has_lossy_link(simulation).then_some(Command::SetLink {
+                scope: LinkSelector::All,
+                change: LinkChange::Loss(Probability::NEVER),
+            }),
+            promote: best_successor(simulation)
+                .map(|node| Command::Promote(node, PromotionMethod::Hand)),
+        }
+    }
+
+    fn single_commands(&self) -> Vec<Vec<Command>> {
+        self.deliver
+            .iter()
+            .take(MAX_SINGLE_REPAIRS)
+            .chain(&self.heal)
+            .chain(self.recover.iter().take(MAX_SINGLE_REPAIRS))
+            .chain(&self.repair)
+            .chain(&self.stop_loss)
+            .map(|command| vec![command.clone()])
+            .collect()
+    }
+
+    /// Returns pairs of repairs, then larger sets, and last the promotions, which are drastic.
+    fn combinations(&self) -> Vec<Vec<Command>> {
+        let deliver = self.deliver.as_slice();
+        let heal = self.heal.as_slice();
+        let recover = self.recover.as_slice();
+        let repair = self.repair.as_slice();
+        let repair_all = self.repair_all.as_slice();
+        let stop_loss = self.stop_loss.as_slice();
+        let promote = self.promote.as_slice();
+        vec![
+            [heal, recover].concat(),
+            [heal, repair].concat(),
+            [recover, repair].concat(),
+            [deliver, repair].concat(),
+            [stop_loss, repair].concat(),
+            [deliver, heal, recover, stop_loss].concat(),
+            [heal, recover, stop_loss, repair].concat(),
+            [deliver, heal, recover, stop_loss, repair].concat(),
+            [deliver, heal, recover, stop_loss, repair_all].concat(),
+            promote.to_vec(),
+            [heal, promote].concat(),
+        ]
+    }
 }
 
 /// Returns true if a command changes the roles or discards data. Nobody does that to save a wait.
@@ -153,207 +189,4 @@ fn cache_repairs(simulation: &Simulation, key: KeyId) -> VecDeque<Vec<Command>> 
     }
     candidates.push_back(vec![Command::Cache(CacheCommand::Evict(key))]);
     candidates
-}
-
-/// The visible state of a run, as far as one message can change it.
-struct ObservedState {
-    /// The values of the receiver, by key.
-    shown: Vec<String>,
-    agreed: bool,
-    losses: usize,
-    hints: Vec<NodeId>,
-    waiting: usize,
-}
-
-impl ObservedState {
-    fn of(copy: &SimulationFork, node: NodeId) -> Self {
-        let simulation = &copy.simulation;
-        Self {
-            shown: simulation
-                .key_ids()
-                .map(|key| values_text(simulation.held(node, key)))
-                .collect(),
-            agreed: simulation.converged(),
-            losses: copy.ledger.losses(simulation).len(),
-            hints: simulation.hints(node).map(|hint| hint.target).collect(),
-            waiting: simulation.held_back(node).count(),
-        }
-    }
-}
-
-/// Returns the effects that a message would have if it arrived now, or in its turn if its link
-/// preserves order. The list is empty if no effect would be visible.
-pub fn delivery_effects(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
-    let mut copy = SimulationFork::of(timeline);
-    let Some(message) = copy.simulation.messages().find(|message| message.id == id) else {
-        return Vec::new();
-    };
-    let node = message.to;
-    if copy.simulation.status(node).queues_messages() {
-        return vec![DeliveryEffect::Waits];
-    }
-    let is_delivered_now = copy.apply(&Command::Message {
-        id,
-        fault: MessageFault::Deliver,
-    });
-    let at = if is_delivered_now {
-        copy.simulation.position().time
-    } else {
-        message.arrives
-    };
-    while copy.simulation.next_at().is_some_and(|next| next < at) {
-        copy.step(at);
-    }
-    // Other messages may arrive at the same instant, so only the step of this one counts.
-    loop {
-        let before = ObservedState::of(&copy, node);
-        if !copy.step(at) {
-            return Vec::new();
-        }
-        for fact in &copy.facts {
-            match fact.kind {
-                EventKind::Dropped {
-                    message,
-                    reason: DropReason::Down,
-                    ..
-                } if message == id => {
-                    return vec![DeliveryEffect::FindsDown(node)];
-                }
-                EventKind::Delivered { message, .. } | EventKind::Dropped { message, .. }
-                    if message == id =>
-                {
-                    return observed_effects(&copy, node, before);
-                }
-                _ => {}
-            }
-        }
-    }
-}
-
-/// The visible effects of the last step.
-fn observed_effects(
-    copy: &SimulationFork,
-    node: NodeId,
-    before: ObservedState,
-) -> Vec<DeliveryEffect> {
-    let after = ObservedState::of(copy, node);
-    let mut effects = Vec::new();
-    for fact in &copy.facts {
-        if let EventKind::Answered { op, .. } = &fact.kind
-            && let Some(answered) = copy.ledger.answered(*op)
-        {
-            let client = &copy.simulation.clients()[answered.client.index()].name;
-            effects.push(DeliveryEffect::Answers(client.to_string()));
-        }
-    }
-    for (key, (from, to)) in copy
-        .simulation
-        .key_ids()
-        .zip(before.shown.into_iter().zip(after.shown))
-    {
-        if from != to {
-            effects.push(DeliveryEffect::Changes { key, from, to });
-        }
-    }
-    if after.losses > before.losses {
-        let lost = copy
-            .ledger
-            .losses(&copy.simulation)
-            .into_iter()
-            .skip(before.losses);
-        effects.push(DeliveryEffect::Loses(
-            lost.map(|loss| loss.value.to_string()).collect(),
-        ));
-    }
-    if !before.agreed && after.agreed {
-        effects.push(DeliveryEffect::AllAgree);
-    }
-    let hint = after
-        .hints
-        .into_iter()
-        .find(|target| !before.hints.contains(target));
-    effects.extend(hint.map(DeliveryEffect::KeptFor));
-    if after.waiting > before.waiting {
-        effects.push(DeliveryEffect::Waits);
-    }
-    effects
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use laggard_sim::SimTime;
-    use laggard_testkit::scenario;
-
-    use super::*;
-
-    /// Returns the effects of each message that is in flight at 10 ms.
-    fn effects(replication: &str, script: &str) -> Vec<Vec<DeliveryEffect>> {
-        let yaml = format!(
-            "
-title: Effects
-cluster: {{replicas: [a, b], replication: {{{replication}}}}}
-network: {{latency: 20ms}}
-clients: [{{name: ann, at: a}}]
-data: {{x: 0}}
-script:
-{script}
-  - write: {{by: ann, key: x, value: 1}}
-  - pause: 100ms"
-        );
-        let scenario = scenario(&yaml);
-        let seed = scenario.seed;
-        let mut timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
-        timeline.seek_time(SimTime(10_000_000));
-        let messages: Vec<MessageId> = timeline
-            .simulation()
-            .messages()
-            .map(|message| message.id)
-            .collect();
-        messages
-            .into_iter()
-            .map(|id| delivery_effects(&timeline, id))
-            .collect()
-    }
-
-    fn effects_of_the_write() -> Vec<DeliveryEffect> {
-        vec![
-            DeliveryEffect::Changes {
-                key: KeyId(0),
-                from: "0".into(),
-                to: "1".into(),
-            },
-            DeliveryEffect::AllAgree,
-        ]
-    }
-
-    #[test]
-    fn the_message_with_the_write_changes_what_is_shown_also_where_it_keeps_its_turn() {
-        assert_eq!(
-            effects("leaderless: {write: one, read: one}", ""),
-            [effects_of_the_write()]
-        );
-        let streamed = effects("primary: {acks: 0}", "");
-        assert_eq!(
-            streamed
-                .iter()
-                .filter(|effect| !effect.is_empty())
-                .collect::<Vec<_>>(),
-            [&effects_of_the_write()]
-        );
-    }
-
-    #[test]
-    fn a_replica_that_is_down_is_found_down_and_a_frozen_one_lets_it_wait() {
-        let leaderless = "leaderless: {write: one, read: one}";
-        assert_eq!(
-            effects(leaderless, "  - crash: b"),
-            [[DeliveryEffect::FindsDown(NodeId(1))]]
-        );
-        assert_eq!(
-            effects(leaderless, "  - freeze: b"),
-            [[DeliveryEffect::Waits]]
-        );
-    }
 }

@@ -18,11 +18,13 @@ const MAX_STEPS: usize = 2_000;
 /// first attempt may have taken effect.
 pub(super) fn try_again(run: &Timeline, failed: OperationId) -> Option<Rerun> {
     let first = run.history().operation(failed)?;
-    if !first.act.is_read() && !first.answer.as_ref()?.is_refusal() {
+    let is_safe_to_repeat = first.act.is_read() || first.answer.as_ref()?.is_refusal();
+    if !is_safe_to_repeat {
         return None;
     }
     let command = match run.logged_op(failed) {
         Some(logged) => logged.command.clone(),
+        // The operations of a workload are not in the log of commands.
         None => Command::Submit(ClientOperation::new(
             first.client,
             first.key,

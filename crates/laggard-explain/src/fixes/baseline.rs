@@ -10,7 +10,7 @@ use super::{
     playback::{Playback, PlaybackState, PlayedRun},
     probe::Damage,
     problem::Problem,
-    schedule::{Schedule, ScheduleSource, has_only_scripted_commands, is_part_of},
+    schedule::{Schedule, ScheduleSource, has_only_scripted_commands, is_prefix_of},
     stretch::Stretch,
 };
 use crate::cause::{Cause, CauseDepth, CauseKind};
@@ -31,7 +31,7 @@ pub(super) struct Baseline {
 #[derive(Debug)]
 pub(super) struct BaselineRun {
     pub(super) problem: Problem,
-    /// The run at the moment of the question.
+    /// The run at the moment for which the user asked for fixes.
     at_problem: Timeline,
     playback: Playback,
     phase: BaselinePhase,
@@ -103,7 +103,7 @@ impl BaselineRun {
         } = *self;
         let played = playback.finish();
         let (playback, phase) = match phase {
-            BaselinePhase::Script if is_part_of(&at_problem, &played.run) => {
+            BaselinePhase::Script if is_prefix_of(&at_problem, &played.run) => {
                 return judge_baseline(
                     problem,
                     Schedule::of(&played.run, ScheduleSource::Script),
@@ -111,6 +111,7 @@ impl BaselineRun {
                     &at_problem,
                 );
             }
+            // The script alone does not reproduce the run, so its commands must be repeated.
             BaselinePhase::Script => (Playback::continuing(&at_problem), BaselinePhase::Completion),
             BaselinePhase::Completion | BaselinePhase::StretchCompletion => {
                 let mut schedule = Schedule::of(&played.run, ScheduleSource::Commands);
@@ -133,7 +134,8 @@ impl BaselineRun {
     }
 }
 
-/// If the judge found nothing wrong with the unchanged run, any change would pass for a fix.
+/// Judges the unchanged run and finds the cause of its problem. If the judge finds nothing wrong,
+/// the problem counts as harmless, because any change would otherwise pass for a fix.
 fn judge_baseline(
     problem: Problem,
     schedule: Schedule,

@@ -50,6 +50,7 @@ impl Change {
         match self {
             Self::Availability(change) => change.written_for(context, choice),
             Self::Client(change) => change.written_for(context, choice),
+            // The remaining changes have only one form.
             _ if choice > 0 => None,
             Self::Cache(change) => change.written_for(context),
             Self::Leaderless(change) => change.written_for(context),
@@ -120,7 +121,8 @@ impl WrittenChange {
         /// No client would wait for longer.
         const MAX_TIMEOUT: SimDuration = SimDuration::secs(60);
         let timeout = outlasting(context.lag);
-        let is_needed = context.longest_outage == SimDuration::ZERO
+        // After a fault, the lag may include the outage, whose length nobody knows beforehand.
+        let is_needed = context.outage_span == SimDuration::ZERO
             && timeout > context.settings.timeout
             && timeout <= MAX_TIMEOUT;
         let key = timeout_key(&context.settings.protocol);

@@ -14,7 +14,9 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::{failure::Failure, problem::Problem, readers::is_read, schedule::is_recovery};
+use super::{
+    failure::Failure, problem::Problem, readers::can_receive_reads, schedule::is_recovery,
+};
 use crate::answers::gave_up_at_once;
 
 /// The lag of a run in which no write has reached all replicas.
@@ -37,7 +39,7 @@ pub(super) struct FixContext {
     /// If the problem is a read, the time for which the cache's entry had been old by then.
     pub(super) served_after: Option<SimDuration>,
     /// The time from the first fault to the last recovery before the problem, or to the problem.
-    pub(super) longest_outage: SimDuration,
+    pub(super) outage_span: SimDuration,
     /// The time from the first fault to the next recovery, even if that comes after the problem.
     pub(super) first_outage: Option<SimDuration>,
     /// The time from the last recovery to the problem, or from the start if there was none.
@@ -53,7 +55,7 @@ pub(super) struct FixContext {
     /// True if the problem is a read that found no value.
     pub(super) is_miss: bool,
     /// True if the problem is a retry that was refused because of its own earlier attempt.
-    pub(super) has_met_itself: bool,
+    pub(super) is_self_conflicting_retry: bool,
     /// True if the problem is a write whose only attempt has an unknown outcome.
     pub(super) has_given_up: bool,
     /// The number of attempts, if the problem is a repeated write whose outcome stayed unknown.
@@ -99,20 +101,14 @@ impl FixContext {
                 .or(at_problem.ledger().find(write))
         });
         let written = record.map_or(SimTime::ZERO, |record| record.accepted.time);
-        let now = problem.position.time;
+        let problem_time = problem.position.time;
         let earlier = || earlier_commands(at_problem, problem).iter();
         let fault = earlier()
             .find(|logged| is_fault(logged))
-            .map_or(now, |fault| fault.position.time);
+            .map_or(problem_time, |fault| fault.position.time);
         let recovery = earlier()
             .rfind(|logged| is_recovery(logged))
             .map(|recovery| recovery.position.time);
-        let operations = ended.history().operations.iter();
-        let accepted = operations.filter(|it| it.key == problem.key && it.write().is_some());
-        let writers = record
-            .map(|record| record.coordinator)
-            .into_iter()
-            .chain(accepted.filter_map(|write| write.coordinator));
         let filled = last_fill(at_problem, problem.key);
         let operation = problem.op.and_then(|op| at_problem.history().operation(op));
         Self {
@@ -125,21 +121,23 @@ impl FixContext {
                 .collect(),
             key: problem.key,
             lag: lag(problem, record, ended),
-            age: now.since(written),
+            age: problem_time.since(written),
             fill_delay: filled.since(written),
-            served_after: operation.is_some().then(|| now.since(written.max(filled))),
-            longest_outage: recovery.unwrap_or(now).since(fault),
+            served_after: operation
+                .is_some()
+                .then(|| problem_time.since(written.max(filled))),
+            outage_span: recovery.unwrap_or(problem_time).since(fault),
             first_outage: first_outage(ended),
-            since_recovery: now.since(recovery.unwrap_or(SimTime::ZERO)),
+            since_recovery: problem_time.since(recovery.unwrap_or(SimTime::ZERO)),
             written_after_fault: written.since(fault),
             lagging: name(problem.node),
             writer: record.map(|record| name(record.coordinator)),
-            writers: laggard_support::distinct(writers)
+            writers: writers(problem, record, ended)
                 .into_iter()
                 .map(name)
                 .collect(),
             is_miss: operation.is_some_and(is_miss),
-            has_met_itself: problem.has_met_itself,
+            is_self_conflicting_retry: problem.is_self_conflicting_retry,
             spent_attempts: operation.and_then(spent_attempts),
             has_given_up: operation.is_some_and(|it| !it.act.is_read() && gave_up_at_once(it)),
             broken: broken_guarantees(problem, at_problem),
@@ -147,6 +145,17 @@ impl FixContext {
             failure: Failure::of(problem, at_problem, ended),
         }
     }
+}
+
+/// Returns the replicas that accepted writes of the problem's key, beginning with that of `record`.
+fn writers(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> Vec<NodeId> {
+    let operations = ended.history().operations.iter();
+    let accepted = operations.filter(|it| it.key == problem.key && it.write().is_some());
+    let writers = record
+        .map(|record| record.coordinator)
+        .into_iter()
+        .chain(accepted.filter_map(|write| write.coordinator));
+    laggard_support::distinct(writers)
 }
 
 fn earlier_commands<'a>(at_problem: &'a Timeline, problem: &Problem) -> &'a [LoggedCommand] {
@@ -175,6 +184,9 @@ fn is_miss(read: &RunOperation) -> bool {
     matches!(&read.answer, Some(OperationOutcome::Found(found)) if found.shows_nothing())
 }
 
+/// Returns the time that the write of `record` took to reach all replicas, or else the problem's
+/// replica. If there is no such time, or if a fix must help every write, returns the longest lag of
+/// the run.
 fn lag(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> SimDuration {
     if !problem.is_everywhere()
         && let Some(record) = record
@@ -222,18 +234,7 @@ fn handover(
 ) -> Option<Handover> {
     // The first replica begins as the primary, with the initial values.
     let writer = record.map_or(NodeId(0), |record| record.coordinator);
-    let commands = || earlier_commands(at_problem, problem).iter().rev();
-    let promotion = commands().find_map(|logged| match logged.command {
-        Command::Promote(node, _) => Some((logged, node)),
-        _ => None,
-    });
-    let restart = || {
-        commands().find_map(|logged| match logged.command {
-            Command::Fault(NodeFault::Restart, node) if node == writer => Some((logged, node)),
-            _ => None,
-        })
-    };
-    let (logged, successor) = promotion.or_else(restart)?;
+    let (logged, successor) = last_handover_command(earlier_commands(at_problem, problem), writer)?;
 
     let mut before = at_problem.copy(None);
     before.seek(logged.position);
@@ -270,17 +271,36 @@ fn handover(
     let standbys = members().filter(|node| is_up(node) && !has_primary_role(node));
     let all_commands = || ended.log().iter().map(|logged| &logged.command);
     let read_predecessor =
-        predecessor.filter(|old| is_read(ended.simulation(), all_commands(), *old));
+        predecessor.filter(|old| can_receive_reads(ended.simulation(), all_commands(), *old));
     Some(Handover {
         crashed_primary: primary_with(NodeStatus::Crashed),
         frozen_primary: primary_with(NodeStatus::Frozen),
         standbys: standbys.map(name).collect(),
         read_predecessor: read_predecessor.map(name),
-        is_promotion: promotion.is_some(),
+        is_promotion: matches!(logged.command, Command::Promote(..)),
         successor: name(successor),
         predecessor: predecessor.map(name),
         is_connected: predecessor
             .is_some_and(|old| !blocks(old, successor) && !blocks(successor, old)),
         holder: holder.map(name),
     })
+}
+
+/// Returns the last promotion, or else the last restart of `writer`, and the replica that it names.
+fn last_handover_command(
+    log: &[LoggedCommand],
+    writer: NodeId,
+) -> Option<(&LoggedCommand, NodeId)> {
+    let commands = || log.iter().rev();
+    let promotion = commands().find_map(|logged| match logged.command {
+        Command::Promote(node, _) => Some((logged, node)),
+        _ => None,
+    });
+    let restart = || {
+        commands().find_map(|logged| match logged.command {
+            Command::Fault(NodeFault::Restart, node) if node == writer => Some((logged, node)),
+            _ => None,
+        })
+    };
+    promotion.or_else(restart)
 }

@@ -10,9 +10,10 @@ use crate::{
     sentences::{client_name, in_prose},
 };
 
-/// A request that a fix sends to the other side of a partition, and that gets there only because
-/// its client has no home, or because the fix has rewritten the step that says where the client is.
-/// For any other request, the rerun counts the failure instead.
+/// A request that a fix sends across a partition, and that succeeds although a real client might
+/// not get through. The simulation lets it pass if its client has no home replica, or if the fix
+/// has changed the `at` of its step, which moves the client. Any other such request fails, and the
+/// rerun counts that failure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Crossing {
     client: String,
@@ -32,7 +33,7 @@ impl Crossing {
     /// Returns the crossing of `operation` in `run`, whose client would otherwise have asked only
     /// the replicas `usual`.
     pub(super) fn of(run: &Timeline, operation: &RunOperation, usual: &[NodeId]) -> Option<Self> {
-        let side = *usual.first()?;
+        let usual_replica = *usual.first()?;
         let client = operation.client;
         let contacts = operation.contacted();
         // The first request leaves when the operation begins, and the last answer ends it.
@@ -52,9 +53,10 @@ impl Crossing {
                     at,
                 )
             };
-            !usual.contains(&node) && is_stopped(Some(side)) && !is_stopped(None)
+            // The partition would block the request if the client stood beside its usual replica.
+            !usual.contains(&node) && is_stopped(Some(usual_replica)) && !is_stopped(None)
         };
-        let (far, _) = ends.into_iter().find(crosses)?;
+        let (far_replica, _) = ends.into_iter().find(crosses)?;
         let home = home_at(run, client, operation.invoked.position);
         let step_replica = run
             .logged_op(operation.op)
@@ -66,17 +68,18 @@ impl Crossing {
         let names = run.simulation().names();
         (has_succeeded(operation) && (home.is_none() || is_moved)).then(|| Self {
             client: client_name(names.client(client)),
-            replica: names.node(far).to_owned(),
+            replica: names.node(far_replica).to_owned(),
         })
     }
 }
 
+/// Returns the first crossing in `fixed`. Operations of commands come before those of the workload.
 pub(super) fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<Crossing> {
     if !fixed.has_had_partition() {
         return None;
     }
 
-    let drawn = fixed
+    let of_workload = fixed
         .run
         .history()
         .operations
@@ -85,7 +88,7 @@ pub(super) fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<
     fixed
         .operations
         .values()
-        .chain(drawn)
+        .chain(of_workload)
         .find_map(|operation| {
             let before = original.counterpart(operation)?;
             Crossing::of(&fixed.run, operation, &before.contacts)

@@ -2,7 +2,7 @@
 
 use laggard_preset::written_entries;
 use laggard_run::{
-    Timeline,
+    LoggedCommand, Timeline,
     check::{AnomalyKind, run_history::RunOperation},
     script::{has_given, step_command},
 };
@@ -67,24 +67,25 @@ impl Failure {
         let op = anomaly.op?;
         let operation = at_problem.history().operation(op)?;
         let outcome = operation.answer.as_ref()?;
+        // The first attempt took effect, so the cluster was available.
         if outcome.has_met_itself() {
             return None;
         }
-        let mut then = at_problem.copy(None);
-        then.seek(problem.position);
-        let simulation = then.simulation();
+        let mut at_error = at_problem.copy(None);
+        at_error.seek(problem.position);
+        let simulation = at_error.simulation();
 
         let scenario = simulation.scenario();
         let entries = written_entries(scenario);
         let logged = at_problem.logged_op(op);
         let mut steps = scenario.script.iter();
-        let own = match logged {
+        let step_index = match logged {
             Some(logged) if has_only_scripted_commands(ended) => {
                 steps.position(|step| has_given(step, logged))
             }
             _ => None,
         };
-        let step = own.and_then(|index| {
+        let step = step_index.and_then(|index| {
             let step = &scenario.script[index];
             Some((
                 entries.binary_search(&step.entry).ok()?,
@@ -92,21 +93,7 @@ impl Failure {
             ))
         });
 
-        let route = simulation.clients()[operation.client.index()].policy.route;
-        let mut routing = match (own, logged.map(|logged| &logged.command)) {
-            (Some(_), Some(Command::Submit(request))) if steps_place_clients(ended) => {
-                match request.node {
-                    Some(_) => vec![routed_in_place(request)],
-                    None => Vec::new(),
-                }
-            }
-            (Some(index), _) => unaddressed(simulation, index),
-            (None, _) => Vec::new(),
-        };
-        let has_searched = *outcome == OperationOutcome::Mongo(MongoError::NoPrimaryFound);
-        if route == RoutingPolicy::Fixed && !has_searched {
-            routing.insert(0, "every_client.route=sticky".to_owned());
-        }
+        let routing = routing(simulation, operation, step_index.zip(logged), ended);
         let last_fault = at_problem.log().iter().rfind(|logged| {
             logged.position < problem.position && matches!(logged.command, Command::Fault(..))
         });
@@ -119,7 +106,7 @@ impl Failure {
             step,
             routing,
             has_primary: has_primary(simulation),
-            gets_primary: gets_primary(&then),
+            gets_primary: gets_primary(&at_error),
             voters: Voters::of(simulation),
             standbys: standbys(simulation),
             other_replicas: other_replicas(simulation, operation),
@@ -132,7 +119,36 @@ impl Failure {
     }
 }
 
-/// A leaderless cluster never lacks a primary.
+/// Returns the assignments that let the client of `failed` look for another server. `step` is the
+/// index and the command of the script step that submitted the operation.
+fn routing(
+    simulation: &Simulation,
+    failed: &RunOperation,
+    step: Option<(usize, &LoggedCommand)>,
+    ended: &Timeline,
+) -> Vec<String> {
+    let mut assignments = match step.map(|(index, logged)| (index, &logged.command)) {
+        // Removing the `at` could move the client to the other side of a partition.
+        Some((_, Command::Submit(request))) if steps_place_clients(ended) => match request.node {
+            Some(_) => vec![routed_in_place(request)],
+            None => Vec::new(),
+        },
+        Some((index, _)) => removals_of_at(simulation, index),
+        None => Vec::new(),
+    };
+    let route = simulation.clients()[failed.client.index()].policy.route;
+    // This error shows that the client already looks for the primary.
+    let has_searched = matches!(
+        failed.answer,
+        Some(OperationOutcome::Mongo(MongoError::NoPrimaryFound))
+    );
+    if route == RoutingPolicy::Fixed && !has_searched {
+        assignments.insert(0, "every_client.route=sticky".to_owned());
+    }
+    assignments
+}
+
+/// Returns true if a primary is running, or if the cluster is leaderless and needs none.
 fn has_primary(simulation: &Simulation) -> bool {
     simulation.settings().leaderless().is_some() || simulation.primaries().next().is_some()
 }
@@ -195,19 +211,20 @@ fn routed_in_place(operation: &ClientOperation) -> String {
 
 /// Returns the assignments that remove `at` from the step with the index `first`, and from the
 /// later steps that send the same kind of operation to the same replica.
-fn unaddressed(simulation: &Simulation, first: usize) -> Vec<String> {
+fn removals_of_at(simulation: &Simulation, first: usize) -> Vec<String> {
     let scenario = simulation.scenario();
     let entries = written_entries(scenario);
     let address = |operation: &ClientOperation| Some((operation.node?, operation.action.kind()));
-    let mut failed = None;
+    let mut first_destination = None;
     let mut assignments = Vec::new();
     for step in &scenario.script[first..] {
         let Some(Command::Submit(operation)) = step_command(step) else {
             continue;
         };
-        let own = address(operation);
-        if *failed.get_or_insert(own) == own
-            && own.is_some()
+        let destination = address(operation);
+        let failed_destination = *first_destination.get_or_insert(destination);
+        if destination == failed_destination
+            && destination.is_some()
             && let Ok(number) = entries.binary_search(&step.entry)
         {
             let verb = operation.action.verb();

@@ -125,7 +125,8 @@ impl Playback {
         commands: Arc<[TimedCommand]>,
         end: Option<SimTime>,
     ) -> Self {
-        // The script may lack the reads that were typed, and with them the steps before each.
+        // A wait that the change inserts before each read counts towards its latency. The changed
+        // script may have no read, so a read among the commands is used to look these steps up.
         let mut given = commands.iter().map(|timed| &timed.original.command);
         let read = given.find(
             |command| matches!(command, Command::Submit(it) if it.action == KeyOperation::Read),
@@ -213,6 +214,7 @@ impl Playback {
         }
     }
 
+    /// Records the latencies and the answered operations from the facts since the last call.
     fn observe(&mut self) {
         let run = &self.replay.run;
         run.fact_log().visit_after(self.observed, |fact| {

@@ -16,15 +16,15 @@ use laggard_sim::{
     net::ClientRoute,
 };
 
-use super::readers::is_read;
+use super::readers::can_receive_reads;
 use crate::{
     client_network::{is_blocked, was_dropped_on_order},
     rerun::{Count, RunEnd},
 };
 
-/// The most steps that a fork takes towards one target.
+/// The most steps that a fork takes towards one target, because a run may never settle.
 const MAX_STEPS: usize = 20_000;
-/// In a larger cluster, only this many replicas are read.
+/// In a larger cluster, only this many replicas are read, because each read must be simulated.
 const MAX_REPLICAS: usize = 8;
 /// The counts that make up [`Damage::writes`].
 const DAMAGED_WRITES: [Count; 4] = [
@@ -50,6 +50,7 @@ pub(super) struct Damage {
 }
 
 impl Damage {
+    /// Returns true if more writes are damaged than in `other`, or if another key is outdated.
     pub(super) fn exceeds(&self, other: &Self) -> bool {
         self.writes > other.writes
             || self
@@ -61,40 +62,45 @@ impl Damage {
 
 impl Probe {
     /// Returns a probe of `run` as it is at its playhead.
-    pub(super) fn now(run: &Timeline) -> Self {
+    pub(super) fn at_playhead(run: &Timeline) -> Self {
         Self { run: run.fork() }
     }
 
-    /// Heals all partitions, thaws all replicas, and waits until the run has settled and `timer` has
-    /// passed. A write of `kept` may be left only on replicas that are down. They are restarted,
-    /// because a former primary discards such a write when it returns.
-    pub(super) fn after_recovery(ended: &Timeline, kept: &[&Version], timer: SimDuration) -> Self {
+    /// Forks `ended`, heals all partitions, restarts the cache and thaws all replicas. Then waits
+    /// until the fork has settled, and for `extra_wait` after that. A crashed replica is restarted
+    /// only if it has one of the `required_writes` that no running replica has. This tests whether
+    /// the write survives, because a former primary discards it when it returns.
+    pub(super) fn after_recovery(
+        ended: &Timeline,
+        required_writes: &[&Version],
+        extra_wait: SimDuration,
+    ) -> Self {
         let simulation = ended.simulation();
         let holds = |node: NodeId, write: &Version| {
             let rule = simulation.settings().conflict_resolution(write.key);
             simulation.held(node, write.key).reflects(write, rule)
         };
         let is_down = |node: NodeId| simulation.status(node) == NodeStatus::Crashed;
-        let is_out_of_reach = |write: &Version| {
+        let is_only_on_crashed_nodes = |write: &Version| {
             let mut running = simulation.node_ids().filter(|node| !is_down(*node));
             !running.any(|node| holds(node, write))
         };
 
-        let mut probe = Self::now(ended);
-        probe.command(Command::Heal(HealTarget::All));
+        let mut probe = Self::at_playhead(ended);
+        probe.apply_if_possible(Command::Heal(HealTarget::All));
         if simulation.is_cache_down() {
-            probe.command(Command::Cache(CacheCommand::Restart));
+            probe.apply_if_possible(Command::Cache(CacheCommand::Restart));
         }
         for node in simulation.node_ids() {
-            let mut last_copies = kept.iter().filter(|write| holds(node, write));
+            let mut held_writes = required_writes.iter().filter(|write| holds(node, write));
             if simulation.status(node) == NodeStatus::Frozen {
-                probe.command(Command::Fault(NodeFault::Thaw, node));
-            } else if is_down(node) && last_copies.any(|write| is_out_of_reach(write)) {
-                probe.command(Command::Fault(NodeFault::Restart, node));
+                probe.apply_if_possible(Command::Fault(NodeFault::Thaw, node));
+            } else if is_down(node) && held_writes.any(|write| is_only_on_crashed_nodes(write)) {
+                probe.apply_if_possible(Command::Fault(NodeFault::Restart, node));
             }
         }
-        probe.reach(&RunTarget::rest(&probe.run));
-        probe.reach(&RunTarget::Time(probe.run.position().time + timer));
+        probe.run_until(&RunTarget::rest(&probe.run));
+        probe.run_until(&RunTarget::Time(probe.run.position().time + extra_wait));
         probe
     }
 
@@ -109,9 +115,9 @@ impl Probe {
         }
     }
 
-    /// Returns a read of `key` by a client that is free, preferably by `client` or else by one that
-    /// is connected to `node`.
-    pub(super) fn plain_read(
+    /// Builds a request to read `key`, or returns `None` if all clients are busy. It prefers
+    /// `client`, and then a client that is connected to `node`.
+    pub(super) fn read_request(
         &self,
         client: Option<ClientId>,
         node: NodeId,
@@ -133,9 +139,9 @@ impl Probe {
         })
     }
 
-    /// Returns a client that can ask `node`. That is `client`, unless a partition names it and keeps
-    /// it from there. A client with the same settings then joins beside `node`.
-    pub(super) fn client_beside(&mut self, client: ClientId, node: NodeId) -> ClientId {
+    /// Returns `client` if it can reach `node`. If a partition separates them, adds a client with
+    /// the same settings whose home is `node`, and returns that one.
+    pub(super) fn ensure_client_reaching(&mut self, client: ClientId, node: NodeId) -> ClientId {
         let route = ClientRoute {
             client,
             place: None,
@@ -152,17 +158,17 @@ impl Probe {
             has_home: true,
             ..clients[client.index()].clone()
         };
-        self.command(Command::Join(spec));
+        self.apply_if_possible(Command::Join(spec));
         newcomer
     }
 
-    /// Makes a read, and returns it with its answer. If the run has left an order to drop one of
-    /// the client's messages, the read is repeated, because a timeout shows nothing about the data.
+    /// Performs a read, and returns it with its answer. If a pending `Command::DropNext` drops one
+    /// of its messages, the read is repeated, because a timeout shows nothing about the data.
     pub(super) fn read(&mut self, read: &ClientOperation) -> Option<RunOperation> {
         loop {
-            let made = self.read_once(read.clone())?;
-            if !was_dropped_on_order(&self.run, &made) {
-                return Some(made);
+            let attempt = self.read_once(read.clone())?;
+            if !was_dropped_on_order(&self.run, &attempt) {
+                return Some(attempt);
             }
         }
     }
@@ -173,12 +179,13 @@ impl Probe {
         self.run
             .apply(Command::Submit(read), CommandSource::Program)
             .ok()?;
-        self.reach(&RunTarget::Operation { op, deadline });
+        self.run_until(&RunTarget::Operation { op, deadline });
         self.run.history().operation(op).cloned()
     }
 
-    /// Repeats `read` past the cache, at `first` and then at each other running replica of its key
-    /// that a client reads in `played`. The fork itself has none of the earlier commands.
+    /// Repeats `read` at `first` and then at the other running replicas of its key, and evicts the
+    /// key from the cache before each read. Replicas that no client reads are skipped. They are
+    /// determined from the log of `played`, because a fork has no log of earlier commands.
     pub(super) fn read_everywhere(
         &mut self,
         read: &ClientOperation,
@@ -190,7 +197,7 @@ impl Probe {
         let mut nodes: Vec<NodeId> = simulation
             .owners(read.key)
             .filter(|node| simulation.status(*node) == NodeStatus::Up)
-            .filter(|node| *node == first || is_read(simulation, commands(), *node))
+            .filter(|node| *node == first || can_receive_reads(simulation, commands(), *node))
             .collect();
         nodes.sort_by_key(|node| *node != first);
         nodes.truncate(MAX_REPLICAS);
@@ -199,9 +206,9 @@ impl Probe {
         for node in nodes {
             // A fill that arrived after the eviction would answer in place of the replica.
             if self.run.simulation().settings().cache.is_some() {
-                self.reach(&RunTarget::rest(&self.run));
+                self.run_until(&RunTarget::rest(&self.run));
             }
-            self.command(Command::Cache(CacheCommand::Evict(read.key)));
+            self.apply_if_possible(Command::Cache(CacheCommand::Evict(read.key)));
             reads.extend(self.read(&ClientOperation {
                 node: Some(node),
                 ..read.clone()
@@ -210,12 +217,12 @@ impl Probe {
         reads
     }
 
-    /// A refused command, such as a heal without a partition, changes nothing.
-    fn command(&mut self, command: Command) {
+    /// Applies `command` and ignores a refusal, such as that of a heal without a partition.
+    fn apply_if_possible(&mut self, command: Command) {
         drop(self.run.apply(command, CommandSource::Program));
     }
 
-    fn reach(&mut self, target: &RunTarget) {
+    fn run_until(&mut self, target: &RunTarget) {
         for _ in 0..MAX_STEPS {
             if target.state(&self.run).is_decided() {
                 return;

@@ -34,11 +34,11 @@ pub(super) struct Problem {
     /// The write that was missed or lost, by its id in the original run.
     pub(super) write: Option<WriteId>,
     /// The writes that clients must get in the end.
-    pub(super) wanted: Vec<OperationOrigin>,
+    pub(super) required_writes: Vec<OperationOrigin>,
     /// True if clients must get the initial value in the end, or a later write.
-    pub(super) wants_initial_value: bool,
+    pub(super) requires_initial_value: bool,
     /// True if the problem is a retry that was refused because of its own earlier attempt.
-    pub(super) has_met_itself: bool,
+    pub(super) is_self_conflicting_retry: bool,
 }
 
 /// What must be gone from a run with a fix.
@@ -79,7 +79,7 @@ impl Problem {
                     .newest_primary()
                     .or_else(|| simulation.owners(*key).next())?;
                 let problem = Self::new(timeline, FixTarget::OutdatedEntry, node, *key);
-                problem.missing(timeline, entry.missed.as_slice())
+                problem.with_missing_writes(timeline, entry.missed.as_slice())
             }
         };
         Some(Self {
@@ -114,17 +114,17 @@ impl Problem {
             position: timeline.position(),
             op: None,
             write: None,
-            wanted: Vec::new(),
-            wants_initial_value: false,
-            has_met_itself: false,
+            required_writes: Vec::new(),
+            requires_initial_value: false,
+            is_self_conflicting_retry: false,
         }
     }
 
     /// Adds the writes that were missed or lost, the oldest first.
-    fn missing(mut self, timeline: &Timeline, writes: &[WriteId]) -> Self {
+    fn with_missing_writes(mut self, timeline: &Timeline, writes: &[WriteId]) -> Self {
         let initial = timeline.ledger().initial_version(self.key);
-        self.wants_initial_value = initial.is_some_and(|initial| writes.contains(&initial.id));
-        self.wanted = writes
+        self.requires_initial_value = initial.is_some_and(|initial| writes.contains(&initial.id));
+        self.required_writes = writes
             .iter()
             .filter_map(|write| origin_of_write(timeline, *write))
             .collect();
@@ -134,24 +134,7 @@ impl Problem {
 
     fn of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Self {
         let kind = anomaly.kind;
-        let own = anomaly.op.and_then(|op| command_origin(timeline, op));
-        let written = anomaly
-            .write
-            .and_then(|write| origin_of_write(timeline, write));
-        let target = match kind {
-            AnomalyKind::SplitBrain => None,
-            AnomalyKind::Unavailable => own.map(FixTarget::Failure),
-            AnomalyKind::CountedTwice => own.map(|origin| FixTarget::Write(kind, origin)),
-            AnomalyKind::LostWrite | AnomalyKind::LostUpdate => {
-                written.map(|origin| FixTarget::Write(kind, origin))
-            }
-            AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
-                written.map(|origin| FixTarget::Write(kind, origin))
-            }
-            AnomalyKind::StaleRead | AnomalyKind::Broken(_) => {
-                own.map(|origin| FixTarget::Read(kind, origin))
-            }
-        };
+        // If the cache answered, the old value came from the replica that filled it.
         let node = if cached_read(timeline, anomaly).is_some()
             && let Some(source) = last_load_sources(timeline, anomaly).first()
         {
@@ -159,11 +142,11 @@ impl Problem {
         } else {
             lagging_replica(timeline, anomaly)
         };
-        let target = target.unwrap_or(FixTarget::Anywhere(kind));
+        let target = target_of(timeline, anomaly);
         let operation = anomaly.op.and_then(|op| timeline.history().operation(op));
         let answer = operation.and_then(|operation| operation.answer.as_ref());
         let problem = Self {
-            has_met_itself: kind == AnomalyKind::Unavailable
+            is_self_conflicting_retry: kind == AnomalyKind::Unavailable
                 && answer.is_some_and(OperationOutcome::has_met_itself),
             client: anomaly.client,
             position: anomaly.position,
@@ -173,9 +156,9 @@ impl Problem {
 
         match operation.and_then(|read| read.staleness.as_ref()) {
             Some(stale) if kind == AnomalyKind::StaleRead => {
-                problem.missing(timeline, &stale.missing)
+                problem.with_missing_writes(timeline, &stale.missing)
             }
-            _ => problem.missing(timeline, anomaly.write.as_slice()),
+            _ => problem.with_missing_writes(timeline, anomaly.write.as_slice()),
         }
     }
 
@@ -201,6 +184,7 @@ impl Problem {
         })
     }
 
+    /// Returns the conflict at `node`, or else its staleness. Returns `None` if it has neither.
     fn of_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         if let Some(conflict) = find_conflicts(timeline, key).swap_remove(node.index()) {
             let here = origin_of_write(timeline, conflict.here.id);
@@ -218,13 +202,16 @@ impl Problem {
         let simulation = timeline.simulation();
         let held = simulation.held(node, key);
         let stale = timeline.ledger().staleness(key, held, simulation)?;
+        // A change may delay the commands, so the moment is measured from the last operation.
         let applied = &timeline.log()[..timeline.applied_commands()];
         let last = applied.iter().rfind(|logged| logged.origin.is_some());
         let since = last.map_or(SimTime::ZERO, |logged| logged.position.time);
         let wait = timeline.position().time.since(since);
         let target = FixTarget::StaleReplica(last.and_then(|logged| logged.origin), wait);
-        let mut problem = Self::new(timeline, target, node, key).missing(timeline, &stale.missing);
-        if problem.wanted.is_empty() && !problem.wants_initial_value {
+        let mut problem =
+            Self::new(timeline, target, node, key).with_missing_writes(timeline, &stale.missing);
+        // No command is known for the missed writes, so a fix must help the whole workload.
+        if problem.required_writes.is_empty() && !problem.requires_initial_value {
             problem.target = FixTarget::Anywhere(AnomalyKind::StaleRead);
         }
         simulation.is_owner(node, key).then_some(problem)
@@ -234,6 +221,31 @@ impl Problem {
 /// Returns the replica that a fix names if the problem points to none.
 fn first_owner(timeline: &Timeline, key: KeyId) -> Option<NodeId> {
     timeline.simulation().owners(key).min()
+}
+
+/// Returns the operation that a fix for `anomaly` must help. The target is the whole run if the
+/// anomaly has no operation, as in a split brain, or if the workload submitted it.
+fn target_of(timeline: &Timeline, anomaly: &Anomaly) -> FixTarget {
+    let kind = anomaly.kind;
+    let operation_origin = anomaly.op.and_then(|op| command_origin(timeline, op));
+    let write_origin = anomaly
+        .write
+        .and_then(|write| origin_of_write(timeline, write));
+    let target = match kind {
+        AnomalyKind::SplitBrain => None,
+        AnomalyKind::Unavailable => operation_origin.map(FixTarget::Failure),
+        AnomalyKind::CountedTwice => operation_origin.map(|origin| FixTarget::Write(kind, origin)),
+        AnomalyKind::LostWrite | AnomalyKind::LostUpdate => {
+            write_origin.map(|origin| FixTarget::Write(kind, origin))
+        }
+        AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
+            write_origin.map(|origin| FixTarget::Write(kind, origin))
+        }
+        AnomalyKind::StaleRead | AnomalyKind::Broken(_) => {
+            operation_origin.map(|origin| FixTarget::Read(kind, origin))
+        }
+    };
+    target.unwrap_or(FixTarget::Anywhere(kind))
 }
 
 /// Returns the origin of an operation that a command submitted, or `None` for one of the workload.

@@ -10,7 +10,7 @@ use laggard_sim::{
 ///
 /// Where an operator must repoint each server after a failover, one that no client reads may stay
 /// behind for ever without harm. Everywhere else, each replica counts.
-pub(super) fn is_read<'a>(
+pub(super) fn can_receive_reads<'a>(
     simulation: &Simulation,
     commands: impl IntoIterator<Item = &'a Command>,
     node: NodeId,
@@ -36,6 +36,8 @@ pub(super) fn is_read<'a>(
         let route = simulation.clients()[index].policy.route;
         matches!(route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
     };
+    // Reads arrive at the primary, along the route of a client that runs the workload or spreads
+    // its requests, and wherever a command sends one.
     let has_workload = simulation.has_had_workload();
     simulation.newest_primary() == Some(node)
         || (0..simulation.clients().len())

@@ -1,4 +1,4 @@
-//! The results of a search for fixes, and their words.
+//! The results of a search for fixes, and the text that presents them.
 
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -145,6 +145,7 @@ impl Fix {
             ),
         };
         let mut change = change.overriding(context.commands.iter());
+        // `--set` also accepts the shorter path, which is the one that the user is shown.
         for assignment in &mut change.set {
             if let Some(short) = assignment.strip_prefix("cluster.replication.") {
                 *assignment = short.to_owned();
@@ -188,7 +189,7 @@ impl TestedFix {
         }
     }
 
-    /// Returns the key by which fixes are listed.
+    /// Returns the sort key: fixes that add no anomaly come first, and then the table decides.
     pub(super) fn order(&self) -> impl Ord + use<> {
         (self.rerun.adds_anomaly(), self.fix.rank)
     }

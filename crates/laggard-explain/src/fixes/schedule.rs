@@ -16,6 +16,7 @@ use super::{
 };
 use crate::replay::TimedCommand;
 
+/// All that is needed to play a run again with another preset or seed.
 #[derive(Debug)]
 pub(super) struct Schedule {
     pub(super) scenario: Arc<Scenario>,
@@ -65,7 +66,9 @@ impl Schedule {
         }
     }
 
-    /// Lets the commands that stand for a workload wait for nothing, as a workload does.
+    /// Makes the workload's operations start at their original times, and keeps other commands from
+    /// waiting for them. A `Stretch` submits these operations as commands from
+    /// [`CommandSource::Program`], but a real workload neither waits for commands nor delays them.
     pub(super) fn keep_times_of_workload(&mut self) {
         let commands = Arc::make_mut(&mut self.commands);
         let is_workload = |timed: &TimedCommand| timed.original.cause == CommandSource::Program;
@@ -83,6 +86,7 @@ impl Schedule {
         }
     }
 
+    /// Returns the original preset, with an empty change.
     pub(super) fn unchanged(&self) -> ChangedPreset {
         let change = PresetChange {
             set: Vec::new(),
@@ -96,7 +100,7 @@ impl Schedule {
         if self.source == ScheduleSource::Script {
             return Playback::of_script(Arc::clone(&preset.scenario), seed);
         }
-        self.repeat(preset, seed, Arc::clone(&self.commands), Some(self.end))
+        self.play_commands(preset, seed, Arc::clone(&self.commands), Some(self.end))
     }
 
     /// Works like [`Self::play`] with shifted faults. Returns `None` if no fault can be shifted.
@@ -110,21 +114,25 @@ impl Schedule {
             return Some(Playback::of_script(Arc::new(scenario), self.seed));
         }
         let commands = shifted_commands(&self.commands, shift)?;
-        Some(self.repeat(preset, self.seed, commands.into(), Some(self.end)))
+        Some(self.play_commands(preset, self.seed, commands.into(), Some(self.end)))
     }
 
-    /// Returns the replay that finds the steps which would overtake a slower write, or `None` if no
-    /// step of the script follows an acknowledgement.
-    pub(super) fn find_waits(&self, preset: &ChangedPreset) -> Option<Playback> {
+    /// Returns a playback that fills `PlayedRun::added_waits`. If `preset` slows a write down,
+    /// these waits keep later steps of the script from starting before its acknowledgement. Returns
+    /// `None` if no step can need such a wait.
+    pub(super) fn play_to_find_waits(&self, preset: &ChangedPreset) -> Option<Playback> {
+        // Repeated commands wait for earlier writes by themselves.
         if self.source != ScheduleSource::Script {
             return None;
         }
         let last = self.commands.iter().rposition(TimedCommand::may_wait)?;
         let commands = &self.commands[..=last];
-        Some(self.repeat(preset, self.seed, commands.into(), None))
+        Some(self.play_commands(preset, self.seed, commands.into(), None))
     }
 
-    fn repeat(
+    /// Plays `commands` in a new run, which continues until `end`. Without an `end`, it stops after
+    /// the last command.
+    fn play_commands(
         &self,
         preset: &ChangedPreset,
         seed: Seed,
@@ -148,17 +156,19 @@ pub(super) fn has_only_scripted_commands(timeline: &Timeline) -> bool {
         .all(|logged| !matches!(logged.cause, CommandSource::Key(_)))
 }
 
-/// Returns true if `timeline` is, up to its playhead, the run `scripted`.
-pub(super) fn is_part_of(timeline: &Timeline, scripted: &Timeline) -> bool {
+/// Returns true if `timeline` has the first commands of `scripted` at the same times, and its
+/// playhead has not passed the time of the next one.
+pub(super) fn is_prefix_of(timeline: &Timeline, scripted: &Timeline) -> bool {
     let mut pairs = timeline.log().iter().zip(scripted.log());
     let next = scripted.log().get(timeline.log().len());
     timeline.log().len() <= scripted.log().len()
-        && pairs.all(|(own, other)| {
-            own.position.time == other.position.time && own.command == other.command
+        && pairs.all(|(actual, expected)| {
+            actual.position.time == expected.position.time && actual.command == expected.command
         })
         && next.is_none_or(|next| next.position.time >= timeline.position().time)
 }
 
+/// Returns true if the command ends an outage.
 pub(super) fn is_recovery(logged: &LoggedCommand) -> bool {
     matches!(
         logged.command,

@@ -17,11 +17,11 @@ use super::{
 };
 use crate::{cause::CauseKind, subject::DiagnosisSubject};
 
-/// The number of fixes that are named.
+/// The most fixes that are recommended to the user, in [`FixReport::named`].
 const MAX_NAMED: usize = 3;
 /// A fix that names a replica is tried with at most this many.
 const MAX_CHOICES: usize = 3;
-/// A rare fix that needs more options is not worth its lines beside another fix.
+/// A rare fix with more `--set` options than this is too complex to recommend beside another fix.
 const MAX_RARE_OPTIONS: usize = 3;
 
 /// The search for the fixes of one problem. It works in slices, which are measured in steps of the
@@ -59,6 +59,7 @@ impl FixSearch {
         let state = match problem {
             None => SearchState::Harmless,
             Some(_) if has_program(timeline) => SearchState::OwnProgram,
+            // A run that has dropped its oldest commands cannot be played from its start.
             Some(_) if timeline.pruned().is_some() => SearchState::TooLong,
             Some(problem) => {
                 baseline_run = Some(Box::new(BaselineRun::new(problem, timeline)));
@@ -142,7 +143,7 @@ impl FixSearch {
             return;
         }
         let next = if self.trial.is_none() {
-            self.next_fix()
+            self.take_next_fix()
         } else {
             None
         };
@@ -168,7 +169,8 @@ impl FixSearch {
         }
     }
 
-    /// Lists every fix that the system has. Those for the most decisive cause come first.
+    /// Stores the baseline, queues every fix that the system has, and fills in the parts of the
+    /// report that need no trial. The fixes for the most decisive cause come first.
     fn list_fixes(&mut self, baseline: Box<Baseline>) {
         let platform = Platform::of(&baseline.schedule.scenario);
         let rank_among = |causes: &[CauseKind]| {
@@ -204,10 +206,11 @@ impl FixSearch {
         self.baseline = Some(baseline);
     }
 
-    /// Returns the next fix to try, and ends the naming if no fix can change it any more.
-    fn next_fix(&mut self) -> Option<Fix> {
+    /// Removes the next fix from its queue, and updates the state of the report. Once no candidate
+    /// is left, it sorts the named fixes and marks them as final.
+    fn take_next_fix(&mut self) -> Option<Fix> {
         if self.report.is_searching() {
-            if let Some(fix) = self.next_candidate() {
+            if let Some(fix) = self.take_next_candidate() {
                 self.report.state = SearchState::Searching(Some(fix.change.description.clone()));
                 return Some(fix);
             }
@@ -221,7 +224,9 @@ impl FixSearch {
         self.others.pop_front()
     }
 
-    fn next_candidate(&mut self) -> Option<Fix> {
+    /// Removes the next fix that could still be named from `for_cause`. Fixes whose family already
+    /// has a complete fix move to `others`, because only one of each family is named.
+    fn take_next_candidate(&mut self) -> Option<Fix> {
         let complete_fixes = || {
             self.report
                 .named
@@ -265,7 +270,8 @@ impl FixSearch {
         }
     }
 
-    /// A fix that is partial, or merely turns the problem into an error, gives way to a better one.
+    /// Adds `tested` to the report. It can be named only if it addresses the cause and removes the
+    /// problem. A rare and costly fix is named only if there is nothing better.
     fn add_result(&mut self, mut tested: TestedFix) {
         if self.report.stretch.is_some() {
             tested.rerun.keep_only_counts();
@@ -279,10 +285,17 @@ impl FixSearch {
         let is_far_fetched = tested.fix.entry.popularity == Popularity::Rare
             && is_costly
             && self.report.named.iter().any(|named| !named.is_partial);
-        if !is_candidate || is_far_fetched {
+        if is_candidate && !is_far_fetched {
+            self.add_candidate(tested);
+        } else {
             self.report.others.push(tested);
-            return;
         }
+    }
+
+    /// Names `tested` unless it has a rival, which is the named fix of its family, or the weakest
+    /// one if the list is full. It replaces a rival only if that is weaker. A fix is weak if it is
+    /// partial, or merely turns the problem into an error.
+    fn add_candidate(&mut self, tested: TestedFix) {
         let named = &mut self.report.named;
         let is_related = |other: &TestedFix| other.fix.entry.is_related_to(tested.fix.entry);
         let weakness =

@@ -14,7 +14,8 @@ use crate::replay::TimedCommand;
 
 /// The part of a wait by which a fault moves, in percent.
 const SHIFT_PERCENT: u32 = 25;
-/// A fault with a shorter wait beside it moves as if that wait were this long.
+/// The wait that grows counts as at least this long. Otherwise a fault could not move away from a
+/// step that has the same time.
 const USUAL_WAIT: SimDuration = SimDuration::secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,16 +27,16 @@ pub(super) enum FaultShift {
 impl FaultShift {
     /// Returns the waits before and after a fault once it has moved, or `None` if it cannot move.
     fn applied_to(self, before: SimDuration, after: SimDuration) -> Option<[SimDuration; 2]> {
-        let [from, to] = match self {
+        let [shrinking, growing] = match self {
             Self::Earlier => [before, after],
             Self::Later => [after, before],
         };
-        let distance = from
-            .min(to.max(USUAL_WAIT))
+        let distance = shrinking
+            .min(growing.max(USUAL_WAIT))
             .scaled(SHIFT_PERCENT)
             .as_nanos();
-        let shorter = SimDuration(from.as_nanos() - distance);
-        let longer = SimDuration(to.as_nanos().saturating_add(distance));
+        let shorter = SimDuration(shrinking.as_nanos() - distance);
+        let longer = SimDuration(growing.as_nanos().saturating_add(distance));
         (distance > 0).then_some(match self {
             Self::Earlier => [shorter, longer],
             Self::Later => [longer, shorter],

@@ -64,14 +64,16 @@ impl Stretch {
         if !is_long(long) {
             return None;
         }
+        // The history keeps only the latest operations. If too few of them precede the problem, the
+        // run is rewound to it.
         let is_remembered =
             long.history().operations.get(LENGTHS[0])?.invoked.position < problem.position;
-        let then = if is_remembered {
+        let rewound = if is_remembered {
             None
         } else {
             run_at(long, problem.position)
         };
-        let long = then.as_deref().unwrap_or(long);
+        let long = rewound.as_deref().unwrap_or(long);
         LENGTHS
             .into_iter()
             .find_map(|length| Self::with_length(length, problem, long))
@@ -91,8 +93,12 @@ impl Stretch {
             return None;
         }
 
-        let mut repetitions = own_operations(problem, long);
-        repetitions.extend(chosen.iter().map(|operation| repeat(operation, long)));
+        let mut repetitions = problem_operations(problem, long);
+        repetitions.extend(
+            chosen
+                .iter()
+                .map(|operation| repetition_of(operation, long)),
+        );
         repetitions.extend(settings_and_faults(long, start, end));
         repetitions.sort_by_key(|repetition| repetition.position);
         repetitions.dedup_by(|one, other| one.op.is_some() && one.op == other.op);
@@ -111,7 +117,8 @@ impl Stretch {
     }
 }
 
-fn repeat(operation: &RunOperation, long: &Timeline) -> Repetition {
+/// Returns the command that submitted `operation`, or builds one if the workload submitted it.
+fn repetition_of(operation: &RunOperation, long: &Timeline) -> Repetition {
     let command = if let Some(logged) = long.logged_op(operation.op) {
         logged.command.clone()
     } else {
@@ -130,8 +137,8 @@ fn repeat(operation: &RunOperation, long: &Timeline) -> Repetition {
 }
 
 /// Returns the operation that revealed the problem, its write, and the write that replaced that one.
-fn own_operations(problem: &Problem, long: &Timeline) -> Vec<Repetition> {
-    let remembered = |op| Some(repeat(long.history().operation(op)?, long));
+fn problem_operations(problem: &Problem, long: &Timeline) -> Vec<Repetition> {
+    let remembered = |op| Some(repetition_of(long.history().operation(op)?, long));
     let write = problem
         .write
         .and_then(|write| long.ledger().record(problem.key, write));
@@ -168,11 +175,12 @@ fn settings_and_faults(
         .take_while(move |logged| logged.position.step < end.step);
     given
         .filter(move |logged| match logged.command {
-            // The messages of the short run have other ids.
+            // Operations are repeated one by one, and the messages of the short run have other ids.
             Command::Submit(_)
             | Command::Workload(_)
             | Command::Traffic(_)
             | Command::Message { .. } => false,
+            // An earlier drop was meant for a message that the short run may never send.
             Command::DropNext(..) => logged.position >= start,
             _ => true,
         })
@@ -238,29 +246,9 @@ fn find_again(
     run: &mut Timeline,
     counterparts: &Counterparts,
 ) -> Option<Problem> {
-    let witness = |run: &Timeline, anomaly: &Anomaly| {
-        anomaly
-            .op
-            .or_else(|| Some(run.ledger().record(anomaly.key, anomaly.write?)?.op))
-    };
     let subject = match &problem.subject {
         DiagnosisSubject::Anomaly(anomaly) => {
-            // Gossip and random delays differ, so the anomaly may come a little later.
-            let mut steps = MAX_STEPS;
-            run.seek_time_within(run.position().time + MAX_PAUSE, &mut steps);
-            let wanted = witness(long, anomaly).and_then(|op| counterparts.get(&op).copied());
-            let alike = || {
-                run.ledger()
-                    .anomalies()
-                    .iter()
-                    .filter(|other| other.kind == anomaly.kind)
-            };
-            let found =
-                match alike().find(|other| wanted.is_some() && witness(run, other) == wanted) {
-                    None if problem.is_everywhere() => alike().next_back(),
-                    same => same,
-                };
-            let found = Arc::clone(found?);
+            let found = play_on_to_anomaly(anomaly, problem, long, run, counterparts)?;
             run.seek(found.position);
             DiagnosisSubject::Anomaly(found)
         }
@@ -278,11 +266,42 @@ fn find_again(
         DiagnosisSubject::Violation(_) => return None,
         DiagnosisSubject::Replica(..) | DiagnosisSubject::CacheEntry(_) => problem.subject.clone(),
     };
-    let mut again = Problem::of(run, &subject)?;
+    let mut short_problem = Problem::of(run, &subject)?;
     // A fix for the workload must help all its operations, as it must in the whole run.
     if let FixTarget::Anywhere(_) = problem.target {
-        again.target = problem.target;
-        again.wanted.clear();
+        short_problem.target = problem.target;
+        short_problem.required_writes.clear();
     }
-    Some(again)
+    Some(short_problem)
+}
+
+/// Plays the short `run` a little further, and returns its counterpart of `anomaly`. If the problem
+/// belongs to no single operation, the last anomaly of the same kind will do.
+fn play_on_to_anomaly(
+    anomaly: &Anomaly,
+    problem: &Problem,
+    long: &Timeline,
+    run: &mut Timeline,
+    counterparts: &Counterparts,
+) -> Option<Arc<Anomaly>> {
+    let operation_of = |run: &Timeline, anomaly: &Anomaly| {
+        anomaly
+            .op
+            .or_else(|| Some(run.ledger().record(anomaly.key, anomaly.write?)?.op))
+    };
+    // Gossip and random delays differ, so the anomaly may come a little later.
+    let mut steps = MAX_STEPS;
+    run.seek_time_within(run.position().time + MAX_PAUSE, &mut steps);
+    let wanted = operation_of(long, anomaly).and_then(|op| counterparts.get(&op).copied());
+    let alike = || {
+        run.ledger()
+            .anomalies()
+            .iter()
+            .filter(|other| other.kind == anomaly.kind)
+    };
+    let found = match alike().find(|other| wanted.is_some() && operation_of(run, other) == wanted) {
+        None if problem.is_everywhere() => alike().next_back(),
+        same => same,
+    };
+    Some(Arc::clone(found?))
 }

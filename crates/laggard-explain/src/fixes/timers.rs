@@ -14,7 +14,7 @@ const UNITS: [SimDuration; 5] = [
 pub(super) fn outlasting(span: SimDuration) -> SimDuration {
     // A little less than twice, so that a lag of 3.001 s gives 6 s and not 7 s.
     let wanted = span.scaled(190).max(SimDuration::millis(1));
-    let step = step_of(wanted);
+    let step = rounding_step(wanted);
     SimDuration(wanted.as_nanos().div_ceil(step).saturating_mul(step))
 }
 
@@ -22,12 +22,13 @@ pub(super) fn outlasting(span: SimDuration) -> SimDuration {
 /// Returns `None` if that is less than a second, which nobody would configure.
 pub(super) fn well_within(span: SimDuration) -> Option<SimDuration> {
     let wanted = span.scaled(50);
-    let step = step_of(wanted);
+    let step = rounding_step(wanted);
     (wanted >= SimDuration::secs(1)).then_some(SimDuration(wanted.as_nanos() / step * step))
 }
 
-/// Returns the value of the first digit of `span`, in nanoseconds.
-fn step_of(span: SimDuration) -> u64 {
+/// Returns the place value of the first digit of `span` in its largest unit, in nanoseconds. For
+/// example, it is 10 s for 45 s, and one minute for 90 s.
+fn rounding_step(span: SimDuration) -> u64 {
     let unit = UNITS.into_iter().find(|unit| *unit <= span);
     let unit = unit.unwrap_or(SimDuration::millis(1)).as_nanos();
     let digits = (span.as_nanos() / unit).checked_ilog10().unwrap_or(0);

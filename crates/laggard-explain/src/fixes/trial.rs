@@ -20,7 +20,7 @@ use super::{
     shift::FaultShift,
 };
 
-/// A fix must also hold in these runs.
+/// A fix must also hold in these runs, so that it does not depend on lucky timing.
 const VARIATIONS: [Variation; 5] = [
     Variation::Shift(FaultShift::Later),
     Variation::Shift(FaultShift::Earlier),
@@ -43,7 +43,7 @@ enum Variation {
 #[derive(Debug)]
 enum TrialPhase {
     FindingWaits,
-    OwnRun,
+    OriginalSeed,
     /// The run under way is the one before this index of [`VARIATIONS`].
     Varied(usize, Box<TestedFix>),
 }
@@ -70,9 +70,12 @@ impl Trial {
     pub(super) fn new(fix: Fix, baseline: &Baseline) -> Option<Self> {
         let schedule = &baseline.schedule;
         let preset = changed_preset(&fix, &schedule.scenario)?;
-        let (playback, phase) = match schedule.find_waits(&preset) {
+        let (playback, phase) = match schedule.play_to_find_waits(&preset) {
             Some(playback) => (playback, TrialPhase::FindingWaits),
-            None => (schedule.play(&preset, schedule.seed), TrialPhase::OwnRun),
+            None => (
+                schedule.play(&preset, schedule.seed),
+                TrialPhase::OriginalSeed,
+            ),
         };
         Some(Self {
             fix,
@@ -103,7 +106,7 @@ impl Trial {
         };
         match self.phase {
             TrialPhase::FindingWaits => runs.after_finding_waits(&played),
-            TrialPhase::OwnRun => runs.after_own_run(&played),
+            TrialPhase::OriginalSeed => runs.after_original_seed(&played),
             TrialPhase::Varied(next, mut tested) => {
                 // A variation in which a step is refused follows another schedule, and proves nothing.
                 if runs.is_same_schedule(&played) && !runs.holds_in(&played) {
@@ -138,10 +141,10 @@ impl BetweenRuns<'_> {
             self.preset = preset;
         }
         let playback = schedule.play(&self.preset, schedule.seed);
-        self.continue_with(playback, TrialPhase::OwnRun)
+        self.continue_with(playback, TrialPhase::OriginalSeed)
     }
 
-    fn after_own_run(self, played: &PlayedRun) -> TrialProgress {
+    fn after_original_seed(self, played: &PlayedRun) -> TrialProgress {
         let original = &self.baseline.played;
         let is_unchanged = played.run.position() == original.run.position()
             && played.figures == original.figures
@@ -159,26 +162,16 @@ impl BetweenRuns<'_> {
                 FixTarget::Write(kind, _) => anomalies.count_of(kind) > 0,
                 _ => false,
             },
-            rerun: judge.rerun(original, outcome),
+            rerun: judge.compare_with(original, outcome),
             crossing: None,
             scenario: Arc::clone(&self.preset.scenario),
         });
         if !outcome.removes_the_problem() {
             return TrialProgress::Tested(tested);
         }
-        // A read that returns the same without the fix shows nothing.
-        if matches!(self.baseline.problem.target, FixTarget::StaleReplica(..))
-            && tested.rerun.counts().is_empty()
-        {
-            let unchanged = Judge {
-                played: original,
-                behaviour: FixBehaviour::default(),
-                ..judge
-            };
-            if unchanged.rerun(original, outcome).result_text() == tested.rerun.result_text() {
-                tested.outcome = FixOutcome::NoEffect;
-                return TrialProgress::Tested(tested);
-            }
+        if self.leaves_replica_read_unchanged(&tested) {
+            tested.outcome = FixOutcome::NoEffect;
+            return TrialProgress::Tested(tested);
         }
         if damage.exceeds(&self.baseline.damage) && !self.fix.entry.may_lose_writes {
             tested.outcome = FixOutcome::HarmsOtherwise;
@@ -190,6 +183,25 @@ impl BetweenRuns<'_> {
         self.vary(0, tested)
     }
 
+    /// Returns true if the problem is a stale replica, and the fix changes neither a count nor the
+    /// answer to a read there. Such a read does not show that the fix helps.
+    fn leaves_replica_read_unchanged(&self, tested: &TestedFix) -> bool {
+        let original = &self.baseline.played;
+        let unchanged = Judge {
+            problem: &self.baseline.problem,
+            played: original,
+            behaviour: FixBehaviour::default(),
+        };
+        matches!(self.baseline.problem.target, FixTarget::StaleReplica(..))
+            && tested.rerun.counts().is_empty()
+            && unchanged
+                .compare_with(original, tested.outcome)
+                .result_text()
+                == tested.rerun.result_text()
+    }
+
+    /// Returns true if `played` submits the same operations as the original run, and has no more
+    /// refused steps. Otherwise the problem may be gone only because a step is missing.
     fn is_same_schedule(&self, played: &PlayedRun) -> bool {
         let original = &self.baseline.played;
         played.refused_steps <= original.refused_steps
@@ -210,7 +222,7 @@ impl BetweenRuns<'_> {
             ..FixBehaviour::default()
         };
         if change.ends_by_timer() {
-            behaviour.timer = timer;
+            behaviour.cache_ttl = timer;
         }
         if change.backs_off() {
             behaviour.backoff = timer;
@@ -224,10 +236,12 @@ impl BetweenRuns<'_> {
 
     /// Begins the first variation from `first` on that is possible, or else ends the trial.
     fn vary(self, first: usize, tested: Box<TestedFix>) -> TrialProgress {
+        if self.steps > MAX_STEPS {
+            return TrialProgress::Tested(tested);
+        }
         let schedule = &self.baseline.schedule;
         for (index, variation) in VARIATIONS.into_iter().enumerate().skip(first) {
             let playback = match variation {
-                _ if self.steps > MAX_STEPS => break,
                 Variation::Shift(shift) => schedule.play_shifted(&self.preset, shift),
                 Variation::SeedAfter(distance) => {
                     Some(schedule.play(&self.preset, Seed(schedule.seed.0.wrapping_add(distance))))

@@ -29,7 +29,7 @@ pub struct CommandReplay {
     /// The other run.
     pub run: Timeline,
     /// The number of commands that `run` had before it received the first command of the main run.
-    own_commands: usize,
+    initial_commands: usize,
     /// The position at which the waits before the first repeated command begin.
     beginning: RunPosition,
     /// The commands that it has received, in order. Inserted steps have no entries of their own.
@@ -114,13 +114,13 @@ impl RepeatedCommand {
 impl CommandReplay {
     /// Prepares `run` to receive the first command.
     pub fn new(run: Timeline) -> Self {
-        let own_commands = run.log().len();
+        let initial_commands = run.log().len();
         let beginning = RunPosition {
-            step: own_commands as u64,
+            step: initial_commands as u64,
             time: SimTime::ZERO,
         };
         Self {
-            own_commands,
+            initial_commands,
             beginning,
             run,
             repeated: Vec::new(),
@@ -159,10 +159,10 @@ impl CommandReplay {
     /// repeated after that time.
     pub fn retain(&mut self, main_run: &Timeline) {
         let log = &main_run.log()[..main_run.applied_commands()];
-        let now = main_run.position().time;
+        let playhead = main_run.position().time;
         let is_kept = |repeated: &RepeatedCommand, logged: &LoggedCommand| {
             repeated.timed.original == *logged
-                && repeated.done.time <= now
+                && repeated.done.time <= playhead
                 && repeated.has_same_waits(main_run)
         };
         let pairs = self.repeated.iter().zip(log);
@@ -246,6 +246,7 @@ impl CommandReplay {
                 return result;
             }
             let here = self.run.position();
+            // If the script first waits for an answer, the gap counts from that answer.
             if pending.finished == 0 && matches!(timed.waits.first(), Some(ScriptWait::Answer(_))) {
                 pending.gap_start = here;
             }
@@ -291,6 +292,7 @@ impl CommandReplay {
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
+        // The playhead may have moved since the last slice. `keep_time` seeks by itself.
         if !matches!(phase, ReplayPhase::KeepTime) {
             if pending.reached.time > limit {
                 return Err(ReplayDelay::Until(pending.reached.time));
@@ -334,6 +336,7 @@ impl CommandReplay {
         result
     }
 
+    /// Moves to the time at which the command is due, according to its `not_before` and its `gap`.
     fn keep_time(
         &mut self,
         pending: &PendingCommand,
@@ -348,14 +351,14 @@ impl CommandReplay {
             return Err(ReplayDelay::Until(due));
         }
 
-        let is_there = if due == timed.original.position.time {
+        let has_arrived = if due == timed.original.position.time {
             self.advance_to_command(&timed.original, self.previous_end(), ready, steps)
         } else if due == ready.time {
             self.run.seek_within(ready, steps)
         } else {
             self.run.seek_time_within(due, steps)
         };
-        if is_there {
+        if has_arrived {
             Ok(())
         } else {
             Err(ReplayDelay::OutOfSteps)
@@ -416,10 +419,11 @@ impl CommandReplay {
             return Ok(());
         };
         let record = &mut pending.record;
+        // A client performs one operation at a time, so it waits for its write even if that fails.
         if record.timed.awaited_client() == Some(write.client) {
             pending.awaited_answer = Some(deadline);
         } else if pending.awaited_answer.is_none() && write.is_acknowledged {
-            let answer = acknowledged_at(&self.run, op, deadline, steps);
+            let answer = simulate_until_acknowledged(&self.run, op, deadline, steps);
             record.foreseen_answer = record.foreseen_answer.max(answer.unwrap_or_default());
             pending.awaited_answer = answer.filter(|time| *time <= record.timed.follows_until);
         }
@@ -488,7 +492,9 @@ impl CommandReplay {
         }
     }
 
-    /// A client without a timeout may never get its answer, so this wait has a limit of its own.
+    /// Waits until `client` has its answer. A client without a timeout may never get one, so after
+    /// the default timeout of a step, the wait continues only while an operation can still time
+    /// out.
     fn await_client(
         &mut self,
         client: ClientId,
@@ -535,12 +541,12 @@ impl CommandReplay {
 
     fn run_until(
         &mut self,
-        has_come: impl Fn(&Timeline) -> bool,
+        is_done: impl Fn(&Timeline) -> bool,
         deadline: SimTime,
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
-        while self.run.position().time < deadline && !has_come(&self.run) {
+        while self.run.position().time < deadline && !is_done(&self.run) {
             *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;
             self.step_towards(deadline, limit)?;
         }
@@ -585,11 +591,13 @@ impl CommandReplay {
         let same_step = (to.step + given as u64).saturating_sub(count as u64);
         let here = self.run.position();
         let before = SimTime(to.time.as_nanos().saturating_sub(1));
+        // The run is past the target, so it goes back to just before that instant. Nothing precedes
+        // time zero, so there it starts again and repeats its initial commands.
         if (here.time, here.step) > (to.time, same_step) {
             self.run.seek_time(before);
             if to.time == SimTime::ZERO {
                 self.run.seek(RunPosition::default());
-                for _ in 0..self.own_commands {
+                for _ in 0..self.initial_commands {
                     self.run.step_within(SimTime::ZERO);
                 }
             }
@@ -619,7 +627,7 @@ impl CommandReplay {
 
 /// Returns the time at which the open operation `op` is acknowledged if nobody acts, or `None` if it
 /// fails or has no answer by `deadline`. The steps of that experiment are subtracted from `steps`.
-fn acknowledged_at(
+fn simulate_until_acknowledged(
     run: &Timeline,
     op: OperationId,
     deadline: SimTime,

@@ -40,6 +40,7 @@ pub struct TimedCommand {
     /// The minimum time since the previous command, or since that command's answer if the first
     /// wait is for the answer. It is zero if `waits` account for all of that time.
     pub(crate) gap: SimDuration,
+    /// The earliest time of the command. It is zero if only `waits` and `gap` determine that time.
     pub(crate) not_before: SimTime,
     /// The index of the script step after the last step that has given a command.
     pub(crate) next_step: usize,
@@ -126,7 +127,8 @@ impl TimedCommand {
         {
             timed.gap = logged.position.time.since(previous.position.time);
         }
-        timed.track_writes(main_run);
+        timed.choose_writes_to_follow(main_run);
+        timed.record_write();
         timed
     }
 
@@ -141,6 +143,8 @@ impl TimedCommand {
             if let Some((condition, end)) = timed.last_condition() {
                 let probe = probe.get_or_insert_with(|| main_run.copy(None));
                 probe.seek_time(SimTime(end.as_nanos().saturating_sub(1)));
+                // If the condition did not hold a nanosecond earlier, or if the step waited for an
+                // answer, the user has not delayed the command.
                 if !probe.meets(condition) || timed.follows_answer(main_run) {
                     timed.gap = SimDuration::ZERO;
                 }
@@ -189,8 +193,8 @@ impl TimedCommand {
         self.scenario.script.get(self.script_step?)
     }
 
-    /// Returns the latest time at which the command can be given, so that neither it nor a later
-    /// command is carried to a change of the faults that has a fixed time.
+    /// Returns the latest time at which the command can be given. Any later, it or a command that
+    /// it delays would pass a fault or a recovery that has a fixed time.
     pub(super) fn latest_start(&self, main_run: &Timeline) -> SimTime {
         let log = main_run.log();
         let next =
@@ -219,17 +223,18 @@ impl TimedCommand {
         SimTime::MAX
     }
 
-    /// Lists the writes that the command may wait for, and updates the latest write of its client.
-    fn track_writes(&mut self, main_run: &Timeline) {
+    /// Sets `follows` and `follows_until`. The writes of the awaited client leave `latest_writes`,
+    /// because they are answered before this command is given.
+    fn choose_writes_to_follow(&mut self, main_run: &Timeline) {
         if let Some(client) = self.awaited_client() {
-            let (own, others) = self
+            let (of_client, others) = self
                 .latest_writes
                 .iter()
                 .partition(|write| write.client == client);
             self.latest_writes = others;
             // In `laggard run`, a step at an exact position does not wait for its own client.
             if self.step().is_some_and(has_exact_position) {
-                self.follows = own;
+                self.follows = of_client;
             }
         }
         if may_wait_for_writes(&self.original.command) {
@@ -250,7 +255,10 @@ impl TimedCommand {
         if self.follows.iter().any(|write| write.is_acknowledged) {
             self.follows_until = self.latest_start(main_run);
         }
+    }
 
+    /// Adds the command to `latest_writes` if it is a write.
+    fn record_write(&mut self) {
         if let Command::Submit(operation) = &self.original.command
             && operation.action != KeyOperation::Read
             && let Some(origin) = self.original.origin
@@ -274,11 +282,12 @@ impl TimedCommand {
         let steps = &script[self.next_step..=step];
         self.next_step = step + 1;
         self.script_step = Some(step);
+        // Such a step keeps its original time, which `not_before` already holds.
         if has_exact_position(&script[step]) {
             return;
         }
 
-        let now = self.original.position;
+        let given_at = self.original.position;
         let mut since = previous.map_or(SimTime::ZERO, |previous| previous.original.position.time);
         // A command of the user may have come in the middle of the script's waits.
         if previous.is_none_or(|previous| previous.script_step.is_some()) {
@@ -286,21 +295,25 @@ impl TimedCommand {
                 && let Some(answer) = previous.step().and_then(ScriptWait::within)
                 && let Some(request) = main_run.history().operation(previous.original.op)
                 && let Some(returned) = request.returned
-                && returned.position.step <= now.step
+                && returned.position.step <= given_at.step
             {
                 since = returned.time();
                 self.waits.push(answer);
             }
             self.waits.extend(waits_of(steps));
 
+            // If the waits explain the time of the command, it needs neither a gap nor a fixed
+            // time.
             let planned = planned_time(steps, since);
-            if planned.is_some_and(|planned| planned == now.time || self.follows_answer(main_run)) {
+            if planned
+                .is_some_and(|planned| planned == given_at.time || self.follows_answer(main_run))
+            {
                 self.not_before = SimTime::ZERO;
                 return;
             }
         }
-        if !matches!(script[step].timing, StepTiming::At(time) if time == now.time) {
-            self.gap = now.time.since(since);
+        if !matches!(script[step].timing, StepTiming::At(time) if time == given_at.time) {
+            self.gap = given_at.time.since(since);
             self.not_before = SimTime::ZERO;
         }
     }

@@ -63,23 +63,32 @@ pub(super) fn phases(
         phases.push(ReplayPhase::Wait(ScriptWait::LatestOperation(*client)));
     }
 
-    // A wait for the command's own client can make the other waits needless, so it comes first. A
-    // step at an exact position is the exception, because `laggard run` must be told of that wait.
-    let (own, others): (Vec<EarlierWrite>, Vec<EarlierWrite>) = timed
-        .follows
-        .iter()
-        .partition(|write| Some(write.client) == timed.awaited_client());
-    phases.extend(own.into_iter().map(ReplayPhase::Follow));
-    let own_client = timed.awaited_client().map(ScriptWait::Answer);
-    phases.extend(own_client.map(ReplayPhase::Wait));
-    phases.extend(others.into_iter().map(ReplayPhase::Follow));
-
+    phases.extend(waits_for_earlier_operations(timed));
     phases.push(ReplayPhase::Give(command));
     if !after.is_empty() {
         let answer = step.map_or_else(|| answer_to_typed_read(timed), ScriptWait::within);
         phases.extend(answer.map(ReplayPhase::Wait));
         phases.extend(after);
     }
+    phases
+}
+
+/// Returns the waits for the previous operation of the command's client, and for earlier writes.
+fn waits_for_earlier_operations(timed: &TimedCommand) -> Vec<ReplayPhase> {
+    // A wait for the command's client can make the other waits needless, so it comes first. Only a
+    // step at an exact position has `same_client_writes`. `laggard run` does not wait for those by
+    // itself, so they need `Follow`, which records the wait in `AddedWaits`.
+    let (same_client_writes, other_writes): (Vec<EarlierWrite>, Vec<EarlierWrite>) = timed
+        .follows
+        .iter()
+        .partition(|write| Some(write.client) == timed.awaited_client());
+    let mut phases: Vec<_> = same_client_writes
+        .into_iter()
+        .map(ReplayPhase::Follow)
+        .collect();
+    let previous_answer = timed.awaited_client().map(ScriptWait::Answer);
+    phases.extend(previous_answer.map(ReplayPhase::Wait));
+    phases.extend(other_writes.into_iter().map(ReplayPhase::Follow));
     phases
 }
 

@@ -16,6 +16,7 @@ use super::{
     words::{author, replica_list, state_text, value_text, writer, written},
 };
 use crate::{
+    answers::has_succeeded,
     cause::{Cause, CauseDepth, CauseLine, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
     sentences::{VERSION_NUMBERS_NOTE, mid_sentence, possessive},
@@ -53,24 +54,7 @@ impl StageFailure {
             None => None,
         };
         match (self.kind, missed, witness.zip(self.node)) {
-            (Requirement::History(model), ..) => {
-                trace.cause.question = format!("Why is the history not {}?", model.name());
-                trace.cause.notes.clone_from(&self.proof);
-                trace.cause.rule = match model {
-                    HistoryModel::Linearizable => Some(ONE_ORDER),
-                    _ => define_model(model.into()),
-                };
-                let earlier = self.contradicted.and_then(|op| run.history().operation(op));
-                if let Some(earlier) = earlier {
-                    trace
-                        .cause
-                        .notes
-                        .extend(trace.copies_at_answer_text(earlier));
-                }
-                if let Some((read, node)) = witness.zip(self.node) {
-                    trace.cause.notes.extend(trace.senders_text(node, read));
-                }
-            }
+            (Requirement::History(model), ..) => trace.note_violation(self, model, witness),
             (_, Some((node, write)), _) => trace.follow_write(node, write, witness),
             (Requirement::Answer, _, Some((request, node))) => trace.follow_request(request, node),
             _ => {
@@ -134,6 +118,30 @@ impl<'a> FailureTrace<'a> {
         (skew != 0).then_some(Observation::ClockOffset(*node, skew))
     }
 
+    /// Notes the proof that the history violates `model`, and what the replicas had received.
+    fn note_violation(
+        &mut self,
+        failure: &StageFailure,
+        model: HistoryModel,
+        witness: Option<&RunOperation>,
+    ) {
+        self.cause.question = format!("Why is the history not {}?", model.name());
+        self.cause.notes.clone_from(&failure.proof);
+        self.cause.rule = match model {
+            HistoryModel::Linearizable => Some(ONE_ORDER),
+            _ => define_model(model.into()),
+        };
+        let earlier = failure
+            .contradicted
+            .and_then(|op| self.run.history().operation(op));
+        if let Some(earlier) = earlier {
+            self.cause.notes.extend(self.copies_at_answer_text(earlier));
+        }
+        if let Some((read, node)) = witness.zip(failure.node) {
+            self.cause.notes.extend(self.senders_text(node, read));
+        }
+    }
+
     /// Shows why `node` does not show `write`, or has not returned it to `read`.
     fn follow_write(&mut self, node: NodeId, write: &Version, read: Option<&RunOperation>) {
         let simulation = self.run.simulation();
@@ -153,14 +161,13 @@ impl<'a> FailureTrace<'a> {
             self.show_choices(node, write, written);
         }
         self.note_location(node, write);
-        match read {
-            Some(read) if read.invoked.time() < self.run.position().time => {
-                self.show_partition(node);
-            }
-            _ if !is_received => {
-                self.show_deliveries(node, write, written);
-            }
-            _ => {}
+        let has_read_waited =
+            read.is_some_and(|read| read.invoked.time() < self.run.position().time);
+        if has_read_waited {
+            // The replica had time to ask its peers, so it matters which of them it could reach.
+            self.show_partition(node);
+        } else if !is_received {
+            self.show_deliveries(node, write, written);
         }
         if let Some(read) = read {
             if let Some(operation) = writer(self.run, write.id) {
@@ -189,7 +196,7 @@ impl<'a> FailureTrace<'a> {
 
     /// Says how many replicas had shown the value that `operation` wrote or read, when it succeeded.
     fn copies_at_answer_text(&self, operation: &RunOperation) -> Option<String> {
-        if !operation.answer.as_ref()?.is_ok() {
+        if !has_succeeded(operation) {
             return None;
         }
         let write = written(operation).or_else(|| operation.found()?.versions().first())?;
@@ -239,7 +246,8 @@ impl<'a> FailureTrace<'a> {
         writer(self.run, write)?.contacts.last().copied()
     }
 
-    /// Returns the position of the write, or the beginning of the run if it is forgotten.
+    /// Shows the acceptance of `write`. Returns its position, or the beginning of the run if it is
+    /// forgotten.
     fn show_acceptance(&mut self, write: WriteId) -> RunPosition {
         let start = RunPosition::default();
         let accepted = self.show(
@@ -389,15 +397,20 @@ impl<'a> FailureTrace<'a> {
             |event| matches!(event, EventKind::Asked { op, .. } if *op == request.op),
         );
         self.show_answer(request);
-        if !matches!(
+        // Only a timeout in which the client lost no message means that the program did not reply.
+        if matches!(
             request.answer,
             Some(OperationOutcome::TimedOut { lost: None, .. })
         ) {
-            return;
+            self.show_partition(node);
+            self.show_first_lost_message(node, asked);
+            self.note_missing_reply(request, node);
         }
+    }
 
-        self.show_partition(node);
-        // A program that sends a question only once is stuck after the first loss.
+    /// Shows the first message from or to `node` that was lost since `asked`. A program that sends
+    /// a question only once is stuck after that loss.
+    fn show_first_lost_message(&mut self, node: NodeId, asked: RunPosition) {
         let is_lost = |event: &EventKind| match *event {
             EventKind::Dropped {
                 from,
@@ -410,15 +423,24 @@ impl<'a> FailureTrace<'a> {
         if let Some(first) = self.facts(asked).filter(|fact| is_lost(&fact.kind)).last() {
             self.show(Role::Trouble, asked, |event| *event == first.kind);
         }
-        let has_ever_replied = self.run.history().operations.iter().any(|other| {
-            other.act.kind() == request.act.kind()
-                && other.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-        });
+    }
+
+    /// Notes what `node` sent and received while it left `request` unanswered.
+    fn note_missing_reply(&mut self, request: &RunOperation, node: NodeId) {
+        let name = self.run.simulation().names().replica(node);
+        let asked = request.invoked.position;
+        let has_ever_replied = self
+            .run
+            .history()
+            .operations
+            .iter()
+            .any(|other| other.act.kind() == request.act.kind() && has_succeeded(other));
         let sent = self.count(
             asked,
             |event| matches!(*event, EventKind::Sent { from, .. } if from == node),
         );
         let drops = self.count(asked, |event| matches!(event, EventKind::Dropped { .. }));
+        // A program that never replies, although nothing was dropped, probably lacks the call.
         if !has_ever_replied && drops == Some(0) {
             self.cause.rule = Some(ONLY_REPLY);
         }

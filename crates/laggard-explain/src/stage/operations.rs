@@ -22,6 +22,7 @@ use super::{
     },
 };
 use crate::{
+    answers::has_succeeded,
     sentences::{mid_sentence, past_outcome_text, possessive, short_duration},
     violation::model_witness,
 };
@@ -86,7 +87,7 @@ pub(super) fn wrong_read(run: &Timeline, allowed: &[Option<&Value>]) -> Option<S
     let finding = format!("{} {}.", author(run, read), operation_text(run, read));
     let failure =
         StageFailure::new(run, Requirement::ReadValue, headline, finding).shown_by(read)?;
-    Some(failure.missing(run, read, latest_write(run, read.key, allowed).as_ref()))
+    Some(failure.with_missed_write(run, read, latest_write(run, read.key, allowed).as_ref()))
 }
 
 /// Describes a read that has missed an acknowledged write.
@@ -101,7 +102,7 @@ pub(super) fn stale_read(run: &Timeline, read: &RunOperation) -> Option<StageFai
     let headline = "The read must not be stale.";
     let failure =
         StageFailure::new(run, Requirement::Freshness, headline, finding).shown_by(read)?;
-    Some(failure.missing(run, read, Some(missed)))
+    Some(failure.with_missed_write(run, read, Some(missed)))
 }
 
 /// Describes the operations with which the checker proves that `model` is violated.
@@ -158,8 +159,7 @@ fn disagreeing_reads(run: &Timeline, proof: &[&RunOperation]) -> Option<String> 
 
 /// Returns true if `operation` had succeeded when `other` began.
 fn precedes(operation: &RunOperation, other: &RunOperation) -> bool {
-    let answer = operation.answer.as_ref();
-    answer.is_some_and(OperationOutcome::is_ok) && operation.returned < Some(other.invoked)
+    has_succeeded(operation) && operation.returned < Some(other.invoked)
 }
 
 /// Selects [`StageFailure::contradicted`] for `read` among `operations`.
@@ -221,10 +221,7 @@ fn operation_text(run: &Timeline, operation: &RunOperation) -> String {
 /// Returns a sentence with the client, the value and the interval of `operation`.
 fn interval_text(run: &Timeline, operation: &RunOperation) -> String {
     let began = operation.invoked.time();
-    let is_answered = operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok);
+    let is_answered = has_succeeded(operation);
     let interval = match operation.returned {
         Some(end) if is_answered && end.time() == began => format!("at {began}"),
         Some(end) if is_answered => format!("{began} to {}", end.time()),
@@ -251,7 +248,7 @@ impl StageFailure {
     }
 
     /// Adds the write that the witness should have returned, unless that began too late.
-    fn missing(
+    fn with_missed_write(
         mut self,
         run: &Timeline,
         witness: &RunOperation,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    KeyId, NodeId, SharedSort, SimTime,
+    KeyId, NodeId, SharedSort, SimDuration, SimTime,
     data::{KeyState, Value},
 };
 use laggard_support::text::{join, pluralize};
@@ -18,7 +18,8 @@ use crate::sentences::short_duration;
 /// A finding names at most this many of the values that replicas show.
 const MAX_VALUES: usize = 3;
 
-/// Describes a replica that shows none of the `allowed` values. `deadline` ends the requirement.
+/// Describes a replica that shows none of the `allowed` values. `deadline` is the end of the
+/// headline, such as ` within 2 s`, and may be empty.
 pub(super) fn wrong_value(
     run: &Timeline,
     node: NodeId,
@@ -103,6 +104,7 @@ pub(super) fn shown_values(
         run.simulation().names().key(key),
         join(clauses, "; ")
     );
+    // A write is missed only if the replicas show at least two different values.
     let newest = match &groups[..] {
         [_, .., (state, _)] => state.versions().first(),
         _ => None,
@@ -141,9 +143,7 @@ pub(super) fn with_senders(run: &Timeline, mut failure: StageFailure) -> StageFa
     {
         failure.node = Some(node);
         let elapsed = run.position().time.since(SimTime::ZERO);
-        // Like the checker, this counts the first second in full and rounds up.
-        let milliseconds = (elapsed.as_nanos() / 1_000_000).max(1_000);
-        let tenths = (total * 10_000).div_ceil(milliseconds * simulation.replicas().len() as u64);
+        let tenths = message_rate_in_tenths(total, elapsed, simulation.replicas().len() as u64);
         failure.finding = format!(
             "The average is {}.{}, from {} in {}. Replica {} sent {count} of them.",
             tenths / 10,
@@ -154,4 +154,13 @@ pub(super) fn with_senders(run: &Timeline, mut failure: StageFailure) -> StageFa
         );
     }
     failure
+}
+
+/// Returns the messages per replica and second, in tenths. Like the checker, it counts the first
+/// second in full and rounds up.
+fn message_rate_in_tenths(messages: u64, elapsed: SimDuration, replicas: u64) -> u64 {
+    const NANOS_PER_MILLI: u64 = 1_000_000;
+    const MILLIS_PER_SECOND: u64 = 1_000;
+    let millis = (elapsed.as_nanos() / NANOS_PER_MILLI).max(MILLIS_PER_SECOND);
+    (messages * 10 * MILLIS_PER_SECOND).div_ceil(millis * replicas)
 }

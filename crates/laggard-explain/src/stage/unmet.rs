@@ -38,6 +38,7 @@ pub(super) fn after_step(result: &StepResult, run: &Timeline) -> Option<StageFai
         .filter(|condition| is_broken_for_good(condition, run, result.began))
         .map(|condition| describe(condition, run, ""));
     let failures = of_step(result, run).into_iter().chain(broken);
+    // A certain failure takes precedence over a check that could not be decided.
     let first = failures.min_by_key(|failure| (failure.is_undecided, failure.position))?;
     Some(first.in_step(Some(result.step)))
 }
@@ -62,7 +63,8 @@ fn conjuncts(condition: &Condition) -> Vec<&Condition> {
     }
 }
 
-/// Returns true if nothing that happens later can make `condition` hold. That was not so at `since`.
+/// Returns true if nothing that happens later can make `condition` hold. The caller has already
+/// checked the run up to `since`.
 fn is_broken_for_good(condition: &Condition, run: &Timeline, since: RunPosition) -> bool {
     let ledger = run.ledger();
     let is_violated = || matches!(run.judge(condition), Verdict::Violated(_));
@@ -80,6 +82,7 @@ fn is_broken_for_good(condition: &Condition, run: &Timeline, since: RunPosition)
     }
 }
 
+/// Returns the failure of a step that could not run, waited in vain, or made a false claim.
 fn of_step(result: &StepResult, run: &Timeline) -> Option<StageFailure> {
     let step = run.simulation().scenario().script.get(result.step)?;
     match &result.failed {
@@ -88,7 +91,7 @@ fn of_step(result: &StepResult, run: &Timeline) -> Option<StageFailure> {
                 (StepTiming::When(awaited, limit), _) | (_, StepAction::Until(awaited, limit))
                     if *awaited == **condition =>
                 {
-                    within(*limit)
+                    deadline_text(*limit)
                 }
                 _ => String::new(),
             };
@@ -120,7 +123,7 @@ fn of_step(result: &StepResult, run: &Timeline) -> Option<StageFailure> {
     ))
 }
 
-fn within(limit: SimDuration) -> String {
+fn deadline_text(limit: SimDuration) -> String {
     format!(" within {}", short_duration(limit))
 }
 
@@ -207,7 +210,7 @@ fn requirement(condition: &Condition, run: &Timeline, deadline: &str) -> (Requir
         ),
         Condition::Converged { within: Some(span) } => (
             Requirement::Agreement,
-            format!("The replicas must agree{}", within(*span)),
+            format!("The replicas must agree{}", deadline_text(*span)),
         ),
         _ => {
             let simulation = run.simulation();
@@ -245,6 +248,7 @@ fn with_details(
         headline: general.headline.clone(),
         ..failure
     };
+    // If `at_most` operations are allowed, the next one is the first that breaks the condition.
     let first_beyond = |allowed: &CountRange, is_counted: fn(&RunOperation) -> bool| {
         let index = usize::try_from(allowed.at_most).ok()?;
         ended(run, is_counted).get(index).copied()

@@ -164,9 +164,16 @@ impl Figure {
             .chain(costs)
     }
 
-    /// Returns true for a figure of anomalies or errors.
-    pub(super) fn is_harm(self) -> bool {
+    pub(super) fn is_anomaly_or_error(self) -> bool {
         Self::ANOMALIES.contains(&self) || Self::ERRORS.contains(&self)
+    }
+
+    pub(super) fn is_median_latency(self) -> bool {
+        matches!(self.formula, Latency(_, 50))
+    }
+
+    pub(super) fn is_p99_latency(self) -> bool {
+        matches!(self.formula, Latency(_, 99))
     }
 
     /// The heading in one line.
@@ -175,7 +182,7 @@ impl Figure {
     }
 
     /// Returns what a percentage is a share of, or `None` if the figure is not a percentage.
-    pub(super) fn base(self) -> Option<&'static str> {
+    pub(super) fn percentage_base(self) -> Option<&'static str> {
         match self.formula {
             Share(_, [Reads]) => Some("reads"),
             Share(_, [Writes]) => Some("writes"),
@@ -252,6 +259,7 @@ fn number_text(value: f64, margin: f64, unit: &str) -> String {
 
 /// Returns the number of decimals that show the first significant digit of `number`.
 fn decimals_for(number: f64) -> usize {
+    // Each threshold rounds up to a power of ten. For example, 0.096 is shown as 0.1.
     let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];
     if number == 0.0 {
         0

@@ -32,7 +32,7 @@ const MAX_BAR_COLUMNS: usize = 50;
 
 impl<'a> BarPlot<'a> {
     /// Plots `figure` for the named `rows`. The default is the first figure that differs between
-    /// the rows, or else the first that is not zero.
+    /// the rows, or else the first that is not zero, or else the number of messages.
     pub fn new(rows: &'a [(String, FigureEstimates)], figure: Option<Figure>) -> Self {
         let values = |figure: Figure| {
             rows.iter()
@@ -54,22 +54,22 @@ impl<'a> BarPlot<'a> {
         }
     }
 
-    /// Returns the length of a bar, on a scale where the highest interval ends at `full`. Only the
+    /// Returns the length of a bar, on a scale where the highest interval ends at `max_length`. Only the
     /// value 0 has length 0.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         clippy::cast_precision_loss,
-        reason = "the result lies between 0 and `full`, which is small"
+        reason = "the result lies between 0 and `max_length`, which is small"
     )]
-    fn length(&self, value: f64, full: usize) -> usize {
+    fn length(&self, value: f64, max_length: usize) -> usize {
         let highest = self
             .bars
             .iter()
             .filter_map(|(_, bar)| Some(bar.as_ref()?.high))
             .fold(0.0, f64::max);
         if value > 0.0 {
-            ((value / highest * full as f64).round() as usize).max(1)
+            ((value / highest * max_length as f64).round() as usize).max(1)
         } else {
             0
         }
@@ -91,13 +91,13 @@ impl<'a> BarPlot<'a> {
     pub fn text(&self, width: usize) -> String {
         const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
         let mut text = format!("{}\n", self.figure.title());
-        let names = self.name_width();
-        let full = width
-            .saturating_sub(names + LABEL_COLUMNS)
+        let name_width = self.name_width();
+        let max_length = width
+            .saturating_sub(name_width + LABEL_COLUMNS)
             .clamp(MIN_BAR_COLUMNS, MAX_BAR_COLUMNS);
         for (name, bar) in &self.bars {
-            let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * full));
-            let gap = " ".repeat(names - name.width());
+            let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * max_length));
+            let gap = " ".repeat(name_width - name.width());
             let blocks = "█".repeat(eighths / 8);
             let _ = writeln!(
                 text,
@@ -112,9 +112,10 @@ impl<'a> BarPlot<'a> {
     /// Draws the plot as an SVG document. A whisker on each bar shows the interval.
     pub fn svg(&self, subject: &str) -> String {
         let title = format!("{}: {subject}", self.figure.title());
-        let left = MARGINS + LETTER_WIDTH * self.name_width();
-        let width = (left + BAR_WIDTH + LABEL_COLUMNS * LETTER_WIDTH)
+        let bar_start = MARGINS + LETTER_WIDTH * self.name_width();
+        let width = (bar_start + BAR_WIDTH + LABEL_COLUMNS * LETTER_WIDTH)
             .max(MARGINS + LETTER_WIDTH * title.width());
+        // The title and the margins take the height of two rows.
         let height = ROW_HEIGHT * (self.bars.len() + 2);
         let title = escape_xml(&title);
         let mut svg = format!(
@@ -127,13 +128,13 @@ impl<'a> BarPlot<'a> {
             let name = escape_xml(name);
             let label = self.label(*bar);
             let ends = bar.map_or([0.0; 3], |bar| [bar.value, bar.low, bar.high]);
-            let [value, low, high] = ends.map(|end| left + self.length(end, BAR_WIDTH));
+            let [value, low, high] = ends.map(|end| bar_start + self.length(end, BAR_WIDTH));
             let baseline = y + 5;
-            let after = high + 8;
+            let label_start = high + 8;
             let _ = writeln!(
                 svg,
-                "<text x=\"12\" y=\"{baseline}\">{name}</text><path d=\"M{left} {y}H{value}\" stroke=\"#56b4e9\" stroke-width=\"18\"/>\
-                 <path d=\"M{low} {y}v5v-10v5H{high}v5v-10\" stroke=\"black\" fill=\"none\"/><text x=\"{after}\" y=\"{baseline}\">{label}</text>"
+                "<text x=\"12\" y=\"{baseline}\">{name}</text><path d=\"M{bar_start} {y}H{value}\" stroke=\"#56b4e9\" stroke-width=\"18\"/>\
+                 <path d=\"M{low} {y}v5v-10v5H{high}v5v-10\" stroke=\"black\" fill=\"none\"/><text x=\"{label_start}\" y=\"{baseline}\">{label}</text>"
             );
         }
         svg + "</svg>\n"

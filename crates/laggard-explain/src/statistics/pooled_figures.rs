@@ -167,9 +167,9 @@ impl PooledFigures {
         let batches = self.runs.iter().filter(|runs| **runs > 0).count();
         // The products are exact, so the interval has zero width if all runs are alike.
         let residual = |(part, whole): (&u64, &u64)| {
-            let [own, expected] =
+            let [observed, expected] =
                 [(*part, wholes), (*whole, parts)].map(|(a, b)| u128::from(a) * u128::from(b));
-            to_f64(own.abs_diff(expected)) / to_f64(wholes)
+            to_f64(observed.abs_diff(expected)) / to_f64(wholes)
         };
         let squares: f64 = part
             .iter()
@@ -177,6 +177,7 @@ impl PooledFigures {
             .map(residual)
             .map(|residual| residual * residual)
             .sum();
+        // Bessel's correction is n / (n - 1). `max(2)` avoids a division by zero for one batch.
         let correction = to_f64(batches as u64) / to_f64(batches.max(2) as u64 - 1);
         let margin = STUDENT_T[batches] * (correction * squares).sqrt() / to_f64(wholes);
         let value = to_f64(parts) / to_f64(wholes);
@@ -213,13 +214,13 @@ impl PooledFigures {
 /// Returns the latency that `rank` operations do not exceed, or the highest if there are fewer.
 fn latency_at_rank(latencies: &PooledLatencies, rank: f64) -> Option<SimDuration> {
     let mut below = 0_u64;
-    let reached = latencies.iter().find(|(_, counts)| {
+    for (took, counts) in latencies {
         below = below.saturating_add(total(counts));
-        to_f64(below) >= rank
-    });
-    reached
-        .or(latencies.last_key_value())
-        .map(|(took, _)| *took)
+        if to_f64(below) >= rank {
+            return Some(*took);
+        }
+    }
+    latencies.last_key_value().map(|(took, _)| *took)
 }
 
 fn total(sums: &BatchSums) -> u64 {

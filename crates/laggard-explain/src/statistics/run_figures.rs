@@ -97,7 +97,7 @@ pub struct LatencyBucket {
 pub(crate) struct LatencyRecorder {
     open: Vec<OpenOperation>,
     figures: RunFigures,
-    /// The time that a change makes each commanded read wait before it is sent.
+    /// The pause that a change inserts before each typed or scripted read. A workload's reads have none.
     read_delay: SimDuration,
     pub(crate) slowest: Slowest,
 }
@@ -150,6 +150,7 @@ impl IndexMut<RunCount> for RunFigures {
 impl LatencyHistogram {
     /// Records `count` operations that each took `took`, rounded to three significant digits.
     pub fn add(&mut self, took: SimDuration, count: u64) {
+        // This is the place value of the third digit, such as 100 for 12,345 ns.
         let unit = 10_u64.pow(
             took.as_nanos()
                 .checked_ilog10()
@@ -262,6 +263,7 @@ impl LatencyRecorder {
         figures[RunCount::Reads] = ledger.tally.reads;
         figures[RunCount::StaleReads] = ledger.tally.stale_reads;
         figures[RunCount::PrimaryReads] = ledger.tally.primary_reads;
+        // Lost initial values count as writes, so that the share of lost writes stays within 100 %.
         figures[RunCount::Writes] = ledger.tally.writes + ledger.lost_initial_values();
         figures[RunCount::LostWrites] = ledger.lost_writes(simulation);
         figures[RunCount::LostUpdates] = anomalies(AnomalyKind::LostUpdate);

@@ -7,8 +7,6 @@ use super::{
     pooled_figures::FigureEstimates,
 };
 
-const HEADING_LINES: usize = 2;
-
 /// The columns of figures, without the names of the rows. All lines have the same width.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FigureTable {
@@ -66,8 +64,48 @@ enum Abridgement {
     Medians,
 }
 
+/// Where a table reports a figure.
+#[derive(Debug, Clone, Copy)]
+enum Placement {
+    Column,
+    /// In the note about the anomalies and errors that never occurred.
+    ZeroNote,
+    /// In the note about the figures that are the same in every row.
+    EqualNote,
+    Omitted,
+}
+
+impl Placement {
+    /// Decides where `figure` goes, given its unabridged `cells`.
+    fn of(figure: Figure, cells: &[FigureCell], level: Abridgement) -> Self {
+        if cells
+            .iter()
+            .all(|cell| cell.content == CellContent::Missing)
+        {
+            return Self::Omitted;
+        }
+        let is_percentage = figure.percentage_base().is_some();
+        if is_percentage && cells.iter().all(FigureCell::is_zero_or_missing) {
+            // "No stale reads" is a result, but "no cache hits" may only mean that there is no cache.
+            return if figure.is_anomaly_or_error() {
+                Self::ZeroNote
+            } else {
+                Self::Omitted
+            };
+        }
+        let is_same_in_all_rows = cells.len() > 1 && cells.iter().all(|cell| *cell == cells[0]);
+        if level >= Abridgement::EqualColumns && is_same_in_all_rows {
+            Self::EqualNote
+        } else if level >= Abridgement::Medians && figure.is_median_latency() {
+            Self::Omitted
+        } else {
+            Self::Column
+        }
+    }
+}
+
 impl FigureTable {
-    /// The most detailed table that fits `width` columns; if none does, the narrowest.
+    /// Returns the most detailed table that fits `width` columns, or the narrowest if none does.
     pub fn new(rows: &[&FigureEstimates], width: usize) -> Self {
         use Abridgement::{AllIntervals, EqualColumns, LatencyIntervals, Medians, Nothing};
         let tables = [Nothing, EqualColumns, LatencyIntervals, AllIntervals].into_iter();
@@ -77,25 +115,24 @@ impl FigureTable {
         fitting.unwrap_or_else(|| Self::abridged(rows, Medians))
     }
 
-    /// Returns a table without notes and intervals, of the harms that occur and the slowest
-    /// operations. Columns are dropped from the end until it fits `width`.
+    /// Returns a table without notes and intervals. It shows the anomalies, the errors, the p99
+    /// latencies and the share of reads at the primary. A column is skipped if it has no value
+    /// other than zero, or if it would make the table wider than `width`.
     pub fn brief(rows: &[&FigureEstimates], width: usize) -> Self {
-        let mut table =
-            Self::from_lines(vec![String::new(); rows.len() + HEADING_LINES], Vec::new());
-        for figure in Figure::all() {
+        let wanted = Figure::all().filter(|figure| {
+            figure.is_anomaly_or_error()
+                || figure.is_p99_latency()
+                || *figure == Figure::PRIMARY_READS
+        });
+        let mut table = Self::without_columns(rows.len());
+        for figure in wanted {
             let shown = cells(figure, rows, Abridgement::AllIntervals);
-            let is_wanted = match figure.formula {
-                FigureFormula::Latency(_, percent) => percent == 99,
-                _ => figure.is_harm() || figure == Figure::PRIMARY_READS,
-            };
-            let is_empty = shown.iter().all(FigureCell::is_zero_or_missing);
-            let column = padded_column(figure, &shown);
-            if is_wanted && !is_empty && table.width() + column[0].width() <= width {
-                let lines = table.heading.iter_mut().chain(&mut table.rows);
-                for (line, cell) in lines.zip(column) {
-                    line.push_str(&cell);
-                }
-                table.columns.push(figure);
+            if shown.iter().all(FigureCell::is_zero_or_missing) {
+                continue;
+            }
+            let column_width = padded_column(figure, &shown)[0].width();
+            if table.width() + column_width <= width {
+                table.push_column(figure, &shown);
             }
         }
         table
@@ -122,82 +159,84 @@ impl FigureTable {
             )
     }
 
-    /// Returns sentences that say what the percentages count, for the columns whose headings do not
-    /// say it.
+    /// Returns sentences that list the columns which are percentages of all operations, and those
+    /// which are percentages of all runs. Percentages of reads and of writes get no sentence,
+    /// because a heading such as "stale reads" says what is counted.
     pub fn legend(&self) -> impl Iterator<Item = String> {
-        ["operations", "runs"].into_iter().filter_map(|base| {
-            let columns = self
-                .columns
-                .iter()
-                .filter(|figure| figure.base() == Some(base));
-            list(
-                &format!("These columns are percentages of all {base}"),
-                &columns.map(|figure| figure.title()).collect::<Vec<_>>(),
-            )
-        })
+        ["operations", "runs"]
+            .into_iter()
+            .filter_map(|base| self.percentage_note(base))
     }
 
+    fn percentage_note(&self, base: &str) -> Option<String> {
+        let titles: Vec<String> = self
+            .columns
+            .iter()
+            .filter(|figure| figure.percentage_base() == Some(base))
+            .map(|figure| figure.title())
+            .collect();
+        list_sentence(
+            &format!("These columns are percentages of all {base}"),
+            &titles,
+        )
+    }
+
+    /// Returns the table at one `level` of abridgement, with notes about what it leaves out.
     fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
-        let mut lines = vec![String::new(); rows.len() + HEADING_LINES];
+        let mut table = Self::without_columns(rows.len());
         let mut zero = Vec::new();
         let mut equal = Vec::new();
-        let mut columns = Vec::new();
-        let mut is_cut = false;
-        let mut has_intervals = false;
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
-            if full.iter().all(|cell| cell.content == CellContent::Missing) {
-                continue;
-            }
-            if figure.base().is_some() && full.iter().all(FigureCell::is_zero_or_missing) {
-                if figure.is_harm() {
-                    zero.push(figure.title());
-                }
-            } else if level >= Abridgement::EqualColumns
-                && rows.len() > 1
-                && full.iter().all(|cell| *cell == full[0])
-            {
-                equal.push(format!("{} {}", figure.title(), full[0].text));
-            } else if level < Abridgement::Medians
-                || !matches!(figure.formula, FigureFormula::Latency(_, 50))
-            {
-                let shown = cells(figure, rows, level);
-                is_cut |= shown != full;
-                has_intervals |= shown
-                    .iter()
-                    .any(|cell| cell.content == CellContent::ValueWithInterval);
-                columns.push(figure);
-                for (line, cell) in lines.iter_mut().zip(padded_column(figure, &shown)) {
-                    line.push_str(&cell);
-                }
+            match Placement::of(figure, &full, level) {
+                Placement::Column => table.push_column(figure, &cells(figure, rows, level)),
+                Placement::ZeroNote => zero.push(figure.title()),
+                Placement::EqualNote => equal.push(format!("{} {}", figure.title(), full[0].text)),
+                Placement::Omitted => {}
             }
         }
+        let notes = [
+            list_sentence("These figures were 0 in every run", &zero),
+            list_sentence("The same in every row", &equal),
+            table.wider_terminal_note(rows, level),
+        ];
+        table.notes = notes.into_iter().flatten().collect();
+        table
+    }
 
-        let mut notes = Vec::new();
-        notes.extend(list("These figures were 0 in every run", &zero));
-        notes.extend(list("The same in every row", &equal));
+    /// Says what a wider terminal would add, if `level` hides medians or intervals.
+    fn wider_terminal_note(&self, rows: &[&FigureEstimates], level: Abridgement) -> Option<String> {
+        let hides_interval = |figure: &Figure| {
+            cells(*figure, rows, level) != cells(*figure, rows, Abridgement::Nothing)
+        };
         if level == Abridgement::Medians {
-            notes.push("A wider terminal also shows medians and intervals.".into());
-        } else if is_cut {
-            notes.push("A wider terminal shows all intervals.".into());
-        }
-        Self {
-            notes,
-            has_intervals,
-            ..Self::from_lines(lines, columns)
+            Some("A wider terminal also shows medians and intervals.".into())
+        } else if self.columns.iter().any(hides_interval) {
+            Some("A wider terminal shows all intervals.".into())
+        } else {
+            None
         }
     }
 
-    /// The first two of `lines` are the heading.
-    fn from_lines(mut lines: Vec<String>, columns: Vec<Figure>) -> Self {
-        let rows = lines.split_off(HEADING_LINES);
+    fn without_columns(row_count: usize) -> Self {
         Self {
-            heading: [lines[0].clone(), lines[1].clone()],
-            rows,
+            heading: [String::new(), String::new()],
+            rows: vec![String::new(); row_count],
             notes: Vec::new(),
-            columns,
+            columns: Vec::new(),
             has_intervals: false,
         }
+    }
+
+    fn push_column(&mut self, figure: Figure, cells: &[FigureCell]) {
+        let lines = self.heading.iter_mut().chain(&mut self.rows);
+        for (line, text) in lines.zip(padded_column(figure, cells)) {
+            line.push_str(&text);
+        }
+        self.columns.push(figure);
+        self.has_intervals |= cells
+            .iter()
+            .any(|cell| cell.content == CellContent::ValueWithInterval);
     }
 }
 
@@ -215,17 +254,19 @@ fn padded_column(figure: Figure, cells: &[FigureCell]) -> Vec<String> {
         .collect()
 }
 
-fn list(words: &str, items: &[String]) -> Option<String> {
-    (!items.is_empty()).then(|| format!("{words}: {}.", items.join(", ")))
+/// Returns `introduction: a, b.`, or `None` if there are no items.
+fn list_sentence(introduction: &str, items: &[String]) -> Option<String> {
+    (!items.is_empty()).then(|| format!("{introduction}: {}.", items.join(", ")))
 }
 
+/// Returns the cell of `figure` in each row, without the intervals that `level` leaves out.
 fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<FigureCell> {
-    let is_bare = match figure.formula {
+    let hides_interval = match figure.formula {
         FigureFormula::Latency(..) => level >= Abridgement::LatencyIntervals,
         _ => level >= Abridgement::AllIntervals,
     };
     let shown = |estimate: IntervalEstimate| {
-        if is_bare {
+        if hides_interval {
             estimate.without_interval()
         } else {
             estimate

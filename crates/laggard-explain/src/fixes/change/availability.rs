@@ -28,8 +28,10 @@ const USUAL_COPIES: usize = 3;
 const MAX_ADDED: usize = 2;
 /// How long a client repeats a refused request if it waits for no failover.
 const USUAL_RETRY_TIME: SimDuration = SimDuration::secs(10);
-const LONG_TIMEOUT: SimDuration = SimDuration::secs(30);
-const LONGEST_TIMEOUT: SimDuration = SimDuration::secs(120);
+/// The shortest timeout that is proposed.
+const MIN_PROPOSED_TIMEOUT: SimDuration = SimDuration::secs(30);
+/// No client would wait for longer than this for an outage to end.
+const MAX_WAIT_FOR_RECOVERY: SimDuration = SimDuration::secs(120);
 /// The shortest `ttl` that Patroni accepts.
 const SHORTEST_LOCK: SimDuration = SimDuration::secs(20);
 
@@ -68,6 +70,7 @@ impl AvailabilityChange {
         match self {
             Self::ReadElsewhere => elsewhere(OperationKind::Read, "reads_at={replica}"),
             Self::WriteElsewhere => elsewhere(OperationKind::Write, "writes_at={replica}"),
+            // The remaining changes have only one form.
             _ if choice > 0 => None,
             Self::ReadFromAny => {
                 (failure.kind == OperationKind::Read).then(|| context.setting("reads_from=any"))
@@ -104,6 +107,7 @@ impl AvailabilityChange {
                     None => "failover=patroni",
                 }))
             }
+            // Patroni requires that loop_wait + 2 * retry_timeout <= ttl.
             Self::ShorterLock if patroni?.ttl > SHORTEST_LOCK => Some(
                 context
                     .timed_setting("patroni.ttl={time}", SHORTEST_LOCK)
@@ -123,6 +127,7 @@ impl AvailabilityChange {
         let policy = context.settings.primary();
         let sql = context.settings.sql();
         match self {
+            // These changes concern the confirmation of writes, so none of them helps a read.
             _ if failure.kind == OperationKind::Read => None,
             Self::AnyStandby => {
                 let names = &sql
@@ -171,18 +176,20 @@ fn has_promotion(context: &FixContext) -> bool {
     context.has_command(|command| matches!(command, Command::Promote(..)))
 }
 
-/// The timeout outlasts a fault that ends soon enough for a client to wait.
+/// Raises the timeout of the cluster, of the clients, or of both. The new timeout is about twice
+/// the old one or more, and outlasts a fault that ends soon enough for a client to wait.
 fn longer_timeout(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     let needed = failure.until_recovery.map(outlasting);
-    let needed = needed.filter(|time| *time <= LONGEST_TIMEOUT);
+    let needed = needed.filter(|time| *time <= MAX_WAIT_FOR_RECOVERY);
+    // An operation that failed at once did not run out of time.
     if failure.waited == SimDuration::ZERO {
         return None;
     }
-    let own = failure.client_timeout.unwrap_or(context.settings.timeout);
+    let current_timeout = failure.client_timeout.unwrap_or(context.settings.timeout);
     let time = needed
-        .unwrap_or(LONG_TIMEOUT)
-        .max(LONG_TIMEOUT)
-        .max(outlasting(own));
+        .unwrap_or(MIN_PROPOSED_TIMEOUT)
+        .max(MIN_PROPOSED_TIMEOUT)
+        .max(outlasting(current_timeout));
     let of_clients = WrittenChange::timed("every_client.timeout={time}", time);
     if context.settings.timeout >= time {
         return Some(of_clients);
@@ -195,7 +202,8 @@ fn longer_timeout(context: &FixContext, failure: &Failure) -> Option<WrittenChan
     Some(change)
 }
 
-/// The refused attempts change nothing, so only the last one is played.
+/// Simulates retries by delaying the failed step, until after the failover if one is due. The
+/// refused attempts change nothing, so only the last one is played.
 fn retry_refusal(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     if !failure.is_repeatable() {
         return None;
@@ -231,6 +239,7 @@ fn more_voters(context: &FixContext, failure: &Failure) -> Option<WrittenChange>
     let voters = failure.voters?;
     let machines = context.scenario.replicas.len();
     let lacks_monitors = voters.total < machines;
+    // A majority runs if 2 * (running + missing) > machines + missing.
     let missing = (machines + 1).saturating_sub(2 * failure.standbys.len().max(voters.running));
     // An even number of members can be split into halves.
     let count = missing.max(usize::from(machines.is_multiple_of(2)));
@@ -280,6 +289,7 @@ fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChang
     if !are_plain || changes_members || count > MAX_ADDED {
         return None;
     }
+    // New names continue the numbering, so `db3` follows `db2`. Otherwise they are like `node3`.
     let last = &*replicas.last()?.name;
     let stem = match last.trim_end_matches(|letter: char| letter.is_ascii_digit()) {
         stem if stem == last => "node",
@@ -290,8 +300,8 @@ fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChang
         .filter(|name| context.scenario.node_named(name).is_none())
         .take(count)
         .collect();
-    let own = replicas.iter().map(|replica| &*replica.name);
-    let names = list(own.chain(added.iter().map(String::as_str)));
+    let existing = replicas.iter().map(|replica| &*replica.name);
+    let names = yaml_list(existing.chain(added.iter().map(String::as_str)));
     let mut change = WrittenChange::of(format!("cluster.replicas={names}"));
     change
         .set
@@ -315,10 +325,10 @@ fn joining_first_groups(scenario: &Scenario, added: &[String]) -> Vec<String> {
         let number = entries.binary_search(&step.entry).ok()?;
         let (first, others) = groups.split_first()?;
         let first = first.iter().filter_map(name);
-        let first = list(first.chain(added.iter().map(String::as_str)));
+        let first = yaml_list(first.chain(added.iter().map(String::as_str)));
         let others = others
             .iter()
-            .map(|group| list(group.iter().filter_map(name)));
+            .map(|group| yaml_list(group.iter().filter_map(name)));
         let sides = join(std::iter::once(first).chain(others), ", ");
         (groups.iter().flatten().count() == scenario.replicas.len())
             .then(|| format!("script.{number}.partition=[{sides}]"))
@@ -326,7 +336,7 @@ fn joining_first_groups(scenario: &Scenario, added: &[String]) -> Vec<String> {
     scenario.script.iter().filter_map(assignment).collect()
 }
 
-fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
+fn yaml_list<'a>(names: impl Iterator<Item = &'a str>) -> String {
     format!("[{}]", join(names.map(|name| to_inline_yaml(&name)), ", "))
 }
 
@@ -336,7 +346,8 @@ fn promote_by_hand(context: &FixContext, failure: &Failure) -> Option<WrittenCha
         return None;
     };
     // The steps are inserted after every fault of this kind.
-    let is_alike = |command: &&Command| matches!(command, Command::Fault(own, _) if *own == fault);
+    let is_alike =
+        |command: &&Command| matches!(command, Command::Fault(other, _) if *other == fault);
     let is_only_one = context.commands.iter().filter(is_alike).count() == 1;
     let policy = context.settings.primary();
     let has_election = policy.is_some_and(|it| matches!(it.failover, FailoverMode::Members { .. }));

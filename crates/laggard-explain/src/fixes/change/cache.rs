@@ -92,7 +92,8 @@ fn watcher(context: &FixContext, policy: &CachePolicy) -> Option<WrittenChange> 
     Some(with_lease(change, policy))
 }
 
-/// The TTL must end the old value before the read, however late the entry was stored.
+/// Sets a TTL that ends the old value before the problem's read, however late the entry was stored.
+/// An existing TTL has not been enough, so it is at least halved.
 fn ttl(context: &FixContext, policy: &CachePolicy) -> Option<WrittenChange> {
     let ttl = match context.served_after {
         Some(time) => well_within(time)?,

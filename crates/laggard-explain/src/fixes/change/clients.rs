@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::{WrittenChange, leaderless::right_clocks};
+use super::{WrittenChange, leaderless::correct_clocks};
 use crate::fixes::{context::FixContext, timers::outlasting};
 
 /// No application would delay its reads for longer.
@@ -41,19 +41,20 @@ impl ClientChange {
         let has_conditions = context.settings.has_conditional_writes(context.key);
         let delay = outlasting(context.lag);
         // Nobody knows beforehand how long an outage will last.
-        let can_wait = delay <= MAX_DELAY && context.longest_outage == SimDuration::ZERO;
+        let can_wait = delay <= MAX_DELAY && context.outage_span == SimDuration::ZERO;
         match self {
             Self::OneWriteLocation => one_write_location(context, choice),
             Self::ConditionalWritesInOneLocation if has_conditions => {
                 Some(one_write_location(context, choice)?.and("if_version=last"))
             }
+            // The remaining changes have only one form.
             _ if choice > 0 => None,
             Self::NoRetry => {
                 has_retries().then(|| WrittenChange::of("every_client.on_timeout=give_up"))
             }
             Self::IdempotencyKey => has_retries().then(|| WrittenChange::of("retries=with_key")),
             Self::ReadBack => context
-                .has_met_itself
+                .is_self_conflicting_retry
                 .then(|| WrittenChange::of("retries=with_read_back")),
             Self::RetryWithKey if context.spent_attempts.is_some() => more_attempts(context),
             Self::RetryWithKey => context
@@ -64,7 +65,7 @@ impl ClientChange {
                 .then(|| WrittenChange::of("every_client.on_timeout=retry")),
             Self::ConditionalWrites => has_conditions.then(|| WrittenChange::of("if_version=last")),
             Self::ServerTimestamps => context
-                .has_command(has_own_timestamp)
+                .has_command(has_client_timestamp)
                 .then(|| WrittenChange::of("stamps=server")),
             Self::IncreasingTimestamps => increasing_timestamps(context),
             Self::SessionToken => session_token(context),
@@ -79,6 +80,7 @@ impl ClientChange {
             )),
             Self::StickySessions => has_client(context, is_spread)
                 .then(|| WrittenChange::of("every_client.route=sticky")),
+            // The pause is a step of the script, so it cannot precede the reads of a workload.
             Self::WaitBeforeReading if !context.has_workload() && can_wait => {
                 Some(WrittenChange::timed("before.read={pause: {time}}", delay))
             }
@@ -124,7 +126,7 @@ fn is_spread(policy: &ClientPolicy) -> bool {
     )
 }
 
-fn has_own_timestamp(command: &Command) -> bool {
+fn has_client_timestamp(command: &Command) -> bool {
     let Command::Submit(operation) = command else {
         return false;
     };
@@ -141,10 +143,12 @@ fn increasing_timestamps(context: &FixContext) -> Option<WrittenChange> {
         _ => None,
     });
     let has_one_writer = laggard_support::distinct(writers).len() == 1 && !context.has_workload();
-    let change = right_clocks(context).unwrap_or_default();
-    has_one_writer.then(|| change.and_if(context.has_command(has_own_timestamp), "stamps=server"))
+    let change = correct_clocks(context).unwrap_or_default();
+    has_one_writer
+        .then(|| change.and_if(context.has_command(has_client_timestamp), "stamps=server"))
 }
 
+/// Doubles the attempts of a write that has used up all of them, and adds an idempotency key.
 fn more_attempts(context: &FixContext) -> Option<WrittenChange> {
     let times = context.spent_attempts?.saturating_mul(2);
     Some(WrittenChange::of(format!(
@@ -157,6 +161,7 @@ fn one_write_location(context: &FixContext, choice: usize) -> Option<WrittenChan
         .settings
         .regions()
         .is_some_and(|regions| regions.one_log.is_some() || regions.names.len() == 1);
+    // With a single log, all writes are already ordered in one place.
     if has_one_log || context.writer.is_none() {
         return None;
     }
@@ -176,6 +181,7 @@ fn session_token(context: &FixContext) -> Option<WrittenChange> {
         .regions()
         .and_then(|regions| regions.one_log.as_ref())
     {
+        // A read may not ask for more than the level of the account, so that level is raised too.
         let is_weaker = matches!(
             log.level,
             ReadConsistency::Prefix | ReadConsistency::Eventual

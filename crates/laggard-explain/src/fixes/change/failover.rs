@@ -18,6 +18,7 @@ pub(super) fn promote_holder(context: &FixContext, handover: &Handover) -> Optio
     let holder = handover.holder.as_deref()?;
     let assignment = format!("promote_instead_of.{}={{replica}}", handover.successor);
     let mut change = WrittenChange::naming(&assignment, holder);
+    // The later steps can be adapted only if they follow a single promotion.
     if !handover.is_promotion || !has_one_promotion(context) {
         return Some(change);
     }
@@ -49,6 +50,7 @@ pub(super) fn promote_holder(context: &FixContext, handover: &Handover) -> Optio
 /// Repoints the replica that was behind, and each other server that the script leaves behind.
 pub(super) fn follow_new_primary(context: &FixContext) -> Option<WrittenChange> {
     let promotion = context.handover.as_ref().filter(|it| it.is_promotion)?;
+    // The new primary cannot follow itself.
     if promotion.successor == context.lagging {
         return None;
     }
@@ -81,13 +83,13 @@ pub(super) fn demote_old_primary(context: &FixContext) -> Option<WrittenChange> 
     let promotion = context.handover.as_ref().filter(|it| it.is_promotion)?;
     let old = promotion.crashed_primary.as_deref()?;
     let node = context.scenario.node_named(old)?;
-    let returns =
+    let is_restarted =
         context.has_command(|command| *command == Command::Fault(NodeFault::Restart, node));
     let takes_writes = context
         .settings
         .sql()
         .is_some_and(|it| !it.is_postgres() && !it.mariadb.read_only);
-    (returns && needs_repointing(context)).then(|| WrittenChange {
+    (is_restarted && needs_repointing(context)).then(|| WrittenChange {
         replica: Some(old.to_owned()),
         ..WrittenChange::of(repointing(&[old], &promotion.successor))
             .and_if(takes_writes, context.in_section("read_only=true"))
@@ -102,6 +104,7 @@ pub(super) fn fence_old_primary(
 ) -> Option<WrittenChange> {
     let (old, assignment) = match (&promotion.predecessor, &promotion.frozen_primary) {
         (Some(running), _) => (running, "before.promote={stop: {replica}}"),
+        // A frozen server cannot shut down cleanly, so it is killed.
         (None, frozen) => (frozen.as_ref()?, "before.promote={crash: {replica}}"),
     };
     let mut change = WrittenChange::naming(assignment, old);
@@ -112,6 +115,8 @@ pub(super) fn fence_old_primary(
     for (number, step) in steps_from_promotion(&context.scenario) {
         match step_command(step) {
             Some(Command::Fault(fault, node)) if Some(*node) == old => match fault {
+                // The server is already down. An empty pause takes the place of the fault, so that
+                // the later steps keep their numbers and times.
                 NodeFault::Crash | NodeFault::Stop | NodeFault::Freeze | NodeFault::Thaw => {
                     change = change
                         .and(format!("script.{number}.{}=~", fault.info().name))
@@ -209,7 +214,7 @@ impl RoleSwap<'_> {
         let pairs = [(self.successor, self.holder), (self.holder, self.successor)];
         pairs
             .into_iter()
-            .find_map(|(own, other)| (own == node).then_some(other))
+            .find_map(|(replaced, other)| (replaced == node).then_some(other))
     }
 
     /// Returns the replica that a client asks throughout the script, if there is only one.

@@ -50,28 +50,37 @@ pub(crate) enum LeaderlessChange {
 
 impl LeaderlessChange {
     pub(super) fn written_for(self, context: &FixContext) -> Option<WrittenChange> {
-        if self == Self::RightClocks {
-            return right_clocks(context);
+        match context.settings.leaderless() {
+            Some(policy) => self.written_for_policy(context, policy),
+            // Clocks can be wrong under any protocol.
+            None if self == Self::RightClocks => correct_clocks(context),
+            None => None,
         }
+    }
+
+    fn written_for_policy(
+        self,
+        context: &FixContext,
+        policy: &LeaderlessPolicy,
+    ) -> Option<WrittenChange> {
         let settings = &context.settings;
-        let policy = settings.leaderless()?;
         let has_zones = !settings.per_zone.is_empty();
         let is_sloppy = policy.quorum == Quorum::Sloppy;
         let levels = |levels: &str| WrittenChange::of(format!("levels={levels}"));
-        let waiting = |wanted: &str| levels(wanted).waiting_for_lag(context);
+        let levels_with_timeout = |wanted: &str| levels(wanted).waiting_for_lag(context);
         match self {
             Self::LocalQuorum => has_zones.then(|| levels("local_quorum")),
             Self::EachQuorumWrites => {
-                has_zones.then(|| waiting("{write: each_quorum, read: local_quorum}"))
+                has_zones.then(|| levels_with_timeout("{write: each_quorum, read: local_quorum}"))
             }
-            Self::StrictQuorum => {
-                is_sloppy.then(|| waiting("quorum").and(context.in_section("sloppy=false")))
-            }
-            Self::Quorum => Some(waiting("quorum")),
-            Self::ReadAll => Some(waiting("{write: quorum, read: all}")),
+            Self::StrictQuorum => is_sloppy
+                .then(|| levels_with_timeout("quorum").and(context.in_section("sloppy=false"))),
+            Self::Quorum => Some(levels_with_timeout("quorum")),
+            Self::ReadAll => Some(levels_with_timeout("{write: quorum, read: all}")),
             Self::WriteAll => match &context.failure {
-                None => Some(waiting("{write: all, read: one}")),
-                // Against a failure, it may only lower the level of the reads.
+                None => Some(levels_with_timeout("{write: all, read: one}")),
+                // A higher level cannot help an operation that failed. If writes already use ALL,
+                // this change only lowers the level of the reads, which can help a failed read.
                 Some(failure) => (failure.kind == OperationKind::Read
                     && settings.write_level == ConsistencyLevel::All)
                     .then(|| levels("{write: all, read: one}")),
@@ -97,20 +106,23 @@ impl LeaderlessChange {
                 .has_command(joins)
                 .then(|| WrittenChange::of("after.add_replica=[{until: settled}, {cleanup: all}]")),
             Self::ReplaceInsteadOfRestart => replace_instead_of_restart(context),
-            Self::RepairAfterOutage => {
-                repair_after(context, "[{repair: all}, {until: settled}]", ends_outage)
-            }
+            Self::RepairAfterOutage => repair_after(
+                context,
+                "[{repair: all}, {until: settled}]",
+                recovery_action_name,
+            ),
             Self::RepairAfterResize => repair_after(
                 context,
                 "[{until: settled}, {repair: all}, {until: settled}]",
-                moves_keys,
+                resize_action_name,
             ),
-            Self::RightClocks => None,
+            Self::RightClocks => correct_clocks(context),
         }
     }
 }
 
-pub(super) fn right_clocks(context: &FixContext) -> Option<WrittenChange> {
+/// Removes all skew and drift. Returns `None` if the clocks are already correct.
+pub(super) fn correct_clocks(context: &FixContext) -> Option<WrittenChange> {
     let is_wrong = context
         .scenario
         .replicas
@@ -121,7 +133,7 @@ pub(super) fn right_clocks(context: &FixContext) -> Option<WrittenChange> {
 }
 
 fn longer_hints(context: &FixContext, policy: &LeaderlessPolicy) -> Option<WrittenChange> {
-    let window = outlasting(context.longest_outage).max(USUAL_HINT_WINDOW);
+    let window = outlasting(context.outage_span).max(USUAL_HINT_WINDOW);
     (policy.hints?.window < window).then(|| context.timed_setting("hints.window={time}", window))
 }
 
@@ -131,14 +143,20 @@ fn longer_grace(context: &FixContext, policy: &LeaderlessPolicy) -> Option<Writt
     is_longer.then(|| context.timed_setting("tombstones.gc_grace={time}", grace))
 }
 
-/// A few rounds must fit between the end of the outage and the problem.
+/// Runs anti-entropy often enough to repair the replica before the problem. The time for that
+/// begins with the write or with the end of the outage, whichever is later.
 fn anti_entropy(context: &FixContext) -> Option<WrittenChange> {
-    let rounds = context.age.min(context.since_recovery).scaled(25);
-    let every = well_within(rounds).unwrap_or(SimDuration::secs(1));
+    /// The part of the available time within which a round must begin, so that several rounds fit.
+    const ROUND_PERCENT: u32 = 25;
+    /// Nobody would configure a shorter interval.
+    const MIN_INTERVAL: SimDuration = SimDuration::secs(1);
+
+    let available = context.age.min(context.since_recovery);
+    let every = well_within(available.scaled(ROUND_PERCENT)).unwrap_or(MIN_INTERVAL);
     let is_faster = context
         .settings
         .anti_entropy
-        .is_none_or(|own| every < own.every);
+        .is_none_or(|current| every < current.every);
     is_faster.then(|| context.timed_setting("anti_entropy={every: {time}}", every))
 }
 
@@ -163,7 +181,7 @@ fn replace_instead_of_restart(context: &FixContext) -> Option<WrittenChange> {
 }
 
 /// Returns the action of the script that gives `command`, if the command ends an outage.
-fn ends_outage(command: &Command) -> Option<&'static str> {
+fn recovery_action_name(command: &Command) -> Option<&'static str> {
     match command {
         Command::Heal(_) => Some("heal"),
         Command::Fault(NodeFault::Restart, _) => Some("restart"),
@@ -173,7 +191,7 @@ fn ends_outage(command: &Command) -> Option<&'static str> {
 }
 
 /// Returns the action of the script that gives `command`, if the command gives keys new replicas.
-fn moves_keys(command: &Command) -> Option<&'static str> {
+fn resize_action_name(command: &Command) -> Option<&'static str> {
     match command {
         Command::Members(MemberChange::Add(_)) => Some("add_replica"),
         Command::Members(MemberChange::Remove { .. }) => Some("remove_replica"),

@@ -108,7 +108,8 @@ impl PrimaryChange {
     }
 }
 
-/// A read may not ask for more than the level of the account, so that level is raised too.
+/// Makes all reads strong, on one log for all regions. A read may not ask for more than the level
+/// of the account, so that level is raised too.
 fn strong_regions(context: &FixContext, regions: &RegionPolicy) -> Option<WrittenChange> {
     let level = regions.one_log.as_ref().map(|log| log.level);
     let change = context
@@ -153,7 +154,8 @@ fn operations(context: &FixContext) -> impl Iterator<Item = &ClientOperation> {
     })
 }
 
-/// Where replicas refuse such reads instead of passing them on, the clients must find the primary.
+/// Allows reads only at the primary. Where replicas refuse such reads instead of forwarding them,
+/// it also lets the clients find the primary.
 fn read_from_primary(context: &FixContext) -> WrittenChange {
     let change = context.setting("reads_from=primary");
     let policy = context.settings.primary();
@@ -173,21 +175,22 @@ fn read_from_primary(context: &FixContext) -> WrittenChange {
 
 /// Sets `acks`, or else `level` for all writes if clients or steps have levels that override it.
 fn acknowledgements(context: &FixContext, acks: &str, level: &str) -> WrittenChange {
-    let is_weaker = |own: Option<ConsistencyLevel>| {
+    let overrides_acks = |configured: Option<ConsistencyLevel>| {
         let is_majority = matches!(
-            own,
+            configured,
             Some(ConsistencyLevel::Quorum | ConsistencyLevel::Majority)
         );
-        own.is_some() && !(is_majority && level == "majority")
+        configured.is_some() && !(is_majority && level == "majority")
     };
-    let has_own_level = context
+    let has_override = context
         .scenario
         .clients
         .iter()
-        .any(|client| is_weaker(client.write_level))
-        || operations(context)
-            .any(|operation| operation.action != KeyOperation::Read && is_weaker(operation.level));
-    if !has_own_level {
+        .any(|client| overrides_acks(client.write_level))
+        || operations(context).any(|operation| {
+            operation.action != KeyOperation::Read && overrides_acks(operation.level)
+        });
+    if !has_override {
         return context.setting(&format!("acks={acks}"));
     }
     let read = match context.settings.read_level {
@@ -197,11 +200,13 @@ fn acknowledgements(context: &FixContext, acks: &str, level: &str) -> WrittenCha
     WrittenChange::of(format!("levels={{write: {level}, read: {read}}}"))
 }
 
-/// The limit on the lag is lowered if the problem came sooner. It stays at two heartbeats or more,
-/// so that one late acknowledgement does not stop the writes.
+/// Makes the primary refuse writes when no replica has answered within `max_lag`. That limit is
+/// lowered if the lost write came sooner after the fault. It stays at two heartbeats or more, so
+/// that one late acknowledgement does not stop the writes.
 fn min_replicas(context: &FixContext, policy: &PrimaryPolicy) -> WrittenChange {
-    let least = policy.ack_every.scaled(200);
-    let wanted = well_within(context.written_after_fault).map_or(least, |lag| lag.max(least));
+    let two_heartbeats = policy.ack_every.scaled(200);
+    let wanted = well_within(context.written_after_fault)
+        .map_or(two_heartbeats, |lag| lag.max(two_heartbeats));
     let mut change = if wanted < policy.max_lag {
         context.timed_setting("max_lag={time}", wanted)
     } else {
@@ -235,13 +240,14 @@ fn detecting_after(
     context.timed_setting(setting, time)
 }
 
-/// Lets a short outage pass without a failover. That is no advice against a loss in an ordinary
-/// partition, because the next one may last longer.
+/// Raises the detection time, so that a short outage passes without a failover. This is proposed
+/// only for a frozen server, a short timeout or a failed operation. It is bad advice against a loss
+/// in an ordinary partition, because the next partition may last longer.
 fn slower_failover(context: &FixContext) -> Option<WrittenChange> {
     /// No operator would wait for a longer outage to end.
     const MAX_OUTAGE: SimDuration = SimDuration::secs(60);
     /// A timeout below this is easily exceeded by a healthy primary.
-    const HASTY: SimDuration = SimDuration::secs(5);
+    const SHORT_TIMEOUT: SimDuration = SimDuration::secs(5);
 
     let time = outlasting(
         context
@@ -250,9 +256,12 @@ fn slower_failover(context: &FixContext) -> Option<WrittenChange> {
     );
     let is_stall =
         context.has_command(|command| matches!(command, Command::Fault(NodeFault::Freeze, _)));
-    let is_wanted = |own| own < time && (is_stall || own < HASTY || context.failure.is_some());
+    let is_wanted = |configured| {
+        configured < time && (is_stall || configured < SHORT_TIMEOUT || context.failure.is_some())
+    };
     if let Some(sql) = context.settings.sql() {
         let rules = sql.patroni.filter(|rules| is_wanted(rules.retry_timeout))?;
+        // Patroni requires that loop_wait + 2 * retry_timeout <= ttl.
         let ttl = time.scaled(200).as_nanos() + rules.loop_wait.as_nanos();
         let ttl = format!("patroni.ttl={}", write_duration(ttl));
         let change = context.timed_setting("patroni.retry_timeout={time}", time);
@@ -263,7 +272,7 @@ fn slower_failover(context: &FixContext) -> Option<WrittenChange> {
 }
 
 fn faster_failover(context: &FixContext, policy: &PrimaryPolicy) -> Option<WrittenChange> {
-    let time = well_within(context.longest_outage.min(detection_time(policy)?))?;
+    let time = well_within(context.outage_span.min(detection_time(policy)?))?;
     let change = detecting_after(context, policy, time);
     Some(match &context.failure {
         Some(failure) if !failure.has_primary => change.routed(failure),

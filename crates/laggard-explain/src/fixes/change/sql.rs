@@ -52,6 +52,7 @@ impl SqlChange {
     pub(super) fn written_for(self, context: &FixContext) -> Option<WrittenChange> {
         let policy = context.settings.sql()?;
         let standbys = context.scenario.replicas.len() - 1;
+        // These changes concern replication, which a single server does not have.
         if standbys == 0 {
             return None;
         }
@@ -66,7 +67,7 @@ impl SqlChange {
                 let is_shorter = policy
                     .postgres
                     .max_standby_delay
-                    .is_none_or(|own| delay < own);
+                    .is_none_or(|current| delay < current);
                 is_shorter
                     .then(|| context.timed_setting("max_standby_streaming_delay={time}", delay))
             }
@@ -76,9 +77,10 @@ impl SqlChange {
                 .connect_attempts
                 .is_some()
                 .then(|| context.setting("source_retry_count=0")),
-            Self::FollowNewPrimary => follow_new_primary(context).filter(|own| {
+            // If `DemoteOldPrimary` begins with the same steps, this fix would be a duplicate.
+            Self::FollowNewPrimary => follow_new_primary(context).filter(|repointing| {
                 demote_old_primary(context)
-                    .is_none_or(|demotion| !demotion.set.starts_with(&own.set))
+                    .is_none_or(|demotion| !demotion.set.starts_with(&repointing.set))
             }),
             Self::DemoteOldPrimary => demote_old_primary(context),
             Self::PatroniSynchronous => (policy.patroni?.synchronous_mode == PatroniSyncMode::Off)
@@ -123,6 +125,7 @@ fn after_sync(context: &FixContext, policy: &SqlPolicy) -> WrittenChange {
         .and(context.in_section(&no_semi_sync_timeout(policy)))
 }
 
+/// Returns a timeout of a day, so that in practice commits never stop waiting for a replica.
 fn no_semi_sync_timeout(policy: &SqlPolicy) -> String {
     format!("{}=1d", semi_sync_timeout_key(policy))
 }

@@ -1,0 +1,115 @@
+//! Looks for the problem once the run has recovered and settled, because a change may only have
+//! postponed it. Reads change a [`Probe`], so each check consumes the one that it is given.
+
+use laggard_run::check::{AnomalyKind, run_history::RunOperation};
+use laggard_sim::action::{Command, NodeStatus};
+
+use super::{FAILOVER_TIME, Judge, is_loss};
+use crate::{
+    answers::has_succeeded,
+    fixes::{
+        probe::{Damage, Probe},
+        problem::{FixTarget, Problem, has_written},
+    },
+    rerun::anomaly_count,
+};
+
+impl Judge<'_> {
+    /// Returns true if the problem shows on `probe`, a fork that has recovered and settled.
+    pub(super) fn remains_in(&self, mut probe: Probe, damage: &Damage) -> bool {
+        match self.problem.target {
+            FixTarget::OutdatedEntry => damage.outdated.contains(&self.problem.key),
+            FixTarget::Read(AnomalyKind::StaleRead, _) | FixTarget::StaleReplica(..) => {
+                let reads = self.perform_final_reads(&mut probe);
+                reads.iter().any(|read| self.misses_a_write(read))
+            }
+            FixTarget::Write(kind, _) if is_loss(kind) => {
+                self.has_recorded_loss(&probe) || self.is_write_unreadable(probe)
+            }
+            FixTarget::Anywhere(AnomalyKind::LostWrite) => {
+                let simulation = probe.run.simulation();
+                let ledger = probe.run.ledger();
+                ledger.lost_writes(simulation) > 0 || !ledger.stranded_writes(simulation).is_empty()
+            }
+            FixTarget::Read(kind, _) | FixTarget::Anywhere(kind) if is_about_reads(kind) => {
+                // The checker judges these reads, and counts each one that has the anomaly.
+                let before = anomaly_count(&probe.run, kind);
+                self.perform_final_reads(&mut probe);
+                anomaly_count(&probe.run, kind) > before
+            }
+            // The other problems, such as a failed operation, are events of the run itself.
+            _ => false,
+        }
+    }
+
+    /// Returns true if the problem is a read, and recurs while the crashed replicas stay down. Their
+    /// restart would hide that a failover has left the write behind.
+    pub(super) fn remains_without_restart(&self, damage: &Damage) -> bool {
+        let simulation = self.played.run.simulation();
+        let has_crash = simulation
+            .member_ids()
+            .any(|node| simulation.status(node) == NodeStatus::Crashed);
+        let wait = self.behaviour.cache_ttl.max(FAILOVER_TIME);
+        has_crash
+            && matches!(self.problem.target, FixTarget::Read(..))
+            && self.remains_in(Probe::after_recovery(&self.played.run, &[], wait), damage)
+    }
+
+    /// Returns true if the ledger lists a required write as lost or stranded.
+    fn has_recorded_loss(&self, probe: &Probe) -> bool {
+        let simulation = probe.run.simulation();
+        let losses = probe.run.ledger().losses(simulation);
+        let stranded = probe.run.ledger().stranded_writes(simulation);
+        let lost = losses.iter().map(|loss| loss.write);
+        let mut gone = lost.chain(stranded.iter().map(|write| write.id));
+        gone.any(|id| {
+            self.acknowledged_writes()
+                .any(|write| has_written(write, id))
+        })
+    }
+
+    /// Returns true if the cache or all replicas answer without a required write. If only some
+    /// replicas lack it, they are stale, but the write is not lost.
+    fn is_write_unreadable(&self, mut probe: Probe) -> bool {
+        let mut reads = self.perform_final_reads(&mut probe);
+        reads.retain(has_succeeded);
+        let is_stale = |read: &RunOperation| self.misses_a_write(read);
+        let is_cache_stale = reads
+            .iter()
+            .any(|read| read.cached.is_some() && is_stale(read));
+        let are_all_stale = !reads.is_empty() && reads.iter().all(is_stale);
+        is_cache_stale || are_all_stale
+    }
+
+    /// Reads the key as the problem's client does, through the cache. Then reads it at each replica,
+    /// unless the change works by choosing the replica. Returns the reads with their answers.
+    fn perform_final_reads(&self, probe: &mut Probe) -> Vec<RunOperation> {
+        let Problem {
+            client, node, key, ..
+        } = *self.problem;
+        let Some(mut request) = probe.read_request(client, node, key) else {
+            return Vec::new();
+        };
+        // The problem's read may name a replica or a level, which override those of its client.
+        if let FixTarget::Read(_, origin) = self.problem.target
+            && let Some(read) = self.operation(origin)
+            && let Some(logged) = self.played.run.logged_op(read.op)
+            && let Command::Submit(submitted) = &logged.command
+        {
+            request.node = submitted.node;
+            request.level = submitted.level;
+        }
+        let mut reads = Vec::from_iter(probe.read(&request));
+        if !self.behaviour.routes_reads {
+            reads.extend(probe.read_everywhere(&request, node, &self.played.run));
+        }
+        reads
+    }
+}
+
+fn is_about_reads(kind: AnomalyKind) -> bool {
+    match kind {
+        AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
+        _ => kind == AnomalyKind::StaleRead,
+    }
+}
