@@ -360,47 +360,71 @@ impl Actor {
                 }
             };
             let must_publish = tokio::select! {
-                            biased;
-                            request = requests.recv() => {
-                                let Some(request) = request else {
-                                    info!("actor stopped");
-                                    return;
-                                };
-                                self.catch_up_fully();
-                                let mut must_publish = self.handle(request);
-                                while let Ok(request) = requests.try_recv() {
-                                    must_publish |= self.handle(request);
-                                }
-                                must_publish
-                            }
-                            Some(message) = messages.recv() => self.receive_all(message, &mut messages, &mut requests),
-                            Ok(()) = class.changed() => {
-                                self.journal.append(&mut self.laboratory);
-                                continue;
-                            }
-                            () = asleep => {
-                                self.woke_at = wall_now();
-                                self.catch_up();
-                                let is_due = self.publish_due.is_none_or(|at| at <= self.woke_at);
-            let waits_for_frame = self.is_behind && self.expects_frame();
-            is_due && !waits_for_frame
-                            }
-                        };
+                biased;
+                request = requests.recv() => {
+                    let Some(request) = request else {
+                        info!("actor stopped");
+                        return;
+                    };
+                    self.handle_all(request, &mut requests)
+                }
+                Some(message) = messages.recv() => {
+                    self.receive_all(message, &mut messages, &mut requests)
+                }
+                Ok(()) = class.changed() => {
+                    self.journal.append(&mut self.laboratory);
+                    continue;
+                }
+                () = asleep => self.wake_up(),
+            };
 
             self.run_for_callers();
-            let failure = self.journal.failure.clone();
-            self.journal.append(&mut self.laboratory);
-            let must_publish = must_publish || failure != self.journal.failure;
-            if must_publish || self.publish_due.is_some_and(|at| at <= wall_now()) {
-                self.publish(&publish);
-            } else {
-                self.publish_due
-                    .get_or_insert(self.published_at + self.publish_interval);
-            }
+            self.record_and_publish(must_publish, &publish);
             self.send_results();
             // Other tasks on this thread get a turn, however much there is to do.
             tokio::task::yield_now().await;
         }
+    }
+
+    /// Performs the steps that are due after a sleep. Returns true if a snapshot must be published
+    /// at once.
+    fn wake_up(&mut self) -> bool {
+        self.woke_at = wall_now();
+        self.catch_up();
+        let is_due = self.publish_due.is_none_or(|at| at <= self.woke_at);
+        let waits_for_frame = self.is_behind && self.expects_frame();
+        is_due && !waits_for_frame
+    }
+
+    /// Appends to the journal, and then publishes a snapshot or sets the deadline for one.
+    fn record_and_publish(&mut self, must_publish: bool, publish: &watch::Sender<Arc<Snapshot>>) {
+        let old_failure = self.journal.failure.clone();
+        self.journal.append(&mut self.laboratory);
+        let has_warning_changed = old_failure != self.journal.failure;
+        if must_publish
+            || has_warning_changed
+            || self.publish_due.is_some_and(|at| at <= wall_now())
+        {
+            self.publish(publish);
+        } else {
+            self.publish_due
+                .get_or_insert(self.published_at + self.publish_interval);
+        }
+    }
+
+    /// Handles `first` and all waiting requests. Returns true if a snapshot must be published at
+    /// once.
+    fn handle_all(
+        &mut self,
+        first: LaboratoryRequest,
+        requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
+    ) -> bool {
+        self.catch_up_fully();
+        let mut must_publish = self.handle(first);
+        while let Ok(request) = requests.try_recv() {
+            must_publish |= self.handle(request);
+        }
+        must_publish
     }
 
     /// Handles `first` and all waiting messages. Returns true if a snapshot must be published at
@@ -443,6 +467,8 @@ impl Actor {
         }
     }
 
+    /// Publishes a snapshot and plans the next one. Outside a burst of calls, it first works on the
+    /// diagnoses for one slice.
     fn publish(&mut self, publish: &watch::Sender<Arc<Snapshot>>) {
         let burst_end = self.burst_ends_at();
         if burst_end.is_none() {
@@ -477,6 +503,7 @@ impl Actor {
         }
         let must_publish = !is_frame || self.may_publish_frame();
         self.next_frame_by = None;
+        // The journal follows only the current run, so record that run before it is replaced.
         if request.may_leave_the_run() {
             self.journal.append(&mut self.laboratory);
         }
@@ -601,7 +628,11 @@ impl Actor {
         let end = wall_now() + SLICE_TIME;
         while self.has_clock_advancing_call() && wall_now() < end {
             self.collect_call_results();
-            if self.has_clock_advancing_call() && !self.laboratory.run_next_event() {
+            if !self.has_clock_advancing_call() {
+                break;
+            }
+            let had_event = self.laboratory.run_next_event();
+            if !had_event {
                 for (call, _) in &mut self.pending_calls {
                     call.give_up();
                 }
@@ -629,6 +660,8 @@ impl Actor {
         }
     }
 
+    /// If the laboratory has changed its clock, maps wall time to virtual time anew, restarts the
+    /// measurement of the speed, and starts or ends the countdown of a hold.
     fn apply_clock_change(&mut self) {
         if let Some((time, speed)) = self.laboratory.take_clock_change() {
             self.is_behind = false;
@@ -686,6 +719,7 @@ impl Actor {
             return Some(wall_now());
         }
 
+        // During a burst of calls this runs for each call, so it uses the cheaper query.
         let next = match self.publish_due {
             Some(_) => self.laboratory.next_at(),
             None => self.laboratory.next_visible_at(),
@@ -749,7 +783,7 @@ impl Actor {
     fn catch_up_fully(&mut self) {
         let deadline = wall_now() + MAX_CATCH_UP_TIME;
         // During a burst the actor has not slept, and the check would take longer than the answer.
-        let was_idle = self.publish_due.is_none() && self.laboratory.is_idle();
+        let was_idle = self.publish_due.is_none() && self.laboratory.is_settled();
         self.catch_up();
         while was_idle && self.is_behind && wall_now() < deadline {
             self.catch_up();

@@ -81,7 +81,7 @@ pub(crate) struct ComparisonRun {
     differences: DifferenceWatch,
 }
 
-fn refusal(repeated: &RepeatedCommand) -> Option<String> {
+fn refusal_text(repeated: &RepeatedCommand) -> Option<String> {
     let why = repeated.failure()?;
     let original = &repeated.timed.original;
     Some(format!(
@@ -172,19 +172,19 @@ impl ComparisonRun {
     /// Moves the other run towards the main run's playhead by at most `steps` steps. Returns true
     /// once it has arrived.
     pub(crate) fn follow(&mut self, main_run: &Timeline, mut steps: usize) -> bool {
-        let now = FollowedState {
+        let main_state = FollowedState {
             position: main_run.position(),
             generation: main_run.generation(),
             applied_commands: main_run.applied_commands(),
         };
-        if self.followed == Some(now) {
+        if self.followed == Some(main_state) {
             self.lags = false;
             return true;
         }
 
         let position_before = self.replay.run.position();
         let generation_before = self.replay.run.generation();
-        let is_there = match self.with {
+        let has_arrived = match self.with {
             CompareWith::Branch(_) => self.follow_branch(main_run, &mut steps),
             CompareWith::Change(_) => self.repeat_commands(main_run, &mut steps),
         };
@@ -193,28 +193,28 @@ impl ComparisonRun {
             || self.replay.run.generation() != generation_before;
         let has_new_past = self
             .followed
-            .is_some_and(|followed| followed.generation != now.generation);
+            .is_some_and(|followed| followed.generation != main_state.generation);
         if has_gone_back || has_new_past {
             self.cache.forget_past();
         }
-        if is_there {
-            self.followed = Some(now);
+        if has_arrived {
+            self.followed = Some(main_state);
         }
-        self.lags = !is_there;
-        is_there
+        self.lags = !has_arrived;
+        has_arrived
     }
 
-    /// Returns a sentence if a client has just received a different answer in the two runs for the
-    /// first time.
-    pub(crate) fn new_difference(&mut self, main_run: &Timeline) -> Option<String> {
+    /// Compares the answers since the last call. Returns a sentence if a client has just received a
+    /// different answer in the two runs for the first time.
+    pub(crate) fn take_new_difference(&mut self, main_run: &Timeline) -> Option<String> {
         self.differences.check(main_run, &self.replay.run)
     }
 
     /// Returns how far the other run has come towards the playhead, in percent.
     pub(crate) fn progress(&self, main_run: &Timeline) -> u64 {
-        let there = self.replay.run.position().time.as_nanos();
-        let here = main_run.position().time.as_nanos();
-        (u128::from(there) * 100 / u128::from(here.max(1)))
+        let other_nanos = self.replay.run.position().time.as_nanos();
+        let main_nanos = main_run.position().time.as_nanos();
+        (u128::from(other_nanos) * 100 / u128::from(main_nanos.max(1)))
             .try_into()
             .unwrap_or(100)
     }
@@ -225,7 +225,12 @@ impl ComparisonRun {
         focus: KeyId,
         clock: ClockState,
     ) -> Comparison {
-        let refused = self.replay.repeated.iter().filter_map(refusal).collect();
+        let refused = self
+            .replay
+            .repeated
+            .iter()
+            .filter_map(refusal_text)
+            .collect();
         let kind = match &self.with {
             CompareWith::Branch(_) => ComparisonKind::Branch {
                 fork_point: self.fork_point(main_run),
@@ -270,9 +275,11 @@ impl ComparisonRun {
         }
     }
 
+    /// Repeats the main run's new commands and advances to its playhead. Deducts the work from
+    /// `steps`, and returns false if they run out.
     fn repeat_commands(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
         let log = &main_run.log()[..main_run.applied_commands()];
-        let now = main_run.position();
+        let playhead = main_run.position();
         self.replay.retain(main_run);
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {
@@ -282,7 +289,7 @@ impl ComparisonRun {
                 self.replay.repeated.last().map(|last| &last.timed),
             );
             timed.follow_as_written();
-            match self.replay.repeat_changed(&timed, now.time, steps) {
+            match self.replay.repeat_changed(&timed, playhead.time, steps) {
                 Ok(()) => {}
                 Err(ReplayDelay::OutOfSteps) => return false,
                 Err(ReplayDelay::Until(time)) => {
@@ -291,7 +298,7 @@ impl ComparisonRun {
                 }
             }
         }
-        self.replay.advance_to(now, log.len(), steps)
+        self.replay.advance_to(playhead, log.len(), steps)
     }
 }
 

@@ -67,7 +67,11 @@ impl Forecast {
         let mut copy = timeline.copy(None);
         for _ in 0..MAX_STEPS {
             let before = copy.position().step;
-            if awaited.is_none() && !is_eventful(&copy) || !copy.step_within(limit) {
+            if awaited.is_none() && !has_outcome_to_predict(&copy) {
+                break;
+            }
+            let has_stepped = copy.step_within(limit);
+            if !has_stepped {
                 break;
             }
             copy.fact_log()
@@ -107,7 +111,7 @@ impl Forecast {
 }
 
 /// Returns true while a client waits or a failover may be under way.
-fn is_eventful(timeline: &Timeline) -> bool {
+fn has_outcome_to_predict(timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
     simulation.open_operations() > 0
         || simulation.settings().primary().is_some() && !is_quiescent(timeline)
@@ -131,8 +135,9 @@ pub(crate) struct Forecaster {
 }
 
 impl Forecaster {
-    /// Returns the forecast for the playhead. It is empty under a workload, and after the command
-    /// of a program, because the next command is then due at any moment.
+    /// Returns the forecast for the playhead, and recomputes it after a command, a new wait or a
+    /// rewind. It is empty under a workload, and after the command of a program, because the next
+    /// command is then due at any moment.
     pub(crate) fn at(&mut self, timeline: &Timeline, awaited: Option<&RunTarget>) -> Arc<Forecast> {
         // A search for an anomaly must not tell in advance whether there is one.
         let awaited = awaited.filter(|target| {
@@ -152,7 +157,7 @@ impl Forecaster {
             let is_by_program = last.is_some_and(|last| last.cause == CommandSource::Program);
             let is_wanted = !timeline.simulation().workload_running()
                 && !is_by_program
-                && (awaited.is_some() || is_typed && is_eventful(timeline));
+                && (awaited.is_some() || is_typed && has_outcome_to_predict(timeline));
             self.inputs = inputs;
             self.made_at = timeline.position();
             self.forecast = if is_wanted {
@@ -183,7 +188,7 @@ pub(crate) struct ArrivalForecaster {
 }
 
 impl ArrivalForecaster {
-    /// Returns the [`arrival_time`] for the playhead.
+    /// Returns the [`arrival_time`] for the playhead, and recomputes it only if it is outdated.
     pub(crate) fn at(
         &mut self,
         timeline: &Timeline,

@@ -26,7 +26,7 @@ pub struct GoalAttempt {
     reached: Option<Success>,
     /// A success that is kept while the user rewinds to before it.
     reached_later: Option<Success>,
-    /// The generation of the timeline at the last call of [`Self::at_playhead`].
+    /// The generation of the timeline at the last call of [`Self::update_to_playhead`].
     generation: u64,
     /// Set once no action is left.
     waiting_result: Option<WaitingResult>,
@@ -90,8 +90,9 @@ impl GoalAttempt {
         self.reached.is_some() || timeline.applied_commands() < self.goal.actions
     }
 
-    /// Returns true if the last step has reached the goal.
-    pub(crate) fn check(&mut self, timeline: &Timeline) -> bool {
+    /// Records the success and returns true if the last step has reached the goal for the first
+    /// time.
+    pub(crate) fn record_if_reached(&mut self, timeline: &Timeline) -> bool {
         let is_reached = self.reached.is_none() && timeline.meets(&self.goal.reached);
         if is_reached {
             self.reached = Some(Success {
@@ -104,7 +105,7 @@ impl GoalAttempt {
 
     /// Brings the attempt up to date with the playhead, and returns a copy. After an undo of the last
     /// command, the goal is no longer reached.
-    pub(crate) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
+    pub(crate) fn update_to_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
         let given = timeline.applied_commands();
         let generation = timeline.generation();

@@ -8,10 +8,15 @@
 //! ```
 //!
 //! The network actor drives this loop by the wall clock, and the line mode calls
-//! `run_to_completion`. The newest notification is the answer to a request, and may come some time
-//! after it.
+//! `run_to_completion`.
+//!
+//! The methods that perform a request return no result. They call `notify`, because an outcome
+//! such as the end of a wait can come long after its request. Each notification has a higher number
+//! than the one before. `handle` compares the numbers before and after a request, and returns a new
+//! notification as the result.
 
 mod clock;
+mod completion;
 mod diagnoses;
 mod external_calls;
 mod invitation;
@@ -25,9 +30,12 @@ mod replay;
 mod reported_read;
 pub(crate) mod request;
 mod restart;
+mod snapshots;
 mod stage;
 mod state;
+mod stops;
 mod travel;
+mod waiting;
 
 #[cfg(test)]
 mod tests;
@@ -37,29 +45,21 @@ use std::sync::Arc;
 pub(crate) use clock::COUNTDOWN_STEP;
 pub(crate) use external_calls::PendingCall;
 pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
-use laggard_run::{
-    CommandSource, QuietTime, Timeline,
-    script::{CHECK_INTERVAL, RunTarget, StepResult},
-};
+use laggard_run::{CommandSource, Timeline, script::StepResult};
 use laggard_sim::{CommandError, Seed, SimTime, action::Command, scenario::Scenario};
 pub(crate) use state::ScriptProgress;
-use state::{Breakpoint, OldRun, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
+use state::{OldRun, ScriptAdvance};
 
 use crate::{
     comparison::{CompareWith, ComparisonRun},
     laboratory::request::LaboratoryRequest,
     saved::check_texts,
     sentences::StatusMessage,
-    snapshot::{ClockState, Snapshot, events::events_since},
+    snapshot::{ClockState, events::events_since},
     speed::Speed,
 };
 use laggard_explain::{EventLine, is_quiescent};
-
-/// The number of new operations after which the consistency checker must run. A run keeps 1,000
-/// operations and the checker examines 256 consecutive ones together, so at this limit the run
-/// still has every operation that the checker needs.
-const MAX_UNCHECKED_OPERATIONS: u64 = 512;
 
 /// The result of a request: an optional message for the user, or the reason why the request failed.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
@@ -72,89 +72,24 @@ impl Laboratory {
     ///
     /// Returns the message that says why the request was refused.
     pub fn handle(&mut self, request: LaboratoryRequest) -> RequestResult {
-        let before = self.notification.number;
+        let last_notification = self.notification.number;
+        // The result of the replay will replace the run, so a change must wait for it.
         if self.replay.is_some() && request.changes_the_run() {
             self.deferred_requests.push(request);
         } else {
             self.execute(request);
             self.finish_wait_if_over();
         }
-        self.result_since(before)
+        self.result_since(last_notification)
     }
 
     /// Performs at most `steps` of the steps that are due by `until`. Returns true if more are due
     /// and nothing has changed the clock.
     pub fn advance(&mut self, until: SimTime, steps: usize) -> bool {
-        let more = self.run_due_steps(self.limit_to_invitation(until), steps);
-        self.check_invitation();
+        let are_more_due = self.run_due_steps(self.limit_to_invitation(until), steps);
+        self.invite_if_due();
         self.finish_wait_if_over();
-        more && !self.clock_changed
-    }
-
-    /// Runs as fast as possible until nothing is awaited, and calls `on_slice` after every `steps`
-    /// steps.
-    ///
-    /// # Errors
-    ///
-    /// Gives up after `max_steps` steps, where a second without events counts as one step, when
-    /// the awaited event can no longer happen, or when messages pile up without end.
-    pub fn run_to_completion(
-        &mut self,
-        steps: usize,
-        max_steps: usize,
-        mut on_slice: impl FnMut(&Self),
-    ) -> RequestResult {
-        let before = self.notification.number;
-        let mut left = max_steps as u64;
-        while let Some(limit) = self.run_deadline() {
-            let began = self.timeline.position();
-            if left == 0 {
-                self.give_up(StatusMessage::GivenUp {
-                    at: began.time,
-                    steps: max_steps,
-                });
-                break;
-            }
-            if self.timeline.simulation().is_flooded() {
-                self.give_up(StatusMessage::Flooded(began.time));
-                break;
-            }
-            if self.is_search_futile() {
-                self.give_up(StatusMessage::Quiescent);
-                continue;
-            }
-
-            let is_for_time = matches!(
-                &self.run_until,
-                Some(RunUntil {
-                    target: RunTarget::Time(_),
-                    ..
-                }) | None
-            );
-            let until = if is_for_time {
-                limit
-            } else {
-                limit.min(began.time + CHECK_INTERVAL)
-            };
-            if is_for_time && self.pass_quiet_time(until) {
-                on_slice(self);
-                continue;
-            }
-            self.run_due_steps(until, steps);
-            left = left.saturating_sub((self.timeline.position().step - began.step).max(1));
-            on_slice(self);
-            self.finish_wait_if_over();
-        }
-        self.result_since(before)
-    }
-
-    /// Passes over quiet time before `until`, unless something else must follow each step.
-    fn pass_quiet_time(&mut self, until: SimTime) -> bool {
-        if self.replay.is_some() || self.comparison.is_some() || self.goal_attempt.is_some() {
-            return false;
-        }
-        self.timeline.set_quiet_time(QuietTime::PassUnseen);
-        self.timeline.pass_quiet_time(until)
+        are_more_due && !self.clock_changed
     }
 
     /// Returns the latest time at which the awaited event can happen, or `None` if nothing is
@@ -165,94 +100,6 @@ impl Laboratory {
                 .as_ref()
                 .map(|run_until| run_until.target.limit())
         })
-    }
-
-    /// Returns a snapshot of the current instant, with a copy of the run and the state of the
-    /// script, the clock and the diagnoses.
-    pub fn snapshot(&mut self) -> Snapshot {
-        self.update_question();
-        self.end_comparison_if_pruned();
-        // Allow several slices, because a fast run performs that many steps between two snapshots.
-        self.advance_comparison(self.steps_per_slice().saturating_mul(3));
-        let other_run = self.comparison.as_mut().filter(|other| !other.lags);
-        let comparison =
-            other_run.map(|other| Arc::new(other.snapshot(&self.timeline, self.focus, self.clock)));
-        if self.clock == ClockState::Stopped {
-            self.timeline.share_state();
-        }
-
-        let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
-        let timeline = &instant.run;
-        self.update_checker(timeline);
-        let explanation = self.diagnoses.explanation(&self.timeline, self.clock);
-        let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
-        Snapshot {
-            forecast: self.forecaster.at(&self.timeline, awaited),
-            focus_changes: self.focus_changes,
-            explained: self.diagnoses.explained,
-            explains_latest: self.diagnoses.explains_latest,
-            explanation,
-            reported_read: self.diagnoses.reported_read,
-            convergence_plan: self.diagnoses.convergence_plan(),
-            clock: self.clock,
-            pause_kind: self.pause_kind(),
-            is_idle: self.is_running() && self.next_visible_at().is_none(),
-            speed: self.speed,
-            script: self.script_view(),
-            goal_attempt: self
-                .goal_attempt
-                .as_mut()
-                .map(|attempt| attempt.at_playhead(&self.timeline)),
-            script_target: self
-                .awaited_by_script()
-                .map(|until| Box::new(until.target.clone())),
-            run_until: self
-                .run_until
-                .as_ref()
-                .map(|run_until| run_until.description.clone()),
-            replay_status: self.replay_status(),
-            reload_report: self.reload_report.clone(),
-            restarts: self.restarts_view(),
-            breakpoint: self.stops.breakpoint.map(Breakpoint::target),
-            verdicts: crate::snapshot::verdicts_on_demand(timeline, self.checker.clone()),
-            notification: self.notification.clone(),
-            comparison,
-            ..instant
-        }
-    }
-
-    /// Ends the comparison if the run has forgotten the past that it shared with the other run.
-    fn end_comparison_if_pruned(&mut self) {
-        if let Some(pruned) = self.timeline.pruned()
-            && let Some(comparison) = &self.comparison
-            && comparison.is_over(&self.timeline)
-        {
-            self.comparison = None;
-            self.notify(StatusMessage::NoComparison(format!(
-                "the comparison is over: {pruned}"
-            )));
-        }
-    }
-
-    /// Passes new operations to the consistency checker before the run forgets them. Operations in
-    /// the past have been checked already.
-    ///
-    /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. The
-    /// newest operations are checked only when somebody reads the verdicts.
-    fn update_checker(&mut self, timeline: &Timeline) {
-        let operations = &timeline.history().operations;
-        let count = operations.forgotten() + operations.len() as u64;
-        let can_wait =
-            self.is_running() && count.abs_diff(self.checked_operations) < MAX_UNCHECKED_OPERATIONS;
-        if timeline.is_in_past() || can_wait {
-            return;
-        }
-        self.checker.follow(
-            timeline.history(),
-            timeline.generation(),
-            timeline.simulation(),
-        );
-        self.checked_operations = count;
     }
 
     /// Returns the run.
@@ -270,8 +117,8 @@ impl Laboratory {
         self.step_result.take()
     }
 
-    /// Tells the diagnoses what the screen shows.
-    fn update_question(&mut self) {
+    /// Tells the diagnoses which read and which failure of a stage the screen shows.
+    fn update_diagnosis_inputs(&mut self) {
         self.diagnoses.reported_read = self.reported_read();
         self.diagnoses.stage_failure = self.stage_failure();
     }
@@ -279,7 +126,7 @@ impl Laboratory {
     /// Works on the diagnoses for one slice.
     pub(crate) fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
-            self.update_question();
+            self.update_diagnosis_inputs();
             self.diagnoses.advance(&self.timeline, self.clock);
         }
     }
@@ -291,7 +138,7 @@ impl Laboratory {
 
     /// Completes the diagnosis that the user asked for.
     pub fn finish_diagnosis(&mut self) {
-        self.update_question();
+        self.update_diagnosis_inputs();
         loop {
             self.diagnoses.advance_subject(&self.timeline, self.clock);
             if self.diagnoses.is_answered() {
@@ -300,9 +147,9 @@ impl Laboratory {
         }
     }
 
-    /// Returns true if no scheduled event can change what is shown, so the driver may sleep until
-    /// the next request.
-    pub(crate) fn is_idle(&self) -> bool {
+    /// Returns true if nothing is awaited and no scheduled event of the main run can change what is
+    /// shown, whether the clock runs or not.
+    pub(crate) fn is_settled(&self) -> bool {
         // A program may print, send or fail at any tick.
         !self.runs_program()
             && self.replay.is_none()
@@ -313,7 +160,7 @@ impl Laboratory {
     }
 
     /// Returns the time of the next event that changes what is shown, or `None` if the clock is
-    /// stopped or the run is idle.
+    /// stopped or no such event is scheduled.
     pub(crate) fn next_visible_at(&self) -> Option<SimTime> {
         if !self.is_running() {
             return None;
@@ -322,7 +169,7 @@ impl Laboratory {
             .run_until
             .as_ref()
             .and_then(|run_until| run_until.target.deadline());
-        let event = if self.is_idle() {
+        let event = if self.is_settled() {
             None
         } else {
             self.timeline.next_at()
@@ -363,6 +210,7 @@ impl Laboratory {
         Some((self.timeline.position().time, self.speed))
     }
 
+    /// Returns the notification as a result if it is newer than the one with this `number`.
     fn result_since(&self, number: u64) -> RequestResult {
         if self.notification.number == number {
             return Ok(None);
@@ -378,6 +226,7 @@ impl Laboratory {
         if self.is_blocked_by_failure(&request) {
             return self.notify(StatusMessage::ProgramFailed);
         }
+        // A command or a jump ends `Request::KeepProblem`, but a change of the clock does not.
         if request.changes_the_run() && !request.only_sets_the_clock() {
             self.diagnoses.kept_problem = None;
         }
@@ -445,26 +294,24 @@ impl Laboratory {
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
-        let loss = self.missing_program_message(&scenario);
+        let warning = self.missing_program_message(&scenario);
         self.load(scenario, options, old_run);
-        if let Some(message) = loss {
+        if let Some(message) = warning {
             self.notify(message);
         }
     }
 
-    /// Returns false, and says so, if the attempt at a goal allows no further command.
-    fn has_action_left(&mut self) -> bool {
+    /// Returns false if the attempt at a goal allows no further command.
+    fn has_action_left(&self) -> bool {
         let attempt = self.goal_attempt.as_ref();
-        let is_allowed = attempt.is_none_or(|attempt| attempt.allows_command(&self.timeline));
-        if !is_allowed {
-            self.notify(StatusMessage::NoActionLeft);
-        }
-        is_allowed
+        attempt.is_none_or(|attempt| attempt.allows_command(&self.timeline))
     }
 
+    /// Applies `commands` as one action and plans the invitation to a stale read. A refusal becomes
+    /// the notification.
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
         if !self.has_action_left() {
-            return;
+            return self.notify(StatusMessage::NoActionLeft);
         }
         if commands.iter().try_for_each(check_texts).is_err() {
             return self.notify(StatusMessage::InvalidText);
@@ -492,6 +339,7 @@ impl Laboratory {
         Ok(())
     }
 
+    /// Starts a comparison, or ends the current one if `with` is `None`.
     fn compare_with(&mut self, with: Option<CompareWith>) {
         let Some(with) = with else {
             self.comparison = None;
@@ -501,18 +349,5 @@ impl Laboratory {
             Ok(comparison) => self.comparison = Some(comparison),
             Err(error) => self.notify(StatusMessage::NoComparison(error.to_string())),
         }
-    }
-
-    /// Replaces this laboratory with `fresh`, and keeps the deferred requests. Returns the old one.
-    fn replace_with(&mut self, fresh: Self) -> Self {
-        let mut old = std::mem::replace(self, fresh);
-        self.notification.number += std::mem::take(&mut old.notification).number;
-        self.last_run_number = old.last_run_number + 1;
-        self.run_number = self.last_run_number;
-        old.visit = None;
-        self.focus_changes += std::mem::take(&mut old.focus_changes) + 1;
-        self.slice = old.slice;
-        self.deferred_requests = std::mem::take(&mut old.deferred_requests);
-        old
     }
 }

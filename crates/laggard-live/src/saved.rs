@@ -150,6 +150,8 @@ pub fn is_complete(session: &str) -> bool {
 pub fn base_preset(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
+        // Only a top-level key begins a new setting. Indented lines, comments, list items, blank
+        // lines and closing brackets belong to the setting before them.
         if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {
             let key = line.split(':').next().unwrap_or_default().trim_end();
             is_replaced = REPLACED.contains(&key);
@@ -195,6 +197,7 @@ fn check_replay(
             return Err(unsupported_command(logged));
         }
     }
+    // The additional step is the end marker from `last_line`.
     if parsed.script.len() == log.len() + 1
         && parsed.seed == seed
         && has_same_setup(&parsed, scenario)

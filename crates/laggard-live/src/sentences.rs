@@ -8,12 +8,12 @@
 //! | `countdown` | the time that a waiting client has left |
 //! | `goal` | how far the user has come with the goal of a lesson |
 //! | `headline` | a text whose first sentence is shown in bold |
+//! | `levels` | the consistency levels at which traffic was scored |
 //! | `promotion` | how a cluster gets a new leader |
 //! | `refusals` | why a key did nothing |
 //! | `reload` | what went wrong when a changed preset was replayed |
 //! | `requests` | why an HTTP request has no answer |
 //! | `status` | the messages of the status line |
-//! | `traffic` | the rates of traffic, and the levels at which it was scored |
 
 mod countdown;
 mod goal;

@@ -59,7 +59,7 @@ use crate::{
         availability::ProbedSide,
         cache::{AnswerCache, SnapshotCache},
         client_messages::{ConnectionEvent, connection_events},
-        freshness::{ReplicaFreshness, staleness, unconfirmed},
+        freshness::{ReplicaFreshness, staleness, unconfirmed_writes},
         gossip_scaling::ClusterRounds,
         step_focus::{StepFocus, answering_step},
     },
@@ -371,10 +371,13 @@ impl StageEnding {
     }
 }
 
+/// A dropped message stays in [`Snapshot::dropped_messages`] for this long.
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
 /// The maximum number of steps that are replayed for the chart of one exported image.
-const MAX_REPEATED_STEPS: u64 = 100_000;
+const MAX_REPLAYED_STEPS: u64 = 100_000;
+/// The greatest length of [`Snapshot::dropped_messages`].
 const MAX_DROPPED_MESSAGES: usize = 64;
+/// The number of recent operations that [`Snapshot::write_outcomes`] covers.
 const MAX_WRITE_OUTCOMES: usize = 256;
 
 impl ConvergenceStatus {
@@ -398,7 +401,7 @@ impl ConvergenceStatus {
         }
         groups.shared_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
 
-        let unconfirmed = unconfirmed(timeline, focus);
+        let unconfirmed = unconfirmed_writes(timeline, focus);
         Self {
             copies: owners.len(),
             groups,
@@ -465,7 +468,7 @@ impl Snapshot {
             connection_events: on_demand(&run, connection_events),
             mitigations: on_demand(&run, mitigation::recent_mitigations),
             probed_sides: Arc::default(),
-            events: cache.events.of(timeline),
+            events: cache.events.update(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,
             explains_latest: false,
@@ -551,16 +554,17 @@ impl Snapshot {
         if self.runs_program() {
             return None;
         }
-        self.answers().arrival.at(&self.run, version, node)
+        self.lock_answers().arrival.at(&self.run, version, node)
     }
 
-    pub(crate) fn answers(&self) -> MutexGuard<'_, AnswerCache> {
+    pub(crate) fn lock_answers(&self) -> MutexGuard<'_, AnswerCache> {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the history of the focused key on this branch, including the part after the
     /// playhead.
     pub fn chart(&self) -> Arc<KeyChart> {
+        // `actual_speed` is set only while the machine cannot keep up, and samples are cheaper.
         let detail = match self.actual_speed {
             Some(_) => Detail::Samples,
             None => Detail::EveryStep,
@@ -569,12 +573,12 @@ impl Snapshot {
         // hidden, chart a run that ends at the playhead.
         let position = self.run.position();
         let hides_future = self.run.is_in_past() && !self.is_in_past();
-        if hides_future && position.step <= MAX_REPEATED_STEPS && self.run.pruned().is_none() {
+        if hides_future && position.step <= MAX_REPLAYED_STEPS && self.run.pruned().is_none() {
             let mut past = self.run.restarted();
             past.replay_to(&self.run, position);
             return AnswerCache::default().chart.of(&past, self.focus, detail);
         }
-        self.answers().chart.of(&self.run, self.focus, detail)
+        self.lock_answers().chart.of(&self.run, self.focus, detail)
     }
 
     /// Returns the drawing that the user or else the script asks for at this point.
@@ -590,7 +594,10 @@ impl Snapshot {
     /// The list is empty without anti-entropy, and if the links differ in their latency.
     pub fn gossip_scaling(&self) -> Vec<ClusterRounds> {
         match (self.view.settings.anti_entropy, self.view.links.delay) {
-            (Some(settings), Some(latency)) => self.answers().scaling.of(settings, latency),
+            (Some(settings), Some(latency)) => self
+                .lock_answers()
+                .scaling
+                .get_or_measure(settings, latency),
             _ => Vec::new(),
         }
     }
@@ -598,7 +605,9 @@ impl Snapshot {
     /// Returns the predicted staleness of reads of the focused key under the current settings, or
     /// the reason why there is no prediction.
     pub fn forecast(&self) -> Arc<ForecastResult> {
-        self.answers().forecasts.of(&self.run, self.focus)
+        self.lock_answers()
+            .forecasts
+            .get_or_compute(&self.run, self.focus)
     }
 
     /// Returns the number of lost writes for each key, including forgotten ones.
@@ -609,11 +618,15 @@ impl Snapshot {
     /// Returns what would be explained if the user asked "why?" now.
     pub fn shown_problem(&self) -> Option<ShownProblem> {
         let shown = ShownProblem::of(&self.run, self.reported_read);
-        match &shown {
-            Some(problem) if matches!(problem.subject, DiagnosisSubject::Violation(_)) => shown,
-            _ if self.reported_read.is_some_and(|read| read.is_judged) => shown,
-            _ => self.shown_inversion().or(shown),
+        let is_violation = shown
+            .as_ref()
+            .is_some_and(|problem| matches!(problem.subject, DiagnosisSubject::Violation(_)));
+        let is_topic_of_script = self.reported_read.is_some_and(|read| read.is_judged);
+        if is_violation || is_topic_of_script {
+            return shown;
         }
+        // The log of anomalies has no entry for an inversion, so it is looked up separately.
+        self.shown_inversion().or(shown)
     }
 
     /// Returns the number of anomalies on this branch.
@@ -661,11 +674,13 @@ impl Snapshot {
             .settings
             .regions()
             .is_some_and(|regions| regions.names.len() == 1);
+        if self.has_question() {
+            return ReplicaFreshness::Hidden;
+        }
+        if self.convergence.conflicts[node.index()] && !has_consensus {
+            return ReplicaFreshness::InConflict;
+        }
         match &self.convergence.staleness[node.index()] {
-            _ if self.has_question() => ReplicaFreshness::Hidden,
-            _ if self.convergence.conflicts[node.index()] && !has_consensus => {
-                ReplicaFreshness::InConflict
-            }
             Some(stale) => ReplicaFreshness::Stale(stale),
             None => ReplicaFreshness::Fresh,
         }
@@ -721,6 +736,7 @@ impl Snapshot {
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
+        // Only a fixed route tells in advance which replica the read will contact.
         if client.policy.route != RoutingPolicy::Fixed || !reads_focus {
             return None;
         }

@@ -106,7 +106,8 @@ impl JournalWriter {
         })
     }
 
-    /// Appends everything that has changed.
+    /// Appends everything that has changed, and then removes a superseded journal. A run gets a
+    /// journal only once it has something to resume.
     pub(crate) fn append(&mut self, laboratory: &mut Laboratory) {
         self.follow_run(laboratory);
         let has_script = || !laboratory.script_progress().performed.is_empty();
@@ -171,9 +172,7 @@ impl JournalWriter {
         if let (Some(folder), Some(file)) = (&self.folder, &mut journal.file) {
             folder.make_latest(file);
         }
-        for (part, state) in &self.parts {
-            journal.set_state(*part, state);
-        }
+        journal.set_states(&self.parts);
     }
 
     /// Returns false if the command at this position could not be written.
@@ -208,11 +207,16 @@ impl JournalWriter {
         }
 
         let scenario = laboratory.timeline().simulation().scenario();
-        let Some((saved, mut file)) =
-            resumed.filter(|(saved, _)| Arc::ptr_eq(&saved.scenario, scenario))
-        else {
-            return;
-        };
+        // After a cancelled replay, the new run is not the one that the file describes.
+        if let Some((saved, file)) = resumed
+            && Arc::ptr_eq(&saved.scenario, scenario)
+        {
+            self.continue_resumed_journal(&saved, file);
+        }
+    }
+
+    /// Makes `file` the journal of the current run, and restores the class that it has recorded.
+    fn continue_resumed_journal(&mut self, saved: &SavedRun, mut file: JournalFile) {
         if let Some(folder) = &self.folder {
             folder.make_latest(&mut file);
         }
@@ -228,12 +232,11 @@ impl JournalWriter {
             state: saved.state.clone(),
             ..RunJournal::default()
         };
-        for (part, state) in &self.parts {
-            journal.set_state(*part, state);
-        }
+        journal.set_states(&self.parts);
         self.journal = Some(journal);
     }
 
+    /// Starts a journal in memory if the run has none. [`Self::write`] creates its file.
     fn begin(&mut self, laboratory: &Laboratory) {
         let timeline = laboratory.timeline();
         // A journal never names a program, so it could not replay such a run.
@@ -247,13 +250,13 @@ impl JournalWriter {
                 timeline.simulation().scenario(),
                 timeline.seed(),
             ));
-            for (part, state) in &self.parts {
-                journal.set_state(*part, state);
-            }
+            journal.set_states(&self.parts);
             self.journal = Some(journal);
         }
     }
 
+    /// Adds the changes of the commands, the run's end, the script and the class to the unwritten
+    /// records.
     fn record(&mut self, laboratory: &mut Laboratory) {
         let first_change = laboratory.take_first_change();
         let Some(journal) = &mut self.journal else {
@@ -363,8 +366,8 @@ impl RunJournal {
         first_change.is_some()
     }
 
-    /// Returns true if a client has received an answer since the last call. A resumed run must not
-    /// start before that answer.
+    /// Removes the answered operations from `unanswered`, and returns true if there were any. A
+    /// resumed run must not start before such an answer.
     fn take_answers(&mut self, timeline: &Timeline) -> bool {
         let before = self.unanswered.len();
         self.unanswered.retain(|op| {
@@ -376,6 +379,13 @@ impl RunJournal {
         self.unanswered.len() < before
     }
 
+    fn set_states(&mut self, parts: &BTreeMap<StatePart, Json>) {
+        for (part, state) in parts {
+            self.set_state(*part, state);
+        }
+    }
+
+    /// Records how `state` differs from the last recorded state of `part`.
     fn set_state(&mut self, part: StatePart, state: &impl Serialize) {
         let new = serde_json::to_value(state).unwrap_or_default();
         let mut changes = Vec::new();

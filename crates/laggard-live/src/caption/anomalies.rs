@@ -31,7 +31,7 @@ impl Snapshot {
             AnomalyKind::LostWrite => self.lost_write_caption(anomaly),
             AnomalyKind::LostUpdate => self.lost_update_caption(anomaly),
             _ => self
-                .stale_hit_caption(anomaly)
+                .cache_anomaly_caption(anomaly)
                 .or_else(|| {
                     let caption = self.stale_read_caption(anomaly)?;
                     Some(self.with_broken_guarantee(caption, self.operation_of(anomaly)?))
@@ -40,7 +40,8 @@ impl Snapshot {
         }
     }
 
-    /// Returns how often the replica of a double count includes the update by now.
+    /// Returns how many attempts of the update the replica includes now. It is never less than the
+    /// count at which the anomaly was found.
     fn times_held(&self, anomaly: &Anomaly) -> usize {
         let held = self.run.simulation().held(anomaly.node, anomaly.key);
         let attempts = self
@@ -83,7 +84,7 @@ impl Snapshot {
 
     fn lost_write_caption(&self, anomaly: &Anomaly) -> Caption {
         let operation = self.write_of(anomaly);
-        let lead = match operation.and_then(|operation| self.words().write_words(operation)) {
+        let lead = match operation.and_then(|operation| self.run_words().write_words(operation)) {
             Some(write) => format!(
                 "{} {}, and that acknowledged write is lost.",
                 write.client,
@@ -106,14 +107,14 @@ impl Snapshot {
         let rest = "The preceding read did not return that write. This is a lost update.";
         if let Some(update) = self.operation_of(anomaly)
             && let Some(overwritten) = self.write_of(anomaly)
-            && let Some(own) = self.words().write_words(update)
-            && let Some(other) = self.words().write_words(overwritten)
+            && let Some(update_words) = self.run_words().write_words(update)
+            && let Some(overwritten_words) = self.run_words().write_words(overwritten)
         {
             let lead = format!(
                 "{} {}, which overwrote {} write.",
-                own.client,
-                own.saved(),
-                mid_sentence(&possessive(&other.client))
+                update_words.client,
+                update_words.saved(),
+                mid_sentence(&possessive(&overwritten_words.client))
             );
             let kind = CaptionKind::LostUpdate(Some([update.op, overwritten.op]));
             return Caption::new(kind, lead, rest);
@@ -157,11 +158,14 @@ impl Snapshot {
         Caption::new(CaptionKind::GuaranteeBroken(guarantee), lead, rest)
     }
 
-    /// Names the write that `replica` showed too early, and the one that it lacked.
+    /// Names the write that `replica` showed too early, and the one that it lacked. Returns `None`
+    /// unless both wrote plain values and the sentence fits a row.
     fn order_text(&self, anomaly: &Anomaly, replica: &str) -> Option<String> {
         let (_, earlier) = anomaly.dependency?;
-        let shown = self.words().write_words(self.write_of(anomaly)?)?;
-        let lacked = self.words().write_words(self.writing_operation(earlier)?)?;
+        let shown = self.run_words().write_words(self.write_of(anomaly)?)?;
+        let lacked = self
+            .run_words()
+            .write_words(self.writing_operation(earlier)?)?;
         let text = format!(
             "{replica} showed {} without the earlier {}.",
             shown.text, lacked.text
@@ -176,28 +180,29 @@ impl Snapshot {
         let Some(OperationOutcome::Found(found)) = &read.answer else {
             return None;
         };
-        let missed = match anomaly.kind {
-            _ if read.staleness.is_some() => self.missed_acknowledged_write(read),
-            AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => {
-                Some((self.write_of(anomaly)?, MissedWrite::ReadBefore))
-            }
-            _ => return None,
+        let missed = if read.staleness.is_some() {
+            self.missed_acknowledged_write(read)
+        } else if anomaly.kind == AnomalyKind::Broken(SessionGuarantee::MonotonicReads) {
+            // The client has seen the write before, so it counts even without an acknowledgement.
+            Some((self.write_of(anomaly)?, MissedWrite::ReadBefore))
+        } else {
+            return None;
         };
-        let words = self.words();
+        let run_words = self.run_words();
         let node = lagging_replica(&self.run, anomaly);
         let client = self.short_client_name(read);
         let replica = self.short_replica_name(node);
-        let mut value = words.held_text(read.key, found);
+        let mut value = run_words.held_text(read.key, found);
+        let unexplained = |value: &str, replica: &str| {
+            unknown_write_caption(Some(read.op), &client, value, replica)
+        };
         let Some((write, relation)) = missed else {
-            return Some(unknown_write_caption(
-                Some(read.op),
-                &client,
-                &value,
-                &replica,
-            ));
+            return Some(unexplained(&value, &replica));
         };
         let version = written_version(write)?;
-        let missed = words.write_words(write)?;
+        let missed = run_words.write_words(write)?;
+        // Two writes can have the same value, and "saved green and then read green" would not sound
+        // stale.
         if value == missed.text {
             value = format!("an older {value}");
         }
@@ -210,39 +215,19 @@ impl Snapshot {
         } else if self.whole_quorum_lacked(read, found, version) {
             format!(
                 "The read missed it: {} answered without {}.",
-                self.replica_list(words.quorum_of(read)),
+                self.replica_list(run_words.quorum_of(read)),
                 missed.version()
             )
         } else if had_write {
             // The answer came from another replica, or was sent before the write arrived.
-            if relation == MissedWrite::ReadBefore {
-                return None;
-            }
-            let contact = words.contact(read);
-            return Some(unknown_write_caption(
-                Some(read.op),
-                &client,
-                &value,
-                &contact,
-            ));
+            // `unexplained` calls the read stale, which a `ReadBefore` read is not.
+            let is_stale = relation != MissedWrite::ReadBefore;
+            return is_stale.then(|| unexplained(&value, &run_words.contact(read)));
         } else {
             stale_replica_text(&missed, &replica, copy)
                 .unwrap_or_else(|| self.copy_text(copy, &missed, &replica))
         };
-        let lead = match relation {
-            MissedWrite::Own => format!("{client} {} and then read {value}.", missed.saved()),
-            MissedWrite::ReadBefore => {
-                format!(
-                    "{client} had seen {}, and then read {value}.",
-                    missed.noun()
-                )
-            }
-            MissedWrite::Acknowledged => format!(
-                "{client} read {value} at {replica}, although {} had {}.",
-                mid_sentence(&missed.client),
-                missed.saved()
-            ),
-        };
+        let lead = missed_write_text(relation, &missed, &client, &value, &replica);
         let kind = CaptionKind::StaleRead {
             read: read.op,
             missed: write.op,
@@ -263,15 +248,17 @@ impl Snapshot {
         let mut writes =
             operations.filter(|write| write.write().is_some_and(|id| missing.contains(&id)));
         match writes.clone().find(|write| write.client == read.client) {
-            Some(own) => Some((own, MissedWrite::Own)),
+            Some(readers_write) => Some((readers_write, MissedWrite::Own)),
             None => Some((writes.next()?, MissedWrite::Acknowledged)),
         }
     }
 
     /// Returns true if `read` is stale because several replicas answered and all lacked `missed`.
     fn whole_quorum_lacked(&self, read: &RunOperation, found: &KeyState, missed: &Version) -> bool {
-        let quorum = self.words().quorum_of(read);
+        let quorum = self.run_words().quorum_of(read);
         let rule = self.view.settings.conflict_resolution(missed.key);
+        // If the returned version wins against `missed`, the read would have returned it even if a
+        // replica had answered with `missed`.
         let was_outranked = found
             .versions()
             .iter()
@@ -313,23 +300,47 @@ pub(super) fn unknown_write_caption(
     )
 }
 
+/// Says that `client` read `value` at `replica`, and why it should have read `missed` instead.
+fn missed_write_text(
+    relation: MissedWrite,
+    missed: &WriteWords,
+    client: &str,
+    value: &str,
+    replica: &str,
+) -> String {
+    match relation {
+        MissedWrite::Own => format!("{client} {} and then read {value}.", missed.saved()),
+        MissedWrite::ReadBefore => {
+            format!(
+                "{client} had seen {}, and then read {value}.",
+                missed.noun()
+            )
+        }
+        MissedWrite::Acknowledged => format!(
+            "{client} read {value} at {replica}, although {} had {}.",
+            mid_sentence(&missed.client),
+            missed.saved()
+        ),
+    }
+}
+
 /// Describes the replica that gave a stale answer, and says when the missed write arrives. Returns
 /// `None` unless that write is in flight.
 fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> Option<String> {
     Some(match copy {
-        CopyState::InFlight(left) if missed.kind == WriteKind::Update => format!(
+        CopyState::InFlight(time_left) if missed.kind == WriteKind::Update => format!(
             "{replica} lacks the update. It arrives there in {}.",
-            short_duration(left)
+            short_duration(time_left)
         ),
-        CopyState::InFlight(left) => format!(
+        CopyState::InFlight(time_left) => format!(
             "{replica} is behind. {} arrives there in {}.",
             capitalize(&missed.version()),
-            short_duration(left)
+            short_duration(time_left)
         ),
-        CopyState::Gossiped(left) => format!(
+        CopyState::Gossiped(time_left) => format!(
             "{replica} is behind. Gossip brings {} there in {}.",
             missed.version(),
-            short_duration(left)
+            short_duration(time_left)
         ),
         _ => return None,
     })

@@ -53,7 +53,7 @@ impl Snapshot {
             focus: self.focus,
             last_fault: self.latest_change().map(Event::position),
         };
-        if let Some(cached) = &self.answers().busy_caption
+        if let Some(cached) = &self.lock_answers().busy_caption
             && cached.key == key
             && cached.time <= now
             && period_number(cached.time) == period_number(now)
@@ -62,9 +62,10 @@ impl Snapshot {
             let has_anomalies = cached.has_anomalies;
             return Caption::new(CaptionKind::Busy { has_anomalies }, lead, rest);
         }
-        // The lock must be free here, because the caption of an anomaly takes it for a forecast.
+        // The answer cache must be unlocked here, because the caption of an anomaly locks it for a
+        // forecast.
         let caption = self.totals_caption(now);
-        self.answers().busy_caption = Some(BusyCaption {
+        self.lock_answers().busy_caption = Some(BusyCaption {
             key,
             time: now,
             headline: caption.clone().into(),

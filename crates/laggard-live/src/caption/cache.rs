@@ -31,13 +31,18 @@ impl Snapshot {
     }
 
     /// Returns the caption of the cache if it says more than the caption of the store, which is of
-    /// the kind `store` and dates from the step `store_step`.
-    pub(super) fn cache_caption(&self, store: CaptionKind, store_step: u64) -> Option<Caption> {
+    /// the kind `store_kind` and dates from the step `store_step`.
+    pub(super) fn cache_caption(
+        &self,
+        store_kind: CaptionKind,
+        store_step: u64,
+    ) -> Option<Caption> {
         if !self.has_cache() {
             return None;
         }
         let latest = self.latest_cache_event();
-        if let Some(operation) = self.operation_before_cache()
+        // An operation that is still in flight to the cache has no cache event yet.
+        if let Some(operation) = self.operation_in_flight_to_cache()
             && operation.invoked.position.step >= store_step
             && latest.is_none_or(|latest| latest.position.step < operation.invoked.position.step)
         {
@@ -48,27 +53,31 @@ impl Snapshot {
                 self.cache_outlook(operation.key),
             ));
         }
+        // Convergence is the newest event, but it would mislead while the cache is still stale.
         let last_time = latest.map_or(SimTime::ZERO, |latest| latest.position.time);
-        if store == CaptionKind::Converged && self.run.ledger().converged_since > Some(last_time) {
+        if store_kind == CaptionKind::Converged
+            && self.run.ledger().converged_since > Some(last_time)
+        {
             return self.stale_entry_caption();
         }
 
         let latest = latest.filter(|latest| latest.position.step >= store_step)?;
+        // If the store has failed or answered with a stale value in the same step, its caption
+        // gives the reason. That does not apply to a read that the cache has answered.
+        let has_store_problem = matches!(
+            store_kind,
+            CaptionKind::Failed(_) | CaptionKind::MessageLost(_)
+        ) || store_kind.is_trouble();
         let event = &latest.event;
-        let key = event.key.unwrap_or(self.focus);
         if let CacheEventKind::Hit(value) | CacheEventKind::SharedLoad(value) = &event.kind {
             let read = event.op.and_then(|op| self.operations.operation(op));
             if let Some(read) = read.filter(|read| read.staleness.is_some()) {
-                return Some(self.caption_of_stale_hit(read, value));
+                return Some(self.stale_hit_caption(read, value));
             }
-        } else {
-            // A stale load and a failure are explained by the store.
-            let is_failure = matches!(store, CaptionKind::Failed(_) | CaptionKind::MessageLost(_))
-                || store.is_trouble();
-            if is_failure && latest.position.step == store_step {
-                return None;
-            }
+        } else if has_store_problem && latest.position.step == store_step {
+            return None;
         }
+        let key = event.key.unwrap_or(self.focus);
         Some(Caption::new(
             CaptionKind::Cache(key),
             self.cache_event_text(event, key),
@@ -77,18 +86,18 @@ impl Snapshot {
     }
 
     /// Returns the caption of an anomaly if it is a read that the cache has answered.
-    pub(super) fn stale_hit_caption(&self, anomaly: &Anomaly) -> Option<Caption> {
+    pub(super) fn cache_anomaly_caption(&self, anomaly: &Anomaly) -> Option<Caption> {
         let read = self.operation_of(anomaly)?;
         let Some(OperationOutcome::Found(found)) = &read.answer else {
             return None;
         };
         let is_stale_hit = read.cached.is_some() && read.staleness.is_some();
-        is_stale_hit.then(|| self.caption_of_stale_hit(read, found))
+        is_stale_hit.then(|| self.stale_hit_caption(read, found))
     }
 
-    fn caption_of_stale_hit(&self, read: &RunOperation, found: &KeyState) -> Caption {
+    fn stale_hit_caption(&self, read: &RunOperation, found: &KeyState) -> Caption {
         let client = self.cache_client_name(read.client);
-        let value = self.words().held_text(read.key, found);
+        let value = self.run_words().held_text(read.key, found);
         let lead = format!("{client} read {value} from the cache.");
         let stale = format!("{lead} That was stale.");
         let lead = match self
@@ -123,7 +132,7 @@ impl Snapshot {
     }
 
     /// Returns the last operation if its first message is still in flight to the cache.
-    fn operation_before_cache(&self) -> Option<&RunOperation> {
+    fn operation_in_flight_to_cache(&self) -> Option<&RunOperation> {
         let last = self.operations.operations.last()?;
         let mut messages = self.cache_messages().iter();
         let is_waiting =
@@ -139,7 +148,7 @@ impl Snapshot {
         let value = event
             .kind
             .value()
-            .map_or_else(String::new, |value| self.words().held_text(key, value));
+            .map_or_else(String::new, |value| self.run_words().held_text(key, value));
         let replica = event
             .kind
             .node()
@@ -242,7 +251,7 @@ impl Snapshot {
         if self.is_cache_down() {
             return CACHE_IS_DOWN.to_owned();
         }
-        let value = self.words().held_text(key, &entry.value);
+        let value = self.run_words().held_text(key, &entry.value);
         if !self.is_cache_wrong(key) {
             return format!("Reads get {value} without asking the store.");
         }
@@ -254,8 +263,8 @@ impl Snapshot {
         });
         let until = match entry.expires {
             Some(expires) => {
-                let left = expires.since(self.run.position().time);
-                format!("for up to {}", short_duration(left))
+                let time_left = expires.since(self.run.position().time);
+                format!("for up to {}", short_duration(time_left))
             }
             None if is_watcher_behind => "until the watcher deletes it".to_owned(),
             None if policy.on_write == WriteRule::Nothing && policy.watch.is_none() => {
@@ -277,27 +286,35 @@ impl Snapshot {
             .cache_messages()
             .iter()
             .filter(|message| message.key == key);
+        // A second message for the key could replace or delete the filled value.
         let (Some(fill), None) = (messages.next(), messages.next()) else {
             return None;
         };
         let mut recent = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
-        let stays = fill.kind == CacheMessageKind::Fill
+        // Any other fill rule may refuse the value. A watcher, or an operation that has yet to end,
+        // may delete it.
+        let will_stay = fill.kind == CacheMessageKind::Fill
             && !fill.is_held
             && policy.fill == FillRule::Always
             && policy.watch.is_none()
             && !self.is_cache_down()
             && recent.all(|other| other.answer.is_some() || Some(other.op) == fill.op);
-        if !stays {
+        if !will_stay {
             return None;
         }
         let value = fill.value.as_ref()?;
-        self.run
+        let is_fresh = self
+            .run
             .ledger()
-            .staleness(key, value, self.run.simulation())?;
+            .staleness(key, value, self.run.simulation())
+            .is_none();
+        if is_fresh {
+            return None;
+        }
         let subject = if value.shows_nothing() {
             "\"Not found\"".to_owned()
         } else {
-            format!("The old {}", self.words().held_text(key, value))
+            format!("The old {}", self.run_words().held_text(key, value))
         };
         let how_long = match policy.ttl {
             Some(ttl) => format!(" for up to {}", short_duration(ttl)),
@@ -313,7 +330,7 @@ impl Snapshot {
         let noun = cache_message_noun(message.kind, message.value.is_some());
         let subject = match &message.value {
             Some(value) => {
-                let value = self.words().held_text(message.key, value);
+                let value = self.run_words().held_text(message.key, value);
                 format!("{whose} {noun} of {value}")
             }
             None => format!("{whose} {noun}"),
@@ -324,8 +341,8 @@ impl Snapshot {
         if self.is_cache_down() && !message.kind.is_for_store() {
             return format!("{subject} will fail, because the cache is down.");
         }
-        let left = message.arrives.since(self.run.position().time);
-        format!("{subject} arrives in {}.", short_duration(left))
+        let time_left = message.arrives.since(self.run.position().time);
+        format!("{subject} arrives in {}.", short_duration(time_left))
     }
 
     fn cache_client_name(&self, client: ClientId) -> String {

@@ -27,9 +27,9 @@ impl Snapshot {
             "The client cannot know that, because it sees only a timeout.".into()
         } else if attempts.is_some_and(|attempts| attempts.paused_after.is_some()) {
             "The client sees only a timeout, and will retry the write.".into()
-        } else if let Some(left) = self.wait_of(operation).time_left {
-            let left = countdown_text(left);
-            format!("The client cannot know that. It times out in {left}.")
+        } else if let Some(time_left) = self.wait_of(operation).time_left {
+            let time_left = countdown_text(time_left);
+            format!("The client cannot know that. It times out in {time_left}.")
         } else {
             "The client cannot know that, so it keeps waiting.".into()
         };
@@ -42,8 +42,9 @@ impl Snapshot {
 
     fn lost_request_text(&self, operation: &RunOperation) -> String {
         let subject = self.operation_subject(operation);
-        let replica = self.words().contact(operation);
+        let replica = self.run_words().contact(operation);
         let attempt = operation.attempts.as_ref().map_or(1, |all| all.count);
+        // An earlier attempt may have taken effect, so the text must not say "nothing was written".
         if attempt > 1 || operation.accepted.is_some() {
             let whose = possessive(&self.short_client_name(operation));
             return format!("{whose} retry did not reach {replica}.");
@@ -66,7 +67,7 @@ impl Snapshot {
 
     fn lost_answer_text(&self, operation: &RunOperation) -> String {
         let subject = self.operation_subject(operation);
-        let replica = self.words().contact(operation);
+        let replica = self.run_words().contact(operation);
         // The lost answer may also have been a refusal, or the reset of the connection.
         if self.has_taken_effect(operation) {
             format!("{subject} took effect, but the answer from {replica} was lost.")

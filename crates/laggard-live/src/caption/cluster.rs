@@ -23,7 +23,7 @@ use super::{
 };
 use crate::snapshot::{Snapshot, freshness::ReplicaFreshness};
 
-/// A search for a conflict compares at most this many different states.
+/// A search for a conflict compares every pair of states, so it takes at most this many.
 const MAX_COMPARED_STATES: usize = 8;
 
 impl Snapshot {
@@ -31,10 +31,14 @@ impl Snapshot {
         let copies = self.convergence.copies;
         let lead = match self.convergence.groups.as_slice() {
             [(held, _)] => {
-                let has_others = copies < self.view.replicas.len();
-                let noun = if has_others { " owners" } else { " replicas" };
-                let value = self.words().held_text(self.focus, held);
-                format!("{} {value}.", capitalize(&all_hold(copies, noun)))
+                let has_non_owners = copies < self.view.replicas.len();
+                let noun = if has_non_owners {
+                    " owners"
+                } else {
+                    " replicas"
+                };
+                let value = self.run_words().held_text(self.focus, held);
+                format!("{} {value}.", capitalize(&all_hold_text(copies, noun)))
             }
             _ => "The replicas hold different values.".into(),
         };
@@ -48,20 +52,13 @@ impl Snapshot {
         let [(held, _)] = self.convergence.groups.as_slice() else {
             return None;
         };
+        // `disturbed` is the time of the last write or the end of the last fault. If the replicas
+        // already agreed by then, their agreement is not a new event.
         if since <= after || since <= ledger.disturbed {
             return None;
         }
-        let value = || self.words().held_text(self.focus, held);
-        let contents = match held.versions() {
-            _ if self.view.settings.is_crdt(self.focus) => value(),
-            [] => value(),
-            [version] => match self.version_number(version.id) {
-                Some(number) if self.view.keys.len() == 1 => format!("version {number}"),
-                _ => value(),
-            },
-            siblings => format!("the same {} siblings", siblings.len()),
-        };
-        let all_hold = all_hold(self.convergence.copies, "");
+        let contents = self.agreed_state_text(held);
+        let all_hold = all_hold_text(self.convergence.copies, "");
         let gossip = self
             .last_gossip_update()
             .filter(|update| update.position.time == since);
@@ -77,6 +74,24 @@ impl Snapshot {
             .or_else(|| self.detour_text(gossip?));
         let rest = mechanism.unwrap_or_else(|| self.divergence_length_text(since));
         Some(Caption::new(CaptionKind::Converged, lead, rest))
+    }
+
+    /// Names the state on which the replicas agree, such as `version 3` or `the same 2 siblings`.
+    fn agreed_state_text(&self, held: &KeyState) -> String {
+        let value = || self.run_words().held_text(self.focus, held);
+        // The value of a CRDT combines many updates, so no single version stands for it.
+        if self.view.settings.is_crdt(self.focus) {
+            return value();
+        }
+        match held.versions() {
+            [] => value(),
+            [version] => match self.version_number(version.id) {
+                // Each key numbers its own versions, so a number is ambiguous with several keys.
+                Some(number) if self.view.keys.len() == 1 => format!("version {number}"),
+                _ => value(),
+            },
+            siblings => format!("the same {} siblings", siblings.len()),
+        }
     }
 
     /// Says how long the replicas differed until `agreed`, and how much of that followed a heal.
@@ -135,8 +150,9 @@ impl Snapshot {
         };
         let lead = format!("{} {event}.", self.short_replica_name(node));
         // An old primary that comes back does not know that it has been replaced.
+        let is_back = matches!(fault, NodeFault::Restart | NodeFault::Thaw);
         let rest = match self.two_leaders_caption() {
-            Some(split_brain) if rest.is_empty() => split_brain.lead,
+            Some(split_brain) if is_back => split_brain.lead,
             _ => self
                 .zone_outage_text(node)
                 .unwrap_or_else(|| rest.to_owned()),
@@ -172,7 +188,7 @@ impl Snapshot {
         let replica = self.short_replica_name(promotion.node);
         Caption::new(
             CaptionKind::Promoted(promotion.node),
-            format!("{replica} is the new {}.", self.words().leader_role()),
+            format!("{replica} is the new {}.", self.run_words().leader_role()),
             match promotion.cause {
                 Some(PromotionCause::FailedOver) => "The monitors promoted it.",
                 Some(PromotionCause::Elected) => "The members elected it.",
@@ -184,7 +200,7 @@ impl Snapshot {
     pub(super) fn two_leaders_caption(&self) -> Option<Caption> {
         let leaders = self.rival_leaders()?;
         let [first, second] = leaders.map(|node| self.short_replica_name(node));
-        let role = self.words().leader_role();
+        let role = self.run_words().leader_role();
         let lead = format!("Split brain: {first} and {second} both act as the {role}.");
         Some(if self.has_split_brain_since_promotion() {
             let rest = "Both have taken writes, so their logs have diverged.";
@@ -216,6 +232,7 @@ impl Snapshot {
         })
     }
 
+    /// Returns true if `node` has the role of a leader, is running, and has not left the cluster.
     pub(super) fn is_leader(&self, node: NodeId) -> bool {
         let replica = self.replica(node);
         replica.status == NodeStatus::Up
@@ -232,22 +249,32 @@ impl Snapshot {
         if latest.key != self.focus {
             return None;
         }
-        // A client's later write is meant to replace its earlier one.
+        // A client's later write is meant to replace its earlier one, so the two are no conflict.
+        // The keyboard client is the exception, because it counts as a different client at each
+        // replica.
         let rule = self.view.settings.conflict_resolution(self.focus);
-        let replaces_own =
+        let replaces_earlier_write =
             rule.uses_timestamps() && !self.run.simulation().is_keyboard(latest.client);
         let [first, second] = self.conflicting_writes_where(|[first, second]| {
-            let is_replacement = replaces_own && first.client == second.client;
+            let is_replacement = replaces_earlier_write && first.client == second.client;
             [first.op, second.op].contains(&latest.op) && !is_replacement
         })?;
         let other = if first.op == latest.op { second } else { first };
         if !is_acknowledged_write(other) {
             return self.one_acknowledged_caption(latest, other);
         }
+        self.both_acknowledged_caption(first, second)
+    }
 
-        let words = self.words();
-        let earlier = words.write_words(first)?;
-        let later = words.write_words(second)?;
+    /// Describes two concurrent, acknowledged writes, and the rule that resolves their conflict.
+    fn both_acknowledged_caption(
+        &self,
+        first: &RunOperation,
+        second: &RunOperation,
+    ) -> Option<Caption> {
+        let run_words = self.run_words();
+        let earlier = run_words.write_words(first)?;
+        let later = run_words.write_words(second)?;
         let lead = format!(
             "{} {} at {}, and {} {} at {}.",
             earlier.client,
@@ -267,7 +294,7 @@ impl Snapshot {
         };
         let rest = format!(
             "{extent} {}",
-            words.conflict_rule(self.focus).text(pair[0], pair[1])
+            run_words.conflict_rule(self.focus).text(pair[0], pair[1])
         );
         Some(Caption::new(
             CaptionKind::Conflict([first.op, second.op]),
@@ -281,8 +308,8 @@ impl Snapshot {
         acknowledged: &RunOperation,
         other: &RunOperation,
     ) -> Option<Caption> {
-        let saved = self.words().write_words(acknowledged)?;
-        let stored = self.words().write_words(other)?;
+        let saved = self.run_words().write_words(acknowledged)?;
+        let stored = self.run_words().write_words(other)?;
         let opening = format!("{} {}", saved.client, saved.saved());
         let other_client = mid_sentence(&stored.client);
         let lead = first_fitting(
@@ -365,7 +392,7 @@ fn concurrent_versions<'a>(
 }
 
 /// Returns words such as `all three hold`, with `noun` after the number.
-fn all_hold(copies: usize, noun: &str) -> String {
+fn all_hold_text(copies: usize, noun: &str) -> String {
     match copies {
         0 | 1 => "the only copy holds".into(),
         2 => format!("both{noun} hold"),

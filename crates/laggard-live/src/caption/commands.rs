@@ -20,7 +20,8 @@ use crate::snapshot::Snapshot;
 
 const FROM_NOW_ON: &str = "This applies to messages sent from now on.";
 
-/// Returns true if no operation, fault or event of the cache stands for the command, or none yet.
+/// Returns true if the command itself must be reported. The other commands are reported through the
+/// operation or fault that they cause, or not at all.
 pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
     match logged.command {
         Command::Submit(_)
@@ -102,7 +103,7 @@ impl Snapshot {
             ),
             Command::SetClient { .. } => "The rules of a client's session have changed.".into(),
             Command::Promote(node, _) => {
-                let role = self.words().leader_role();
+                let role = self.run_words().leader_role();
                 format!("{} was asked to take over as the {role}.", name(node))
             }
             Command::Workload(WorkloadSwitch::Start) => "The workload has started.".into(),
@@ -175,7 +176,8 @@ impl Snapshot {
     fn meaning_of(&self, change: &SettingChange) -> Option<String> {
         let setting = ChangeWords::new(change, &self.view.names).setting;
         let current = setting.current(self.setting_context()).ok()?;
-        // The meaning of a mixed state, or of a cache that is off, is about the other choices.
+        // If the run matches none of the choices, or the cache is off, `meaning` describes what the
+        // user could choose instead of what the run does.
         let describes_run = current.change.is_some() && *change != SettingChange::Cache(None);
         describes_run.then_some(current.meaning)
     }

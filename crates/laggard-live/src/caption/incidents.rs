@@ -13,8 +13,9 @@ use crate::snapshot::{
 };
 
 impl Snapshot {
-    /// Adds the guarantee that `read` has broken to its caption. If the first row has no room for
-    /// the name, it replaces the second row.
+    /// Adds the guarantee that `read` has broken to its caption. The sentence goes at the end of
+    /// the first row, or else at the start of the second, or replaces the second if neither has
+    /// room. If the incident consists of two reads, the first row is reworded to name both.
     pub(super) fn with_broken_guarantee(
         &self,
         mut caption: Caption,
@@ -63,8 +64,8 @@ impl Snapshot {
     fn two_reads_text(&self, incident: &Incident) -> Option<String> {
         let first = self.operations.operation(incident.premise?)?;
         let second = self.operations.operation(incident.witness)?;
-        let earlier = self.words().held_text(first.key, first.found()?);
-        let later = self.words().held_text(second.key, second.found()?);
+        let earlier = self.run_words().held_text(first.key, first.found()?);
+        let later = self.run_words().held_text(second.key, second.found()?);
         let client = self.short_client_name(first);
         if earlier == later {
             None

@@ -40,6 +40,7 @@ impl Event<'_> {
                 (None, Some(attempts)) => attempts.changed,
                 (None, None) => operation.invoked.position,
             },
+            // The log has the position before the command, and the command takes one step.
             Self::Command(logged) => RunPosition {
                 step: logged.position.step + 1,
                 ..logged.position
@@ -67,7 +68,7 @@ impl Snapshot {
         let event = self.latest_event();
         let of_store = match event {
             Some(event) => self
-                .state_after(event)
+                .state_caption_after(event)
                 .unwrap_or_else(|| self.event_caption(event)),
             None => self.start_caption(),
         };
@@ -80,7 +81,7 @@ impl Snapshot {
     pub fn caption_step(&self) -> u64 {
         if self.is_under_workload() {
             return self
-                .latest_own_event()
+                .latest_event_outside_workload()
                 .map_or(0, |event| event.position().step);
         }
         let of_store = self.latest_event().map(|event| event.position().step);
@@ -138,7 +139,8 @@ impl Snapshot {
 
     fn latest_command(&self) -> Option<Event<'_>> {
         let applied = &self.run.log()[..self.run.applied_commands()];
-        // The settings with which a new run begins get no caption, because no action of this run set them.
+        // A restart carries settings over as commands at the start of the log. They get no caption,
+        // because the user did not give them in this run.
         let carried = applied
             .iter()
             .take(MAX_LOOKBACK)
@@ -149,12 +151,14 @@ impl Snapshot {
             .map(Event::Command)
     }
 
+    /// Returns the latest promotion, as long as its replica still leads.
     pub(super) fn latest_promotion(&self) -> Option<Event<'_>> {
         let promotion = promotions(&self.run).next_back()?;
         self.is_leader(promotion.node)
             .then_some(Event::Promotion(promotion))
     }
 
+    /// Returns the latest fault. It skips `Turned`, because [`Self::latest_command`] finds those.
     fn latest_fault(&self) -> Option<Event<'_>> {
         let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
         faults
@@ -171,8 +175,7 @@ impl Snapshot {
             .max_by_key(|event| event.position().step)
     }
 
-    /// Returns the latest anomaly to report. Of several in one step, a lost write or a stale read
-    /// is preferred, and then the focused key.
+    /// Returns the main anomaly of the latest step that has one to report.
     pub(super) fn latest_reported_anomaly(&self) -> Option<&Anomaly> {
         let anomalies = self.run.ledger().anomalies();
         let mut recent = anomalies.iter().rev().take(MAX_LOOKBACK);
@@ -180,6 +183,8 @@ impl Snapshot {
         self.main_anomaly_in(last.position.step, |_| true)
     }
 
+    /// Chooses among the reported anomalies of `step` that `is_wanted` accepts. A lost write or a
+    /// stale read is preferred, and then the focused key.
     pub(super) fn main_anomaly_in(
         &self,
         step: u64,
@@ -204,10 +209,11 @@ impl Snapshot {
     }
 
     /// Returns the present state of the cluster, if it says more than the latest event.
-    fn state_after(&self, event: Event<'_>) -> Option<Caption> {
+    fn state_caption_after(&self, event: Event<'_>) -> Option<Caption> {
         let converged = || self.convergence_caption(event.position().time);
         match event {
             Event::Anomaly(anomaly) => match anomaly.kind {
+                // Convergence does not undo this damage, so it must not replace the caption.
                 AnomalyKind::LostWrite | AnomalyKind::LostUpdate | AnomalyKind::CountedTwice => {
                     None
                 }
@@ -217,16 +223,20 @@ impl Snapshot {
                 }
                 _ => converged(),
             },
+            // Agreement among the replicas does not help a client that still waits or is misled.
             Event::Operation(operation) if operation.answer.is_none() => None,
             Event::Operation(operation) if self.misleads_client(operation) => None,
             // Every further operation would time out too, whether or not the replicas agree.
             Event::Operation(operation) if self.slow_round_trip(operation).is_some() => None,
+            // The caption of a retry says whether the write was applied twice, which convergence
+            // does not show.
             Event::Operation(operation) if self.retry_caption(operation).is_some() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders_caption()
                 .filter(|caption| caption.kind.is_anomaly())
                 .or_else(|| self.conflict_caption(operation))
                 .or_else(converged),
+            // The membership change is not over while keys are being transferred.
             Event::Fault(Fault {
                 kind: FaultKind::Membership { .. },
                 ..

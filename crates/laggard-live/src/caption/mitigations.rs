@@ -36,16 +36,16 @@ impl Snapshot {
     /// Returns `None` unless the operation has repaired a replica, was redirected or had to wait.
     pub(super) fn mitigation_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let mitigation = self.mitigation_of(operation)?;
-        let words = self.words();
+        let run_words = self.run_words();
         let (noun, action) = match operation.found() {
             Some(found) => (
                 "read",
-                format!("read {}", words.held_text(operation.key, found)),
+                format!("read {}", run_words.held_text(operation.key, found)),
             ),
-            None => ("write", words.write_words(operation)?.saved()),
+            None => ("write", run_words.write_words(operation)?.saved()),
         };
         let client = self.short_client_name(operation);
-        let lead = format!("{client} {action} at {}.", words.contact(operation));
+        let lead = format!("{client} {action} at {}.", run_words.contact(operation));
         let behind = self.replica_list(&mitigation.nodes);
         let (long, short) = match mitigation.kind {
             MitigationKind::Repaired => {
@@ -84,20 +84,9 @@ impl Snapshot {
     /// Names gossip in the second row, if it has changed a replica after `step` or is about to,
     /// and the row has nothing more urgent to say.
     pub(super) fn with_gossip(&self, caption: Caption, step: u64) -> Caption {
-        let is_row_free = match caption.kind {
-            CaptionKind::Healed => {
-                self.view.partitions.is_empty() && self.conflicting_writes_where(|_| true).is_none()
-            }
-            CaptionKind::Fault(_, fault) => matches!(fault, NodeFault::Restart | NodeFault::Thaw),
-            CaptionKind::Read(_)
-            | CaptionKind::Link(..)
-            | CaptionKind::Command
-            | CaptionKind::Saved { .. } => true,
-            _ => false,
-        };
-        // The response to a command must first be seen.
+        // In the step of the event itself, the user must see the unchanged caption of that event.
         let is_new = self.run.position().step == step;
-        if !is_row_free
+        if !self.has_room_for_gossip(caption.kind)
             || is_new
             || self.convergence.copies > MAX_NAMED_COPIES
             || self.view.settings.anti_entropy.is_none()
@@ -121,6 +110,22 @@ impl Snapshot {
                 ..caption
             },
             None => caption,
+        }
+    }
+
+    /// Returns true if gossip may replace the second row of a caption of this kind.
+    fn has_room_for_gossip(&self, kind: CaptionKind) -> bool {
+        match kind {
+            // The second row of a heal reports the cuts and the conflict that remain.
+            CaptionKind::Healed => {
+                self.view.partitions.is_empty() && self.conflicting_writes_where(|_| true).is_none()
+            }
+            CaptionKind::Fault(_, fault) => matches!(fault, NodeFault::Restart | NodeFault::Thaw),
+            CaptionKind::Read(_)
+            | CaptionKind::Link(..)
+            | CaptionKind::Command
+            | CaptionKind::Saved { .. } => true,
+            _ => false,
         }
     }
 
@@ -161,7 +166,7 @@ impl Snapshot {
         Some((
             kind,
             copy.text(
-                &self.words().write_words(write)?,
+                &self.run_words().write_words(write)?,
                 &self.short_replica_name(node),
             ),
         ))
@@ -177,6 +182,7 @@ impl Snapshot {
             } if key == self.focus => Some((fact.position, node, write)),
             _ => None,
         })?;
+        // The message that caused the change was delivered earlier in the same step.
         facts
             .take_while(|fact| fact.position == position)
             .find_map(|fact| match fact.kind {
@@ -194,7 +200,9 @@ impl Snapshot {
             })
     }
 
-    /// Returns `None` unless a cut lies between the write's coordinator and the updated replica.
+    /// Says that gossip has carried a write around a cut link. Returns `None` unless the link from
+    /// the write's coordinator to the updated replica is cut. A partition between the two does not
+    /// count, because no path leads around it.
     pub(super) fn detour_text(&self, update: GossipUpdate) -> Option<String> {
         let origin = self
             .run
@@ -213,8 +221,8 @@ impl Snapshot {
         ))
     }
 
-    /// Returns `None` unless the set `held` has kept an element although its last two updates were
-    /// a concurrent add and removal, one of which is the last update of the set.
+    /// Explains why the set `held` still contains the element of its latest update. Returns `None`
+    /// unless the last two updates of that element were a concurrent add and removal.
     pub(super) fn add_wins_text(&self, held: &KeyState) -> Option<String> {
         held.as_crdt()?;
         let recent = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
@@ -232,11 +240,11 @@ impl Snapshot {
         let (previous, _, earlier) = updates.find(|(_, other, _)| *other == element)?;
         let was_unseen = earlier.reflected(later.coordinator)? > later.accepted.time;
         let is_kept = held.versions().first()?.value.elements().contains(element);
-        if last == previous
-            || !was_unseen
-            || !is_kept
-            || !self.view.settings.protocol.has_no_leader()
-        {
+        let is_add_and_removal = last != previous;
+        // A leader puts all updates into one order, so they are concurrent only without one.
+        let are_concurrent = was_unseen && self.view.settings.protocol.has_no_leader();
+        let has_add_won = is_add_and_removal && are_concurrent && is_kept;
+        if !has_add_won {
             return None;
         }
         let element = short_value(&element.to_string());

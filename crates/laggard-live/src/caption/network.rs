@@ -48,6 +48,7 @@ impl Snapshot {
 
         let other_cuts = self.other_cuts_text(cut);
         let rest = match cut {
+            // A partition stops both directions, so the text must not say that one works.
             _ if self.has_wall(from, to) => {
                 let wall = match cut {
                     LinkCut::Outgoing => format!("The cut is {one} → {other}. {WALL_BETWEEN}"),
@@ -123,11 +124,11 @@ impl Snapshot {
         )
     }
 
-    /// Counts the cut links apart from the caption's own, whose state is `own`.
-    fn other_cuts_text(&self, own: LinkCut) -> String {
+    /// Says how many links are cut apart from the one in the caption, whose state is `this_link`.
+    fn other_cuts_text(&self, this_link: LinkCut) -> String {
         let partitions = self.view.partitions.iter();
         let cut_links = distinct(partitions.filter_map(|partition| single_link(&partition.shape)));
-        let is_cut = own != LinkCut::Whole;
+        let is_cut = this_link != LinkCut::Whole;
         let too = if is_cut { " too" } else { "" };
         match cut_links.len() - usize::from(is_cut) {
             0 => String::new(),
@@ -222,6 +223,8 @@ impl Snapshot {
             [side] => side,
             _ => return None,
         };
+        // The side is named by its leader, or else by its size if that identifies it, or else by
+        // its first replica.
         let leader = side.iter().find(|node| self.is_leader(**node));
         let has_unique_size = sides
             .iter()
@@ -240,7 +243,7 @@ impl Snapshot {
         Some(format!("Only the side {which} can acknowledge a write."))
     }
 
-    /// Returns the sides that walls form among the replicas that have not left.
+    /// Returns the sides of the partitions, without the replicas that have left the cluster.
     fn member_sides(&self) -> Vec<Vec<NodeId>> {
         let topology = self.run.simulation().topology();
         let members = self.node_ids().filter(|node| !topology.has_left(*node));
@@ -256,6 +259,7 @@ impl Snapshot {
             FaultKind::Healed { id, .. } if step_of(fault) == step_of(latest) => Some(id),
             _ => None,
         });
+        // If any of the healed partitions was more than a single link, `links` is `None`.
         let links: Option<Vec<_>> = healed.map(|id| self.link_of_partition(id)).collect();
         let lead = match &distinct(links.unwrap_or_default())[..] {
             [] => "The partition has healed.".into(),
@@ -276,7 +280,7 @@ impl Snapshot {
         let conflict =
             self.conflicting_writes_where(|writes| writes.into_iter().all(is_acknowledged_write));
         if let Some([Some(one), Some(other)]) = conflict.map(|writes| writes.map(written_version)) {
-            let rule = self.words().conflict_rule(self.focus);
+            let rule = self.run_words().conflict_rule(self.focus);
             format!("Two writes conflict. {}", rule.text(one, other))
         } else if self.convergence.converged() {
             String::new()

@@ -1,6 +1,6 @@
 //! The captions for a read or a write that waits, succeeds, fails or is retried.
 
-use laggard_explain::sentences::{outcome_text, possessive, short_duration};
+use laggard_explain::sentences::{WriteWords, outcome_text, possessive, short_duration};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{NodeId, OperationOutcome, Probability, SimDuration, SimTime, data::KeyState};
 
@@ -45,10 +45,10 @@ impl Snapshot {
 
     fn waiting_caption(&self, operation: &RunOperation) -> Caption {
         let subject = self.operation_subject(operation);
-        let replica = self.words().contact(operation);
+        let replica = self.run_words().contact(operation);
         let wait = self.wait_of(operation);
         let timeout = match wait.time_left {
-            Some(left) => format!("It times out in {}.", countdown_text(left)),
+            Some(time_left) => format!("It times out in {}.", countdown_text(time_left)),
             None => String::new(),
         };
         let kind = CaptionKind::Waiting(operation.op);
@@ -70,8 +70,8 @@ impl Snapshot {
             );
         }
 
-        if let Some(left) = self.time_until_success(operation.op) {
-            return self.successful_wait_caption(operation, wait.answers, left);
+        if let Some(time_left) = self.time_until_success(operation.op) {
+            return self.successful_wait_caption(operation, wait.answers, time_left);
         }
 
         let progress = wait.answers.map_or_else(String::new, |count| {
@@ -89,47 +89,47 @@ impl Snapshot {
         )
     }
 
-    /// Returns the caption of an operation that will succeed after the time `left`.
+    /// Returns the caption of an operation that will succeed after `time_left`.
     fn successful_wait_caption(
         &self,
         operation: &RunOperation,
         answers: Option<AnswerCount>,
-        left: SimDuration,
+        time_left: SimDuration,
     ) -> Caption {
         let subject = self.operation_subject(operation);
-        let replica = self.words().contact(operation);
-        let left = countdown_text(left);
+        let replica = self.run_words().contact(operation);
+        let time_left = countdown_text(time_left);
         let lead = match answers {
             Some(AnswerCount {
                 received, required, ..
             }) => first_fitting(
                 format!(
-                    "{subject} at {replica} has {received} of {required} answers, and gets enough in {left}."
+                    "{subject} at {replica} has {received} of {required} answers, and gets enough in {time_left}."
                 ),
                 format!(
-                    "{subject} has {received} of {required} answers, and gets enough in {left}."
+                    "{subject} has {received} of {required} answers, and gets enough in {time_left}."
                 ),
             ),
-            None => format!("{subject} at {replica} gets its answer in {left}."),
+            None => format!("{subject} at {replica} gets its answer in {time_left}."),
         };
-        let sides = if operation.act.is_read() {
+        let writable_sides = if operation.act.is_read() {
             String::new()
         } else {
             self.writable_sides_text().unwrap_or_default()
         };
-        let rest = self.with_missing_acknowledgement(sides, operation);
+        let rest = self.with_missing_acknowledgement(writable_sides, operation);
         Caption::new(CaptionKind::Waiting(operation.op), lead, rest)
     }
 
     fn read_caption(&self, read: &RunOperation, found: &KeyState) -> Caption {
-        let words = self.words();
+        let run_words = self.run_words();
         let client = self.short_client_name(read);
-        let value = words.held_text(read.key, found);
-        let replica = words.contact(read);
+        let value = run_words.held_text(read.key, found);
+        let replica = run_words.contact(read);
         if read.staleness.is_some() {
             return unknown_write_caption(Some(read.op), &client, &value, &replica);
         }
-        let quorum = words.quorum_of(read);
+        let quorum = run_words.quorum_of(read);
         if quorum.len() < 2 {
             let lead = format!("{client} read {value} at {replica}.");
             return Caption::new(CaptionKind::Read(read.op), lead, FRESH_READ);
@@ -139,7 +139,7 @@ impl Snapshot {
             .single_write()
             .and_then(|write| self.writing_operation(write))
             .filter(|write| is_acknowledged_write(write))
-            .map_or(&[][..], |write| words.quorum_of(write));
+            .map_or(&[][..], |write| run_words.quorum_of(write));
         let mut overlap = quorum.to_vec();
         overlap.retain(|node| write_quorum.contains(node));
         let answered = self.replica_list(quorum);
@@ -153,10 +153,11 @@ impl Snapshot {
         Caption::new(CaptionKind::QuorumRead(read.op), lead, rest)
     }
 
-    /// Returns `None` if no replica has accepted the write.
+    /// Says who saved what, and how far the write has spread. Returns `None` if no replica has
+    /// accepted the write.
     pub(super) fn write_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let version = written_version(operation)?;
-        let write = self.words().write_words(operation)?;
+        let write = self.run_words().write_words(operation)?;
         let simulation = self.run.simulation();
         let record = self.run.ledger().record(version.key, version.id);
         let owner_count = simulation.owners(version.key).count();
@@ -184,26 +185,36 @@ impl Snapshot {
             let rest = format!("It has reached {reached} of {owner_count} replicas.");
             return Some(saved(None, rest));
         }
-        let mut hiding = simulation.hiding(version);
-        if let Some(standby) = hiding.find(|node| lacking.contains(node) && self.is_up(*node)) {
-            let held = simulation.held(standby, version.key);
-            let shown = self.words().held_text(version.key, held);
-            return Some(Caption::new(
-                CaptionKind::NotApplied {
-                    write: operation.op,
-                    standby,
-                },
-                format!(
-                    "{} has received {}, but has not applied it yet.",
-                    self.short_replica_name(standby),
-                    write.noun()
-                ),
-                format!("Until then it holds {shown}."),
-            ));
+        let mut unapplied = simulation.hiding(version);
+        if let Some(standby) = unapplied.find(|node| lacking.contains(node) && self.is_up(*node)) {
+            return Some(self.not_applied_caption(operation, &write, standby));
         }
         let copy = self.steady_copy_state(version, node);
         let rest = self.copy_text(copy, &write, &self.short_replica_name(node));
         Some(saved(Some(LaggingReplica { node, copy }), rest))
+    }
+
+    /// Describes a standby that has the write in its log, but does not show it to readers yet.
+    fn not_applied_caption(
+        &self,
+        operation: &RunOperation,
+        write: &WriteWords,
+        standby: NodeId,
+    ) -> Caption {
+        let held = self.run.simulation().held(standby, operation.key);
+        let shown = self.run_words().held_text(operation.key, held);
+        Caption::new(
+            CaptionKind::NotApplied {
+                write: operation.op,
+                standby,
+            },
+            format!(
+                "{} has received {}, but has not applied it yet.",
+                self.short_replica_name(standby),
+                write.noun()
+            ),
+            format!("Until then it holds {shown}."),
+        )
     }
 
     fn failure_caption(&self, operation: &RunOperation, outcome: &OperationOutcome) -> Caption {
@@ -217,7 +228,7 @@ impl Snapshot {
         } else {
             format!("{subject} ended in an error, but may have been applied.")
         };
-        let replica = self.words().contact(operation);
+        let replica = self.run_words().contact(operation);
         let text = outcome_text(outcome, &replica, operation.act.kind(), &self.view.names);
         let reason = match self.slow_round_trip(operation) {
             Some(SlowRoundTrip {
@@ -239,7 +250,7 @@ impl Snapshot {
         let attempts = operation.attempts.as_ref()?;
         let attempt = attempts.count;
         let whose = possessive(&self.short_client_name(operation));
-        let replica = self.words().contact(operation);
+        let replica = self.run_words().contact(operation);
         let kind = CaptionKind::Retry(operation.op);
         match &operation.answer {
             None if attempts.paused_after.is_some() => Some(Caption::new(

@@ -22,18 +22,18 @@ impl Snapshot {
             return Some(text);
         }
         let awaited = self.run_until.as_ref()?;
-        let endless = format!("Running until {awaited}.");
+        let without_countdown = format!("Running until {awaited}.");
         // The forecast does not know the other run of a comparison, which must converge too.
-        let left = match self.forecast.awaited_at {
+        let time_left = match self.forecast.awaited_at {
             Some(due) if self.comparison.is_none() => self.time_until(due),
             _ => None,
         };
-        let running = match left {
-            Some(left) => first_fitting(
-                format!("Running until {awaited}, in {}.", countdown_text(left)),
-                endless,
+        let running = match time_left {
+            Some(time_left) => first_fitting(
+                format!("Running until {awaited}, in {}.", countdown_text(time_left)),
+                without_countdown,
             ),
-            None => endless,
+            None => without_countdown,
         };
         let next = self.failover_text().unwrap_or_default();
         Some(first_fitting(join_sentences(&running, &next), running))
@@ -45,14 +45,16 @@ impl Snapshot {
         if !self.is_running() || !is_stage(&self.scenario) {
             return None;
         }
-        let left = |end: SimTime| countdown_text(end.since(self.run.position().time));
+        let countdown_to = |end: SimTime| countdown_text(end.since(self.run.position().time));
         let operation = match target {
-            RunTarget::Time(end) => return Some(format!("The stage goes on in {}.", left(*end))),
+            RunTarget::Time(end) => {
+                return Some(format!("The stage goes on in {}.", countdown_to(*end)));
+            }
             RunTarget::Condition {
                 condition,
                 deadline,
             } => {
-                let waiting = format!("Waiting up to {}", left(*deadline));
+                let waiting = format!("Waiting up to {}", countdown_to(*deadline));
                 return Some(first_fitting(
                     format!("{waiting} until {}.", self.awaited_text(condition)),
                     format!("{waiting} for the replicas."),
@@ -70,7 +72,7 @@ impl Snapshot {
         let timeout = operation.invoked.time() + self.timeout_of(operation)?;
         Some(format!(
             "Waiting up to {} for {} to answer.",
-            left(timeout.min(target.limit())),
+            countdown_to(timeout.min(target.limit())),
             self.short_replica_name(*operation.contacts.last()?)
         ))
     }
@@ -90,22 +92,23 @@ impl Snapshot {
     /// Names the next step of a failover with its countdown, if one will happen by itself.
     pub fn failover_text(&self) -> Option<String> {
         let now = self.run.position();
+        // Only a replica that leads now can be said to step down.
         let is_upcoming = |milestone: &&Milestone| {
             milestone.position.step > now.step
                 && (milestone.step != FailoverStep::BecomesReplica
                     || self.is_leader(milestone.node))
         };
         let next = self.forecast.milestones.iter().find(is_upcoming)?;
-        let left = countdown_text(self.time_until(next.position.time)?);
+        let time_left = countdown_text(self.time_until(next.position.time)?);
         let replica = self.short_replica_name(next.node);
         let has_monitors = self.view.settings.primary()?.monitors().is_some();
         Some(match next.step {
-            FailoverStep::BecomesPrimary => format!("{replica} takes over in {left}."),
+            FailoverStep::BecomesPrimary => format!("{replica} takes over in {time_left}."),
             FailoverStep::BecomesReplica if has_monitors => {
-                format!("A monitor demotes {replica} in {left}.")
+                format!("A monitor demotes {replica} in {time_left}.")
             }
-            FailoverStep::BecomesReplica => format!("{replica} steps down in {left}."),
-            FailoverStep::Resyncs => format!("{replica} resyncs in {left}."),
+            FailoverStep::BecomesReplica => format!("{replica} steps down in {time_left}."),
+            FailoverStep::Resyncs => format!("{replica} resyncs in {time_left}."),
         })
     }
 

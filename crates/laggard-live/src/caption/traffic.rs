@@ -30,9 +30,8 @@ impl Snapshot {
         self.run.ledger().score(self.run.simulation())
     }
 
-    /// Returns true if the caption passes over the events of a workload. It does so until the
-    /// workload has stopped and the cluster is at rest, unless the user has gone to one of its
-    /// anomalies.
+    /// Returns true if the caption skips the events of a workload. It does so until the workload
+    /// has stopped and the cluster is at rest, unless the clock is paused exactly at an anomaly.
     pub(super) fn is_under_workload(&self) -> bool {
         let simulation = self.run.simulation();
         if !simulation.has_had_workload() {
@@ -58,7 +57,7 @@ impl Snapshot {
     }
 
     pub(super) fn workload_caption(&self) -> Caption {
-        let Some(event) = self.latest_own_event() else {
+        let Some(event) = self.latest_event_outside_workload() else {
             let lead = if self.run.simulation().workload_running() {
                 "Clients keep the replicas busy."
             } else {
@@ -66,6 +65,7 @@ impl Snapshot {
             };
             return Caption::new(CaptionKind::Workload, lead, "");
         };
+        // The usual caption of a read names a replica, but no replica has answered this one.
         if let Event::Operation(read) = event
             && read.cached.is_some()
             && read.staleness.is_none()
@@ -85,33 +85,39 @@ impl Snapshot {
     }
 
     /// Returns the latest event that the workload did not make, unless the run has forgotten it.
-    pub(super) fn latest_own_event(&self) -> Option<Event<'_>> {
-        let applied = &self.run.log()[..self.run.applied_commands()];
+    pub(super) fn latest_event_outside_workload(&self) -> Option<Event<'_>> {
+        let (operations, forgotten_step) = self.submitted_operations();
         let mut events: Vec<Event<'_>> = self.latest_change().into_iter().collect();
-        let mut forgotten_step = 0;
-        for logged in applied.iter().rev().take(MAX_LOOKBACK) {
-            if !matches!(logged.command, Command::Submit(_)) {
-                continue;
-            }
-            let Some(operation) = self.operations.operation(logged.op) else {
-                forgotten_step = logged.position.step + 1;
-                break;
-            };
-            events.push(Event::Operation(operation));
-        }
-        if events
-            .iter()
-            .any(|event| matches!(event, Event::Operation(_)))
-        {
+        if !operations.is_empty() {
+            events.extend(operations);
             let step = events.iter().map(|event| event.position().step).max()?;
-            events.extend(self.own_anomaly_since(step).map(Event::Anomaly));
+            events.extend(
+                self.anomaly_outside_workload_since(step)
+                    .map(Event::Anomaly),
+            );
         }
         events.extend(self.latest_promotion());
+        // An event that is older than a forgotten operation is not the latest one.
         events.retain(|event| event.position().step > forgotten_step);
         events.into_iter().max_by_key(|event| event.position().step)
     }
 
-    fn own_anomaly_since(&self, step: u64) -> Option<&Anomaly> {
+    /// Returns the recent operations that commands have submitted, newest first. The list ends before
+    /// the first one that the run has forgotten, whose step is returned too, or 0 if there is none.
+    fn submitted_operations(&self) -> (Vec<Event<'_>>, u64) {
+        let applied = &self.run.log()[..self.run.applied_commands()];
+        let recent = applied.iter().rev().take(MAX_LOOKBACK);
+        let mut operations = Vec::new();
+        for logged in recent.filter(|logged| matches!(logged.command, Command::Submit(_))) {
+            let Some(operation) = self.operations.operation(logged.op) else {
+                return (operations, Event::Command(logged).position().step);
+            };
+            operations.push(Event::Operation(operation));
+        }
+        (operations, 0)
+    }
+
+    fn anomaly_outside_workload_since(&self, step: u64) -> Option<&Anomaly> {
         let anomalies = self.run.ledger().anomalies().iter().rev();
         let last = anomalies
             .take_while(|anomaly| anomaly.position.step >= step)

@@ -45,7 +45,8 @@ pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
 }
 
 impl Snapshot {
-    pub(super) fn words(&self) -> RunWords<'_> {
+    /// Returns the helper that puts the values, writes and clients of this run into words.
+    pub(super) fn run_words(&self) -> RunWords<'_> {
         RunWords::new(&self.run, self.focus).naming_every_key()
     }
 
@@ -60,7 +61,7 @@ impl Snapshot {
     }
 
     pub(super) fn short_client_name(&self, operation: &RunOperation) -> String {
-        self.words().author(operation)
+        self.run_words().author(operation)
     }
 
     /// Returns the operation that made `write`, if the run still remembers it.

@@ -36,6 +36,7 @@ pub(super) fn record_entry(simulation: &Simulation, key: KeyId, chart: &mut KeyC
     };
     let now = simulation.position();
     let beginning = chart.holdings[0].first().map_or(now, |first| first.from);
+    // A cache that was switched on during the run is charted as off until then.
     if chart.cache.is_empty() && beginning < now {
         chart.add_holding(KeyChart::CACHE, holding(beginning, None));
     }

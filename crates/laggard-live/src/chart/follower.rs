@@ -58,7 +58,8 @@ struct FollowedChart {
 }
 
 impl ChartCache {
-    /// Returns the chart of `key` up to the end of the timeline's branch.
+    /// Extends the cached chart of `key` to the end of the timeline's branch, and returns it. A new
+    /// chart replaces the least recently used one if the cache is full.
     pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
         self.latest.retain(|known| known.follower.is_on(timeline));
         let known = self
@@ -273,6 +274,32 @@ impl Follower {
     }
 
     fn record_step(&mut self, facts: &[Fact], chart: &mut KeyChart) {
+        let changed = self.record_replicas_and_partitions(facts, chart);
+        let has_new_owners = facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Membership { .. }));
+        if !changed.is_empty() || has_new_owners {
+            chart.set_disagreement(self.replicas_differ(), Some(self.simulation.position()));
+        }
+
+        record_entry(&self.simulation, self.key, chart);
+        for fact in facts {
+            if let EventKind::Cache(event) = &fact.kind {
+                self.record_cache_event(event, fact.position, chart);
+            }
+            self.services.record(fact, chart);
+            if let Some(mark) = self.follow_operation(fact) {
+                chart.add_mark(mark);
+            }
+            if chart.wires.is_some() {
+                self.record_message(fact, facts, &changed, chart);
+            }
+        }
+    }
+
+    /// Records how the `facts` of one step have changed replicas and partitions. Returns the replicas
+    /// that have changed.
+    fn record_replicas_and_partitions(&self, facts: &[Fact], chart: &mut KeyChart) -> Vec<NodeId> {
         let now = self.simulation.position();
         let mut changed = Vec::new();
         for fact in facts {
@@ -299,27 +326,7 @@ impl Follower {
                 changed.push(node);
             }
         }
-
-        let has_new_owners = facts
-            .iter()
-            .any(|fact| matches!(fact.kind, EventKind::Membership { .. }));
-        if !changed.is_empty() || has_new_owners {
-            chart.set_disagreement(self.replicas_differ(), Some(now));
-        }
-
-        record_entry(&self.simulation, self.key, chart);
-        for fact in facts {
-            if let EventKind::Cache(event) = &fact.kind {
-                self.record_cache_event(event, fact.position, chart);
-            }
-            self.services.record(fact, chart);
-            if let Some(mark) = self.follow_operation(fact) {
-                chart.add_mark(mark);
-            }
-            if chart.wires.is_some() {
-                self.record_message(fact, facts, &changed, chart);
-            }
-        }
+        changed
     }
 
     /// Records an event of the cache, and moves its request to the cache or replica that answers.
@@ -338,7 +345,7 @@ impl Follower {
         }
     }
 
-    /// Returns true if the replica has changed.
+    /// Adds the replica's state to the chart and returns true, if that state has changed.
     fn record_holding(&self, node: NodeId, chart: &mut KeyChart) -> bool {
         if chart.holdings.len() < self.simulation.replicas().len() {
             chart
@@ -560,7 +567,8 @@ impl Follower {
             .iter()
             .find(|version| Some(*version) == flight.version.as_ref());
         let newest = versions.iter().max_by_key(|version| version.id);
-        // A mere answer can make a program show a write that it has had all along.
+        // A user's program may reveal a write that it already had when a message arrives, such as
+        // an acknowledgement. The wire must not claim that this message carried the write.
         let was_brought = |version: &&Arc<Version>| {
             let known = flight.known_writes.as_ref();
             known.is_none_or(|writes| writes.contains(&version.id))
@@ -632,6 +640,7 @@ fn shortly_before_end(timeline: &Timeline) -> Timeline {
     let end = timeline.end();
     let time_per_step = end.time.as_nanos() / end.step;
     let mut copy = timeline.copy(None);
+    // The time of a step is only estimated from the average, so aim at half the limit.
     copy.seek_time(SimTime(
         end.time.as_nanos() - time_per_step * (MAX_STEPS / 2),
     ));

@@ -222,6 +222,8 @@ impl KeyChart {
         let now = holding.from.time;
         holdings.push(holding);
         if holdings.len() > MAX_HOLDINGS {
+            // Half the limit leaves room for the exact holdings and for new ones. With a power of
+            // two, the periods line up with those of earlier calls.
             let periods = MAX_HOLDINGS as u64 / 2;
             self.coarsen((now.as_nanos() / periods + 1).next_power_of_two());
         }

@@ -9,7 +9,7 @@ use laggard_sim::{
 
 use super::key_chart::{KeyChart, Service, ServiceKind};
 
-/// A run's history keeps about as many operations.
+/// The number of operations whose services are kept. A run's history keeps about as many.
 const MAX_OPERATIONS: usize = 1_280;
 
 #[derive(Debug, Default)]
@@ -24,12 +24,15 @@ impl ServiceRecorder {
             return;
         };
         let services = chart.services.entry(op).or_default();
+        // The request starts again at another replica, so the earlier answers are not used.
         if matches!(
             fact.kind,
             EventKind::ReadRepeated { .. } | EventKind::Redirected { .. }
         ) {
             services.retain(|earlier| earlier.kind != ServiceKind::Answered);
         }
+        // Several facts can report one service, such as a read that is sent to each replica. Every
+        // acceptance is kept, because it creates a version.
         let is_known = |earlier: &Service| {
             earlier.node == service.node
                 && (earlier.kind == service.kind || earlier.kind == ServiceKind::Accepted)

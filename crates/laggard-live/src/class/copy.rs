@@ -92,53 +92,45 @@ impl ClassCopy {
             at: node,
             level,
         } = call;
+        let request = |client, key, action| ClientOperation {
+            client,
+            node,
+            key,
+            action,
+            level,
+            wait: None,
+        };
         match operation {
             CopyOperation::Read(key) => {
                 let key = find_key(main_timeline, &key).ok_or(CommandError::NoSuchKey)?;
                 let mut fork = main_timeline.fork();
                 let client = find_or_join(&mut fork, READER, self.reads)?;
                 self.reads += 1;
-                let action = KeyOperation::Read;
-                complete(
-                    &mut fork,
-                    ClientOperation {
-                        client,
-                        node,
-                        key,
-                        action,
-                        level,
-                        wait: None,
-                    },
-                )
+                complete(&mut fork, request(client, key, KeyOperation::Read))
             }
             CopyOperation::OwnKey {
                 owner,
                 action,
                 class,
             } => {
-                self.cluster
-                    .take_if(|cluster| !cluster.can_follow(main_timeline));
-                let cluster = self
-                    .cluster
-                    .get_or_insert_with(|| OwnKeyCluster::new(main_timeline, &class));
-                cluster.follow(main_timeline);
-                let timeline = &mut cluster.timeline;
+                let timeline = self.update_cluster(main_timeline, &class);
                 let name = unique_name(&owner);
                 let client = find_or_join(timeline, &name, owner.number as usize)?;
                 let key = find_or_add_key(timeline, name)?;
-                complete(
-                    timeline,
-                    ClientOperation {
-                        client,
-                        node,
-                        key,
-                        action,
-                        level,
-                        wait: None,
-                    },
-                )
+                complete(timeline, request(client, key, action))
             }
         }
+    }
+
+    /// Brings the second cluster up to date, rebuilding it if necessary, and returns its timeline.
+    fn update_cluster(&mut self, main_timeline: &Timeline, class: &ClassState) -> &mut Timeline {
+        self.cluster
+            .take_if(|cluster| !cluster.can_follow(main_timeline));
+        let cluster = self
+            .cluster
+            .get_or_insert_with(|| OwnKeyCluster::new(main_timeline, class));
+        cluster.follow(main_timeline);
+        &mut cluster.timeline
     }
 }
 

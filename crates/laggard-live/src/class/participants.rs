@@ -28,7 +28,8 @@ use serde::{Deserialize, Serialize};
 pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 
-/// The length of the list of participants from which a newcomer displaces the oldest removed one.
+/// Limits the list of participants, which includes removed ones. At this length, each new
+/// participant replaces the oldest removed one.
 const MAX_REMEMBERED: usize = 2 * MAX_CLIENTS;
 
 /// The class, shared between the screen and the server. [`Self::follow`] reports its changes.
@@ -327,6 +328,7 @@ impl Classroom {
         self.reveal_stale_reads(now);
     }
 
+    /// Sets the state of the question's answer, and freezes the counts of its votes.
     fn answer(&self, answer: AnswerState) {
         self.change_for_phones(|class| {
             let Some(question) = &class.question else {

@@ -25,10 +25,11 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     ));
     if let Some(lesson) = &scenario.lesson {
         let prompts_from = |start: usize| (start..script.len()).filter(is_prompt).count();
-        let left = (lesson.minutes as usize * prompts_from(next)).div_ceil(prompts_from(0).max(1));
+        let minutes_left =
+            (lesson.minutes as usize * prompts_from(next)).div_ceil(prompts_from(0).max(1));
         rows.push((
             "left",
-            format!("{left} of {} minutes, as planned", lesson.minutes),
+            format!("{minutes_left} of {} minutes, as planned", lesson.minutes),
         ));
     }
     rows

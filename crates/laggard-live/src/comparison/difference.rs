@@ -47,9 +47,10 @@ impl DifferenceWatch {
             generation: this.generation(),
         };
         let last = self.last_check.replace(now);
-        let has_gone_on = last
+        let has_only_advanced = last
             .is_some_and(|last| last.position <= now.position && last.generation == now.generation);
-        if !has_gone_on {
+        // A rewind or an undo invalidates what was compared, so the search starts again.
+        if !has_only_advanced {
             self.first = self.first.min(this.simulation().next_op());
             self.unseen = self.first;
             self.pending.clear();
@@ -58,36 +59,39 @@ impl DifferenceWatch {
         if self.differs {
             return None;
         }
-        let sentence = self.first_difference(this, other)?;
+        let sentence = self.compare_new_answers(this, other)?;
         self.differs = true;
-        has_gone_on.then_some(sentence)
+        // A difference that a restarted search finds has not just happened, so it is not reported.
+        has_only_advanced.then_some(sentence)
     }
 
-    fn first_difference(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
+    /// Compares the pending and the unseen operations, and describes the first one that differs.
+    /// Operations without both answers stay pending.
+    fn compare_new_answers(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
         let next = this.simulation().next_op();
         self.pending
             .extend((self.unseen.0..next.0).map(OperationId));
         self.unseen = next;
         self.other_operations.update(other);
         for op in std::mem::take(&mut self.pending) {
-            let Some(one) = this.history().operation(op) else {
+            let Some(in_main) = this.history().operation(op) else {
                 continue;
             };
-            let Some(two) = self.other_operations.find(one.origin, other) else {
+            let Some(in_other) = self.other_operations.find(in_main.origin, other) else {
                 self.pending.push(op);
                 continue;
             };
-            if one.is_same_request(two) && differ(one, two) {
-                let client = client_name(this.simulation().names().client(one.client));
+            if in_main.is_same_request(in_other) && differ(in_main, in_other) {
+                let client = client_name(this.simulation().names().client(in_main.client));
                 let owner = possessive(&client);
                 return Some(format!(
                     "{owner} {} {} in this run, and {} in the other.",
-                    one.act.verb(),
-                    Answer::of(one).text(),
-                    Answer::of(two).text()
+                    in_main.act.verb(),
+                    Answer::of(in_main).text(),
+                    Answer::of(in_other).text()
                 ));
             }
-            if one.answer.is_none() || two.answer.is_none() {
+            if in_main.answer.is_none() || in_other.answer.is_none() {
                 self.pending.push(op);
             }
         }
@@ -135,11 +139,11 @@ impl OriginIndex {
 
 /// Returns true if the answers differ. An answer that has arrived in only one run counts only if it
 /// is stale or a failure.
-fn differ(one: &RunOperation, two: &RunOperation) -> bool {
-    match (&one.answer, &two.answer) {
-        (Some(_), Some(_)) => Answer::of(one) != Answer::of(two),
-        (Some(answer), None) => one.staleness.is_some() || !answer.is_ok(),
-        (None, Some(answer)) => two.staleness.is_some() || !answer.is_ok(),
+fn differ(in_main: &RunOperation, in_other: &RunOperation) -> bool {
+    match (&in_main.answer, &in_other.answer) {
+        (Some(_), Some(_)) => Answer::of(in_main) != Answer::of(in_other),
+        (Some(answer), None) => in_main.staleness.is_some() || !answer.is_ok(),
+        (None, Some(answer)) => in_other.staleness.is_some() || !answer.is_ok(),
         (None, None) => false,
     }
 }

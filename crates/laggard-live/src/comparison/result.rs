@@ -38,46 +38,51 @@ impl Snapshot {
         {
             return None;
         }
-        let (subject, prevents) = match comparison.kind {
-            ComparisonKind::Branch { .. } => ("The other branch", "avoids"),
-            ComparisonKind::Changed { .. } => ("The change", "prevents"),
-        };
-        let mut differences = AnomalyKind::ALL.map(|kind| Difference {
-            kind,
-            here: anomaly_count(&self.run, kind),
-            there: anomaly_count(&other.run, kind),
-        });
-        // A broken guarantee is mostly a stale read or a lost write as well.
-        differences
-            .shared_sort_by_key(|difference| matches!(difference.kind, AnomalyKind::Broken(_)));
-        let gain = differences
-            .iter()
-            .find(|difference| difference.there < difference.here);
-        let cost = differences
-            .iter()
-            .find(|difference| difference.there > difference.here);
-        let shared = differences.iter().find(|difference| difference.here > 0);
-        let lead = match (gain, cost, shared) {
-            (Some(gain), Some(cost), _) => format!(
-                "{subject} {}, but {}.",
-                gain.text(prevents),
-                cost.text(prevents)
-            ),
-            (Some(only), None, _) | (None, Some(only), _) => {
-                format!("{subject} {}.", only.text(prevents))
-            }
-            (None, None, Some(shared)) => {
-                format!("Both runs have {}.", shared.counted(shared.here))
-            }
-            (None, None, None) => "Nothing has gone wrong in either run.".to_owned(),
-        };
+        let lead = anomalies_text(self, other, &comparison.kind);
         Some(Headline::new(lead, waits_text(self, other)))
+    }
+}
+
+/// Names an anomaly that the other run has less often and one that it has more often, or else one
+/// that both runs have.
+fn anomalies_text(this: &Snapshot, other: &Snapshot, comparison: &ComparisonKind) -> String {
+    let (subject, prevents) = match comparison {
+        ComparisonKind::Branch { .. } => ("The other branch", "avoids"),
+        ComparisonKind::Changed { .. } => ("The change", "prevents"),
+    };
+    let mut differences = AnomalyKind::ALL.map(|kind| Difference {
+        kind,
+        here: anomaly_count(&this.run, kind),
+        there: anomaly_count(&other.run, kind),
+    });
+    // Broken guarantees come last, because most of them are also a stale read or a lost write.
+    differences.shared_sort_by_key(|difference| matches!(difference.kind, AnomalyKind::Broken(_)));
+    let gain = differences
+        .iter()
+        .find(|difference| difference.there < difference.here);
+    let cost = differences
+        .iter()
+        .find(|difference| difference.there > difference.here);
+    let shared = differences.iter().find(|difference| difference.here > 0);
+    match (gain, cost, shared) {
+        (Some(gain), Some(cost), _) => format!(
+            "{subject} {}, but {}.",
+            gain.text(prevents),
+            cost.text(prevents)
+        ),
+        (Some(only), None, _) | (None, Some(only), _) => {
+            format!("{subject} {}.", only.text(prevents))
+        }
+        (None, None, Some(shared)) => {
+            format!("Both runs have {}.", shared.count_text(shared.here))
+        }
+        (None, None, None) => "Nothing has gone wrong in either run.".to_owned(),
     }
 }
 
 impl Difference {
     /// Returns a count with its noun: `2 stale reads`.
-    fn counted(&self, count: u64) -> String {
+    fn count_text(&self, count: u64) -> String {
         let noun = match self.kind {
             AnomalyKind::Broken(guarantee) => {
                 return format!(
@@ -98,13 +103,15 @@ impl Difference {
 
     fn text(&self, prevents: &str) -> String {
         match (self.here, self.there) {
-            (here, 0) => format!("{prevents} {}", self.counted(here)),
-            (0, there) => format!("leads to {}", self.counted(there)),
-            (here, there) => format!("leads to {} instead of {here}", self.counted(there)),
+            (here, 0) => format!("{prevents} {}", self.count_text(here)),
+            (0, there) => format!("leads to {}", self.count_text(there)),
+            (here, there) => format!("leads to {} instead of {here}", self.count_text(there)),
         }
     }
 }
 
+/// Returns true if all commands are answered and the replicas agree or never will. Under traffic,
+/// which keeps adding operations, a pause counts as the end.
 fn has_ended(snapshot: &Snapshot) -> bool {
     let run = &snapshot.run;
     let simulation = run.simulation();
@@ -120,7 +127,10 @@ fn has_ended(snapshot: &Snapshot) -> bool {
 /// Compares the slowest successful reads and writes. It is empty if they took equally long.
 fn waits_text(this: &Snapshot, other: &Snapshot) -> String {
     let change = |kind| {
-        let (here, there) = (longest_wait(this, kind)?, longest_wait(other, kind)?);
+        let (here, there) = (
+            longest_wait_text(this, kind)?,
+            longest_wait_text(other, kind)?,
+        );
         (here != there).then(|| format!("up to {there} instead of {here}"))
     };
     match (change(OperationKind::Read), change(OperationKind::Write)) {
@@ -132,8 +142,9 @@ fn waits_text(this: &Snapshot, other: &Snapshot) -> String {
     }
 }
 
-/// Returns `None` if no such operation has succeeded, or if the run has forgotten some.
-fn longest_wait(snapshot: &Snapshot, kind: OperationKind) -> Option<String> {
+/// Formats the duration of the slowest successful operation of this kind. Returns `None` if there
+/// is none, or if the run has forgotten some operations.
+fn longest_wait_text(snapshot: &Snapshot, kind: OperationKind) -> Option<String> {
     let operations = &snapshot.operations.operations;
     if operations.forgotten() > 0 {
         return None;

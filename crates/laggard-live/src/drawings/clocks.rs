@@ -1,6 +1,6 @@
 //! Logical clocks (Lamport 1978; Fidge 1988; Mattern 1989) of the events that a chart shows.
 //!
-//! An event is a write or the arrival of a wire. Sending is not an event of its own, so a message
+//! An event is a write or the arrival of a message. Sending is not a separate event, so a message
 //! carries the clock of its sender's last event. These clocks are the observer's. Replicas keep
 //! only version vectors, which count writes.
 
@@ -107,6 +107,6 @@ fn tick(event: &mut ClockedEvent, earlier: &[ClockedEvent]) {
         event.vector.join(&cause.vector);
     }
     event.lamport += 1;
-    let own = event.vector.get(event.node);
-    event.vector.raise(event.node, own + 1);
+    let local_count = event.vector.get(event.node);
+    event.vector.raise(event.node, local_count + 1);
 }

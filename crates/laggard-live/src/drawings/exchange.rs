@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_sim::{
-    EventKind, KeyId, MessageId, NodeId, Simulation,
+    EventKind, Fact, KeyId, MessageId, NodeId, Simulation,
     protocol::leaderless::{ExchangeMessage, TreeNodes},
 };
 
@@ -44,10 +44,7 @@ impl Exchange {
             if !simulation.step(&mut facts) {
                 return None;
             }
-            let mut arrived = None;
-            for fact in &facts {
-                arrived = watch.observe(&fact.kind, arrived, &simulation);
-            }
+            let arrived = watch.record_step(&facts, &simulation);
             if let Some(index) = arrived
                 && watch.is_wanted(index)
             {
@@ -74,6 +71,7 @@ struct OpenExchange {
 /// Sorts the messages of a run into exchanges.
 struct ExchangeWatch {
     key: KeyId,
+    /// True if only an exchange that changes `key` is wanted.
     needs_change: bool,
     open: Vec<OpenExchange>,
     /// For each message in flight, the index of its exchange in `open`.
@@ -81,40 +79,42 @@ struct ExchangeWatch {
 }
 
 impl ExchangeWatch {
-    /// Takes note of one fact. `arrived` is the exchange whose message has arrived in the same step.
-    /// Returns that exchange as far as it is known after this fact.
-    fn observe(
-        &mut self,
-        fact: &EventKind,
-        arrived: Option<usize>,
-        simulation: &Simulation,
-    ) -> Option<usize> {
-        match *fact {
-            EventKind::Delivered { message, .. } => return self.in_flight.remove(&message),
-            EventKind::Stored { key, .. } if key == self.key => {
-                self.open[arrived?].has_changed_key = true;
-            }
-            EventKind::Sent {
-                message, from, to, ..
-            } => {
-                if let Some(contents) = simulation.exchange_message(message)
-                    && let Some(index) = arrived.or_else(|| self.begin(&contents, [from, to]))
-                {
+    /// Records the facts of one step. Returns the index of the exchange whose message has arrived in
+    /// that step, if there is one.
+    fn record_step(&mut self, facts: &[Fact], simulation: &Simulation) -> Option<usize> {
+        // What a replica stores or sends after a delivery belongs to the exchange of that message.
+        let mut arrived: Option<usize> = None;
+        for fact in facts {
+            match fact.kind {
+                EventKind::Delivered { message, .. } => arrived = self.in_flight.remove(&message),
+                EventKind::Stored { key, .. } if key == self.key => {
+                    if let Some(index) = arrived {
+                        self.open[index].has_changed_key = true;
+                    }
+                }
+                EventKind::Sent {
+                    message, from, to, ..
+                } => {
+                    let Some(contents) = simulation.exchange_message(message) else {
+                        continue;
+                    };
+                    let index = match arrived {
+                        Some(index) => index,
+                        None if contents.is_first => self.begin([from, to]),
+                        // This exchange began before the watch, so its record would be incomplete.
+                        None => continue,
+                    };
                     self.open[index].exchange.add(contents);
                     self.in_flight.insert(message, index);
                 }
+                _ => {}
             }
-            _ => {}
         }
         arrived
     }
 
-    /// Opens an exchange and returns its index, unless `message` belongs to one that began before
-    /// the watch.
-    fn begin(&mut self, message: &ExchangeMessage, replicas: [NodeId; 2]) -> Option<usize> {
-        if !message.is_first {
-            return None;
-        }
+    /// Opens an exchange and returns its index.
+    fn begin(&mut self, replicas: [NodeId; 2]) -> usize {
         self.open.push(OpenExchange {
             exchange: Exchange {
                 replicas,
@@ -125,7 +125,7 @@ impl ExchangeWatch {
             },
             has_changed_key: false,
         });
-        Some(self.open.len() - 1)
+        self.open.len() - 1
     }
 
     /// Returns true if an exchange is over, and is of the kind that the watch waits for.

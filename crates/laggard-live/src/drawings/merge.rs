@@ -28,13 +28,13 @@ impl Merge {
     /// Returns the latest merge of two different states of the focused key, up to the playhead.
     pub fn latest(snapshot: &Snapshot) -> Option<Self> {
         let chart = snapshot.chart();
-        let now = snapshot.run.position();
+        let playhead = snapshot.run.position();
         snapshot
             .run
             .fact_log()
             .facts()
             .rev()
-            .filter(|fact| fact.position.step <= now.step)
+            .filter(|fact| fact.position.step <= playhead.step)
             .filter(|fact| matches!(fact.kind, EventKind::Delivered { .. }))
             .take(MAX_DELIVERIES)
             .find_map(|fact| Self::of_delivery(fact, snapshot, &chart))
@@ -52,10 +52,10 @@ impl Merge {
         else {
             return None;
         };
-        let own = held_at(chart, to, delivery.position.step - 1)?;
+        let before = held_at(chart, to, delivery.position.step - 1)?;
         let result = held_at(chart, to, delivery.position.step)?;
         // A message that changed nothing counts only if it certainly had the key.
-        let has_key = match kind {
+        let carries_key = match kind {
             MessageKind::Sync => true,
             MessageKind::Write => snapshot
                 .run
@@ -64,7 +64,7 @@ impl Merge {
                 .is_some(),
             _ => false,
         };
-        if own == result && !has_key {
+        if before == result && !carries_key {
             return None;
         }
 
@@ -74,16 +74,16 @@ impl Merge {
         // A message may carry something other than its sender's state, as a hint does. Such a merge
         // cannot be drawn from the chart.
         let settings = snapshot.run.simulation().settings();
-        let mut expected = own.clone();
+        let mut expected = before.clone();
         expected.merge(received, settings.conflict_resolution(snapshot.focus));
-        if received.is_empty() || received == own || expected != *result {
+        if received.is_empty() || received == before || expected != *result {
             return None;
         }
         Some(Self {
             position: delivery.position,
             from,
             to,
-            own: own.clone(),
+            own: before.clone(),
             received: received.clone(),
             result: expected,
         })

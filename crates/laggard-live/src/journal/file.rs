@@ -157,18 +157,24 @@ impl JournalFolder {
             .for_each(JournalEntry::remove);
     }
 
-    /// Creates a journal that begins with `text`, in the session `own` or else in a new one. On an
-    /// error no file is left behind.
-    pub(crate) fn create(&self, own: Option<u64>, text: &str) -> io::Result<JournalFile> {
+    /// Creates a journal that begins with `text`, in `existing_session` or else in a new session. A
+    /// new session removes the ended ones beyond [`KEPT_SESSIONS`]. On an error no file is left
+    /// behind.
+    pub(crate) fn create(
+        &self,
+        existing_session: Option<u64>,
+        text: &str,
+    ) -> io::Result<JournalFile> {
         fs::create_dir_all(&self.0)?;
-        let (mut session, mut run_number) = match own {
+        let (mut session, mut run_number) = match existing_session {
             Some(session) => (session, self.next_run(session)),
             None => (self.sessions().into_keys().next_back().unwrap_or(0) + 1, 1),
         };
         let mut journal = loop {
             let path = self.path_of(session, run_number);
             match create_private(&path) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => match own {
+                // Another process may have taken this number since the folder was read.
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => match existing_session {
                     Some(_) => run_number += 1,
                     None => session += 1,
                 },
@@ -188,7 +194,7 @@ impl JournalFolder {
         let _ = journal.file.lock();
         journal.append(text)?;
 
-        if own.is_none() {
+        if existing_session.is_none() {
             let ended = self.ended();
             ended
                 .iter()
@@ -249,7 +255,7 @@ fn journal_entry(entry: &fs::DirEntry) -> Option<JournalEntry> {
 }
 
 /// Opens and locks a journal, unless another process writes it.
-fn open_unlocked(path: &Path) -> io::Result<File> {
+fn open_and_lock(path: &Path) -> io::Result<File> {
     let file = File::options().read(true).write(true).open(path)?;
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => {
@@ -261,7 +267,7 @@ fn open_unlocked(path: &Path) -> io::Result<File> {
 
 /// Opens a journal that no process writes, and leaves it free for others.
 fn open_ended(path: &Path) -> io::Result<File> {
-    let file = open_unlocked(path)?;
+    let file = open_and_lock(path)?;
     let _ = file.unlock();
     Ok(file)
 }
@@ -283,7 +289,7 @@ impl EndedSession {
     ///
     /// Fails if another process has the journal, or if [`SavedRun::read`] fails.
     pub fn open(&self) -> Result<(SavedRun, JournalFile), JournalReadError> {
-        let file = open_unlocked(&self.path)?;
+        let file = open_and_lock(&self.path)?;
         let saved = SavedRun::read(BufReader::new(&file))?;
         if saved.damaged_line.is_some() {
             save_copy(&file, &self.path.with_extension("damaged"))?;

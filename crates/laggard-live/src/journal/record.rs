@@ -207,6 +207,7 @@ impl SavedRun {
             length,
             damaged_line: None,
         };
+        // Line 1 is the header. The end of the file reads as an empty line, which ends the loop.
         for number in 2.. {
             let line = read_line(&mut reader)?;
             let record = JournalRecord::parse(&line).ok_or(InvalidRecord);

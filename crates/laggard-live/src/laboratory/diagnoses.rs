@@ -172,11 +172,11 @@ impl ActiveDiagnoses {
             return;
         }
 
-        let now = Moment::of(timeline);
+        let moment = Moment::of(timeline);
         let mut active = match self.convergence.take() {
-            Some(active) if now.keeps_plan_of(active.started, clock) => active,
+            Some(active) if moment.keeps_plan_of(active.started, clock) => active,
             _ => ConvergenceDiagnosis {
-                started: now,
+                started: moment,
                 diagnosis: Diagnosis::for_convergence(timeline),
             },
         };
@@ -192,11 +192,11 @@ impl ActiveDiagnoses {
         if clock == ClockState::Stopped
             && let Some(subject) = self.subject(timeline)
         {
-            let now = Moment::of(timeline);
+            let moment = Moment::of(timeline);
             let mut active = match known {
-                Some(active) if active.started == now && active.subject == subject => active,
+                Some(active) if active.started == moment && active.subject == subject => active,
                 _ => SubjectDiagnosis {
-                    started: now,
+                    started: moment,
                     diagnosis: Diagnosis::bounded(timeline, &subject),
                     subject,
                 },
@@ -238,50 +238,55 @@ impl ActiveDiagnoses {
                 .is_none_or(|active| active.diagnosis.is_over())
     }
 
-    /// Returns the cause of `subject`. That of an anomaly is not worked out again for each frame.
-    fn cause(
+    /// Returns the cause of `subject`, and searches for it again only if the stored one is
+    /// outdated.
+    fn cached_cause(
         &mut self,
         timeline: &Timeline,
         clock: ClockState,
         subject: &DiagnosisSubject,
         read: Option<OperationId>,
     ) -> Option<Cause> {
-        let now = Moment::of(timeline);
-        let is_past =
+        let moment = Moment::of(timeline);
+        // An anomaly has already happened, so its cause stays valid while the clock runs.
+        let is_fixed_event =
             clock == ClockState::Running && matches!(subject, DiagnosisSubject::Anomaly(_));
-        // The state of a replica is explained anew for each frame while the clock runs.
-        let depth = if clock == ClockState::Running && !is_past {
+        // The state of a replica is explained anew for each frame while the clock runs, which
+        // leaves no time for reruns.
+        let depth = if clock == ClockState::Running && !is_fixed_event {
             CauseDepth::Events
         } else {
             CauseDepth::NearbyReruns
         };
         self.cause.take_if(|known| {
-            let is_valid = if is_past {
-                known.found.generation == now.generation
+            let is_valid = if is_fixed_event {
+                known.found.generation == moment.generation
             } else {
-                known.found == now
+                known.found == moment
             };
             !is_valid || known.subject != *subject || known.read != read || known.depth != depth
         });
         let known = self.cause.get_or_insert_with(|| KnownCause {
-            found: now,
+            found: moment,
             subject: subject.clone(),
             read,
             depth,
             cause: Cause::find_for_answer(timeline, subject, read, depth),
         });
         let mut cause = known.cause.clone()?;
-        if known.found != now {
-            // A forecast ends when it is due, or when the user acts.
-            let has_acted = known.found.applied_commands != now.applied_commands;
+        if known.found != moment {
+            // The lines after `known.found` predict events. Such a line is removed when its time
+            // has come, or when a new command may have changed the future.
+            let has_acted = known.found.applied_commands != moment.applied_commands;
             cause.lines.retain(|line| {
                 line.position() <= known.found.position
-                    || (line.position() > now.position && !has_acted)
+                    || (line.position() > moment.position && !has_acted)
             });
         }
         Some(cause)
     }
 
+    /// Returns the answer to the user's question with the findings so far, and caches its cause.
     pub(super) fn explanation(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
         if let Some(failure) = self.asked_failure() {
             return failure.explanation(timeline);
@@ -289,7 +294,7 @@ impl ActiveDiagnoses {
         let Some(Question { subject, read }) = self.question(timeline) else {
             return Explanation::default();
         };
-        let cause = self.cause(timeline, clock, &subject, read);
+        let cause = self.cached_cause(timeline, clock, &subject, read);
         let untried = DiagnosisResult::default();
         let findings = match &self.subject {
             Some(active) if active.subject == subject => active.diagnosis.findings(),

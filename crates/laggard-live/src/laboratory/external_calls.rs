@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use laggard_run::{CommandSource, LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, CommandError, KeyId, NodeId, RunPosition, SimTime,
+    ClientId, CommandError, KeyId, NodeId, RunPosition, SimTime, Simulation,
     action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, OperationKind},
     scenario::PhoneAccess,
 };
@@ -95,6 +95,7 @@ impl PendingCall {
 }
 
 impl Laboratory {
+    /// Submits the call's operation, after adding its client and its key if they are new.
     pub(crate) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
         let ExternalCall {
             client,
@@ -107,42 +108,12 @@ impl Laboratory {
             cause,
             caller,
         } = call;
-        if self.timeline.is_in_past() {
-            return Err(CallError::InPast);
-        }
-        if self.replay.is_some() {
-            return Err(CallError::Replaying);
-        }
-        if caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
-            return Err(CallError::ScriptStarted);
-        }
-        if self.is_blocked_by_pause(when_paused) {
-            return Err(CallError::ClockPaused);
-        }
+        self.check_accepts_call(caller, when_paused)?;
 
         let simulation = self.timeline.simulation();
         let mut commands = Vec::new();
-        let is_own = |client| participant.as_ref().is_none_or(|own| own.contains(client));
-        let client = match simulation.client_named(&client.name) {
-            Some(existing) if is_own(existing) => existing,
-            namesake => {
-                if let Some(namesake) = namesake {
-                    commands.push(Command::Leave(namesake));
-                }
-                commands.push(Command::Join(client));
-                ClientId::at(simulation.clients().len())
-            }
-        };
-        let key = match simulation.keys().iter().position(|known| *known == key) {
-            Some(index) => KeyId::at(index),
-            None if action.kind() == OperationKind::Read => {
-                return Err(CommandError::NoSuchKey.into());
-            }
-            None => {
-                commands.push(Command::AddKey(key));
-                KeyId::next_free(simulation.keys())
-            }
-        };
+        let client = resolve_client(simulation, client, participant.as_deref(), &mut commands);
+        let key = resolve_key(simulation, key, action.kind(), &mut commands)?;
         commands.push(Command::Submit(ClientOperation {
             client,
             node,
@@ -167,6 +138,27 @@ impl Laboratory {
             logged,
             when_paused,
         })
+    }
+
+    /// Fails if the session cannot take a call at the moment.
+    fn check_accepts_call(
+        &self,
+        caller: CallerKind,
+        when_paused: PausedClockPolicy,
+    ) -> Result<(), CallError> {
+        if self.timeline.is_in_past() {
+            return Err(CallError::InPast);
+        }
+        if self.replay.is_some() {
+            return Err(CallError::Replaying);
+        }
+        if caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
+            return Err(CallError::ScriptStarted);
+        }
+        if self.is_blocked_by_pause(when_paused) {
+            return Err(CallError::ClockPaused);
+        }
+        Ok(())
     }
 
     /// Performs the call in a copy of the run, which answers at once.
@@ -239,7 +231,8 @@ impl Laboratory {
             .try_for_each(|command| self.apply_action(vec![command], cause))
     }
 
-    /// Applies the commands in order as one action, and stops at the first that is refused.
+    /// Applies the commands in order as one action, and stops at the first that is refused. The
+    /// action ends a visit to the settings, and starts a new branch if the playhead is in the past.
     pub(super) fn apply_action(
         &mut self,
         commands: Vec<Command>,
@@ -267,5 +260,40 @@ impl Laboratory {
         policy == PausedClockPolicy::Reject
             && self.clock == ClockState::Stopped
             && self.fast_forward_to.is_none()
+    }
+}
+
+/// Returns the id of the calling client. If it has yet to join, appends the `commands` for that,
+/// which first remove another person's client of the same name.
+fn resolve_client(
+    simulation: &Simulation,
+    client: ClientSpec,
+    participant: Option<&ParticipantClients>,
+    commands: &mut Vec<Command>,
+) -> ClientId {
+    if let Some(existing) = simulation.client_named(&client.name) {
+        if participant.is_none_or(|clients| clients.contains(existing)) {
+            return existing;
+        }
+        commands.push(Command::Leave(existing));
+    }
+    commands.push(Command::Join(client));
+    ClientId::at(simulation.clients().len())
+}
+
+/// Returns the id of `key`. For a write to an unknown key, appends the command that creates it.
+fn resolve_key(
+    simulation: &Simulation,
+    key: Arc<str>,
+    kind: OperationKind,
+    commands: &mut Vec<Command>,
+) -> Result<KeyId, CommandError> {
+    match simulation.keys().iter().position(|known| *known == key) {
+        Some(index) => Ok(KeyId::at(index)),
+        None if kind == OperationKind::Read => Err(CommandError::NoSuchKey),
+        None => {
+            commands.push(Command::AddKey(key));
+            Ok(KeyId::next_free(simulation.keys()))
+        }
     }
 }

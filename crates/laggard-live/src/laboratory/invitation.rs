@@ -40,7 +40,7 @@ impl Laboratory {
     }
 
     /// Holds the clock and shows the written key, if the time of the invitation has come and a replica is stale.
-    pub(super) fn check_invitation(&mut self) {
+    pub(super) fn invite_if_due(&mut self) {
         let now = self.timeline.position().time;
         // An invitation whose time was skipped is dropped.
         let expired = self.stops.invitation_at.take_if(|at| *at <= now);

@@ -32,6 +32,7 @@ const LONG_WAIT: Duration = Duration::from_secs(20);
 const LONG_LESSON_WAIT: Duration = Duration::from_secs(5);
 /// The most steps of the simulation for which a skip keeps other requests waiting.
 const MAX_SKIPPED_STEPS: usize = 200_000;
+/// The last part of a shortened wait, which plays at the chosen speed.
 const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
@@ -62,8 +63,8 @@ impl Laboratory {
         self.refresh_script_view();
     }
 
-    /// Counts the performed steps that the playhead has passed while playing. Steps exactly at the
-    /// playhead are not counted.
+    /// Adds the steps that the playhead has passed while playing to `steps_before_playhead`. Steps
+    /// exactly at the playhead are not added.
     pub(super) fn skip_passed_steps(&mut self) {
         let here = self.timeline.position();
         let ahead = self.performed_steps.iter().skip(self.steps_before_playhead);
@@ -85,12 +86,13 @@ impl Laboratory {
         self.perform_script_step();
     }
 
+    /// Returns true if the next request for a step would begin the script.
     pub(super) fn is_before_script(&self) -> bool {
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
         // The user may have rewound to the beginning of the script, and given commands there.
-        let is_own_run =
+        let has_only_user_commands =
             self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
-        let is_at_start = self.runner.next() == 0 || is_own_run;
+        let is_at_start = self.runner.next() == 0 || has_only_user_commands;
         is_at_start
             && self.awaited_by_script().is_none()
             && !self.scenario.script.is_empty()
@@ -102,6 +104,7 @@ impl Laboratory {
     fn restart_for_script(&mut self) {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
+        // A pruned run has forgotten its beginning, so it cannot go back there.
         if is_untouched
             || should_continue_run(log, self.scenario.phones)
             || self.timeline.pruned().is_some()
@@ -164,8 +167,9 @@ impl Laboratory {
         };
         let last = last_before(self.steps_before_playhead);
         let here = self.timeline.position().time;
-        let is_present = last.is_some_and(|last| self.performed_steps[last].position.time == here);
-        let previous = if is_present {
+        let is_at_last_prompt =
+            last.is_some_and(|last| self.performed_steps[last].position.time == here);
+        let previous = if is_at_last_prompt {
             last.and_then(last_before)
         } else {
             last
@@ -195,6 +199,8 @@ impl Laboratory {
         false
     }
 
+    /// Moves the playhead to the next step that was already performed, and shows that step again.
+    /// Returns false if there is none.
     pub(super) fn repeat_next_step(&mut self) -> bool {
         let index = self.steps_before_playhead;
         let Some(PerformedStep {
@@ -266,7 +272,8 @@ impl Laboratory {
         while self.perform_one_step() && self.script_advance != ScriptAdvance::Step {}
     }
 
-    /// Returns true if the script may go on at once.
+    /// Shows already performed steps again, or else begins or finishes a new step. Returns true if
+    /// the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
         if self.has_program_failed() {
             return false;
@@ -277,7 +284,8 @@ impl Laboratory {
             .awaited_by_script()
             .map(|run_until| run_until.clock_after);
         let has_repeated = self.repeat_steps();
-        if self.conclude_stage() || has_repeated {
+        let has_concluded = self.conclude_stage();
+        if has_concluded || has_repeated {
             return false;
         }
 
@@ -288,18 +296,7 @@ impl Laboratory {
         }
         match poll {
             RunnerPoll::Pending(target) => {
-                let step = self.script.upcoming.as_deref().unwrap_or("the step");
-                let description = format!("this step is done: {step}");
-                let clock_after = clock_before.unwrap_or(self.clock);
-                let fast_forward = self.fast_forward_for(&target);
-                self.run_until = Some(RunUntil {
-                    target,
-                    description,
-                    by_script: true,
-                    clock_after,
-                });
-                self.set_clock(ClockState::Running);
-                self.fast_forward_to = fast_forward;
+                self.wait_for_step(target, clock_before.unwrap_or(self.clock));
                 false
             }
             RunnerPoll::StepDone(result) => {
@@ -307,13 +304,29 @@ impl Laboratory {
                     self.notify(StatusMessage::NewBranch);
                 }
                 let goes_on = self.finish_step(result);
-                !self.conclude_stage() && goes_on
+                let has_concluded = self.conclude_stage();
+                goes_on && !has_concluded
             }
             RunnerPoll::Finished => {
                 self.notify(StatusMessage::ScriptOver);
                 false
             }
         }
+    }
+
+    /// Runs the clock until the current step reaches `target`, and fast-forwards a long wait.
+    fn wait_for_step(&mut self, target: RunTarget, clock_after: ClockState) {
+        let step = self.script.upcoming.as_deref().unwrap_or("the step");
+        let description = format!("this step is done: {step}");
+        let fast_forward = self.fast_forward_for(&target);
+        self.run_until = Some(RunUntil {
+            target,
+            description,
+            by_script: true,
+            clock_after,
+        });
+        self.set_clock(ClockState::Running);
+        self.fast_forward_to = fast_forward;
     }
 
     /// Moves the script's focus to the step that began last. Returns true if that step was not in
@@ -367,7 +380,24 @@ impl Laboratory {
         });
     }
 
-    /// Records a step that has ended. Returns true if the script may go on at once.
+    /// Notifies the user if a step has failed. Returns true if it did so.
+    fn report_step_failure(&mut self, result: &StepResult) -> bool {
+        // The ending of a stage describes its failure.
+        if is_stage(&self.scenario) {
+            return false;
+        }
+        let Some(why) = describe_failure(result, &self.timeline) else {
+            return false;
+        };
+        self.notify(StatusMessage::StepFailed {
+            step: result.step,
+            why,
+        });
+        true
+    }
+
+    /// Shows the prompt and the verdicts of a step that has ended, and records the step. Returns true
+    /// if the script may go on at once.
     fn finish_step(&mut self, result: StepResult) -> bool {
         let said = result.said.clone();
         if said.is_some() {
@@ -382,19 +412,8 @@ impl Laboratory {
         if !do_claims_hold && !self.scenario.has_captions {
             self.notify(StatusMessage::ClaimChanged { step: result.step });
         }
-        // The ending of a stage describes its failure.
-        let failure = if is_stage(&self.scenario) {
-            None
-        } else {
-            describe_failure(&result, &self.timeline)
-        };
-        if let Some(why) = &failure {
-            self.notify(StatusMessage::StepFailed {
-                step: result.step,
-                why: why.clone(),
-            });
-        }
-        let is_silent = said.is_none() && do_claims_hold && failure.is_none();
+        let has_reported_failure = self.report_step_failure(&result);
+        let is_silent = said.is_none() && do_claims_hold && !has_reported_failure;
 
         self.performed_steps.truncate(self.steps_before_playhead);
         let is_passed = self.judge_stage_step(&result);
@@ -405,7 +424,7 @@ impl Laboratory {
         self.performed_steps.push(PerformedStep {
             step: result.step,
             began: result.began,
-            has_failed: failure.is_some() || result.failed.is_some(),
+            has_failed: has_reported_failure || result.failed.is_some(),
             is_passed,
             position: self.timeline.position(),
             generation: self.timeline.generation(),
@@ -419,7 +438,11 @@ impl Laboratory {
             ScriptAdvance::To(step) => self.script.next < step,
             ScriptAdvance::Step | ScriptAdvance::Sentence => is_silent,
         };
-        goes_on && !self.check_stale_read() && self.script.next < self.script.steps
+        if !goes_on {
+            return false;
+        }
+        let has_stopped = self.stop_at_first_stale_read();
+        !has_stopped && self.script.next < self.script.steps
     }
 
     /// Returns true if the script reaches a prompt before any time passes. The prompt will stop the

@@ -19,16 +19,12 @@ impl Laboratory {
         self.timeline.simulation().program_failure().is_some()
     }
 
-    /// Stops the clock, cancels any wait and returns true if the program has failed.
-    pub(super) fn stop_at_failure(&mut self) -> bool {
-        if !self.has_program_failed() {
-            return false;
-        }
+    /// Stops the clock and cancels any wait, because a run cannot continue after its program failed.
+    pub(super) fn stop_after_failure(&mut self) {
         if self.is_running() || self.is_holding() || self.run_deadline().is_some() {
             self.run_until = None;
             self.stop();
         }
-        true
     }
 
     /// Returns true if `request` would take the run beyond a failure of its program.

@@ -42,6 +42,7 @@ impl Laboratory {
     fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
         self.skip_passed_steps();
         let mut plan = ReloadPlan::default();
+        // A pruned run has forgotten its first commands, so it cannot be repeated.
         if self.timeline.pruned().is_none() {
             plan.waypoints = self
                 .interrupted_waypoints(scenario)
@@ -49,17 +50,18 @@ impl Laboratory {
                 .unwrap_or_else(|| self.all_waypoints(scenario));
         }
 
-        let loss = if scenario.settings.program().is_none() {
+        let reason_to_drop = if scenario.settings.program().is_none() {
             Some(ReloadProblem::OwnCommandsGone)
         } else {
             (!has_same_names(&self.scenario, scenario)).then_some(ReloadProblem::NamesChanged)
         };
-        let is_own = |waypoint: &Waypoint| matches!(waypoint.action, WaypointAction::Repeat(_));
-        let has_own_commands =
-            self.timeline.log().iter().any(is_by_user) || plan.waypoints.iter().any(is_own);
-        if loss.is_some() && has_own_commands {
-            plan.waypoints.retain(|waypoint| !is_own(waypoint));
-            plan.lost_commands = loss;
+        let is_user_command =
+            |waypoint: &Waypoint| matches!(waypoint.action, WaypointAction::Repeat(_));
+        let has_user_commands = self.timeline.log().iter().any(is_by_user)
+            || plan.waypoints.iter().any(is_user_command);
+        if reason_to_drop.is_some() && has_user_commands {
+            plan.waypoints.retain(|waypoint| !is_user_command(waypoint));
+            plan.lost_commands = reason_to_drop;
         }
         plan
     }
@@ -68,7 +70,7 @@ impl Laboratory {
     /// shows a result too.
     fn stage_waypoints(&self, new: &Scenario) -> Option<Vec<Waypoint>> {
         use WaypointAction::{BeginStep, FinishStep, Playhead};
-        if !is_stage(new) || self.stage_ending().is_none() || self.has_own_commands() {
+        if !is_stage(new) || self.stage_ending().is_none() || self.has_user_commands() {
             return None;
         }
         let end = (!new.script.is_empty()).then_some(new.script.len());
@@ -190,11 +192,14 @@ impl Laboratory {
         if self.has_program_failed() || self.known_ending().is_some() {
             return false;
         }
-        let has_waypoint = plan.passed < plan.waypoints.len();
-        if has_waypoint && !self.approach_waypoint(plan) {
+        if plan.passed >= plan.waypoints.len() {
+            return false;
+        }
+        let has_advanced = self.approach_waypoint(plan);
+        if !has_advanced {
             self.pass_waypoint(plan);
         }
-        has_waypoint
+        true
     }
 
     /// Advances by one event or one script step. Returns false once the run has reached the next
@@ -282,7 +287,8 @@ impl Laboratory {
         })
     }
 
-    /// Restores the playhead, the script and the controls as they are in `old`.
+    /// Restores the playhead, the script and the controls as they are in `old`, and reports the
+    /// result. After a failure, it stops there and keeps the waypoints for the next reload.
     pub(super) fn finish_reload(&mut self, old: &Self, plan: ReloadPlan) {
         if self.scenario.is_saved_session() {
             self.runner = ScriptRunner::finished(Arc::clone(&self.scenario));
@@ -315,7 +321,7 @@ impl Laboratory {
                 log: self.timeline.log().to_vec(),
             });
         }
-        let report = old.report_reload(plan);
+        let report = old.build_reload_report(plan);
         let is_complete = !report.problems.iter().any(ReloadProblem::loses_commands);
         self.superseded_run = is_complete.then_some(old.run_number);
         self.reload_report = Some(Arc::new(report));
@@ -356,6 +362,11 @@ impl Laboratory {
             self.compare_with(old.comparison.as_ref().and_then(ComparisonRun::difference));
         }
 
+        self.take_over_clock(old, script_end);
+    }
+
+    /// Sets the clock as in `old`, and continues the script if it was advancing there.
+    fn take_over_clock(&mut self, old: &Self, script_end: usize) {
         let Some(awaited) = old.awaited_by_script() else {
             return self.set_clock(old.clock);
         };
@@ -373,7 +384,7 @@ impl Laboratory {
         }
     }
 
-    fn report_reload(&self, plan: ReloadPlan) -> ReloadReport {
+    fn build_reload_report(&self, plan: ReloadPlan) -> ReloadReport {
         let mut problems = plan.problems;
         problems.extend(plan.lost_commands);
         if self.timeline.pruned().is_some() {

@@ -44,7 +44,8 @@ impl Laboratory {
         self.slice.unwrap_or(usize::MAX)
     }
 
-    /// Performs at most `steps` steps. Returns true if more are left.
+    /// Performs at most `steps` steps. Returns true if more are left. Otherwise it puts the result
+    /// in place and performs the deferred requests.
     pub(super) fn advance_replay(&mut self, steps: usize) -> bool {
         let more = match &mut self.replay {
             Some(PendingReplay::Rewrite(rewrite)) => rewrite.advance(steps),
@@ -71,7 +72,7 @@ impl Laboratory {
     /// Performs one step of a replay in this fresh laboratory. Returns true if more are left.
     fn replay_step(&mut self, source: &mut ReplaySource) -> bool {
         if let Some(attempt) = &mut self.goal_attempt {
-            attempt.check(&self.timeline);
+            attempt.record_if_reached(&self.timeline);
         }
         match source {
             ReplaySource::Session {
@@ -83,6 +84,8 @@ impl Laboratory {
         }
     }
 
+    /// Performs one move of a saved session, and stores what went wrong in `failure`. Returns true
+    /// if more moves are left.
     fn session_step(&mut self, player: &mut Player, failure: &mut Option<String>) -> bool {
         let has_no_deadline = |target: &RunTarget| target.deadline().is_none();
         if player.target().is_some_and(has_no_deadline) && self.timeline.next_at().is_none() {
@@ -167,7 +170,8 @@ impl Laboratory {
         }
     }
 
-    /// Moves the compared run towards the playhead. Returns true if it still lags behind.
+    /// Moves the compared run towards the playhead, and stops the clock at the first difference.
+    /// Returns true if it still lags behind.
     pub(super) fn advance_comparison(&mut self, steps: usize) -> bool {
         let Some(comparison) = &mut self.comparison else {
             return false;
@@ -188,9 +192,10 @@ impl Laboratory {
         let Some(comparison) = &mut self.comparison else {
             return;
         };
-        let Some(sentence) = comparison.new_difference(&self.timeline) else {
+        let Some(sentence) = comparison.take_new_difference(&self.timeline) else {
             return;
         };
+        // If a stale read has just stopped the clock, the difference replaces its message.
         let has_just_stopped = self.notification.message == Some(StatusMessage::StaleRead);
         let is_scripted = self.run_until.as_ref().is_some_and(|until| until.by_script);
         let was_running = self.is_running() || has_just_stopped;
@@ -241,34 +246,39 @@ impl Laboratory {
                 (what, rewrite.progress())
             }
             PendingReplay::Fresh(fresh, source) => {
-                let given = fresh.timeline.pruned_commands() + fresh.timeline.log().len();
-                let (what, done, all) = match source {
-                    ReplaySource::Session { player, .. } => {
-                        let steps = fresh.scenario.script.len();
-                        (
-                            "as it was saved",
-                            player.next_step().unwrap_or(steps),
-                            steps,
-                        )
-                    }
-                    ReplaySource::Journal(journal) => {
-                        ("as it ended", given, journal.saved.commands.len())
-                    }
-                    #[cfg(feature = "reload")]
-                    ReplaySource::Reload(plan) => {
-                        let what = match fresh.scenario.settings.program() {
-                            Some(_) => "with the saved file",
-                            None => "with the changed preset",
-                        };
-                        (what, plan.passed, plan.waypoints.len())
-                    }
-                };
+                let (what, done, all) = fresh.replay_progress(source);
                 (what.into(), (done * 100 / all.max(1)) as u64)
             }
         };
         Some(format!("replaying the session {what}: {progress} %"))
     }
 
+    /// Returns a phrase that describes `source`, the number of its items that this laboratory has
+    /// replayed, and the number of all its items.
+    fn replay_progress(&self, source: &ReplaySource) -> (&'static str, usize, usize) {
+        let given = self.timeline.pruned_commands() + self.timeline.log().len();
+        match source {
+            ReplaySource::Session { player, .. } => {
+                let steps = self.scenario.script.len();
+                (
+                    "as it was saved",
+                    player.next_step().unwrap_or(steps),
+                    steps,
+                )
+            }
+            ReplaySource::Journal(journal) => ("as it ended", given, journal.saved.commands.len()),
+            #[cfg(feature = "reload")]
+            ReplaySource::Reload(plan) => {
+                let what = match self.scenario.settings.program() {
+                    Some(_) => "with the saved file",
+                    None => "with the changed preset",
+                };
+                (what, plan.passed, plan.waypoints.len())
+            }
+        }
+    }
+
+    /// Replaces the timeline after an undo, a redo or a switch of branches, and updates the script.
     fn apply_rewrite(&mut self, rewrite: TimelineRewrite) {
         let was_in_past = self.timeline.is_in_past();
         if was_in_past && matches!(rewrite.kind(), RewriteKind::Undone(_)) {

@@ -1,6 +1,7 @@
 //! Leaves a run for another one. The old run is kept, so that undo can return to it.
 //!
-//! All changes of one visit to the settings are one action, however many runs they begin.
+//! A *visit* lasts from the first change in the settings panel until the user leaves the panel. One
+//! undo reverts all changes of a visit, however many runs they have begun.
 
 use std::{mem, sync::Arc};
 
@@ -13,6 +14,7 @@ use super::{
     state::{KeptRun, Laboratory, LaboratoryOptions, OldRun, Visit},
 };
 use crate::{
+    notification::Notification,
     sentences::StatusMessage,
     snapshot::{ClockState, RestartsView},
 };
@@ -21,22 +23,27 @@ use crate::{
 const MAX_EARLIER_RUNS: usize = 16;
 
 impl Laboratory {
+    /// Applies changed settings to this run. The first change of a visit begins an action, and
+    /// later ones continue it.
     pub(super) fn change_settings(&mut self, commands: Vec<Command>, source: &CommandSource) {
-        let visit = self.open_visit();
-        let before = self.given_commands();
+        let visit = self.current_visit();
+        let before = self.command_count();
         if visit.is_none() {
             self.give_commands(commands, source);
         } else if self.has_action_left() {
             self.continue_action(commands.clone(), source);
             self.resume_after(&commands);
+        } else {
+            self.notify(StatusMessage::NoActionLeft);
         }
 
-        let after = self.given_commands();
+        let after = self.command_count();
         if after > before {
             self.visit = visit.or(Some(Visit::Changed {
                 commands_before: before,
             }));
         }
+        // These commands belong to the restart, so the next undo must still revert that restart.
         if visit == Some(Visit::Restarted)
             && let Some(kept) = self.restarts.earlier.back_mut()
         {
@@ -44,13 +51,14 @@ impl Laboratory {
         }
     }
 
+    /// Begins a new run, and keeps the run from before the current visit for undo.
     pub(super) fn restart(&mut self, run: NewRun) {
         let options = LaboratoryOptions {
             seed: run.scenario.seed,
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
-        let visit = self.open_visit();
+        let visit = self.current_visit();
         let mut fresh = Self::new(run.scenario, options);
         fresh.first_scenario = Some(Arc::clone(
             self.first_scenario.as_ref().unwrap_or(&self.scenario),
@@ -62,6 +70,7 @@ impl Laboratory {
         let name = format!("restart with {}", run.change);
         let mut kept = self.kept_run(old, name);
         match visit {
+            // The same visit began `old`, so undo skips it and returns to the run before it.
             Some(Visit::Restarted) => {
                 self.superseded_run = Some(kept.laboratory.run_number);
                 if let Some(first) = self.restarts.earlier.pop_back() {
@@ -74,13 +83,14 @@ impl Laboratory {
             }
             None => {}
         }
-        self.keep(kept);
+        self.keep_for_undo(kept);
         self.visit = Some(Visit::Restarted);
     }
 
-    /// Ends the visit. If it has left the run of `back_to`, that run continues.
+    /// Ends the visit. If the visit has replaced a run of the preset `back_to`, the settings are as
+    /// before, so the restart is undone.
     pub(super) fn leave_settings(&mut self, back_to: Option<&Arc<Scenario>>) {
-        let has_restarted = self.open_visit() == Some(Visit::Restarted);
+        let has_restarted = self.current_visit() == Some(Visit::Restarted);
         self.visit = None;
         if has_restarted
             && let Some((scenario, kept)) = back_to.zip(self.restarts.earlier.back())
@@ -94,14 +104,15 @@ impl Laboratory {
         }
     }
 
-    /// Continues `fresh`, which has another preset or session.
+    /// Switches to `fresh`, which has another preset or session. With [`OldRun::Keep`], undo
+    /// returns to the last run in which the user has acted or changed the settings.
     pub(super) fn leave_for(&mut self, fresh: Self, old_run: OldRun) {
         if old_run == OldRun::Forget {
             self.replace_with(fresh);
             return;
         }
         let old = self.switch_to(fresh);
-        let run = if old.has_own_work() || old.first_scenario.is_some() {
+        let run = if old.has_user_progress() || old.first_scenario.is_some() {
             Some(old)
         } else {
             self.restarts.earlier.pop_back().map(|kept| kept.laboratory)
@@ -112,7 +123,7 @@ impl Laboratory {
                 self.notify(StatusMessage::RunKept);
             }
             let name = format!("opening \"{}\"", self.scenario.title);
-            self.keep(self.kept_run(run, name));
+            self.keep_for_undo(self.kept_run(run, name));
         }
     }
 
@@ -136,7 +147,8 @@ impl Laboratory {
             && let Some(earlier) = self.restarts.earlier.pop_back()
         {
             let commands_before_visit = earlier.commands_before_visit;
-            let mut later = self.cross_restart(earlier);
+            let mut later = self.switch_to_kept_run(earlier);
+            // The visit changed the earlier run before it restarted, so undo that change too.
             if let Some(commands) = commands_before_visit {
                 later.commands = commands;
                 self.start_rewrite(self.timeline.prepare_undo());
@@ -154,7 +166,7 @@ impl Laboratory {
         if self.restarts_view().is_next_to_redo
             && let Some(later) = self.restarts.later.pop()
         {
-            let earlier = self.cross_restart(later);
+            let earlier = self.switch_to_kept_run(later);
             self.notify(StatusMessage::Redone(earlier.name.clone()));
             self.restarts.earlier.push_back(earlier);
         } else {
@@ -174,7 +186,7 @@ impl Laboratory {
 
     pub(super) fn restarts_view(&self) -> RestartsView {
         let is_at_end = !self.timeline.is_in_past();
-        let given = self.given_commands();
+        let given = self.command_count();
         let earlier = self.restarts.earlier.back();
         let later = self.restarts.later.last();
         RestartsView {
@@ -185,8 +197,9 @@ impl Laboratory {
         }
     }
 
-    /// Returns the visit that the next change continues. A script may have ended it by a command.
-    fn open_visit(&self) -> Option<Visit> {
+    /// Returns the visit that the next change continues. A rewind or a command of the script ends
+    /// it, because only the latest action can be continued.
+    fn current_visit(&self) -> Option<Visit> {
         let is_latest =
             !self.timeline.is_in_past() && self.timeline.log().last().is_none_or(is_by_user);
         if is_latest { self.visit } else { None }
@@ -202,7 +215,7 @@ impl Laboratory {
 
     /// Returns true if the user is in the middle of the script, or has acted in this run other than to
     /// reach the goal of a lesson.
-    fn has_own_work(&self) -> bool {
+    fn has_user_progress(&self) -> bool {
         let is_within_script =
             (1..self.scenario.script.len()).contains(&self.script_progress().performed.len());
         let mut actions = self
@@ -218,12 +231,14 @@ impl Laboratory {
         KeptRun {
             laboratory,
             name,
-            commands: self.given_commands(),
+            commands: self.command_count(),
             commands_before_visit: None,
         }
     }
 
-    fn keep(&mut self, run: KeptRun) {
+    /// Makes `run` the one that undo returns to. Drops the runs for redo, and the oldest run if
+    /// there are too many.
+    fn keep_for_undo(&mut self, run: KeptRun) {
         self.forget_undone_restarts();
         self.restarts.earlier.push_back(run);
         if self.restarts.earlier.len() > MAX_EARLIER_RUNS {
@@ -232,16 +247,16 @@ impl Laboratory {
         }
     }
 
-    fn given_commands(&self) -> usize {
+    fn command_count(&self) -> usize {
         self.timeline.pruned_commands() + self.timeline.applied_commands()
     }
 
-    /// Continues `run`. Returns the run that was left for it.
-    fn cross_restart(&mut self, run: KeptRun) -> KeptRun {
+    /// Switches to a kept run, which gets its old number back. Returns the replaced run.
+    fn switch_to_kept_run(&mut self, run: KeptRun) -> KeptRun {
         let number = run.laboratory.run_number;
-        let left = self.switch_to(run.laboratory);
+        let replaced = self.switch_to(run.laboratory);
         self.run_number = number;
-        self.kept_run(left, run.name)
+        self.kept_run(replaced, run.name)
     }
 
     /// Continues `other`, which takes over the kept runs. Returns the laboratory that was replaced.
@@ -249,5 +264,27 @@ impl Laboratory {
         other.restarts = mem::take(&mut self.restarts);
         other.clock_changed = true;
         self.replace_with(other)
+    }
+
+    /// Puts `next` in the place of this laboratory, gives it a new run number, and carries over what
+    /// belongs to the whole session. Returns the old laboratory.
+    fn replace_with(&mut self, next: Self) -> Self {
+        let mut old = mem::replace(self, next);
+        self.last_run_number = old.last_run_number + 1;
+        self.run_number = self.last_run_number;
+        self.slice = old.slice;
+        self.deferred_requests = mem::take(&mut old.deferred_requests);
+
+        // Callers detect a new message or key by these counters, so they must not start again.
+        // The additional focus change makes the screen switch to the key of the new run.
+        self.notification.number += old.notification.number;
+        self.focus_changes += old.focus_changes + 1;
+
+        // Undo may bring `old` back. Its counters must not be added twice then, and its message and
+        // its visit to the settings will be outdated.
+        old.notification = Notification::default();
+        old.focus_changes = 0;
+        old.visit = None;
+        old
     }
 }

@@ -1,5 +1,5 @@
 //! Ends the script of a stage with its result. The script stops at its first failure, and the
-//! playhead goes to the moment that shows it.
+//! playhead goes to the moment that shows it. A *stage* is a preset that tests a user's program.
 
 use std::sync::Arc;
 
@@ -39,27 +39,29 @@ impl Laboratory {
         })
     }
 
-    /// Judges the step that has just ended. Returns true if it counts towards passing a stage.
+    /// Judges the step that has just ended, and stores the ending if that step decides the stage.
+    /// Returns true if the step counts towards passing it.
     pub(super) fn judge_stage_step(&mut self, step: &StepResult) -> bool {
         if !is_stage(&self.scenario) {
             return false;
         }
         let Some(result) = StageResult::of_step(step, &self.timeline) else {
-            return !self.has_own_commands();
+            return !self.has_user_commands();
         };
         self.keep_ending(self.ending_with(result));
         false
     }
 
-    /// Shows the ending and returns true if the script of a stage has no more steps to show.
+    /// Judges a stage whose script has no more steps to show, and moves the playhead to its ending.
+    /// Returns true if the ending is now shown.
     pub(super) fn conclude_stage(&mut self) -> bool {
         if self.steps_before_playhead < self.performed_steps.len() || self.goal_attempt.is_some() {
             return false;
         }
-        let is_due = self.is_script_done() && self.known_ending().is_none();
-        if is_due && is_stage(&self.scenario) {
+        let needs_ending = self.is_script_done() && self.known_ending().is_none();
+        if needs_ending && is_stage(&self.scenario) {
             self.judge_end_of_run();
-        } else if is_due && self.is_stage_without_program() {
+        } else if needs_ending && self.is_stage_without_program() {
             self.keep_ending(StageEnding::BuiltIn);
             self.stop();
             return true;
@@ -67,10 +69,15 @@ impl Laboratory {
         if !self.runs_program() {
             return false;
         }
-        let Some(mut known) = self.known_ending().cloned() else {
+        let Some(known) = self.known_ending().cloned() else {
             return false;
         };
+        self.show_ending(known);
+        true
+    }
 
+    /// Goes to the moment and the key of an ending, and clears the status line.
+    fn show_ending(&mut self, mut known: KnownEnding) {
         self.seek(known.position);
         if let Some(key) = known.ending.failure().and_then(|failure| failure.key) {
             self.set_focus(key);
@@ -80,11 +87,10 @@ impl Laboratory {
         known.steps_before = self.steps_before_playhead;
         self.ending = Some(known);
         self.withdraw_notification();
-        true
     }
 
     /// Returns true if the user has given a command, or if the log is too short to rule that out.
-    pub(super) fn has_own_commands(&self) -> bool {
+    pub(super) fn has_user_commands(&self) -> bool {
         let is_of_stage = |logged: &LoggedCommand| match logged.cause {
             CommandSource::Script(_) => true,
             CommandSource::Program => logged.command == Command::Workload(WorkloadSwitch::Stop),
@@ -101,8 +107,8 @@ impl Laboratory {
         self.scenario.stage.is_some() && !self.runs_program() && !self.scenario.is_saved_session()
     }
 
-    /// Plays a copy to its end, where the expectations are judged. The run follows the copy only if
-    /// there is something to see.
+    /// Plays a copy to its end, judges the expectations there and stores the ending. The copy
+    /// replaces the run if it has a failure to show, or if no script has played the run.
     fn judge_end_of_run(&mut self) {
         let has_script = !self.scenario.script.is_empty();
         let mut copy = self.timeline.copy(None);
@@ -116,10 +122,11 @@ impl Laboratory {
         self.keep_ending(self.ending_with(result));
     }
 
+    /// Marks `result` as `Changed` unless the script alone has produced it, with every step passed.
     fn ending_with(&self, result: StageResult) -> StageEnding {
         let mut steps = self.performed_steps.iter().enumerate();
         let has_passed_all = steps.all(|(index, done)| done.step == index && done.is_passed);
-        if has_passed_all && !self.has_own_commands() {
+        if has_passed_all && !self.has_user_commands() {
             StageEnding::Judged(result)
         } else {
             StageEnding::Changed(result)

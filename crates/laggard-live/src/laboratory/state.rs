@@ -267,15 +267,17 @@ pub(super) struct Restarts {
     pub(super) later: Vec<KeptRun>,
 }
 
-/// A run on the other side of a restart.
+/// A run that was replaced, and that undo or redo can bring back.
 #[derive(Debug)]
 pub(super) struct KeptRun {
     pub(super) laboratory: Laboratory,
     /// The action that leads from one run to the other.
     pub(super) name: String,
-    /// The number of commands that the run on this side has at the restart.
+    /// The number of commands that the current run had at the switch. Undo and redo return to the
+    /// kept run when the current one is back at this number.
     pub(super) commands: usize,
-    /// The number of commands that the kept run had, if the same action has also changed it.
+    /// The number of commands that the kept run had before a visit to the settings, if that visit
+    /// changed the run and then restarted it.
     pub(super) commands_before_visit: Option<usize>,
 }
 
@@ -378,6 +380,8 @@ impl Laboratory {
         laboratory
     }
 
+    /// Replaces the notification. Its new number tells callers that it is new, even if the message
+    /// is the same.
     pub(super) fn notify(&mut self, message: impl Into<StatusMessage>) {
         self.notification.number += 1;
         self.notification.message = Some(message.into());

@@ -15,6 +15,7 @@ pub fn level_label(settings: &ClusterSettings) -> Option<String> {
         Protocol::Leaderless(_) => Some(format!("W={write} R={read}")),
         Protocol::Sql(policy) => Some(followers_label(policy.synchronous_standbys())),
         Protocol::Primary(policy) if policy.regions.is_none() => {
+            // The count includes the primary itself.
             let followers = settings.block_for(write, None).count.saturating_sub(1);
             Some(followers_label(followers))
         }

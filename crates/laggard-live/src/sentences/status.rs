@@ -78,7 +78,8 @@ pub enum StatusMessage {
     CannotTravel(#[from] CannotTravel),
     #[error("the wait would never end: {}", CannotTravel::Quiescent)]
     Quiescent,
-    /// Replicas will never agree unless a user gives one of these commands.
+    /// Replicas will never agree unless a user gives one of the commands in `helps`. `words` is a
+    /// clause that names those commands.
     #[error("the replicas will not agree by themselves{words}")]
     NeverConverges {
         repairs: Vec<Command>,

@@ -58,6 +58,25 @@ impl CopyCount {
     }
 }
 
+/// What a probe has found out about one replica, or about a whole side.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ProbeResult {
+    Served,
+    Failed,
+    /// The probe ended before the answer came, or the replicas of a side gave different results.
+    Uncertain,
+}
+
+impl ProbeResult {
+    fn of(answer: Option<&OperationOutcome>) -> Self {
+        match answer {
+            Some(outcome) if is_served(outcome) => Self::Served,
+            Some(_) => Self::Failed,
+            None => Self::Uncertain,
+        }
+    }
+}
+
 /// One side of the partitions, with the result of its probes.
 #[derive(Debug)]
 pub(crate) struct ProbedSide {
@@ -137,14 +156,21 @@ impl Snapshot {
         }
 
         let writes = self.probe(&contacts, OperationKind::Write);
-        if writes.iter().all(Option::is_none) {
+        // A side gets a label only if both results are certain, so the reads need no probe.
+        if writes
+            .iter()
+            .all(|result| *result == ProbeResult::Uncertain)
+        {
             return Vec::new();
         }
         let reads = self.probe(&contacts, OperationKind::Read);
         let availability = |index: usize, side: &[NodeId]| {
+            if [writes[index], reads[index]].contains(&ProbeResult::Uncertain) {
+                return None;
+            }
             Some(SideAvailability {
-                can_write: writes[index]?,
-                can_read: reads[index]?,
+                can_write: writes[index] == ProbeResult::Served,
+                can_read: reads[index] == ProbeResult::Served,
                 basis: self.basis_of(side),
             })
         };
@@ -158,8 +184,9 @@ impl Snapshot {
             .collect()
     }
 
-    /// Returns the replicas of a side that a probe asks. They hold the key, if any there do. On a large
-    /// side, one replica stands for all that have its zone and its role, unless it has a cut link.
+    /// Returns the replicas of a side that a probe asks: the owners of the key, or any serving
+    /// replicas if the side has no owner. On a large side, one replica stands for all that have its
+    /// zone and its role. A replica with a cut link is always asked, because its result may differ.
     fn choose_contacts(&self, side: &[NodeId]) -> Vec<NodeId> {
         let mut candidates = self.serving_owners(side);
         if candidates.is_empty() {
@@ -189,9 +216,9 @@ impl Snapshot {
         contacts
     }
 
-    /// Returns for each side whether its `contacts` serve an operation, or `None` if that is
-    /// uncertain. The sides cannot affect each other, so they share one copy of the simulation.
-    fn probe(&self, contacts: &[Vec<NodeId>], kind: OperationKind) -> Vec<Option<bool>> {
+    /// Returns for each side whether its `contacts` serve an operation. The sides cannot affect
+    /// each other, so they share one copy of the simulation.
+    fn probe(&self, contacts: &[Vec<NodeId>], kind: OperationKind) -> Vec<ProbeResult> {
         let simulation = self.run.simulation();
         // On a lossy network, only an answer that needs no message is certain.
         let is_lossy = simulation
@@ -203,12 +230,15 @@ impl Snapshot {
         let answers = simulation.probe(&contacts.concat(), self.focus, kind, max_steps);
 
         let has_leader = !simulation.settings().protocol.has_no_leader();
-        let mut results = answers.iter().map(|answer| answer.as_ref().map(is_served));
+        let mut results = answers
+            .iter()
+            .map(|answer| ProbeResult::of(answer.as_ref()));
         let judge_side = |side: &Vec<NodeId>| {
             let results: Vec<_> = results.by_ref().take(side.len()).collect();
-            // Clients look for a leader, but without one they may use any replica.
-            if has_leader && results.contains(&Some(true)) {
-                Some(true)
+            // Clients look for the leader, so one replica that serves them is enough. In a
+            // leaderless cluster they may use any replica, so all must give the same result.
+            if has_leader && results.contains(&ProbeResult::Served) {
+                ProbeResult::Served
             } else {
                 unanimous(&results)
             }
@@ -254,9 +284,9 @@ impl Snapshot {
     /// Returns the replicas of `side` that hold the focused key and serve clients.
     fn serving_owners(&self, side: &[NodeId]) -> Vec<NodeId> {
         let simulation = self.run.simulation();
-        let counts =
+        let is_serving_owner =
             |node: &NodeId| self.serves_clients(*node) && simulation.is_owner(*node, self.focus);
-        side.iter().copied().filter(counts).collect()
+        side.iter().copied().filter(is_serving_owner).collect()
     }
 
     fn serves_clients(&self, node: NodeId) -> bool {
@@ -270,11 +300,10 @@ fn is_served(outcome: &OperationOutcome) -> bool {
     outcome.is_ok() || matches!(outcome, OperationOutcome::RevisionConflict)
 }
 
-/// Returns the result on which all agree, unless one of them is uncertain.
-fn unanimous(results: &[Option<bool>]) -> Option<bool> {
-    let first = (*results.first()?)?;
-    results
-        .iter()
-        .all(|result| *result == Some(first))
-        .then_some(first)
+/// Returns the result on which all agree, or else `Uncertain`.
+fn unanimous(results: &[ProbeResult]) -> ProbeResult {
+    match results {
+        [first, others @ ..] if others.iter().all(|other| other == first) => *first,
+        _ => ProbeResult::Uncertain,
+    }
 }

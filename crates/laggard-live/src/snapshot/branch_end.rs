@@ -5,11 +5,11 @@ use std::sync::Arc;
 use super::{Snapshot, cache::SnapshotCache};
 
 impl Snapshot {
-    /// Returns the snapshot at the end of this branch. Returns `None` if the run has forgotten
-    /// operations by then that it still knows now.
+    /// Returns the snapshot at the end of this branch, and caches it. Returns `None` if that
+    /// snapshot lacks old operations of this one, because the history keeps only the newest.
     pub fn at_end(&self) -> Option<Self> {
-        let mut answers = self.answers();
-        answers.at_end.take_if(|known| !self.ends_in(known));
+        let mut answers = self.lock_answers();
+        answers.at_end.take_if(|cached| !self.ends_in(cached));
         let end = answers.at_end.get_or_insert_with(|| {
             let mut timeline = self.run.copy(None);
             timeline.seek(timeline.end());
@@ -23,6 +23,7 @@ impl Snapshot {
         (forgotten(end) == forgotten(self)).then(|| end.with_focus(self.focus))
     }
 
+    /// Returns true if `end` is a snapshot of this same branch at its present end.
     fn ends_in(&self, end: &Self) -> bool {
         Arc::ptr_eq(&self.scenario, &end.scenario)
             && self.seed == end.seed

@@ -1,4 +1,5 @@
-//! What one snapshot of a timeline passes on to the next: event lines, copies of the run, and expensive answers.
+//! What one snapshot of a timeline passes on to the next: event lines, copies of the run, and
+//! expensive answers.
 
 use std::sync::{Arc, Mutex};
 
@@ -67,12 +68,12 @@ impl SnapshotCache {
             .copies
             .iter()
             .position(|copy| Arc::strong_count(copy) == 1);
-        let earlier = match free {
+        let reusable = match free {
             Some(index) => Arc::into_inner(self.copies.remove(index)),
             None if self.copies.len() == MAX_COPIES => Arc::into_inner(self.copies.remove(0)),
             None => None,
         };
-        let copy = Arc::new(timeline.copy(earlier));
+        let copy = Arc::new(timeline.copy(reusable));
         self.copies.push(Arc::clone(&copy));
         copy
     }

@@ -212,7 +212,7 @@ impl Snapshot {
         self.run.ledger().staleness(key, &entry.value, simulation)
     }
 
-    /// Returns the keys whose entries differ from a store at rest.
+    /// Returns the keys whose entries differ from the value on which the store has settled.
     pub(crate) fn outdated_cache_keys(&self) -> Vec<KeyId> {
         let entries = self
             .run
@@ -221,8 +221,8 @@ impl Snapshot {
         entries.iter().map(|entry| entry.key).collect()
     }
 
-    /// Returns true if the entry of `key` lacks an acknowledged write, or differs from a store at
-    /// rest.
+    /// Returns true if the entry of `key` lacks an acknowledged write, or differs from the value on
+    /// which the store has settled.
     pub fn is_cache_wrong(&self, key: KeyId) -> bool {
         self.cache_staleness(key).is_some() || self.outdated_cache_keys().contains(&key)
     }
@@ -300,18 +300,10 @@ impl Snapshot {
         if let Some(eviction) = self.last_eviction() {
             keep_operations_after(&mut steps, eviction);
         }
+        steps.shared_sort_by_key(|ordered| ordered.order);
         for side in [TraceSide::Reader, TraceSide::Writer] {
             keep_latest_operations(&mut steps, side);
-            let is_at_cache = |ordered: &OrderedStep| {
-                ordered.step.side == side && ordered.step.target == TraceTarget::Cache
-            };
-            let is_at_store =
-                |ordered: &OrderedStep| ordered.step.side == side && !is_at_cache(ordered);
-            keep_last(&mut steps, 1, is_at_store);
-            keep_last(&mut steps, 1, |ordered| {
-                is_at_cache(ordered) && ordered.is_hit
-            });
-            keep_last(&mut steps, MAX_STEPS_AT_CACHE, is_at_cache);
+            limit_steps(&mut steps, side);
         }
         let numbered = (1..).zip(steps);
         numbered
@@ -498,9 +490,10 @@ fn keep_operations_after(steps: &mut Vec<OrderedStep>, since: StepOrder) {
     steps.retain(|ordered| ordered.order > since || ordered.belongs_to(&recent));
 }
 
-/// Removes the operations of a side that were over before its last miss, or its last write, began.
+/// Removes the operations of `side` that ended before its latest operation began. Among readers,
+/// only one that went to the store counts as the latest, because a hit does not change the entry.
+/// `steps` must be sorted.
 fn keep_latest_operations(steps: &mut Vec<OrderedStep>, side: TraceSide) {
-    steps.shared_sort_by_key(|ordered| ordered.order);
     let of_side = || steps.iter().filter(|ordered| ordered.step.side == side);
     let latest = of_side()
         .filter(|ordered| side == TraceSide::Writer || ordered.step.target != TraceTarget::Cache)
@@ -519,18 +512,30 @@ fn keep_latest_operations(steps: &mut Vec<OrderedStep>, side: TraceSide) {
     });
 }
 
+/// Shortens one side of a trace to its last step at the store and its last [`MAX_STEPS_AT_CACHE`]
+/// steps at the cache. Only the last hit is kept, so that repeated hits do not push out the fill.
+fn limit_steps(steps: &mut Vec<OrderedStep>, side: TraceSide) {
+    let is_at_cache = |ordered: &OrderedStep| {
+        ordered.step.side == side && ordered.step.target == TraceTarget::Cache
+    };
+    let is_at_store = |ordered: &OrderedStep| ordered.step.side == side && !is_at_cache(ordered);
+    keep_last(steps, 1, is_at_store);
+    keep_last(steps, 1, |ordered| is_at_cache(ordered) && ordered.is_hit);
+    keep_last(steps, MAX_STEPS_AT_CACHE, is_at_cache);
+}
+
 /// Removes all but the last `count` of the steps that `is_counted` selects.
 fn keep_last(
     steps: &mut Vec<OrderedStep>,
     count: usize,
     is_counted: impl Fn(&OrderedStep) -> bool,
 ) {
-    let mut left = steps.iter().filter(|ordered| is_counted(ordered)).count();
+    let mut remaining = steps.iter().filter(|ordered| is_counted(ordered)).count();
     steps.retain(|ordered| {
         if !is_counted(ordered) {
             return true;
         }
-        left -= 1;
-        left < count
+        remaining -= 1;
+        remaining < count
     });
 }

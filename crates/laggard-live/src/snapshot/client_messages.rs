@@ -88,19 +88,20 @@ impl Snapshot {
     }
 
     /// Returns the replica at which an operation is shown. That is the one which its client asked
-    /// last, unless a wall has kept the two apart.
+    /// last, unless a partition has kept the two apart. It is then shown beside its client.
     pub fn replica_of_operation(&self, operation: &RunOperation) -> Option<NodeId> {
         let contact = *operation.contacts.last()?;
         if self.lost_message(operation).is_some()
-            && let Some(own) = self.replica_of_client(operation.client)
-            && self.has_wall(own, contact)
+            && let Some(clients_replica) = self.replica_of_client(operation.client)
+            && self.has_wall(clients_replica, contact)
         {
-            return Some(own);
+            return Some(clients_replica);
         }
         Some(contact)
     }
 
-    /// Returns the cuts that separate `client` from replicas without a wall between them.
+    /// Returns the cuts that are aimed at `client` itself. A side of a partition that contains the
+    /// client but no replica counts as its isolation.
     pub fn cuts_of_client(&self, client: ClientId) -> impl Iterator<Item = ClientCut> {
         let partitions = self.view.partitions.iter();
         partitions.filter_map(move |partition| match &partition.shape {

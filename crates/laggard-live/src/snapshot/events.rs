@@ -21,8 +21,8 @@ pub(crate) struct EventLineCache {
 }
 
 impl EventLineCache {
-    /// Returns the newest lines of `timeline`, newest first.
-    pub(crate) fn of(&mut self, timeline: &Timeline) -> Arc<[EventLine]> {
+    /// Adds the lines of the steps since the last call, and returns all kept lines, newest first.
+    pub(crate) fn update(&mut self, timeline: &Timeline) -> Arc<[EventLine]> {
         let new = events_since(timeline, self.step);
         if self.lines.is_empty() {
             self.lines = new;

@@ -38,7 +38,7 @@ pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness
 }
 
 /// Returns the writes that a replica accepted although their clients received an error.
-pub(crate) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
+pub(crate) fn unconfirmed_writes(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
     let failed = |operation: &&RunOperation| {
         operation.key == key
             && operation
@@ -69,7 +69,11 @@ struct CachedForecast {
 }
 
 impl ForecastCache {
-    pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
+    pub(crate) fn get_or_compute(
+        &mut self,
+        timeline: &Timeline,
+        key: KeyId,
+    ) -> Arc<ForecastResult> {
         let simulation = timeline.simulation();
         let settings = simulation.settings();
         let network = simulation.network();

@@ -39,7 +39,11 @@ pub(crate) struct ScalingCache(Option<(Gossip, Vec<ClusterRounds>)>);
 
 impl ScalingCache {
     /// Returns the rounds for each size at which every run has reached all replicas.
-    pub(crate) fn of(&mut self, settings: AntiEntropy, latency: SimDuration) -> Vec<ClusterRounds> {
+    pub(crate) fn get_or_measure(
+        &mut self,
+        settings: AntiEntropy,
+        latency: SimDuration,
+    ) -> Vec<ClusterRounds> {
         let gossip = Gossip { settings, latency };
         self.0.take_if(|(known, _)| *known != gossip);
         let (_, rounds) = self.0.get_or_insert_with(|| {
@@ -51,6 +55,7 @@ impl ScalingCache {
 }
 
 impl Gossip {
+    /// Returns the mean rounds in a cluster of this size, or `None` if a run misses a replica.
     fn measure(self, replicas: usize) -> Option<ClusterRounds> {
         let scenario = Arc::new(self.scenario(replicas));
         let mut total = 0;

@@ -55,7 +55,7 @@ pub enum IncidentKind {
     Broken(SessionGuarantee),
     /// A client read a write, and then missed an earlier write on which that one depends.
     EffectBeforeCause,
-    /// The same, where one replica has answered both reads.
+    /// Like `EffectBeforeCause`, but one replica has answered both reads.
     InconsistentPrefix,
     /// A read was not stale, but returned an older value than another client's earlier read.
     Inversion,
@@ -103,7 +103,7 @@ impl Snapshot {
     pub fn incident_of(&self, operation: &RunOperation) -> Option<Incident> {
         let timeline = &*self.run;
         if operation.act.is_read() {
-            return judge_read(timeline, operation);
+            return incident_of_read(timeline, operation);
         }
         let anomaly = recent_anomalies(timeline).find(|anomaly| match anomaly.op {
             Some(op) => op == operation.op,
@@ -112,8 +112,8 @@ impl Snapshot {
         incident_of_anomaly(timeline, anomaly)
     }
 
-    /// Returns the last commanded operation as a problem if it is an inversion, and no command's
-    /// anomaly is newer. The log of anomalies has no entry for it.
+    /// Returns the latest commanded incident as a problem to explain, provided that it is an
+    /// inversion and no command has submitted an operation since.
     pub(super) fn shown_inversion(&self) -> Option<ShownProblem> {
         let incident = self.latest_commanded_incident()?;
         if incident.kind != IncidentKind::Inversion
@@ -130,7 +130,8 @@ impl Snapshot {
         })
     }
 
-    /// Returns the latest incident of any client.
+    /// Returns the latest incident of any client. Of several in one step, a lost write is
+    /// preferred.
     pub fn latest_incident(&self) -> Option<Incident> {
         let timeline = &*self.run;
         let logged = recent_anomalies(timeline).next().and_then(|last| {
@@ -138,6 +139,7 @@ impl Snapshot {
             let loss = in_step.find(|anomaly| anomaly.kind == AnomalyKind::LostWrite);
             incident_of_anomaly(timeline, loss.map_or(last, Arc::as_ref))
         });
+        // The log of anomalies has no entry for an inversion, so later reads are checked for one.
         let since = logged.as_ref().map(|incident| incident.position);
         commanded_operations(timeline)
             .filter(|read| read.returned.map(|end| end.position) > since)
@@ -166,7 +168,7 @@ pub(crate) fn new_typed_incident(timeline: &Timeline) -> Option<Incident> {
         && read.position.step == step
         && is_typed(read.op)
     {
-        return judge_read(timeline, timeline.history().operation(read.op)?);
+        return incident_of_read(timeline, timeline.history().operation(read.op)?);
     }
     if timeline.simulation().workload_running() {
         return None;
@@ -221,9 +223,20 @@ fn incident_of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Option<Inciden
         None => write?,
     };
     if witness.act.is_read() {
-        return judge_read(timeline, witness);
+        return incident_of_read(timeline, witness);
     }
-    let (kind, premise, other) = match anomaly.kind {
+    incident_of_write(timeline, anomaly, witness, write)
+}
+
+/// Returns the incident of an anomaly whose `witness` is a write. `write` is the operation that made
+/// `anomaly.write`, such as the overwritten one of a lost update.
+fn incident_of_write<'a>(
+    timeline: &'a Timeline,
+    anomaly: &Anomaly,
+    witness: &'a RunOperation,
+    write: Option<&'a RunOperation>,
+) -> Option<Incident> {
+    let (kind, premise, related) = match anomaly.kind {
         AnomalyKind::LostWrite => {
             let record = timeline.ledger().record(anomaly.key, anomaly.write?);
             let winner =
@@ -231,7 +244,7 @@ fn incident_of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Option<Inciden
             (IncidentKind::LostWrite, None, [winner, None])
         }
         AnomalyKind::LostUpdate => {
-            let last_read = |update| own_reads_before(timeline, update, anomaly.key).next();
+            let last_read = |update| clients_earlier_reads(timeline, update, anomaly.key).next();
             (
                 IncidentKind::LostUpdate,
                 last_read(witness),
@@ -251,7 +264,8 @@ fn incident_of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Option<Inciden
                 .and_then(|(_, write)| find_writer(timeline, write));
             let premise = match anomaly.dependency {
                 Some((key, write)) if guarantee == SessionGuarantee::WritesFollowReads => {
-                    own_reads_before(timeline, witness, key).find(|read| has_returned(read, write))
+                    clients_earlier_reads(timeline, witness, key)
+                        .find(|read| has_returned(read, write))
                 }
                 _ => cause,
             };
@@ -266,29 +280,29 @@ fn incident_of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Option<Inciden
         node: anomaly.node,
         witness: witness.op,
         premise: premise.map(|premise| premise.op),
-        operations: sorted_ids(&[Some(witness), premise, other[0], other[1]]),
+        operations: sorted_ids(&[Some(witness), premise, related[0], related[1]]),
     })
 }
 
 /// Returns what is wrong with a read. Of several anomalies, that with the most operations is chosen.
-fn judge_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
+fn incident_of_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
     let step = read.returned?.position.step;
-    let broken = |guarantee| {
+    let write_missed_under = |guarantee| {
         let mut in_step = timeline.ledger().anomalies().in_step(step);
         let wanted = (Some(read.op), AnomalyKind::Broken(guarantee));
         in_step
             .find(|anomaly| (anomaly.op, anomaly.kind) == wanted)?
             .write
     };
-    if let Some(seen) = broken(SessionGuarantee::MonotonicReads) {
+    if let Some(seen) = write_missed_under(SessionGuarantee::MonotonicReads) {
         let kind = IncidentKind::Broken(SessionGuarantee::MonotonicReads);
         let first =
-            own_reads_before(timeline, read, read.key).find(|read| has_returned(read, seen));
-        return read_incident(kind, read, first, find_writer(timeline, seen));
+            clients_earlier_reads(timeline, read, read.key).find(|read| has_returned(read, seen));
+        return new_read_incident(kind, read, first, find_writer(timeline, seen));
     }
-    if let Some(own) = broken(SessionGuarantee::ReadYourWrites) {
+    if let Some(written) = write_missed_under(SessionGuarantee::ReadYourWrites) {
         let kind = IncidentKind::Broken(SessionGuarantee::ReadYourWrites);
-        return read_incident(kind, read, find_writer(timeline, own), None);
+        return new_read_incident(kind, read, find_writer(timeline, written), None);
     }
     let Some(staleness) = &read.staleness else {
         return find_inversion(timeline, read);
@@ -298,11 +312,11 @@ fn judge_read(timeline: &Timeline, read: &RunOperation) -> Option<Incident> {
             .missing
             .last()
             .and_then(|write| find_writer(timeline, *write));
-        read_incident(IncidentKind::StaleRead, read, missed, None)
+        new_read_incident(IncidentKind::StaleRead, read, missed, None)
     })
 }
 
-fn read_incident(
+fn new_read_incident(
     kind: IncidentKind,
     read: &RunOperation,
     premise: Option<&RunOperation>,
@@ -319,8 +333,9 @@ fn read_incident(
     })
 }
 
-/// Returns the incident if the client's previous read, of another key, returned a write that
-/// depends on one of the writes that `read` has `missed`.
+/// Returns the incident if the client has seen an effect without its cause. For example, its
+/// previous read returned a reply, and `read`, of another key, has `missed` the question that the
+/// reply's author had read or written. Like [`find_inversion`], it skips the reads of a workload.
 fn find_effect_before_cause(
     timeline: &Timeline,
     read: &RunOperation,
@@ -360,7 +375,7 @@ fn find_effect_before_cause(
     let causal = VerdictSubject::Model(ConsistencyModel::Causal);
     let incident = Incident {
         operations,
-        ..read_incident(kind, read, Some(previous), None)?
+        ..new_read_incident(kind, read, Some(previous), None)?
     };
     find_violation(timeline, &incident, causal)
         .is_some()
@@ -380,7 +395,7 @@ fn find_inversion(timeline: &Timeline, read: &RunOperation) -> Option<Incident> 
             let new = first.found()?.single_write()?;
             (first.key == read.key && Some(new) > old).then_some((first, new))
         })?;
-    let incident = read_incident(
+    let incident = new_read_incident(
         IncidentKind::Inversion,
         read,
         Some(first),
@@ -399,6 +414,21 @@ fn find_violation(
     model: VerdictSubject,
 ) -> Option<PropertyVerdict> {
     let history = timeline.history();
+    let ids = operations_to_check(timeline, incident)?;
+    let mut part = RunHistory::default();
+    for operation in ids.iter().filter_map(|op| history.operation(*op)) {
+        part.operations.push(operation.clone());
+    }
+    let verdicts = ConsistencyChecker::default().follow(&part, 0, timeline.simulation());
+    verdicts
+        .into_iter()
+        .find(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
+}
+
+/// Returns the sorted operations of `incident`, with every write that could explain one of their
+/// reads. Returns `None` if such a write is unknown, or if they are too many to check in a frame.
+fn operations_to_check(timeline: &Timeline, incident: &Incident) -> Option<Vec<OperationId>> {
+    let history = timeline.history();
     let mut ids = incident.operations.clone();
     for read in incident
         .operations
@@ -410,6 +440,7 @@ fn find_violation(
         };
         let initial = timeline.ledger().initial_version(read.key);
         if found.shows_nothing() {
+            // An empty result may come from any deletion of the key, so all its writes are needed.
             if history.operations.forgotten() > 0 {
                 return None;
             }
@@ -427,14 +458,7 @@ fn find_violation(
     }
     ids.sort();
     ids.dedup();
-    let mut part = RunHistory::default();
-    for operation in ids.iter().filter_map(|op| history.operation(*op)) {
-        part.operations.push(operation.clone());
-    }
-    let verdicts = ConsistencyChecker::default().follow(&part, 0, timeline.simulation());
-    verdicts
-        .into_iter()
-        .find(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
+    Some(ids)
 }
 
 fn sorted_ids(operations: &[Option<&RunOperation>]) -> Vec<OperationId> {
@@ -473,7 +497,7 @@ fn ended_before<'a>(
 }
 
 /// Returns the successful reads of `key` that the client of `later` made before it, the newest first.
-fn own_reads_before<'a>(
+fn clients_earlier_reads<'a>(
     timeline: &'a Timeline,
     later: &'a RunOperation,
     key: KeyId,

@@ -57,7 +57,8 @@ fn last_choices(steps: &[ScriptStep]) -> &[PredictionChoice] {
     choices.unwrap_or_default()
 }
 
-/// Returns the words for an acknowledgement or an error, or `None` if the operation has read values.
+/// Returns the words for an acknowledgement or an error, preferring those that one of the `choices`
+/// uses. Returns `None` if the operation has read values.
 fn describe_outcome<'a>(
     operation: &RunOperation,
     choices: &'a [PredictionChoice],

@@ -5,11 +5,11 @@ use laggard_sim::{KeyId, OperationOutcome, action::Command};
 
 use crate::snapshot::Snapshot;
 
-/// The number of recent operations in which a write relates two keys.
+/// The number of recent operations that [`related_key`] searches.
 const RECENT_OPERATIONS: usize = 8;
 /// The number of recent commands, and of recent operations of a workload, whose keys are in use.
 const MAX_LOOKBACK: usize = 256;
-/// A card has no rows for more keys.
+/// The number of keys for which a replica's card has rows.
 const MAX_SHOWN_KEYS: usize = 8;
 
 impl Snapshot {
@@ -19,7 +19,7 @@ impl Snapshot {
     /// focused one. A workload adds its keys only if all of them can be shown.
     pub fn shown_keys(&self) -> Vec<KeyId> {
         let timeline = &self.run;
-        let count = timeline.simulation().keys().len();
+        let key_count = timeline.simulation().keys().len();
         let is_lesson = self.scenario.lesson.is_some();
         let commands = timeline.log()[..timeline.applied_commands()]
             .iter()
@@ -32,7 +32,7 @@ impl Snapshot {
         });
         let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
         let of_workload = operations
-            .filter(|operation| operation.by_workload && count <= MAX_SHOWN_KEYS)
+            .filter(|operation| operation.by_workload && key_count <= MAX_SHOWN_KEYS)
             .map(|operation| operation.key);
         let mut keys = vec![self.focus];
         for key in related_key(timeline, self.focus)
@@ -40,7 +40,7 @@ impl Snapshot {
             .chain(commanded)
             .chain(of_workload)
         {
-            if keys.len() == count.min(MAX_SHOWN_KEYS) {
+            if keys.len() == key_count.min(MAX_SHOWN_KEYS) {
                 break;
             }
             if !keys.contains(&key) {

@@ -33,12 +33,14 @@ impl Snapshot {
         if view.policy.mechanism != SessionMechanism::Token {
             return None;
         }
-        let has = |guarantee| view.policy.guarantees.contains(&guarantee);
+        let has_guarantee = |guarantee| view.policy.guarantees.contains(&guarantee);
         let demands = |operation: &RunOperation, write: WriteId| match &operation.answer {
             Some(OperationOutcome::Found(found)) => {
-                has(SessionGuarantee::MonotonicReads) && found.contains_id(write)
+                has_guarantee(SessionGuarantee::MonotonicReads) && found.contains_id(write)
             }
-            _ => has(SessionGuarantee::ReadYourWrites) && operation.write() == Some(write),
+            _ => {
+                has_guarantee(SessionGuarantee::ReadYourWrites) && operation.write() == Some(write)
+            }
         };
         let is_demanded = |write: &WriteId| {
             let mut operations = self.operations.operations.iter().rev();

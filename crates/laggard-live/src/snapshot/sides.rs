@@ -42,7 +42,8 @@ pub(crate) fn single_link(shape: &PartitionShape) -> Option<(NodeId, NodeId)> {
 }
 
 impl Snapshot {
-    /// Returns the partitions that divide the replicas into sides, without the cuts of single links.
+    /// Returns the *walls*, which are the partitions that divide the replicas into sides. The cut of
+    /// a single link or of a client is not a wall.
     pub fn walls(&self) -> impl Iterator<Item = &Partition> {
         self.view
             .partitions
@@ -96,7 +97,8 @@ impl Snapshot {
         self.run.simulation().network().typical(from, to)
     }
 
-    /// Returns true if two replicas are on the same one of the view's sides.
+    /// Returns true if one entry of `view.sides` contains both replicas, or if there is only one
+    /// side.
     pub fn share_side(&self, one: NodeId, other: NodeId) -> bool {
         match &self.view.sides[..] {
             [_] => true,
@@ -106,8 +108,9 @@ impl Snapshot {
         }
     }
 
-    /// Returns the replica at which a client is. That is the one which it asked last, or else its
-    /// own. If a wall separates the client from that replica, it is one on the client's side.
+    /// Returns the replica beside which a client is shown. That is the one which it asked last, or
+    /// else its home replica. If a [wall](Self::walls) separates the client from that replica, it
+    /// is one on the client's side.
     pub fn replica_of_client(&self, client: ClientId) -> Option<NodeId> {
         let view = self.view.clients.get(client.index())?;
         let recent = self.operations.operations.iter().rev();
@@ -135,7 +138,8 @@ impl Snapshot {
         Some(candidates.find(is_reached).unwrap_or(asked))
     }
 
-    /// Returns the replica to which an operation has moved its client, if `route` did not choose it.
+    /// Returns the replica that the command or the workload named for `operation`. Returns `None`
+    /// if the choice was left to the client's `route`.
     fn named_replica(&self, operation: &RunOperation, route: RoutingPolicy) -> Option<NodeId> {
         match self
             .run

@@ -23,27 +23,27 @@ const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"
 /// Returns the first suggested value that no replica holds, that is not an initial value, and that
 /// has not just been lost. If the key holds numbers, returns one more than the largest number.
 pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
-    let shown = shown(snapshot, key);
+    let shown = shown_values(snapshot, key);
     let similar_values = similar_values(&shown);
     if let [number @ Value::Number(_)] = &*similar_values {
         return number.clone();
     }
     // A restart with other replicas drops the script, but its values still suit the key.
-    let first = snapshot.restarts.first_scenario.as_ref();
-    let mut fresh = scripted_values(first.unwrap_or(&snapshot.scenario), key)
+    let first_scenario = snapshot.restarts.first_scenario.as_ref();
+    let mut candidates = scripted_values(first_scenario.unwrap_or(&snapshot.scenario), key)
         .chain(similar_values.iter().cloned());
     // If every suggestion is in use, a number is appended to one.
-    let turn = snapshot.view.next_write.0 as usize;
+    let write_number = snapshot.view.next_write.0 as usize;
     let numbered = || {
         Value::text(&format!(
-            "{}{turn}",
-            similar_values[turn % similar_values.len()]
+            "{}{write_number}",
+            similar_values[write_number % similar_values.len()]
         ))
     };
     // The screen still shows the latest lost value.
     let lost = snapshot.losses.last().filter(|loss| loss.key == key);
     let is_lost = |value: &Value| lost.is_some_and(|loss| loss.value == *value);
-    fresh
+    candidates
         .find(|value| !shown.contains(&value) && !is_lost(value))
         .unwrap_or_else(numbered)
 }
@@ -52,10 +52,10 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
 /// similar ones.
 pub fn suggest_values(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
-    let values = initial(scenario, key)
+    let values = initial_values(scenario, key)
         .cloned()
         .chain(scripted_values(scenario, key));
-    distinct(values.chain(similar_values(&shown(snapshot, key))))
+    distinct(values.chain(similar_values(&shown_values(snapshot, key))))
         .into_iter()
         .take(limit)
         .collect()
@@ -64,7 +64,7 @@ pub fn suggest_values(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Valu
 /// Returns the values that traffic writes to a key in turn. The list is empty if the key holds
 /// numbers.
 pub fn traffic_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
-    let known: Vec<Value> = initial(scenario, key)
+    let known: Vec<Value> = initial_values(scenario, key)
         .cloned()
         .chain(scripted_values(scenario, key))
         .collect();
@@ -73,7 +73,7 @@ pub fn traffic_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
     values
 }
 
-fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
+fn initial_values(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
     scenario
         .initial
         .iter()
@@ -82,7 +82,7 @@ fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
 }
 
 /// Returns the values at all replicas, and the initial value.
-fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
+fn shown_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     let held = snapshot
         .view
         .replicas
@@ -91,7 +91,8 @@ fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     let held = held
         .flat_map(KeyState::versions)
         .flat_map(|version| version.value.elements());
-    held.chain(initial(&snapshot.scenario, key)).collect()
+    held.chain(initial_values(&snapshot.scenario, key))
+        .collect()
 }
 
 /// Returns more values of the same kind as `shown`, either one number or several words.
@@ -137,7 +138,7 @@ pub fn format_typed(snapshot: &Snapshot, key: KeyId, text: &str) -> String {
     if text.starts_with('{') {
         text.to_owned()
     } else {
-        format_like(&shown(snapshot, key), text)
+        format_like(&shown_values(snapshot, key), text)
     }
 }
 

@@ -9,7 +9,8 @@ use laggard_sim::{
 
 use crate::snapshot::Snapshot;
 
-/// A wait counts as long once this percentage of the timeout has passed.
+/// Once this percentage of the timeout has passed, the countdown is shown even if an answer may
+/// still come.
 const LATE_PERCENT: u32 = 60;
 
 /// The state of an operation whose client waits for the answer.
@@ -77,8 +78,8 @@ impl Snapshot {
             return None;
         };
         let simulation = self.run.simulation();
-        let own = simulation.clients()[operation.client.index()].timeout;
-        let timeout = own.unwrap_or(simulation.settings().timeout);
+        let client_timeout = simulation.clients()[operation.client.index()].timeout;
+        let timeout = client_timeout.unwrap_or(simulation.settings().timeout);
         // Another limit, such as that of a `WAIT`, has ended the operation.
         if operation.returned?.time().since(operation.invoked.time()) < timeout {
             return None;
@@ -97,63 +98,78 @@ impl Snapshot {
 
     /// Returns the state of an operation that has no answer yet.
     pub fn wait_of(&self, operation: &RunOperation) -> Wait {
+        let answers = self.answer_count(operation);
+        let time_left = self.time_until_timeout(operation, answers);
+        Wait { answers, time_left }
+    }
+
+    /// Returns `None` unless a leaderless coordinator is still collecting several answers.
+    fn answer_count(&self, operation: &RunOperation) -> Option<AnswerCount> {
         let received = RunWords::new(&self.run, self.focus)
             .quorum_of(operation)
             .len();
         let required = usize::from(operation.required);
-        let is_lost = self.lost_message(operation).is_some();
-        let is_counted = !is_lost
+        let is_collecting = self.lost_message(operation).is_none()
             && self.view.settings.leaderless().is_some()
             && required > 1
             && received < required;
-        let answers = is_counted.then(|| AnswerCount {
+        is_collecting.then(|| AnswerCount {
             received,
             required,
             too_few: self
-                .within_reach(operation)
+                .count_within_reach(operation)
                 .filter(|count| *count < required),
-        });
+        })
+    }
 
-        let waited = self.view.position.time.since(operation.invoked.time());
+    /// Computes [`Wait::time_left`].
+    fn time_until_timeout(
+        &self,
+        operation: &RunOperation,
+        answers: Option<AnswerCount>,
+    ) -> Option<SimDuration> {
+        if self.has_question() {
+            return None;
+        }
+        let timeout = self.timeout_of(operation)?;
+        let now = self.view.position.time;
+        let is_late = now.since(operation.invoked.time()) >= timeout.scaled(LATE_PERCENT);
         // Gossip answers no client, and would make the countdown come and go.
-        let may_help =
+        let may_lead_to_answer =
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
         let future_answer = self.forecast.answer_to(operation.op);
-        let is_stuck = is_lost
+        let is_stuck = self.lost_message(operation).is_some()
             || answers.is_some_and(|answers| answers.too_few.is_some())
             || future_answer.is_some_and(|answer| !answer.outcome.is_ok())
-            || !self.view.messages.iter().any(may_help);
-        let time_left = if !self.has_question()
-            && let Some(timeout) = self.timeout_of(operation)
-            && (is_stuck || waited >= timeout.scaled(LATE_PERCENT))
-        {
-            Some((operation.invoked.time() + timeout).since(self.view.position.time))
-        } else {
-            None
-        };
-        Wait { answers, time_left }
+            || !self.view.messages.iter().any(may_lead_to_answer);
+        (is_stuck || is_late).then(|| (operation.invoked.time() + timeout).since(now))
     }
 
     /// Counts the replicas of the key that have answered the coordinator or can still do so.
     /// Returns `None` if other replicas may count as well.
-    fn within_reach(&self, operation: &RunOperation) -> Option<usize> {
+    fn count_within_reach(&self, operation: &RunOperation) -> Option<usize> {
         let simulation = self.run.simulation();
         let node = *operation.contacts.last()?;
-        let others_count = self.view.settings.protocol.has_sloppy_quorum()
+        let non_owners_may_answer = self.view.settings.protocol.has_sloppy_quorum()
             || operation.level == ConsistencyLevel::Any
             || self.view.transfer.is_some();
-        if others_count || operation.coordinator != Some(node) || !self.is_up(node) {
+        if non_owners_may_answer || operation.coordinator != Some(node) || !self.is_up(node) {
             return None;
         }
         let is_connected =
             |owner| simulation.can_reach(node, owner) && simulation.can_reach(owner, node);
-        let counts = |owner: &NodeId| {
+        let is_within_reach = |owner: &NodeId| {
             *owner == node
                 || operation.answered.contains(owner)
                 || is_connected(*owner)
                 || self.has_passing_message(*owner, node)
         };
-        Some(simulation.owners(operation.key).filter(counts).count())
+        Some(
+            simulation
+                .owners(operation.key)
+                .filter(is_within_reach)
+                .count(),
+        )
     }
 
     /// Returns the time from the start of an operation to its timeout, if that is known.
@@ -182,19 +198,21 @@ impl Snapshot {
         let has_replica_wait = self.run.logged_op(operation.op).is_some_and(
             |logged| matches!(&logged.command, Command::Submit(asked) if asked.wait.is_some()),
         );
-        let has_own_limits = has_replica_wait
+        let has_other_limits = has_replica_wait
             || self.has_cache()
             || settings.is_mongodb()
             || settings
                 .sql()
                 .is_some_and(|sql| sql.patroni.is_some() || sql.statement_timeout.is_some());
-        if has_own_limits || policy.on_miss.is_some() || operation.attempts.is_some() {
+        if has_other_limits || policy.on_miss.is_some() || operation.attempts.is_some() {
             return None;
         }
 
+        // If the timeout has changed since the operation began, the present setting may not apply
+        // to it.
         let faults = self.operations.faults.iter().rev();
-        let mut since = faults.take_while(|fault| fault.position > operation.invoked);
-        let has_changed = since.any(|fault| {
+        let mut later_faults = faults.take_while(|fault| fault.position > operation.invoked);
+        let has_changed = later_faults.any(|fault| {
             matches!(&fault.kind, FaultKind::Turned(command)
                 if matches!(**command, Command::Set(SettingChange::Timeout(_))))
         });

@@ -37,6 +37,7 @@ impl TakenNames {
                 .chain(number.chars())
                 .collect::<String>()
         };
+        // The first variant of `@ann` is `@ann2`. The range has more numbers than names are taken.
         (2..=self.0.len() + 2)
             .map(numbered)
             .find(|name| !self.contains(name))
@@ -100,7 +101,9 @@ fn appearances(name: &str) -> [String; 2] {
                     || base == c
                     || c < FIRST_SCRIPT_WITH_VOWEL_MARKS
             };
-            if !(is_combining_mark(c) && appearance.chars().next_back().is_none_or(is_accent)) {
+            let previous = appearance.chars().next_back();
+            let is_ignored = is_combining_mark(c) && previous.is_none_or(is_accent);
+            if !is_ignored {
                 appearance.push(c);
             }
         }

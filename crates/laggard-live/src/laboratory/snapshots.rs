@@ -1,0 +1,128 @@
+//! Takes a snapshot of a laboratory, and does the work that is put off until one is needed.
+
+use std::sync::Arc;
+
+use laggard_run::Timeline;
+
+use super::state::{Breakpoint, Laboratory};
+use crate::{
+    sentences::StatusMessage,
+    snapshot::{ClockState, Comparison, Snapshot, verdicts_on_demand},
+};
+
+/// The number of new operations after which the consistency checker must run. A run keeps 1,000
+/// operations and the checker examines 256 consecutive ones together, so at this limit the run
+/// still has every operation that the checker needs.
+const MAX_UNCHECKED_OPERATIONS: u64 = 512;
+
+/// The number of slices by which the other run of a comparison may advance for one snapshot. One
+/// is too few, because a fast main run performs several slices between two snapshots.
+const COMPARISON_SLICES: usize = 3;
+
+impl Laboratory {
+    /// Returns a snapshot of the current instant, with a copy of the run and the state of the
+    /// script, the clock and the diagnoses.
+    ///
+    /// It takes `&mut self` because it first brings the comparison, the consistency checker and the
+    /// caches up to date. The main run does not advance, but the comparison may end or stop the clock.
+    pub fn snapshot(&mut self) -> Snapshot {
+        self.update_diagnosis_inputs();
+        let comparison = self.update_comparison();
+        // A paused run keeps its state, so the snapshot can share that state instead of cloning it.
+        if self.clock == ClockState::Stopped {
+            self.timeline.share_state();
+        }
+
+        let base = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
+        self.update_checker(&base.run);
+        self.add_session_state(base, comparison)
+    }
+
+    /// Completes `base`, which describes only the run. The explanation, the forecast and the
+    /// progress towards the goal are recomputed if they are outdated.
+    fn add_session_state(
+        &mut self,
+        base: Snapshot,
+        comparison: Option<Arc<Comparison>>,
+    ) -> Snapshot {
+        let explanation = self.diagnoses.explanation(&self.timeline, self.clock);
+        let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
+        Snapshot {
+            forecast: self.forecaster.at(&self.timeline, awaited),
+            focus_changes: self.focus_changes,
+            explained: self.diagnoses.explained,
+            explains_latest: self.diagnoses.explains_latest,
+            explanation,
+            reported_read: self.diagnoses.reported_read,
+            convergence_plan: self.diagnoses.convergence_plan(),
+            clock: self.clock,
+            pause_kind: self.pause_kind(),
+            is_idle: self.is_running() && self.next_visible_at().is_none(),
+            speed: self.speed,
+            script: self.script_view(),
+            goal_attempt: self
+                .goal_attempt
+                .as_mut()
+                .map(|attempt| attempt.update_to_playhead(&self.timeline)),
+            script_target: self
+                .awaited_by_script()
+                .map(|until| Box::new(until.target.clone())),
+            run_until: self
+                .run_until
+                .as_ref()
+                .map(|run_until| run_until.description.clone()),
+            replay_status: self.replay_status(),
+            reload_report: self.reload_report.clone(),
+            restarts: self.restarts_view(),
+            breakpoint: self.stops.breakpoint.map(Breakpoint::target),
+            verdicts: verdicts_on_demand(&base.run, self.checker.clone()),
+            notification: self.notification.clone(),
+            comparison,
+            ..base
+        }
+    }
+
+    /// Moves the other run of a comparison towards the playhead, and returns its snapshot if it has
+    /// arrived there.
+    fn update_comparison(&mut self) -> Option<Arc<Comparison>> {
+        self.end_comparison_if_pruned();
+        self.advance_comparison(self.steps_per_slice().saturating_mul(COMPARISON_SLICES));
+        let other_run = self.comparison.as_mut().filter(|other| !other.lags)?;
+        let comparison = other_run.snapshot(&self.timeline, self.focus, self.clock);
+        Some(Arc::new(comparison))
+    }
+
+    /// Ends the comparison if the run has forgotten the past that it shared with the other run.
+    fn end_comparison_if_pruned(&mut self) {
+        if let Some(pruned) = self.timeline.pruned()
+            && let Some(comparison) = &self.comparison
+            && comparison.is_over(&self.timeline)
+        {
+            self.comparison = None;
+            self.notify(StatusMessage::NoComparison(format!(
+                "the comparison is over: {pruned}"
+            )));
+        }
+    }
+
+    /// Passes new operations to the consistency checker before the run forgets them. Operations in
+    /// the past have been checked already.
+    ///
+    /// Checking costs more than the rest of a frame, so it is done rarely while the clock runs. The
+    /// newest operations are checked only when somebody reads the verdicts.
+    fn update_checker(&mut self, timeline: &Timeline) {
+        let operations = &timeline.history().operations;
+        let count = operations.forgotten() + operations.len() as u64;
+        let can_wait =
+            self.is_running() && count.abs_diff(self.checked_operations) < MAX_UNCHECKED_OPERATIONS;
+        if timeline.is_in_past() || can_wait {
+            return;
+        }
+        self.checker.follow(
+            timeline.history(),
+            timeline.generation(),
+            timeline.simulation(),
+        );
+        self.checked_operations = count;
+    }
+}
