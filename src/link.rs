@@ -86,6 +86,7 @@ impl RunLink {
                 Some(("v", version)) => {
                     parsed.version = Some(version.replace(is_unsafe_to_show, ""));
                 }
+                // This is an unknown field. An option such as `--seed=3` has dashes in its name.
                 Some((name, _)) if name.chars().all(|c| c.is_ascii_lowercase()) => {}
                 _ => words.extend(field.split_whitespace().map(str::to_owned)),
             }

@@ -174,8 +174,9 @@ fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     };
     match problems_of(scenario) {
         Ok(problems) => {
-            let own = problems.iter().filter(|problem| !problem.is_built_in);
-            own.map(|problem| judged(&problem.title, problem.check(seed).err()))
+            let custom = problems.iter().filter(|problem| !problem.is_built_in);
+            custom
+                .map(|problem| judged(&problem.title, problem.check(seed).err()))
                 .collect()
         }
         Err(error) => vec![judged("the problems", Some(error))],

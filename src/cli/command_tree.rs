@@ -13,7 +13,7 @@ pub fn all_commands(command: &Command) -> Vec<(String, &Command)> {
     let name = command.get_name();
     let below = command.get_subcommands().flat_map(all_commands);
     let mut all = vec![(name.to_owned(), command)];
-    all.extend(below.map(|(words, command)| (format!("{name} {words}"), command)));
+    all.extend(below.map(|(invocation, command)| (format!("{name} {invocation}"), command)));
     all
 }
 
@@ -37,10 +37,10 @@ pub(super) fn command_for(program: &Command, word: &str) -> Option<String> {
     let commands = &all_commands(program)[1..];
     // The search begins at the end, because `export` is the most general command for files.
     let mut from_end = commands.iter().rev();
-    if let Some((words, _)) =
+    if let Some((invocation, _)) =
         from_end.find(|(_, command)| option_with_value(command, word) == Some("format"))
     {
-        return Some(format!("{words} PRESET --format {word}"));
+        return Some(format!("{invocation} PRESET --format {word}"));
     }
     if word == "version" {
         return Some(format!("{} --version", program.get_name()));
@@ -53,7 +53,12 @@ pub(super) fn command_for(program: &Command, word: &str) -> Option<String> {
     let described = commands.iter().find(|(_, command)| {
         let about = command.get_about().cloned().unwrap_or_default();
         let about = about.to_string().to_lowercase();
-        word.len() >= MIN_PREFIX_LENGTH && about.split(' ').any(|own| own.starts_with(word))
+        word.len() >= MIN_PREFIX_LENGTH
+            && about
+                .split(' ')
+                .any(|about_word| about_word.starts_with(word))
     });
-    named.or(described).map(|(words, _)| words.clone())
+    named
+        .or(described)
+        .map(|(invocation, _)| invocation.clone())
 }

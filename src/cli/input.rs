@@ -10,7 +10,7 @@ use clap::CommandFactory as _;
 use laggard_live::{JOURNAL_EXTENSION, JournalReadError, SavedRun};
 use laggard_preset::{
     ChangeError, WithChanges as _,
-    problem::{nearest, quoted},
+    problem::{DocumentError, nearest, quoted},
     similar_path,
 };
 use laggard_sim::{
@@ -266,6 +266,9 @@ pub(super) fn apply_option(
 
 /// Blames one of the changes for `error`. The user has never seen the text of the changed preset,
 /// so the message has no excerpt of it.
+///
+/// `written` has the changes as the user typed them. `expanded` has the same changes, with each
+/// file of latencies replaced by its contents.
 fn change_error(
     option: &'static str,
     error: &ChangeError,
@@ -278,15 +281,7 @@ fn change_error(
         return ArgumentError::InvalidChange { option, problem }.into();
     };
     let mistake = &errors.list()[0];
-    let has_mistake = |last: usize| match preset.with_changes(&expanded[..=last]) {
-        Err(ChangeError::InvalidPreset(errors)) => errors
-            .list()
-            .iter()
-            .any(|other| other.message == mistake.message),
-        _ => false,
-    };
-    let last = written.len() - 1;
-    let culprit = (0..last).find(|index| has_mistake(*index)).unwrap_or(last);
+    let culprit = first_change_with(mistake, preset, expanded);
     let change = &written[culprit];
 
     let mut lines = vec![format!("{}: {}", quoted(change), mistake.message)];
@@ -304,11 +299,8 @@ fn change_error(
     let before = preset.with_changes(&expanded[..culprit]);
     match similar_path(before.as_ref().unwrap_or(preset), &expanded[culprit]) {
         Some(path) => lines.push(format!("help: did you mean `{path}`?")),
-        None if is_elsewhere
-            && change
-                .strip_prefix("cluster.replicas=")
-                .is_some_and(|count| count.parse::<u16>().is_ok()) =>
-        {
+        // A number replaces the named replicas, to which other parts of the preset still refer.
+        None if is_elsewhere && sets_replica_count(change) => {
             let names = join(preset.replicas.iter().map(|replica| &replica.name), ", ");
             let example = shell_quote(&format!("cluster.replicas=[{names}, extra]"));
             lines.push(format!(
@@ -319,6 +311,27 @@ fn change_error(
     }
     let problem = lines.join("\n");
     ArgumentError::InvalidChange { option, problem }.into()
+}
+
+/// Returns the index of the first of the `changes` after which `preset` has this `mistake`. The
+/// caller has seen the mistake after the last change, so that one is not tried again.
+fn first_change_with(mistake: &DocumentError, preset: &Scenario, changes: &[String]) -> usize {
+    let has_mistake = |last: usize| match preset.with_changes(&changes[..=last]) {
+        Err(ChangeError::InvalidPreset(errors)) => errors
+            .list()
+            .iter()
+            .any(|other| other.message == mistake.message),
+        _ => false,
+    };
+    let last = changes.len() - 1;
+    (0..last).find(|index| has_mistake(*index)).unwrap_or(last)
+}
+
+/// Returns true for a change such as `cluster.replicas=5`.
+fn sets_replica_count(change: &str) -> bool {
+    change
+        .strip_prefix("cluster.replicas=")
+        .is_some_and(|count| count.parse::<u16>().is_ok())
 }
 
 fn apply_with(

@@ -93,6 +93,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
     // A built-in preset is never a level, so its name counts as a misspelt name of a level.
     if is_unknown_name(argument) || builtin_text(argument).is_some() {
         let names: Vec<&str> = builtin_level_names().collect();
+        // One or two letters are part of too many names to suggest one of them.
         let containing = names
             .iter()
             .copied()

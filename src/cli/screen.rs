@@ -35,6 +35,7 @@ use crate::{
     presets::{LAB_STAGES, lesson_names, problems_of},
     tui::{
         app,
+        files::watch::PresetWatcher,
         state::{Assignment, Effect, Toggle, Ui, UiOptions},
     },
 };
@@ -120,6 +121,23 @@ impl Default for LaunchOptions<'_> {
     }
 }
 
+impl LaunchOptions<'_> {
+    /// Loads the preset, and applies `--set`, `--program` and `--story` to it.
+    fn load_scenario(&self) -> CliResult<Arc<Scenario>> {
+        let program = ProgramArgs {
+            program: self.program.map(Path::to_owned),
+        };
+        self.story
+            .apply(program.apply(&load(self.preset)?, self.set)?)
+    }
+
+    fn watcher(&self) -> CliResult<PresetWatcher> {
+        let overrides = edition::expand_changes("--set", self.set)?;
+        let watcher = edition::watcher(self.preset, &self.course, self.seed, self.program)?;
+        Ok(watcher.with_overrides(overrides))
+    }
+}
+
 /// Opens the `wanted` lessons. If there are none, continues where the user left the course.
 pub(super) fn run_lessons(
     wanted: &[String],
@@ -194,68 +212,26 @@ pub(super) fn run_homework(
 }
 
 fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
-    let LaunchOptions {
-        preset,
-        program,
-        story,
-        set,
-        seed,
-        course,
-        opening,
-        practice_seed,
-    } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
-    let program_args = ProgramArgs {
-        program: program.map(Path::to_owned),
-    };
-    let scenario = story.apply(program_args.apply(&load(preset)?, set)?)?;
-    let watcher = if args.watch {
-        let overrides = edition::expand_changes("--set", set)?;
-        Some(edition::watcher(preset, &course, seed, program)?.with_overrides(overrides))
-    } else {
-        None
-    };
-    let seed = seed.unwrap_or(scenario.seed);
+    let scenario = options.load_scenario()?;
+    let watcher = args.watch.then(|| options.watcher()).transpose()?;
 
     let server = open_server(&args.server)?;
     let server_info = server.as_ref().map(Server::info);
 
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
-    let ui_options = UiOptions {
-        remote: args.remote.unwrap_or(appearance.options.remote),
-        motion: args.motion.unwrap_or(appearance.options.motion),
-        server: server_info.clone(),
-        course: course.into(),
-        practice_seed,
-        page: args.page.local_address(),
-        program: program_args.program,
-        ..appearance.options
-    };
-    let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(ui_options);
-    // The stage's name would open its script, and not the story.
-    if story.number.is_none() {
-        ui = ui.with_preset(preset);
-    }
+    let mut ui = new_ui(&options, args, &appearance, server_info.clone());
     let mut first_effects = Vec::new();
-    match opening {
+    match options.opening {
         Some(Opening::Homework(assignment)) => first_effects = ui.start_homework(assignment),
         Some(Opening::Course(bookmark)) => ui = ui.with_lesson_menu(&bookmark),
         Some(Opening::Presets(reason)) => ui = ui.with_preset_list(reason),
         None => {}
     }
-    if watcher.is_some() {
-        ui.status
-            .show("the run is replayed whenever the file is saved");
-    }
-    if let Some(info) = &server_info {
-        ui.status.show(invitation(info));
-    }
-    if let Some(warning) = args.version_warning() {
-        ui.status.warn(warning);
-    }
+    show_startup_status(&mut ui, args, server_info.as_deref());
 
-    let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
+    let opens_at_end = RunLink::is_link(options.preset) && scenario.is_saved_session();
     if opens_at_end {
         first_effects.push(Effect::Request(LaboratoryRequest::ToEnd));
     }
@@ -267,7 +243,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         StaleReadAction::Invite
     };
     let start = LaboratoryOptions {
-        seed,
+        seed: options.seed.unwrap_or(scenario.seed),
         first_stale_read,
         clock: ClockState::Running,
     };
@@ -281,6 +257,43 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
     Ok(run_screen(screen))
+}
+
+fn new_ui(
+    options: &LaunchOptions<'_>,
+    args: &PresentationArgs,
+    appearance: &Appearance,
+    server: Option<Arc<ServerInfo>>,
+) -> Ui {
+    let ui_options = UiOptions {
+        remote: args.remote.unwrap_or(appearance.options.remote),
+        motion: args.motion.unwrap_or(appearance.options.motion),
+        server,
+        course: options.course.clone().into(),
+        practice_seed: options.practice_seed,
+        page: args.page.local_address(),
+        program: options.program.map(Path::to_owned),
+        ..appearance.options
+    };
+    let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(ui_options);
+    // The stage's name would open its script, and not the story.
+    if options.story.number.is_none() {
+        ui = ui.with_preset(options.preset);
+    }
+    ui
+}
+
+fn show_startup_status(ui: &mut Ui, args: &PresentationArgs, server: Option<&ServerInfo>) {
+    if args.watch {
+        ui.status
+            .show("the run is replayed whenever the file is saved");
+    }
+    if let Some(info) = server {
+        ui.status.show(invitation(info));
+    }
+    if let Some(warning) = args.version_warning() {
+        ui.status.warn(warning);
+    }
 }
 
 /// Opens the port if `--serve` is given. If other machines can join, it prints how.

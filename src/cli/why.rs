@@ -431,38 +431,16 @@ struct WhyQuestion {
 /// Parses the argument `WHAT`. For a read or a lost write, it also rewinds `timeline` to that
 /// moment.
 fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, QuestionError> {
-    if what.is_empty()
-        && let Some(failure) = timeline.simulation().program_failure()
-    {
-        let replica = timeline.simulation().names().node(failure.node).to_owned();
-        let mut sentences = vec![format!("The program failed at {replica}: {failure}")];
-        let line = failure.location().filter(|at| !at.source.is_empty());
-        sentences.extend(line.map(|at| format!("Line {} is: {}", at.line, at.source)));
-        return Ok(WhyQuestion {
-            details: sentences.into_iter().map(Detail::Sentence).collect(),
-            ..WhyQuestion::default()
-        });
-    }
     if what.is_empty() {
-        return Ok(worst_question(timeline));
+        return Ok(match program_failure_question(timeline) {
+            Some(question) => question,
+            None => worst_question(timeline),
+        });
     }
     if what == "last-read" {
-        let Some(read) = timeline.ledger().last_read.clone() else {
-            return Err(QuestionError::NothingRead);
-        };
-        timeline.seek(read.position);
-        let last_read = ReportedRead {
-            is_judged: false,
-            op: read.op,
-            node: read.node,
-            key: read.key,
-        };
-        return Ok(WhyQuestion {
-            subject: Some(last_read.subject(timeline)),
-            read: Some(read.op),
-            ..WhyQuestion::default()
-        });
+        return last_read_question(timeline);
     }
+    // `w3` is the write with the ID 3, unless a replica has that name.
     if let Some(write) = what
         .strip_prefix('w')
         .and_then(|number| number.parse().ok())
@@ -483,6 +461,38 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
     }
     Ok(WhyQuestion {
         subject: Some(replica?),
+        ..WhyQuestion::default()
+    })
+}
+
+/// Describes where the user's program has failed, or returns `None` if it has not.
+fn program_failure_question(timeline: &Timeline) -> Option<WhyQuestion> {
+    let failure = timeline.simulation().program_failure()?;
+    let replica = timeline.simulation().names().node(failure.node).to_owned();
+    let mut sentences = vec![format!("The program failed at {replica}: {failure}")];
+    let line = failure.location().filter(|at| !at.source.is_empty());
+    sentences.extend(line.map(|at| format!("Line {} is: {}", at.line, at.source)));
+    Some(WhyQuestion {
+        details: sentences.into_iter().map(Detail::Sentence).collect(),
+        ..WhyQuestion::default()
+    })
+}
+
+/// Asks about the last successful read, and rewinds `timeline` to it.
+fn last_read_question(timeline: &mut Timeline) -> Result<WhyQuestion, QuestionError> {
+    let Some(read) = timeline.ledger().last_read.clone() else {
+        return Err(QuestionError::NothingRead);
+    };
+    timeline.seek(read.position);
+    let last_read = ReportedRead {
+        is_judged: false,
+        op: read.op,
+        node: read.node,
+        key: read.key,
+    };
+    Ok(WhyQuestion {
+        subject: Some(last_read.subject(timeline)),
+        read: Some(read.op),
         ..WhyQuestion::default()
     })
 }
@@ -578,6 +588,8 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
     Ok(DiagnosisSubject::Replica(node, key))
 }
 
+/// Asks why `write` was lost, or else what happened to it. If it was lost, or its anomaly concerns
+/// a dependency, this rewinds `timeline` to that anomaly.
 fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, QuestionError> {
     let loss = timeline
         .ledger()

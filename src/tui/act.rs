@@ -41,8 +41,8 @@ impl Ui {
     /// Carries out `action`, and returns what the event loop must do for it.
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let mut effects = self.carry_out(action, snapshot);
-        self.follow_visit(&mut effects, snapshot);
-        // Without a picked link, the keys that change one pick one instead.
+        self.track_settings_visit(&mut effects, snapshot);
+        // If no link is picked, the keys that cut a link pick one instead, and return no effects.
         let has_picked =
             matches!(action, Action::CutLink | Action::CutOneWay) && effects.is_empty();
         self.previous_action = Some(if has_picked { Action::PickLink } else { action });
@@ -54,6 +54,8 @@ impl Ui {
         effects
     }
 
+    /// Closes whatever `action` dismisses. Then offers the action to the picked link, the exercise
+    /// and the lesson, which give some keys another meaning, and finally to [`Self::dispatch`].
     fn carry_out(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         self.status.clear();
         // The join page would cover the next sentence or question.
@@ -67,8 +69,11 @@ impl Ui {
         ) {
             self.views.join.is_open = false;
         }
-        if action == Action::Close && self.close_notice() {
-            return Vec::new();
+        if action == Action::Close {
+            let has_closed_notice = self.close_notice();
+            if has_closed_notice {
+                return Vec::new();
+            }
         }
         if let Some(result) = self.on_link_action(action, snapshot) {
             return result.unwrap_or_else(|why| self.refuse_action(why));

@@ -135,19 +135,28 @@ impl Repl {
             }
             ReplCommand::Invalid(error) => say(&error.to_string()),
         }
-        if let Some(before) = state::describe_attempt(&snapshot)
-            && let Some(now) =
-                state::describe_attempt(&self.snapshot()).filter(|now| *now != before)
-        {
-            say(&now);
-        }
+        self.print_goal_progress(&snapshot, say);
         ControlFlow::Continue(())
+    }
+
+    /// Prints the progress towards the goal if it has changed since the snapshot `before`.
+    fn print_goal_progress(&mut self, before: &Snapshot, say: LineOutput<'_>) {
+        let Some(old_progress) = state::describe_attempt(before) else {
+            return;
+        };
+        let after = self.snapshot();
+        if let Some(progress) = state::describe_attempt(&after)
+            && progress != old_progress
+        {
+            say(&progress);
+        }
     }
 
     /// Prints the state of the cluster, and the question if one is open.
     fn print_status(&self, snapshot: &Snapshot, say: LineOutput<'_>) {
         // A problem states all that it needs, and the state could give its answer away.
-        if !self.is_asking() || !self.ui.exercise.is_active() {
+        let is_asking_problem = self.is_asking() && self.ui.exercise.is_active();
+        if !is_asking_problem {
             for line in state_lines(snapshot, &self.ui) {
                 say(&line.into_text());
             }
@@ -164,6 +173,8 @@ impl Repl {
         self.ui.select_replica(node.index());
     }
 
+    /// Carries out an action of the key table with the words that follow it, and prints the
+    /// results.
     fn run_action(
         &mut self,
         action: Action,
@@ -204,6 +215,16 @@ impl Repl {
             say(&format!("the key is {}", snapshot.key_name(key)));
         }
         self.run_effects(effects, say);
+        self.print_panels(action, snapshot, say);
+        self.print_selection(action, replica_before, say);
+        if let Some(status) = self.ui.status.line.take() {
+            say(&status.to_string());
+        }
+    }
+
+    /// Prints what the screen would show after `action`: the hint of a stage, a summary page, an
+    /// explanation or the marked answer.
+    fn print_panels(&mut self, action: Action, snapshot: &Snapshot, say: LineOutput<'_>) {
         if action == Action::NextSentence && snapshot.stage_hint().is_some() {
             self.print_prompt(snapshot, say);
         }
@@ -216,10 +237,6 @@ impl Repl {
             Action::Answer(_) | Action::MoreHands | Action::FewerHands
         ) {
             self.print_marked_answer(say);
-        }
-        self.print_selection(action, replica_before, say);
-        if let Some(status) = self.ui.status.line.take() {
-            say(&status.to_string());
         }
     }
 

@@ -69,15 +69,15 @@ impl SearchablePreset {
     pub(crate) fn description(&self) -> Vec<String> {
         let scenario = self.scenario();
         let mut about = scenario.about.trim().to_owned();
-        let mut facts = vec![
+        let mut details = vec![
             self.name.to_owned(),
             pluralize(scenario.replicas.len() as u64, "replica"),
         ];
         if let Some(lesson) = &scenario.lesson {
             about = format!("{about} You will learn to predict {}.", lesson.predict);
-            facts.push(format!("{} min", lesson.minutes));
+            details.push(format!("{} min", lesson.minutes));
         }
-        vec![about, facts.join(" · ")]
+        vec![about, details.join(" · ")]
     }
 
     /// Returns the run at the first step at which its replicas differ most. No step after a
@@ -121,6 +121,7 @@ impl SearchablePreset {
             .flat_map(|line| line.split([' ', '{']))
             .filter_map(|word| word.strip_suffix(':'))
             .collect();
+        // These steps make partitions too, so a search for "partition" must find them.
         if keys.contains("isolate") || keys.contains("cut") {
             keys.insert("partition");
         }

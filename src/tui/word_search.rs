@@ -36,10 +36,12 @@ const ENDINGS: [(&str, &str); 13] = [
     ("ing", ""),
     ("ed", ""),
     ("es", ""),
+    // Keeps the next rule from treating "loss" as a plural.
     ("ss", "ss"),
     ("s", ""),
     ("e", ""),
 ];
+/// An ending stays if fewer letters would remain, so that "ring" does not become "r".
 const MIN_STEM_LENGTH: usize = 3;
 
 /// How well an entry matches a search. The best rank comes first.
@@ -120,6 +122,9 @@ fn stem(word: &str) -> String {
     shortened.unwrap_or(word)
 }
 
+/// Returns true if `typed` has the first letter of `known`, and is only a few edits away from it.
+/// Shorter words get fewer edits, because one edit often makes another word, as in "read" and
+/// "real".
 fn is_typo(typed: &str, known: &str) -> bool {
     let allowed = match typed.len() {
         0..5 => return false,

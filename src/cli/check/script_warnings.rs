@@ -102,6 +102,7 @@ fn missing_claims(script: &[ScriptStep]) -> Option<String> {
 fn instant_faults(script: &[ScriptStep], report: &RunReport) -> Vec<String> {
     let positions = &report.step_positions;
     let played = positions.len().min(script.len());
+    // Counting the failures replays the run, so it is done only when needed.
     let mut failures = None;
     let mut warnings = Vec::new();
     for (start, step) in script[..played].iter().enumerate() {
@@ -117,7 +118,7 @@ fn instant_faults(script: &[ScriptStep], report: &RunReport) -> Vec<String> {
                 step_command(&script[*later]).is_some_and(|command| is_ended_by(fault, command))
             });
         let Some(end) = end else { continue };
-        if needs_no_time(fault, &script[start..end]) {
+        if is_useful_without_pause(fault, &script[start..end]) {
             continue;
         }
 
@@ -152,13 +153,17 @@ fn is_ended_by(fault: &Command, later: &Command) -> bool {
 
 /// Returns true if the fault ends a process, and nothing is written `meanwhile`. Its purpose is
 /// then to lose the memory or the disk, or to send a reader to another replica.
-fn needs_no_time(fault: &Command, meanwhile: &[ScriptStep]) -> bool {
+fn is_useful_without_pause(fault: &Command, meanwhile: &[ScriptStep]) -> bool {
     let keeps_process = matches!(
         fault,
         Command::Partition { .. } | Command::Fault(NodeFault::Freeze, _)
     );
     let mut commands = meanwhile.iter().filter_map(step_command);
-    !keeps_process && !commands.any(|command| matches!(command, Command::Submit(operation) if operation.action != KeyOperation::Read))
+    let has_write = commands.any(|command| match command {
+        Command::Submit(operation) => operation.action != KeyOperation::Read,
+        _ => false,
+    });
+    !keeps_process && !has_write
 }
 
 /// Returns how many requests had been refused and messages stopped by the end of each step.

@@ -152,7 +152,7 @@ fn fill_class_list(list: &Path, args: &GradeArgs) -> CliResult {
     if let Some(output) = args.output.file.path()
         && report.count(GradeResult::Refused) == report.marks.len()
     {
-        print_error(&format!("\n{}", nothing_written(output)));
+        print_error(&format!("\n{}", nothing_written_warning(output)));
         return Ok(EXIT_FAILED);
     }
     let heading = format!("{MARK_PREFIX}{}", lesson_name(&args.homework));
@@ -181,7 +181,7 @@ fn earlier_marks_error(output: &Path) -> GradeError {
 
 /// Returns the warning that `path` is left as it was. If every submission is refused, the mistake is
 /// probably in the command, which must not destroy the results of an earlier run.
-fn nothing_written(path: &Path) -> String {
+fn nothing_written_warning(path: &Path) -> String {
     format!(
         "warning: nothing was written to `{}`, because every submission was refused for the reasons above",
         printable(&path.to_string_lossy())
@@ -203,13 +203,13 @@ fn list_files(args: &GradeArgs, kind: SubmissionKind) -> CliResult<SubmissionFil
     }
 
     files.remove(Path::new(&args.homework));
-    for own in args
+    for teachers_file in args
         .class_list
         .as_deref()
         .into_iter()
         .chain(existing_output(args))
     {
-        files.remove(own);
+        files.remove(teachers_file);
     }
     if let Some(folder) = &args.sheets {
         files.remove_sheets(folder);

@@ -231,13 +231,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
     let preset = load(args.preset.as_deref().expect("clap requires a preset"))?;
     let scenario = apply_changes(Arc::clone(&preset), &args.set.values)?;
-    let mut variants = variants(&scenario, &args.over)?;
-    if let Some(program) = args.program.load()? {
-        for SweepVariant { scenario, .. } in &mut variants {
-            *scenario =
-                with_program_after_changes(&preset, scenario, &program, "--set and --over")?;
-        }
-    }
+    let variants = variants_with_program(&preset, &scenario, args)?;
     if let Some(file) = output_file {
         check_file(file)?;
     }
@@ -249,7 +243,7 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
         shard,
     };
 
-    let caveats = dropped_settings(&scenario, &plan.variants);
+    let caveats = dropped_setting_warnings(&scenario, &plan.variants);
     // A whole sweep with `--checkpoint` ends with a merge, which prints the caveats.
     if args.shard.is_some() {
         print_caveats(&caveats, Some(SweepFormatArg::Json));
@@ -273,6 +267,21 @@ fn play_sweep(args: &SweepArgs, mut output: SweepLayout) -> CliResult {
     }
     printer.finish(seeds, args.program.path());
     Ok(0)
+}
+
+/// Applies `--over` and `--program` to `changed`, which `--set` has made from `preset`.
+fn variants_with_program(
+    preset: &Scenario,
+    changed: &Arc<Scenario>,
+    args: &SweepArgs,
+) -> CliResult<Vec<SweepVariant>> {
+    let mut variants = variants(changed, &args.over)?;
+    if let Some(program) = args.program.load()? {
+        for SweepVariant { scenario, .. } in &mut variants {
+            *scenario = with_program_after_changes(preset, scenario, &program, "--set and --over")?;
+        }
+    }
+    Ok(variants)
 }
 
 /// Fails if a shard is asked for a result that only the merge of all shards can give.
@@ -325,7 +334,7 @@ fn print_caveats(caveats: &[String], format: Option<SweepFormatArg>) {
 }
 
 /// Returns a warning for each system of the sweep that does not have all settings of the preset.
-fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> Vec<String> {
+fn dropped_setting_warnings(preset: &Scenario, variants: &[SweepVariant]) -> Vec<String> {
     let mut warnings = BTreeSet::new();
     for variant in variants {
         let Some((_, system)) = variant.settings.0.iter().find(|(path, _)| path == "system") else {

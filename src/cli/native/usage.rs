@@ -40,20 +40,8 @@ pub(super) fn report(mut error: clap::Error, arguments: &[OsString]) -> CliResul
         return Ok(0);
     }
     let program = Args::command();
-    let first = arguments.first().cloned().unwrap_or_default();
-    let first = first.to_string_lossy();
-    if program.find_subcommand(&*first).is_none() && first != "help" {
-        let has_second_word = error.kind() == ErrorKind::ArgumentConflict
-            && error.get(ContextKind::InvalidSubcommand).is_some();
-        if first.starts_with('-') {
-            if has_second_word {
-                return Err(UsageError::OptionBeforeCommand.into());
-            }
-        } else if is_unknown_name(&first) {
-            return Err(UsageError::UnknownCommand(first.into_owned()).into());
-        } else if has_second_word {
-            return Err(UsageError::SeveralPresets.into());
-        }
+    if let Some(mistake) = mistake_without_subcommand(&error, &program, arguments) {
+        return Err(mistake.into());
     }
 
     let mut command = &program;
@@ -73,46 +61,86 @@ pub(super) fn report(mut error: clap::Error, arguments: &[OsString]) -> CliResul
     Ok(EXIT_REFUSED)
 }
 
-/// Returns where the word that `command` has refused would be right.
+/// Recognises the common mistakes in a command line that does not begin with a subcommand.
+fn mistake_without_subcommand(
+    error: &clap::Error,
+    program: &Command,
+    arguments: &[OsString],
+) -> Option<UsageError> {
+    let first = arguments.first().cloned().unwrap_or_default();
+    let first = first.to_string_lossy();
+    // clap adds the subcommand `help` only when it parses.
+    if program.find_subcommand(&*first).is_some() || first == "help" {
+        return None;
+    }
+    // clap takes a further word for a subcommand that conflicts with the arguments before it.
+    let has_second_word = error.kind() == ErrorKind::ArgumentConflict
+        && error.get(ContextKind::InvalidSubcommand).is_some();
+    if first.starts_with('-') {
+        has_second_word.then_some(UsageError::OptionBeforeCommand)
+    } else if is_unknown_name(&first) {
+        Some(UsageError::UnknownCommand(first.into_owned()))
+    } else {
+        has_second_word.then_some(UsageError::SeveralPresets)
+    }
+}
+
+/// Returns tips about the subcommand, value or option that `command` has refused.
 fn tips(error: &clap::Error, program: &Command, command: &Command) -> Vec<String> {
     let context = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
     let option = context(ContextKind::InvalidArg);
-    let other_command =
-        |word: &str| Some(format!("did you mean `{}`?", command_for(program, word)?));
     match error.kind() {
-        ErrorKind::InvalidSubcommand => {
-            Vec::from_iter(other_command(&context(ContextKind::InvalidSubcommand)))
-        }
+        ErrorKind::InvalidSubcommand => Vec::from_iter(command_tip(
+            program,
+            &context(ContextKind::InvalidSubcommand),
+        )),
         ErrorKind::InvalidValue => Vec::from_iter(value_tip(
             program,
             command,
             &context(ContextKind::InvalidValue),
         )),
         ErrorKind::UnknownArgument if option.starts_with('-') => {
-            let name = option.trim_start_matches('-');
-            if let Some(tip) = value_tip(program, command, name) {
-                return vec![tip];
-            }
-            let mut tips = Vec::new();
-            if let Some(similar) = error.get(ContextKind::SuggestedArg) {
-                tips.push(format!("a similar option is `{similar}`"));
-            }
-            match commands_where(program, |other| has_option(other, name)) {
-                Some(commands) => tips.push(format!("`{option}` is an option of {commands}")),
-                None if program.find_subcommand(name).is_some() => tips.extend(other_command(name)),
-                None => {}
-            }
-            if has_option(command, "set")
-                && name.len() > 1
-                && let Some(path) = similar_path(&Scenario::with_replicas(3), &format!("{name}=1"))
-                && (tips.is_empty() || path.ends_with(&format!(".{name}")))
-            {
-                tips.push(format!("to change that setting, use `--set {path}=VALUE`"));
-            }
-            tips
+            unknown_option_tips(error, program, command, &option)
         }
         _ => Vec::new(),
     }
+}
+
+/// Returns what an unknown `option` may stand for: a value (`--json`), a similar option, an option
+/// of another command, a command, or a setting for `--set`.
+fn unknown_option_tips(
+    error: &clap::Error,
+    program: &Command,
+    command: &Command,
+    option: &str,
+) -> Vec<String> {
+    let name = option.trim_start_matches('-');
+    if let Some(tip) = value_tip(program, command, name) {
+        return vec![tip];
+    }
+    let mut tips = Vec::new();
+    if let Some(similar) = error.get(ContextKind::SuggestedArg) {
+        tips.push(format!("a similar option is `{similar}`"));
+    }
+    match commands_where(program, |other| has_option(other, name)) {
+        Some(commands) => tips.push(format!("`{option}` is an option of {commands}")),
+        None if program.find_subcommand(name).is_some() => tips.extend(command_tip(program, name)),
+        None => {}
+    }
+    // No preset is loaded yet, so `similar_path` gets placeholders for the preset and the value. One
+    // letter is a short option, not a setting. After another tip, only an exact name is suggested.
+    if has_option(command, "set")
+        && name.len() > 1
+        && let Some(path) = similar_path(&Scenario::with_replicas(3), &format!("{name}=1"))
+        && (tips.is_empty() || path.ends_with(&format!(".{name}")))
+    {
+        tips.push(format!("to change that setting, use `--set {path}=VALUE`"));
+    }
+    tips
+}
+
+fn command_tip(program: &Command, word: &str) -> Option<String> {
+    Some(format!("did you mean `{}`?", command_for(program, word)?))
 }
 
 /// Names the option of `command` that takes `value`, or else the commands that have this format.

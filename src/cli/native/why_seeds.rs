@@ -95,23 +95,25 @@ struct ManyRuns {
 }
 
 impl ManyRuns {
+    /// Answers the question `what`, and adds a table of all seeds. If this run has no problem, it
+    /// searches the other seeds, and then varies the delays, because fixed delays can hide a race.
     fn text(&self, timeline: &mut Timeline, what: &str) -> Result<String, WhyError> {
         let scenario = Arc::clone(timeline.simulation().scenario());
         let answer = WhyAnswer::of(timeline, what, self.scope)?;
         let unchanged = self.measure([&scenario]).remove(0);
-        let own = answer.text(timeline, &[]);
+        let answer_text = answer.text(timeline, &[]);
         if !answer.finds_nothing() {
-            return Ok(own + &self.table(&scenario, &answer, &unchanged));
+            return Ok(answer_text + &self.table(&scenario, &answer, &unchanged));
         }
         if let Some(other) = self.other_run_text(&scenario, &unchanged, Vec::new())? {
             return Ok(format!(
-                "{own}\nHowever, something goes wrong with this seed:\n{other}"
+                "{answer_text}\nHowever, something goes wrong with this seed:\n{other}"
             ));
         }
 
         // The runs are only counted, so this says nothing about their consistency models.
         let runs = runs_text(unchanged.runs(), 1, self.seeds);
-        let mut counted = format!("No read is stale and no write is lost in {runs}.");
+        let mut summary = format!("No read is stale and no write is lost in {runs}.");
         let change = Vec::from_iter(varied_delays(&scenario));
         if !change.is_empty()
             && let Ok(varied) = scenario.with_changes(&change).map(Arc::new)
@@ -121,15 +123,18 @@ impl ManyRuns {
             let rest = if let Some(other) =
                 self.other_run_text(&varied, &figures, vec![option.clone()])?
             {
-                counted += " However, an anomaly appears when the delays vary:";
+                summary += " However, an anomaly appears when the delays vary:";
                 other
             } else {
-                counted += " The same is true with these varied delays:";
+                summary += " The same is true with these varied delays:";
                 format!("   {option}\n")
             };
-            return Ok(format!("{own}\n{}{rest}", wrapped("", &counted, "")));
+            return Ok(format!(
+                "{answer_text}\n{}{rest}",
+                wrapped("", &summary, "")
+            ));
         }
-        Ok(format!("{own}\n{}", wrapped("", &counted, "")))
+        Ok(format!("{answer_text}\n{}", wrapped("", &summary, "")))
     }
 
     /// Explains the first run behind `figures` in which something goes wrong, if there is one.

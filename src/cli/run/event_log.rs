@@ -69,14 +69,15 @@ impl EventLog {
         let narrator = Narrator { timeline };
         match self.verbosity {
             Verbosity::Quiet => {}
-            Verbosity::Normal if self.is_from_workload(&fact.kind) => self.count(timeline, fact),
+            Verbosity::Normal if self.is_from_workload(&fact.kind) => {
+                self.record_workload(timeline, fact)
+            }
             Verbosity::Normal => {
                 if self.totals.is_some() && timeline.logged_at(fact.position.step).is_some() {
                     self.sum_up_workload();
                 }
-                if self.note_if_new(&fact.kind)
-                    && let Some(text) = listed_text(narrator, fact)
-                {
+                let is_new = self.record_delivery(&fact.kind);
+                if is_new && let Some(text) = listed_text(narrator, fact) {
                     self.push(fact.position, text, BackgroundPattern::of(&fact.kind));
                 }
             }
@@ -116,8 +117,9 @@ impl EventLog {
         });
     }
 
-    /// Returns false for a message that tells nothing new about a write.
-    fn note_if_new(&mut self, event: &EventKind) -> bool {
+    /// Records which writes are undelivered or superseded at a replica. Returns false if `event`
+    /// only repeats that, or drops a message that carries no write.
+    fn record_delivery(&mut self, event: &EventKind) -> bool {
         match *event {
             EventKind::Dropped { to, carries, .. } => {
                 carries.is_some_and(|write| self.undelivered.insert((to, write)))
@@ -168,7 +170,7 @@ impl EventLog {
         }
     }
 
-    fn count(&mut self, timeline: &Timeline, fact: &Fact) {
+    fn record_workload(&mut self, timeline: &Timeline, fact: &Fact) {
         match &fact.kind {
             EventKind::Asked { op, .. } => {
                 self.workload_operations.insert(*op);

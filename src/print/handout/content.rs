@@ -171,8 +171,8 @@ impl HandoutContent {
             return Vec::new();
         };
         let seed = self.seed.0;
-        let has_own_seed = self.seed == self.scenario().seed;
-        let open = if !has_own_seed {
+        let uses_preset_seed = self.seed == self.scenario().seed;
+        let open = if !uses_preset_seed {
             format!("laggard {preset} --seed {seed}")
         } else if self.reference.lesson.is_some() {
             format!("laggard lesson {}", lesson_name(&preset))
@@ -270,6 +270,8 @@ impl HandoutContent {
         })
     }
 
+    /// Returns the sentences and questions of the script. The first sentence after an answer is no
+    /// item, but becomes the `reason` of its question.
     fn build_items(&self) -> Vec<HandoutItem> {
         let mut items: Vec<HandoutItem> = Vec::new();
         for (step, at) in self.report.step_positions.iter().enumerate() {
@@ -308,8 +310,8 @@ impl HandoutContent {
         items
     }
 
-    /// Finds the step that answers a question, which is the first step after it that gives an
-    /// answer.
+    /// Replays the steps after a question until one of them answers it. The result has no answer if
+    /// another question comes first.
     fn answer_question(
         &self,
         question_step: usize,

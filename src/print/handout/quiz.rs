@@ -84,7 +84,11 @@ pub(crate) fn distinct_cases(
         let same_answer = cases
             .iter()
             .filter(|other| other.right_text() == case.right_text());
-        if same_answer.count() < max_with_one_answer(wanted) && identities.insert(case.identity()) {
+        if same_answer.count() >= max_with_one_answer(wanted) {
+            continue;
+        }
+        let is_new = identities.insert(case.identity());
+        if is_new {
             cases.push(case);
         }
     }

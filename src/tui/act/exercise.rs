@@ -32,7 +32,7 @@ impl Ui {
         action: Action,
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
-        // Enter has checked the answer, so it also goes on from there.
+        // The student has submitted the answer with Enter, so Enter also continues after it.
         if action == Action::Inspect
             && matches!(&self.exercise, Exercise::Practice(practice) if practice.is_answered)
             && self.side_panel == SidePanel::Closed
@@ -52,10 +52,12 @@ impl Ui {
         Some(match &mut self.exercise {
             Exercise::None => return None,
             Exercise::Practice(practice) if practice.is_answered => {
+                // Going back from the first sentence after the answer returns to the question.
                 if !is_forward && script.prompt_counts.so_far <= 1 {
                     practice.is_answered = false;
                     return Some(self.ask());
                 }
+                // Until the run after the answer has ended, the keys move through its script.
                 if !is_forward || !is_over {
                     return None;
                 }
@@ -108,6 +110,8 @@ impl Ui {
         self.ask()
     }
 
+    /// Draws a question from the next problem and asks it. Ends the round after the last problem,
+    /// or with a warning if no question can be drawn.
     fn next_problem(&mut self) -> Vec<Effect> {
         let Exercise::Practice(practice) = &mut self.exercise else {
             return Vec::new();
@@ -120,12 +124,13 @@ impl Ui {
         let mut question = problem.question(Seed(random.bits()));
         let asked = &self.practice_record.asked;
         for _ in 0..MAX_REDRAWS {
-            if question
+            let is_repeat = question
                 .as_ref()
-                .is_ok_and(|drawn| asked.contains(&drawn.scenario.text))
-            {
-                question = problem.question(Seed(random.bits()));
+                .is_ok_and(|drawn| asked.contains(&drawn.scenario.text));
+            if !is_repeat {
+                break;
             }
+            question = problem.question(Seed(random.bits()));
         }
         match question {
             Ok(question) => {
@@ -144,7 +149,7 @@ impl Ui {
         }
     }
 
-    /// Returns to the closing card of the lesson.
+    /// Records the results of the round, and returns to the lesson's summary page.
     fn end_practice(&mut self) -> Vec<Effect> {
         let Exercise::Practice(practice) = mem::take(&mut self.exercise) else {
             return Vec::new();
@@ -185,10 +190,11 @@ impl Ui {
         let supported = (0..question.choices.len()).filter(|choice| votes[*choice] > 0);
         let favourite = supported.clone().max_by_key(|choice| votes[*choice]);
         let chosen = favourite.or(self.question.marked.map(usize::from));
+        // A presenter's remote has no keys for the choices, so it may reveal without one.
         if chosen.is_none() && self.options.remote == Toggle::Off {
             return self.confirm("press the letter of your answer first");
         }
-        // A class sees the run against its most common mistake.
+        // A class sees the run that refutes its most common wrong answer.
         let mistakes = supported
             .chain(chosen)
             .filter(|choice| *choice != question.answer);
@@ -196,6 +202,7 @@ impl Ui {
         let is_right = chosen == Some(question.answer);
         if let Exercise::Practice(practice) = &mut self.exercise {
             practice.is_answered = true;
+            // Only the first answer counts: `resize` adds nothing if this question has a result.
             practice.results.resize(practice.questions.len(), is_right);
         }
 

@@ -40,8 +40,9 @@ impl Ui {
         } else {
             mem::take(&mut self.summary_page)
         };
-        let on_page = page == SummaryPage::Lesson;
+        let is_on_lesson_summary = page == SummaryPage::Lesson;
         match (action, &snapshot.goal_attempt) {
+            // These keys only close the page, which has been done above.
             (Action::Close | Action::PreviousSentence | Action::Backward, _)
                 if page != SummaryPage::Hidden =>
             {
@@ -53,7 +54,8 @@ impl Ui {
                 self.summary_page = page;
                 Some(self.leave_rules())
             }
-            (Action::Inspect, _) if on_page => {
+            // Enter begins the practice problems, or the goal once they have been tried.
+            (Action::Inspect, _) if is_on_lesson_summary => {
                 let record = &self.practice_record;
                 if record.problems > 0 && !record.offers_goal(&snapshot.scenario) {
                     return Some(self.start_practice(snapshot));
@@ -67,15 +69,11 @@ impl Ui {
                     _ => self.give_hint(attempt),
                 })
             }
-            (Action::NextSentence | Action::Forward, None) if on_page => {
+            (Action::NextSentence | Action::Forward, None) if is_on_lesson_summary => {
                 Some(self.open_next_lesson())
             }
             (Action::NextSentence | Action::Forward, None) if self.is_lesson_over(snapshot) => {
-                match problems_of(&snapshot.scenario) {
-                    Ok(problems) => self.practice_record.problems = problems.len(),
-                    Err(error) => self.status.warn(error.to_string()),
-                }
-                self.summary_page = SummaryPage::Lesson;
+                self.open_lesson_summary(snapshot);
                 Some(Ok(Vec::new()))
             }
             (_, Some(_)) => {
@@ -92,10 +90,20 @@ impl Ui {
         }
     }
 
+    /// Opens the summary page of the lesson, and counts the practice problems that it offers.
+    fn open_lesson_summary(&mut self, snapshot: &Snapshot) {
+        match problems_of(&snapshot.scenario) {
+            Ok(problems) => self.practice_record.problems = problems.len(),
+            Err(error) => self.status.warn(error.to_string()),
+        }
+        self.summary_page = SummaryPage::Lesson;
+    }
+
     /// Returns the reason why `n` would be refused in a lesson.
     pub(super) fn check_lesson_goes_on(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
         let goes_on = match (&self.summary_page, &snapshot.goal_attempt) {
             (SummaryPage::Closing, _) => false,
+            // Only the parts of the built-in course have anything after their rules.
             (SummaryPage::Course(_), _) => self.finished_part().is_some(),
             (_, Some(attempt)) if !matches!(attempt.progress(), GoalProgress::Reached(_)) => {
                 if attempt.goal.hints.is_empty() {

@@ -75,7 +75,7 @@ impl Ui {
             return Ok(effects);
         }
         if network.walls.iter().any(|wall| wall.contains(at)) {
-            // A wall is higher than the cards.
+            // A wall is taller than the cards, but `click_gap` needs a position between two cards.
             return Ok(self.click_gap(self.frame.level_with_cards(at), snapshot));
         }
         match network.link_at(at, self.selection.replica) {

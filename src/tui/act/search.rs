@@ -73,6 +73,7 @@ impl Ui {
             (Action::Reveal | Action::ShowVotes, _) if self.question.is_open() => Ok(()),
             (_, Some(ActionGroup::Question)) => Err(refusal("press its key at a question")),
             (_, Some(ActionGroup::Remote)) => Err(refusal("press its key on a remote")),
+            // A run with a program has no link, so there may be nothing to copy.
             (Action::CopyCommand, _) if snapshot.runs_program() => {
                 self.try_action(action, snapshot)
             }
@@ -165,6 +166,7 @@ fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
         return Ok(());
     }
     let simulation = snapshot.run.simulation();
+    // A single command can be checked without copying the simulation.
     if commands.len() == 1 {
         return simulation.check_call(commands).map_err(refusal);
     }

@@ -46,9 +46,11 @@ impl Ui {
         }
     }
 
-    /// Makes the changes among `effects` part of the visit to the settings, or ends the visit if
-    /// the panel has closed.
-    pub(super) fn follow_visit(&mut self, effects: &mut Vec<Effect>, snapshot: &Snapshot) {
+    /// Tracks a visit, which is the series of changes made while the settings panel stays open.
+    ///
+    /// While the panel is open, records each change and turns its `Execute` request into
+    /// `ChangeSettings`. Once it has closed, puts `LeaveSettings` before the other `effects`.
+    pub(super) fn track_settings_visit(&mut self, effects: &mut Vec<Effect>, snapshot: &Snapshot) {
         if self.side_panel != SidePanel::Settings {
             if let Some(visit) = self.settings.visit.take() {
                 let back_to = visit
@@ -106,7 +108,7 @@ impl Ui {
         let mut effects = self
             .change_setting(change, snapshot)
             .unwrap_or_else(|why| self.refuse_action(why));
-        self.follow_visit(&mut effects, snapshot);
+        self.track_settings_visit(&mut effects, snapshot);
         effects
     }
 
@@ -174,10 +176,11 @@ impl Ui {
                 choices.reverse();
             }
             let changes = choices.into_iter().map(|choice| choice.change);
+            // Only the current value has no change, so this finds the value after it.
             changes.skip_while(Option::is_some).flatten().next()
         };
         let accepted = next(self.settings.choices(row, &self.selection, snapshot));
-        // Beyond the last shown value, the refusal of the run says why there is no other.
+        // If the run accepts no further value, try one anyway, so that its refusal tells the user why.
         match accepted.or_else(|| next(row.all_choices(&self.selection, snapshot))) {
             Some(change) => self.change_setting(change, snapshot),
             None => Err(refusal(format!("{}: this is its limit", row.name()))),

@@ -65,6 +65,7 @@ impl Ui {
         };
         list.entries = entries;
         if kind == ListKind::Verdicts {
+            // New anomalies shift the rows, so the selection may now be on a heading.
             list.move_selection(0);
         }
     }
@@ -79,12 +80,14 @@ impl Ui {
         if let Some(view) = focus.as_ref().and_then(view_of) {
             self.view = view;
         } else if self.step_focus.as_ref().and_then(view_of) == Some(self.view) {
+            // The previous step opened this view, and the new step does not need it.
             self.view = View::Replicas;
         }
         if focus
             .as_ref()
             .is_some_and(|focus| focus.drawing != Drawing::Replicas)
         {
+            // The step's drawing replaces the one that the user has chosen.
             self.picture = None;
         }
         self.step_focus.clone_from(focus);

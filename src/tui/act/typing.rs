@@ -18,6 +18,7 @@ use crate::tui::{
 impl Ui {
     /// Types into the open prompt or the filter of the open list.
     pub fn type_text(&mut self, text: &str, snapshot: &Snapshot) -> Vec<Effect> {
+        // The key that opens help also closes it, unless the user has begun to search.
         if self.overlay.shows_help_page() && text == "?" {
             return self.close();
         }
@@ -43,7 +44,9 @@ impl Ui {
     }
 
     pub(super) fn edit(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
-        if self.leave_help_page() && action != Action::ToLast {
+        let was_on_help_page = self.leave_help_page();
+        // The first key only reveals the top of the list, but End also goes to its end.
+        if was_on_help_page && action != Action::ToLast {
             return Ok(Vec::new());
         }
         match &mut self.overlay {
@@ -123,7 +126,7 @@ impl Ui {
             return self.change_setting(change.map_err(refusal)?.into(), snapshot);
         }
         let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
-        // The picture shows the latest operation, so it follows that to its key.
+        // Show the key that the user has typed, so that the operation is visible.
         if let Some(key) = prompt.typed_key(&self.selection, snapshot) {
             self.selection.choose_key(key, snapshot);
         }

@@ -38,9 +38,9 @@ pub(crate) struct SessionResumer {
     /// The run that the network actor is replaying.
     resuming: Option<Arc<SavedRun>>,
     /// The state that was last written to the journal.
-    kept: Option<ScreenState>,
+    journaled_state: Option<ScreenState>,
     /// The journal failure that the user was last warned about.
-    warned: Option<Arc<str>>,
+    reported_failure: Option<Arc<str>>,
 }
 
 impl SessionResumer {
@@ -69,6 +69,8 @@ impl SessionResumer {
         }
     }
 
+    /// Asks the network actor to replay the latest saved run that has not been tried yet. Each call
+    /// thus goes one run further back.
     pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
         // A journal may have been deleted since it was listed, to make room for newer runs.
         self.runs.retain(|saved| saved.path.exists());
@@ -93,7 +95,8 @@ impl SessionResumer {
         Ok(())
     }
 
-    /// Passes a snapshot to the UI, and records the UI's state if it has changed.
+    /// Restores the screen if a replay has just ended, passes the snapshot to the UI, warns if the
+    /// journal has failed, and records the UI's state.
     ///
     /// Does nothing while a session is being replayed, because the network actor is still restoring
     /// the class.
@@ -101,16 +104,10 @@ impl SessionResumer {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;
         }
-        let is_cancelled =
-            |saved: &mut Arc<SavedRun>| !Arc::ptr_eq(&saved.scenario, &snapshot.scenario);
-        if self.resuming.take_if(is_cancelled).is_some()
-            && let Some(saved) = self.chosen.take()
-        {
-            self.runs.push_front(saved);
-        }
+        self.requeue_cancelled_run(snapshot);
         let has_resumed = self.resuming.is_some();
         if let Some(saved) = self.resuming.take() {
-            self.kept = None;
+            self.journaled_state = None;
             restore(ui, &saved);
             if let Some(warning) = self.skip_warning.take() {
                 ui.status
@@ -128,21 +125,43 @@ impl SessionResumer {
                 "the session is restored, and {key} again goes to its previous run"
             ));
         }
+        self.report_journal_failure(ui, snapshot);
+        self.record_screen_state(ui, actor);
+    }
+
+    /// Offers a run again if the user has stopped its replay, in which case `snapshot` still has
+    /// another scenario.
+    fn requeue_cancelled_run(&mut self, snapshot: &Snapshot) {
+        let is_cancelled =
+            |saved: &mut Arc<SavedRun>| !Arc::ptr_eq(&saved.scenario, &snapshot.scenario);
+        if self.resuming.take_if(is_cancelled).is_some()
+            && let Some(saved) = self.chosen.take()
+        {
+            self.runs.push_front(saved);
+        }
+    }
+
+    /// Warns once about each failure to write the journal.
+    fn report_journal_failure(&mut self, ui: &mut Ui, snapshot: &Snapshot) {
         if let Some(failure) = &snapshot.journal_failure
-            && self.warned.as_ref() != Some(failure)
+            && self.reported_failure.as_ref() != Some(failure)
         {
             ui.status.warn(failure.to_string());
         }
-        self.warned.clone_from(&snapshot.journal_failure);
+        self.reported_failure.clone_from(&snapshot.journal_failure);
+    }
+
+    /// Writes the state of the screen to the journal if it has changed.
+    fn record_screen_state(&mut self, ui: &Ui, actor: &ActorHandle) {
         let state = ScreenState {
             preset: ui.preset.clone(),
             course: Arc::clone(&ui.options.course),
             question: ui.question.clone(),
             vote_log: ui.vote_log.clone(),
         };
-        if self.kept.as_ref() != Some(&state) {
+        if self.journaled_state.as_ref() != Some(&state) {
             actor.keep_state(StatePart::Screen, &state);
-            self.kept = Some(state);
+            self.journaled_state = Some(state);
         }
     }
 }

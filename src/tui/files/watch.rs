@@ -24,7 +24,7 @@ use crate::{
 };
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(150);
-/// A file that may be incomplete must stay the same for this many polls.
+/// A file that may be incomplete must stay the same for this many polls, about one second.
 const POLLS_UNTIL_STABLE: u32 = 7;
 
 /// The lines that say why a file cannot be used.
@@ -140,6 +140,8 @@ impl SaveDetector {
             self.seen = Some(version.clone());
             self.unchanged_polls = 0;
         }
+        // A file that looks complete is tried after one unchanged poll, so that a save shows
+        // quickly.
         let is_final = self.unchanged_polls == POLLS_UNTIL_STABLE;
         let is_due =
             is_final || (self.unchanged_polls == 1 && !version.may_be_truncated(&self.good));
@@ -148,6 +150,8 @@ impl SaveDetector {
         }
 
         let loaded = load();
+        // The editor may still be writing if the file changed while it was loaded, or if it is
+        // invalid and not yet stable. A later poll tries again.
         if FileVersion::read(path)? != version || (loaded.is_err() && !is_final) {
             return None;
         }
@@ -245,6 +249,8 @@ impl PresetWatcher {
             .or_else(|| self.poll_preset(ui, snapshot))
     }
 
+    /// After a save of the program, checks on another thread that it starts. The poll that finds
+    /// the check finished reloads the run, or shows the error.
     fn poll_program(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
         // A practice problem has taken the place of the run with the program.
         if !snapshot.runs_program() {
@@ -285,18 +291,19 @@ impl PresetWatcher {
     }
 
     /// Returns the watched file from which the run comes, even if the settings have changed it.
-    fn open_file(&self, ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    fn watched_path_of_run(&self, ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         let first = snapshot.restarts.first_scenario.as_ref();
-        let left = ui
+        let remembered_name = ui
             .inactive_runs
             .name_of(first.unwrap_or(&snapshot.scenario));
-        left.or(ui.preset.as_ref())
+        remembered_name
+            .or(ui.preset.as_ref())
             .filter(|path| self.files.contains(path))
             .cloned()
     }
 
     fn poll_preset(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
-        let path = self.open_file(ui, snapshot)?;
+        let path = self.watched_path_of_run(ui, snapshot)?;
         let latest = self.program.as_ref().and_then(|file| file.latest.as_ref());
         let running = snapshot.scenario.settings.program();
         let program = latest.or(running.map(|policy| &policy.program));
@@ -327,8 +334,9 @@ impl PresetWatcher {
         if scenario.text != first.unwrap_or(&snapshot.scenario).text {
             let seed = self.seed.unwrap_or(scenario.seed);
             if first.is_some() {
-                // The file does not describe the cluster from the settings, so that run is kept.
-                let path = self.open_file(ui, snapshot)?;
+                // The user has begun another run in the settings panel. The file does not describe
+                // that run, so it is opened as a new one, and undo can still go back.
+                let path = self.watched_path_of_run(ui, snapshot)?;
                 let request = ui.open_preset(path, Scenario { seed, ..scenario }, snapshot);
                 return Some(WatchEvent::Reload(request));
             }
@@ -381,7 +389,7 @@ impl PresetWatcher {
         if before.is_some_and(|before| Arc::ptr_eq(&before, &snapshot.scenario)) {
             return;
         }
-        let open = self.open_file(ui, snapshot);
+        let open = self.watched_path_of_run(ui, snapshot);
         if let (Some(path), None) = (&self.open, &open) {
             ui.status
                 .warn(format!("--watch is paused until you return to {path}"));

@@ -91,6 +91,12 @@ impl<'a> Caption<'a> {
             };
         }
 
+        Self::of_latest_event(ui, snapshot)
+    }
+
+    /// Returns the caption of the latest event of the run, with advice and a status.
+    fn of_latest_event(ui: &'a Ui, snapshot: &Snapshot) -> Self {
+        let styles = ui.styles();
         let latest = snapshot.caption();
         let advice = advice(ui, snapshot, latest.kind);
         // An anomaly that has happened since the last key needs the second row for its cause.
@@ -278,13 +284,19 @@ impl<'a> Caption<'a> {
 impl Widget for &Caption<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let mut lines = self.lines(area.width);
-        if lines.len() > usize::from(area.height) {
-            lines.truncate(usize::from(area.height));
-            if let Some(last) = lines.last_mut() {
-                last.push_span("…");
-            }
-        }
+        shorten(&mut lines, usize::from(area.height));
         Paragraph::new(lines).render(area, buffer);
+    }
+}
+
+/// Keeps at most `rows` lines, and marks the last one with `…` if there were more.
+pub(super) fn shorten(lines: &mut Vec<Line<'static>>, rows: usize) {
+    if lines.len() <= rows {
+        return;
+    }
+    lines.truncate(rows);
+    if let Some(last) = lines.last_mut() {
+        last.push_span("…");
     }
 }
 

@@ -120,6 +120,7 @@ fn is_at_rest(ui: &Ui, snapshot: &Snapshot) -> bool {
         && snapshot.convergence.converged()
 }
 
+/// Returns true if an SQL server is still applying writes that it has received.
 fn is_applying(snapshot: &Snapshot) -> bool {
     SqlStatus::all(snapshot).any(SqlStatus::is_applying)
 }
@@ -153,7 +154,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if advice.select == Some(ui.selection.replica) {
         advice.select = None;
     }
-    let is_premature = is_under_way(&advice, ui, snapshot)
+    let is_premature = asks_waiting_client(&advice, ui, snapshot)
         || matches!(
             advice.action,
             Action::Heal | Action::Isolate | Action::RunUntilConverged
@@ -192,7 +193,7 @@ fn awaits_success(snapshot: &Snapshot) -> bool {
 
 /// Returns true if the advice asks the selected client for an operation, while that client still
 /// waits for its last one.
-fn is_under_way(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
+fn asks_waiting_client(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
     let stays_on_side = advice
         .select
         .is_none_or(|node| snapshot.share_side(node, ui.selection.replica));
@@ -295,7 +296,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     let is_stale = |node: &NodeId| snapshot.is_stale(*node) && !waits_for_copy(snapshot, *node);
-    let is_moving = snapshot
+    let is_replicating = snapshot
         .view
         .messages
         .iter()
@@ -304,7 +305,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let stale = std::iter::once(ui.selection.replica)
         .chain(snapshot.node_ids())
         .find(is_stale);
-    if is_moving
+    if is_replicating
         && snapshot.tally.reads == 0
         && let Some(node) = stale.filter(|node| !has_lost_copy(snapshot, *node))
     {

@@ -57,7 +57,7 @@ const MAX_NOTICE_ROWS: u16 = 4;
 /// The rows that cards give up so that the ribbons fit.
 const SPARE_CARD_ROWS: u16 = 2;
 /// The height of the smallest cards: a row of names and a row of values.
-const LOW_CARDS: u16 = 2;
+const MIN_CARD_HEIGHT: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
 const MIN_TAB_HEIGHT: u16 = 6;
 
@@ -143,7 +143,7 @@ impl Canvas<'_> {
 
     /// Draws the header. It comes after the body, because it counts the keys that the cards show.
     fn draw_header(&mut self, header: Rect) {
-        // The first screen stays calm, and its key line leads to the other views.
+        // The tab bar is left out on the Replicas tab, where the key line leads to the other views.
         let has_tabs = self.ui.view != View::Replicas
             && !self.ui.is_export
             && matches!(self.open_panel(), None | Some(Panel::Prompt));
@@ -219,7 +219,7 @@ impl Canvas<'_> {
     /// Draws the body above the last `rows` rows of `area`. Returns these rows, of which there are
     /// fewer if the cards would not fit otherwise.
     fn draw_body_above(&mut self, area: Rect, rows: u16, panel: Option<Panel>) -> Rect {
-        let min_body = LOW_CARDS + 2 * self.blank();
+        let min_body = MIN_CARD_HEIGHT + 2 * self.blank();
         let rows = rows.min(area.height.saturating_sub(min_body));
         let [body, below] = Layout::vertical([Fill(1), Length(rows)]).areas(area);
         let body = self.draw_watch_notice(body);
@@ -237,10 +237,10 @@ impl Canvas<'_> {
             Some(Panel::Prompt) | None => self.ui.view,
         };
         let has_cards_above =
-            view == View::Events && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
+            view == View::Events && area.height >= MIN_CARD_HEIGHT + self.blank() + MIN_TAB_HEIGHT;
         let mut area = area;
         if has_cards_above {
-            let [cards, rest] = Layout::vertical([Length(LOW_CARDS), Fill(1)])
+            let [cards, rest] = Layout::vertical([Length(MIN_CARD_HEIGHT), Fill(1)])
                 .spacing(self.blank())
                 .areas(area);
             self.draw_cluster(cards);
@@ -309,7 +309,7 @@ impl Canvas<'_> {
     /// Draws the score of a run with a workload in the last row of `area`. Returns the rows above it.
     fn draw_score(&mut self, area: Rect) -> Rect {
         let snapshot = self.ui.picture_throttle.shown(self.snapshot);
-        if !snapshot.run.simulation().has_had_workload() || area.height <= LOW_CARDS {
+        if !snapshot.run.simulation().has_had_workload() || area.height <= MIN_CARD_HEIGHT {
             return area;
         }
         let [rest, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
@@ -576,7 +576,7 @@ impl Canvas<'_> {
         if self.ui.is_export {
             return body;
         }
-        let room = Size::new(body.width, body.height.saturating_sub(LOW_CARDS));
+        let room = Size::new(body.width, body.height.saturating_sub(MIN_CARD_HEIGHT));
         let notice = panels::WatchNoticePanel::new(notice, room, self.ui.styles());
         let [rest, area] = Layout::vertical([Fill(1), Length(notice.height())]).areas(body);
         notice.render(area, self.buffer);

@@ -155,7 +155,7 @@ impl StatefulWidget for Footer<'_> {
             notice.lines(area.width, notice_rows, self.ui.styles())
         });
         let text_rows = usize::from(area.height) - notice.len();
-        shorten(&mut lines, text_rows);
+        caption::shorten(&mut lines, text_rows);
         if !notice.is_empty() {
             // The notice stands in the status row, unless it needs the rows above that too.
             let below = STATUS_ROWS.max(cells(notice.len()));
@@ -173,17 +173,6 @@ impl StatefulWidget for Footer<'_> {
         };
         let places = choices.iter().map(|choice| choice.offset(origin));
         frame.choices = places.map(|place| place.intersection(text)).collect();
-    }
-}
-
-/// Keeps at most `rows` lines, and marks the last one with `…` if there were more.
-fn shorten(lines: &mut Vec<Line<'static>>, rows: usize) {
-    if lines.len() <= rows {
-        return;
-    }
-    lines.truncate(rows);
-    if let Some(last) = lines.last_mut() {
-        last.push_span("…");
     }
 }
 

@@ -518,12 +518,15 @@ fn add_advised_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot, latest: Cap
         hints.add_usual(Action::Settings, snapshot);
         hints.add(Action::OpenPreset, "presets and course");
     }
-    // During a partition the advice alternates between keys that have their places below.
-    let has_place = |action: &Action| {
+    // During a partition the advice alternates between these keys. `add_replica_keys` adds them in
+    // a fixed order, so that they do not move.
+    let is_added_later = |action: &Action| {
         !snapshot.view.partitions.is_empty()
             && matches!(action, Action::Heal | Action::Write | Action::Read)
     };
-    if let Some(action) = coach::advised_action(ui, snapshot).filter(|action| !has_place(action)) {
+    if let Some(action) =
+        coach::advised_action(ui, snapshot).filter(|action| !is_added_later(action))
+    {
         hints.add_usual(action, snapshot);
     }
     if !snapshot.is_running() {

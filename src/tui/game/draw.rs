@@ -87,11 +87,8 @@ impl StatefulWidget for PageWidget<'_> {
             self.game.snapshot.as_ref()
         };
         if snapshot.is_some() {
-            wanted.picture = ClusterPicture::preferred_height(body.as_size());
+            wanted.picture = self.picture_rows(body);
             wanted.moves = self.move_rows();
-            if self.page.log().is_empty() && !self.page.is_turn() {
-                wanted.picture = wanted.picture.saturating_sub(WIRE_ROWS);
-            }
         }
         let text_rows = body.height.saturating_sub(wanted.prompt + wanted.menu + 2);
         let text = self.text_lines(wrapper, text_rows);
@@ -181,6 +178,17 @@ impl PageWidget<'_> {
             );
         }
         lines
+    }
+
+    /// Returns the rows that the picture wants within `body`.
+    fn picture_rows(&self, body: Rect) -> u16 {
+        let preferred = ClusterPicture::preferred_height(body.as_size());
+        let is_before_script = self.page.log().is_empty() && !self.page.is_turn();
+        if is_before_script {
+            preferred.saturating_sub(WIRE_ROWS)
+        } else {
+            preferred
+        }
     }
 
     /// Returns the rows that the player's moves need.

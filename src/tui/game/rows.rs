@@ -47,7 +47,7 @@ impl FreeRows {
     }
 
     /// Takes one row for a gap if one is free and `is_wanted`.
-    fn gap(&mut self, is_wanted: bool) -> u16 {
+    fn take_gap(&mut self, is_wanted: bool) -> u16 {
         if !is_wanted || self.count == 0 {
             return 0;
         }
@@ -70,15 +70,15 @@ impl PageRows {
         free.grow(&mut rows.text, self.text);
         free.grow(&mut rows.picture, self.picture.min(LOW_PICTURE));
         let has_picture = self.picture > 0;
-        let early_gap = free.gap(!has_picture);
+        let early_gap = free.take_gap(!has_picture);
         free.grow(&mut rows.menu, self.menu);
         free.grow(&mut rows.moves, self.moves);
-        let above_prompt = early_gap + free.gap(has_picture);
-        let above_picture = free.gap(has_picture);
-        let below_menu = free.gap(true);
+        let above_prompt = early_gap + free.take_gap(has_picture);
+        let above_picture = free.take_gap(has_picture);
+        let below_menu = free.take_gap(true);
         free.grow(&mut rows.picture, self.picture);
-        let above_events = free.gap(has_picture);
-        let above_menu = free.gap(self.prompt > 0);
+        let above_events = free.take_gap(has_picture);
+        let above_menu = free.take_gap(self.prompt > 0);
 
         let events = if has_picture { Fill(1) } else { Length(0) };
         let [text, _, picture, _, events, _, prompt, _, menu, _] = Layout::vertical([

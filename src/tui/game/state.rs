@@ -174,6 +174,7 @@ impl GameScreen {
         self.snapshot = Some(snapshot);
     }
 
+    /// Plays a choice, starts its animation, saves the progress, and prepares the next page.
     pub(super) fn choose(&mut self, choice: GameChoice) {
         let resumed_at = self.session.choose(choice);
         self.animation = match resumed_at {
@@ -187,9 +188,11 @@ impl GameScreen {
             Ok(output) => self.output = output,
             Err(error) => self.warning = Some(error.to_string()),
         }
+        // A hint only adds text to the page, so the selection and the votes stay.
         if choice == GameChoice::Hint {
             return;
         }
+        // These choices begin another run.
         if matches!(choice, GameChoice::Level(_) | GameChoice::Fix(_)) {
             self.colours = ColourAssignment::default();
             self.snapshots = SnapshotSeries::default();
@@ -242,7 +245,11 @@ impl GameScreen {
             return ControlFlow::Break(());
         }
         self.end_animation();
-        if !is_control && !self.on_class_key(key.code) {
+        if is_control {
+            return ControlFlow::Continue(());
+        }
+        let was_handled = self.on_class_key(key.code);
+        if !was_handled {
             self.on_page_key(key.code);
         }
         ControlFlow::Continue(())

@@ -46,9 +46,10 @@ impl ActionEntry {
 
     /// Returns the keys of the action in a layer, or else those in the layer's fallback.
     pub fn keys_in(&self, layer: KeymapLayer) -> &'static [KeyChord] {
-        let own = |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
-        let own = own(layer).or_else(|| own(layer.fallback()?));
-        own.map(|(_, chords)| *chords).unwrap_or_default()
+        let binding_in =
+            |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
+        let binding = binding_in(layer).or_else(|| binding_in(layer.fallback()?));
+        binding.map(|(_, chords)| *chords).unwrap_or_default()
     }
 
     /// Returns all keys that `layer` itself binds to the action, without those of its fallback.

@@ -44,19 +44,7 @@ impl Repl {
         for effect in effects {
             match effect {
                 Effect::Request(request) => self.handle_request(request, say),
-                Effect::OpenPreset(preset) => {
-                    match find_in_place_of(&preset, &self.snapshot().scenario) {
-                        Ok(scenario) => {
-                            let seed = scenario.seed;
-                            let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
-                            self.ui.vote_log = old.ui.vote_log;
-                            self.ui.options = old.ui.options;
-                            self.ui.preset = Some(preset);
-                            say(self.greeting().trim_end());
-                        }
-                        Err(problems) => say(&problems.to_string()),
-                    }
-                }
+                Effect::OpenPreset(preset) => self.open_preset(preset, say),
                 Effect::SaveSession => {
                     let saved = save::session(&self.snapshot(), &self.ui.options);
                     say(&saved.unwrap_or_else(|error| error.to_string()));
@@ -73,6 +61,22 @@ impl Repl {
         }
     }
 
+    /// Begins a new session with `preset`, and prints its greeting. The votes and the options stay.
+    fn open_preset(&mut self, preset: String, say: LineOutput<'_>) {
+        match find_in_place_of(&preset, &self.snapshot().scenario) {
+            Ok(scenario) => {
+                let seed = scenario.seed;
+                let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
+                self.ui.vote_log = old.ui.vote_log;
+                self.ui.options = old.ui.options;
+                self.ui.preset = Some(preset);
+                say(self.greeting().trim_end());
+            }
+            Err(problems) => say(&problems.to_string()),
+        }
+    }
+
+    /// Carries out a request, and prints its events, the script's new text and the new time.
     pub(super) fn handle_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
         let Some(request) = without_clock(request) else {
             return;
@@ -97,6 +101,7 @@ impl Repl {
         self.print_script(say);
         let after = self.laboratory.timeline().position();
         let is_problem = self.ui.exercise.is_active() && self.is_asking();
+        // An unchanged time is printed only if the line would otherwise get no answer.
         let is_worth_saying = after != before || is_silent.get();
         if changes_time && !is_problem && is_worth_saying {
             say(&format!("It is {}.", after.time));
@@ -187,6 +192,7 @@ impl Repl {
             return;
         };
         let snapshot = self.snapshot();
+        // `print_prompt` reports a failed stage, with its proof.
         if snapshot.stage_failure().is_some() {
             return;
         }
@@ -209,6 +215,7 @@ impl Repl {
     fn print_script(&mut self, say: LineOutput<'_>) {
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
+        // A stage without a script never reaches a new step, but its result must be printed.
         let is_only_ending = snapshot.script.steps == 0 && snapshot.script.stage_ending.is_some();
         if self.reported_script_step == snapshot.script.next && !is_only_ending {
             return;
@@ -247,6 +254,7 @@ impl Repl {
     }
 
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+        // A condition such as `lima holds green` is in no list, so the prompt parses it.
         if [" holds ", " lacks "]
             .iter()
             .any(|verb| condition.contains(verb))
@@ -368,6 +376,14 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
     }
 
     say(&format!("{command} takes one of these:"));
+    print_entries(list, &matching, is_numbered, say);
+    None
+}
+
+/// Prints the entries at the indices `matching`, or all if there are none. An entry keeps the number
+/// that it has in the whole list.
+fn print_entries(list: &FilterList, matching: &[usize], is_numbered: bool, say: LineOutput<'_>) {
+    let all = indices_where(list, |_| true);
     for (index, number) in all.into_iter().zip(1..) {
         if matching.is_empty() || matching.contains(&index) {
             let entry = &list.entries[index];
@@ -383,7 +399,6 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
             }
         }
     }
-    None
 }
 
 /// Returns the indices of the entries, other than headings, for which `matches` is true.

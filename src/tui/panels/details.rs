@@ -14,11 +14,11 @@ use ratatui::{
         Constraint::{Fill, Length},
         Rect,
     },
-    style::Color,
     text::{Line, Text},
-    widgets::{Block, Borders, Row, StatefulWidget, Table, Widget},
+    widgets::{Row, StatefulWidget, Table, Widget},
 };
 
+use super::parts::plain_rule;
 use crate::tui::{
     panels::replica_fields::{Field, replica_fields},
     state::{LastFrame, Ui},
@@ -110,14 +110,7 @@ impl StatefulWidget for &DetailsPanel<'_> {
         let hidden = rows.len().saturating_sub(visible);
         let first = self.scroll.min(hidden);
         frame.hidden_detail_rows = hidden;
-        let mut block = Block::new()
-            .borders(Borders::TOP)
-            .title_style(Color::Reset)
-            .border_style(self.styles.style(ColourRole::Border))
-            .title(
-                self.styles
-                    .span(format!("Details of {} ", self.replica), ColourRole::Title),
-            );
+        let mut block = plain_rule(&format!("Details of {}", self.replica), self.styles);
         if hidden > 0 {
             let position = format!(" ↑↓ {}–{} of {}", first + 1, first + visible, rows.len());
             block = block

@@ -10,17 +10,16 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::flow::flow;
+use laggard_widgets::{flow::flow, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Layout, Rect},
-    style::Color,
     text::{Line, Span},
-    widgets::{Block, Borders, Paragraph, Widget},
+    widgets::{Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::fix_list::FixList;
+use super::{fix_list::FixList, parts::plain_rule};
 use crate::tui::state::Ui;
 
 /// Below this width the margins of the steps are narrower.
@@ -164,14 +163,7 @@ impl<'a> ExplanationPanel<'a> {
 
 impl Widget for &ExplanationPanel<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let title = self
-            .styles
-            .span(format!("{} ", self.question), ColourRole::Title);
-        let block = Block::new()
-            .borders(Borders::TOP)
-            .title_style(Color::Reset)
-            .border_style(self.styles.style(ColourRole::Border))
-            .title(title);
+        let block = plain_rule(self.question, self.styles);
         let inner = block.inner(area);
         block.render(area, buffer);
 
@@ -179,7 +171,8 @@ impl Widget for &ExplanationPanel<'_> {
         let whole_list = self.list_height(area.width);
         let short_list = whole_list.min(MIN_LIST_HEIGHT);
         let mut cause = self.cause_lines(area.width, None);
-        if cells(cause.len()) + short_list + short_list.min(1) > inner.height {
+        // In a low panel, the remark that states the rule is left out to make room for the fixes.
+        if cells(cause.len()) + short_list + row_if(short_list > 0) > inner.height {
             let rule = self
                 .snapshot
                 .explanation
@@ -188,38 +181,41 @@ impl Widget for &ExplanationPanel<'_> {
                 .and_then(|cause| cause.rule);
             cause = self.cause_lines(area.width, rule);
         }
-        // The cause and the fixes are two blocks with a gap. The notes are left out unless they fit whole.
-        let mut free = inner.height;
-        let mut take = |wanted: u16| {
-            let given = wanted.min(free);
-            free -= given;
-            given
-        };
-        let cause_height = take(cells(cause.len()));
-        let mut list_height = take(short_list);
-        let above_list = take(list_height.min(1));
-        list_height += take(whole_list - list_height);
-        let notes_height = if cells(notes.len()) < free {
-            cells(notes.len())
-        } else {
-            0
-        };
-        let above_notes = notes_height.min(1);
-        let above_cause = (free - notes_height - above_notes).min(1);
-
-        let heights = [
-            above_cause,
-            cause_height,
-            above_list,
-            list_height,
-            above_notes,
-            notes_height,
-        ];
-        let [_, cause_area, _, list_area, _, notes_area] =
-            Layout::vertical(heights.map(Length)).areas(inner);
+        let [cause_area, list_area, notes_area] =
+            divide_panel(inner, cells(cause.len()), whole_list, cells(notes.len()));
         Paragraph::new(cause).render(cause_area, buffer);
-        let list = self.fixes.entry_lines(area.width, list_height.into());
+        let list = self.fixes.entry_lines(area.width, list_area.height.into());
         Paragraph::new(list).render(list_area, buffer);
         Paragraph::new(notes).render(notes_area, buffer);
     }
+}
+
+/// Returns the areas of the cause, the list of fixes and the notes, which get rows in this order.
+/// The notes are left out unless they fit whole, with a blank row above them.
+fn divide_panel(area: Rect, cause_rows: u16, list_rows: u16, note_rows: u16) -> [Rect; 3] {
+    let mut free = area.height;
+    let mut take = |wanted: u16| {
+        let given = wanted.min(free);
+        free -= given;
+        given
+    };
+    let cause_height = take(cause_rows);
+    let mut list_height = take(list_rows.min(MIN_LIST_HEIGHT));
+    let above_list = take(row_if(list_height > 0));
+    list_height += take(list_rows - list_height);
+    let notes_height = if note_rows < free { note_rows } else { 0 };
+    let above_notes = row_if(notes_height > 0);
+    let above_cause = (free - notes_height - above_notes).min(1);
+
+    let heights = [
+        above_cause,
+        cause_height,
+        above_list,
+        list_height,
+        above_notes,
+        notes_height,
+    ];
+    let [_, cause_area, _, list_area, _, notes_area] =
+        Layout::vertical(heights.map(Length)).areas(area);
+    [cause_area, list_area, notes_area]
 }

@@ -31,8 +31,28 @@ impl FixList<'_> {
     /// chosen entry stays visible.
     pub(super) fn entry_lines(&self, width: u16, height: usize) -> Vec<Line<'static>> {
         let report = self.report();
+        let mut lines = self.heading_lines(width);
+        let mut entries = self.fix_lines(width.into());
+        if self.snapshot.explanation.choice_count() > report.named.len() {
+            let name = self.name_span(report.named.len(), ALL_CHANGES, width.into());
+            entries.push(Line::from(name));
+        }
+        // The chosen entry always gets a row, even if the heading must be cut for it.
+        let room = height.saturating_sub(lines.len()).max(1);
+        lines.truncate(height.saturating_sub(entries.len().min(1)));
+        lines.extend(
+            entries
+                .into_iter()
+                .skip((self.chosen + 1).saturating_sub(room)),
+        );
+        lines
+    }
+
+    /// Returns the heading of the fixes, or the notes of the search if it has found none.
+    fn heading_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let report = self.report();
         let notes = report.notes();
-        let mut lines = if !report.named.is_empty() {
+        if !report.named.is_empty() {
             match report.stretch_text() {
                 Some(stretch) => flow(
                     &[
@@ -51,20 +71,7 @@ impl FixList<'_> {
                 &[self.styles.span(notes.join(" "), ColourRole::Text)],
                 width,
             )
-        };
-        let mut entries = self.fix_lines(width.into());
-        if self.snapshot.explanation.choice_count() > report.named.len() {
-            let name = self.name_span(report.named.len(), ALL_CHANGES, width.into());
-            entries.push(Line::from(name));
         }
-        let room = height.saturating_sub(lines.len()).max(1);
-        lines.truncate(height.saturating_sub(entries.len().min(1)));
-        lines.extend(
-            entries
-                .into_iter()
-                .skip((self.chosen + 1).saturating_sub(room)),
-        );
-        lines
     }
 
     /// Returns the details of the chosen fix, or what the search is doing.
@@ -85,7 +92,8 @@ impl FixList<'_> {
         vec![self.clipped(&note, ColourRole::Dim, width)]
     }
 
-    /// The number of lines is that of the longest details, so that choosing moves nothing.
+    /// Returns the result of the chosen fix. It is padded to the height of the longest result, so
+    /// that the panel keeps its height when the user chooses another fix.
     fn detail_lines(&self, width: u16) -> Vec<Line<'static>> {
         let mut details: Vec<_> = self
             .report()
@@ -120,6 +128,7 @@ impl FixList<'_> {
             .named
             .iter()
             .map(|tested| tested.fix.title().width());
+        // `name_span` puts a space on each side of a name, and two more separate it from the price.
         let column = names.max().unwrap_or(0) + 4;
         (column + MIN_PRICE_WIDTH <= width).then_some(column)
     }
@@ -153,10 +162,13 @@ impl FixList<'_> {
     }
 
     fn name_span(&self, index: usize, name: &str, width: usize) -> Span<'static> {
-        let role = match index {
-            _ if index == self.chosen => ColourRole::Selected,
-            _ if index == self.report().named.len() => ColourRole::Dim,
-            _ => ColourRole::Text,
+        let is_all_changes = index == self.report().named.len();
+        let role = if index == self.chosen {
+            ColourRole::Selected
+        } else if is_all_changes {
+            ColourRole::Dim
+        } else {
+            ColourRole::Text
         };
         let name = clip(name, width.saturating_sub(2), "…");
         self.styles.span(format!(" {name} "), role)

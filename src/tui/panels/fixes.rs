@@ -20,12 +20,12 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Position, Rect,
     },
-    style::Color,
     text::Line,
-    widgets::{Block, Borders, Clear, List, ListState, Paragraph, StatefulWidget, Widget},
+    widgets::{Clear, List, ListState, Paragraph, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr as _;
 
+use super::parts::plain_rule;
 use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry};
 
 /// When room is short, names are first shortened to this width, and only then do the figures lose
@@ -45,15 +45,17 @@ pub(crate) struct FixesPage<'a> {
 }
 
 impl FixesPage<'_> {
-    fn rule(&self, title: &str) -> Block<'static> {
-        Block::new()
-            .borders(Borders::TOP)
-            .title_style(Color::Reset)
-            .border_style(self.styles.style(ColourRole::Border))
-            .title(self.styles.span(format!("{title} "), ColourRole::Title))
+    fn title(&self) -> String {
+        let stretch = self.snapshot.explanation.fixes.stretch_text();
+        let stretch = stretch.map_or_else(String::new, |stretch| format!(", {stretch}"));
+        format!(
+            "All changes, over seeds 1 to {}{stretch}",
+            group_digits(self.figures.runs)
+        )
     }
 
-    /// Returns the change of an entry and its row of figures, or `None` for a heading.
+    /// Returns the change of an entry after the index of its row of figures, or `None` for a heading.
+    /// Row 0 belongs to the unchanged run.
     fn change_of(&self, entry: &ListEntry) -> Option<(usize, &TestedFix)> {
         let ListChoice::Compare(CompareWith::Change(change)) = &entry.choice else {
             return None;
@@ -63,11 +65,24 @@ impl FixesPage<'_> {
         rows.find(|(_, tested)| tested.fix.change == *change)
     }
 
+    /// Draws the rows that match the filter, or says that there are none.
+    fn render_list(&self, items: Vec<Line<'_>>, area: Rect, buffer: &mut Buffer) {
+        let is_empty = items.is_empty();
+        let mut state = ListState::default().with_selected(Some(self.list.selected));
+        StatefulWidget::render(List::new(items).scroll_padding(1), area, buffer, &mut state);
+        if is_empty && !self.list.filter().is_empty() {
+            let notice = self
+                .styles
+                .span(" nothing matches; Ctrl-U erases", ColourRole::Dim);
+            notice.render(area, buffer);
+        }
+    }
+
     /// Draws the name and the settings of the chosen change.
     fn render_settings(&self, tested: &TestedFix, area: Rect, buffer: &mut Buffer) {
         let lines = self.settings_lines(tested, area.width);
         Paragraph::new(lines)
-            .block(self.rule("The chosen change"))
+            .block(plain_rule("The chosen change", self.styles))
             .render(area, buffer);
     }
 
@@ -108,12 +123,7 @@ impl StatefulWidget for FixesPage<'_> {
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let styles = self.styles;
-        let stretch = self.snapshot.explanation.fixes.stretch_text();
-        let stretch = stretch.map_or_else(String::new, |stretch| format!(", {stretch}"));
-        let block = self.rule(&format!(
-            "All changes, over seeds 1 to {}{stretch}",
-            group_digits(self.figures.runs)
-        ));
+        let block = plain_rule(&self.title(), styles);
         let inner = block.inner(area);
         Clear.render(area, buffer);
         block.render(area, buffer);
@@ -157,17 +167,7 @@ impl StatefulWidget for FixesPage<'_> {
                 None => Line::from(styles.span(entry.label.as_str(), ColourRole::Title)),
             }
         });
-        let mut state = ListState::default().with_selected(Some(self.list.selected));
-        StatefulWidget::render(
-            List::new(items).scroll_padding(1),
-            list_area,
-            buffer,
-            &mut state,
-        );
-        if shown.is_empty() && !self.list.filter().is_empty() {
-            let notice = styles.span(" nothing matches; Ctrl-U erases", ColourRole::Dim);
-            notice.render(list_area, buffer);
-        }
+        self.render_list(items.collect(), list_area, buffer);
         if let Some((_, tested)) = shown
             .get(self.list.selected)
             .and_then(|entry| self.change_of(entry))

@@ -147,11 +147,13 @@ impl<'a> ListPanel<'a> {
         labels.dedup();
         let widest = labels.iter().map(|label| label.width()).max();
         // Two more columns show the first difference and an ellipsis.
-        let apart = labels
+        let distinguishing_width = labels
             .windows(2)
             .map(|pair| common_width(pair[0], pair[1]) + 2)
             .max();
-        let wanted = apart.unwrap_or(0).clamp(MIN_LABEL_WIDTH, MAX_LABEL_WIDTH);
+        let wanted = distinguishing_width
+            .unwrap_or(0)
+            .clamp(MIN_LABEL_WIDTH, MAX_LABEL_WIDTH);
         wanted.min(widest.unwrap_or(0)).min(usize::from(width / 2))
     }
 
@@ -359,10 +361,7 @@ fn common_width(one: &str, other: &str) -> usize {
 }
 
 fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
-    let PlayheadCount {
-        so_far: here,
-        total: known,
-    } = snapshot.anomaly_counts();
+    let PlayheadCount { so_far, total } = snapshot.anomaly_counts();
     let server = clip(ui.selection.replica_name(snapshot), MAX_SERVER_WIDTH, "…");
     let title = match kind {
         ListKind::Help => "Help: all keys and words",
@@ -370,7 +369,7 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Course => "The course: Enter opens",
         ListKind::Branch => "Branches: Enter switches, and this run stays as a branch",
         ListKind::Verdicts => {
-            &format!("Verdicts, {here} of {known} anomalies so far: Enter goes there")
+            &format!("Verdicts, {so_far} of {total} anomalies so far: Enter goes there")
         }
         ListKind::RunUntil => "Run until …",
         ListKind::Messages => "Messages in flight: Enter picks one",

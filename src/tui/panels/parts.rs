@@ -5,9 +5,11 @@ use laggard_term::{
     theme::{ColourRole, Styles},
 };
 use ratatui::{
+    style::{Color, Style},
     text::Line,
     widgets::{Block, Borders},
 };
+use unicode_width::UnicodeWidthStr;
 
 /// Marks the chosen row of a list.
 pub(super) const MARK: &str = "► ";
@@ -19,19 +21,24 @@ pub(in crate::tui) fn titled_rule(
     width: u16,
     styles: Styles<'_>,
 ) -> Block<'static> {
-    let title = styles.span(format!("{title} "), ColourRole::Title);
+    let block = plain_rule(title, styles).title_style(Style::reset());
+    let title_width = title.width() + 1;
     let note = styles.span(format!(" {note}"), ColourRole::Dim);
-    let has_note = note.width() > 1 && title.width() + note.width() < usize::from(width);
-    let block = Block::new()
-        .borders(Borders::TOP)
-        .border_style(styles.style(ColourRole::Border))
-        .title_style(ratatui::style::Style::reset())
-        .title(title);
+    let has_note = note.width() > 1 && title_width + note.width() < usize::from(width);
     if has_note {
         block.title(Line::from(note).right_aligned())
     } else {
         block
     }
+}
+
+/// Returns a rule with a title at its left end, and no note.
+pub(super) fn plain_rule(title: &str, styles: Styles<'_>) -> Block<'static> {
+    Block::new()
+        .borders(Borders::TOP)
+        .border_style(styles.style(ColourRole::Border))
+        .title_style(Color::Reset)
+        .title(styles.span(format!("{title} "), ColourRole::Title))
 }
 
 /// Returns `text` as lines of at most `width` columns.

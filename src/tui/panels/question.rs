@@ -179,11 +179,11 @@ impl<'a> QuestionWidget<'a> {
     /// Returns the correct choice, after the student's own wrong one if both fit a row.
     fn verdict_lines(&self, correct: usize, width: u16) -> Vec<Line<'static>> {
         let right = self.choice(correct, width);
-        let is_mistake = |own: &usize| *own != correct && *own < self.choices.len();
-        if let Some(own) = self.marked.filter(is_mistake)
+        let is_mistake = |marked: &usize| *marked != correct && *marked < self.choices.len();
+        if let Some(marked) = self.marked.filter(is_mistake)
             && !self.has_votes()
         {
-            let lines = self.choice(own, width).into_iter().chain(right.clone());
+            let lines = self.choice(marked, width).into_iter().chain(right.clone());
             let both: Line<'_> = lines.flatten().collect();
             if cells(both.width()) <= width {
                 return vec![both];

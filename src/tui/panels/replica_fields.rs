@@ -361,6 +361,7 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
         fields.add("", "deleted; remembered for ever");
         return;
     };
+    // A Lamport timestamp is a counter, so no remaining time can be computed from it.
     if settings.clocks == ClockKind::Lamport {
         return;
     }
@@ -380,7 +381,8 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
     }
 }
 
-/// Adds the replica's role in its replica set, with its term, data set, offset and lag.
+/// Adds the replica's role in its replica set, with its term and data set. For a member that is
+/// ready, also adds the state of its replication.
 fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     use MemberRole::{Primary, Replica};
     let Some(member) = &view.member else {
@@ -420,6 +422,16 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         &format!("{role}, term {}, data set {}", member.term, member.replid),
     );
 
+    add_replication(fields, view, title, snapshot);
+}
+
+/// Adds a member's offset and lag, its connections, its region, and the writes that it has rolled
+/// back or saved. `title` is the system's word for its primary.
+fn add_replication(fields: &mut Fields, view: &ReplicaView, title: &str, snapshot: &Snapshot) {
+    use MemberRole::{Primary, Replica};
+    let Some(member) = &view.member else {
+        return;
+    };
     let behind = match (member.role, member.behind) {
         (Primary, _) | (_, Some(0)) => String::new(),
         (Replica { of: None }, None) => ", nobody to compare with".into(),

@@ -53,6 +53,7 @@ const MAX_CHOICES: usize = 12;
 /// The latency's slider is logarithmic, from 1 ms to 10 s. These are the five steps of its first
 /// decade, in microseconds.
 const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
+const NANOS_PER_MICRO: u64 = 1_000;
 const TRACK_DECADES: u32 = 4;
 
 /// The panel that `K` opens.
@@ -95,10 +96,12 @@ impl<'a> SettingsPanel<'a> {
 
     /// Returns the number of rows that the panel needs. It does not depend on the chosen setting.
     pub(crate) fn height(width: u16) -> u16 {
-        // The two other rows are the title and the key in presets.
+        // The two other rows are the title and the line that begins with "In a preset".
         VISIBLE_ROWS + 2 + meaning_height(width)
     }
 
+    /// Lays out a row within `table`. The chosen row wraps its values if they all fit. Otherwise a
+    /// row shows only the values around the current one.
     fn parts(&self, row: SettingRow, focus: Focus, table: Rect) -> RowParts {
         let is_narrow = table.width < MIN_WIDTH_FOR_NOTES;
         let name = row_name(row);
@@ -264,7 +267,9 @@ impl<'a> SettingsPanel<'a> {
     fn latency(&self, focus: Focus, width: u16) -> Line<'static> {
         let range = LatencyRange::of(self.snapshot);
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
-            .flat_map(|decade| TRACK_STEPS.map(|step| SimDuration(step * 10_u64.pow(decade + 3))))
+            .flat_map(|decade| {
+                TRACK_STEPS.map(|step| SimDuration(step * NANOS_PER_MICRO * 10_u64.pow(decade)))
+            })
             .collect();
         let low = " 1 ms ";
         let high = " 10 s";
@@ -332,7 +337,7 @@ impl<'a> SettingsPanel<'a> {
     }
 
     /// Shows how a preset states the present value of a setting.
-    fn render_key(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
+    fn render_preset_syntax(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
         let SettingRow::Run(setting) = row else {
             return;
         };
@@ -438,12 +443,13 @@ impl StatefulWidget for SettingsPanel<'_> {
         let more = self.render_table(&rows, table, buffer, layout);
         titled_rule("Settings", &more, area.width, self.styles).render(rule, buffer);
         if let Some(row) = rows.get(self.ui.settings.index_in(&rows)) {
-            self.render_key(*row, key, buffer);
+            self.render_preset_syntax(*row, key, buffer);
             self.render_meaning(*row, meaning, buffer);
         }
     }
 }
 
+/// Returns the rows for the sentences that explain the chosen setting.
 fn meaning_height(width: u16) -> u16 {
     match width {
         0..56 => 4,

@@ -8,11 +8,11 @@ use laggard_term::{
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
-    style::Color,
     text::Line,
-    widgets::{Block, Borders, Paragraph, Widget},
+    widgets::{Paragraph, Widget},
 };
 
+use super::parts::plain_rule;
 use crate::tui::state::WatchNotice;
 
 /// The panel is never taller than this, so that the cluster keeps most of a tall terminal.
@@ -28,6 +28,7 @@ impl<'a> WatchNoticePanel<'a> {
     /// Lays out the notice within `room`.
     pub(crate) fn new(notice: &'a WatchNotice, room: Size, styles: Styles<'a>) -> Self {
         let rows = usize::from(room.height.min(MAX_HEIGHT).saturating_sub(1));
+        // One line more than fits is enough to detect that the notice must be cut.
         let wrapped = |lead: &str, text: &str, role: ColourRole| {
             let indent = lead.chars().count();
             let width = room.width.saturating_sub(cells(indent));
@@ -86,14 +87,7 @@ impl<'a> WatchNoticePanel<'a> {
 
 impl Widget for WatchNoticePanel<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let block = Block::new()
-            .borders(Borders::TOP)
-            .border_style(self.styles.style(ColourRole::Border))
-            .title_style(Color::Reset)
-            .title(
-                self.styles
-                    .span(format!("{} ", self.title), ColourRole::Title),
-            );
+        let block = plain_rule(self.title, self.styles);
         Paragraph::new(self.lines).block(block).render(area, buffer);
     }
 }

@@ -73,6 +73,7 @@ impl CommandPlan {
                 },
             });
         }
+        // A Cassandra node cannot restart without its disk, so the usual advice would be wrong.
         let needs_replacement =
             fault.destroys_disk() && snapshot.scenario.system == Some(DatabaseSystem::Cassandra);
         let outcome = if needs_replacement {
@@ -162,6 +163,7 @@ impl CommandPlan {
 
     /// Plans the step to the next write level or read level. After the highest comes the lowest.
     pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
+        // A primary or a SQL server has one of these settings in place of a write level.
         if action == Action::WriteLevel
             && let Some(command) = [&ACKS, &STANDBY_NAMES, &SEMI_SYNC]
                 .into_iter()
@@ -172,6 +174,7 @@ impl CommandPlan {
                 "changed what a write waits for".to_owned(),
             ));
         }
+        // This copy gets the new level, so that the confirmation can describe the new overlap.
         let mut settings = snapshot.view.settings.clone();
         let has_regions = settings.regions().is_some();
         match settings.protocol.leader_role() {

@@ -27,10 +27,10 @@ pub(crate) struct Practice {
     pub(crate) is_answered: bool,
 }
 
-/// What the closing card knows about the problems of its lesson.
+/// What the summary page knows about the problems of its lesson.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct PracticeRecord {
-    /// The number of problems. It is counted when the card opens.
+    /// The number of problems. It is counted when the page opens.
     pub(crate) problems: usize,
     /// The number of rounds that have ended. Each round has other cases.
     pub(crate) rounds: u64,
@@ -41,7 +41,7 @@ pub(crate) struct PracticeRecord {
 }
 
 impl PracticeRecord {
-    /// Returns true if Enter on the card begins the lesson's goal, which follows the problems.
+    /// Returns true if Enter on the page begins the lesson's goal, which follows the problems.
     pub(crate) fn offers_goal(&self, lesson: &Scenario) -> bool {
         lesson.goal.is_some() && (self.problems == 0 || self.rounds > 0)
     }
@@ -51,7 +51,7 @@ impl PracticeRecord {
 #[derive(Debug)]
 pub(crate) struct Assignment {
     pub(crate) homework: Homework,
-    /// One of its lessons. With it, the screen paces a question like a lesson.
+    /// One of the lessons that the homework covers, for [`Exercise::as_lesson`].
     pub(crate) lesson: Option<Arc<Lesson>>,
     /// The name of the file to hand in.
     pub(crate) file: String,
@@ -69,10 +69,10 @@ impl Assignment {
     /// Takes the answers from the saved `sheet`, except where the student has changed them since
     /// the last save.
     pub(crate) fn merge(&mut self, sheet: &AnswerSheet) -> Result<(), SheetError> {
-        let own = self.homework.answers.clone();
+        let on_screen = self.homework.answers.clone();
         self.homework.fill_in(sheet)?;
         let before = self.saved.replace(self.homework.answers.clone());
-        for (index, answer) in own.into_iter().enumerate() {
+        for (index, answer) in on_screen.into_iter().enumerate() {
             if answer != before.as_ref().and_then(|before| before[index]) {
                 self.homework.answers[index] = answer;
             }

@@ -134,6 +134,8 @@ impl FilterList {
         }
     }
 
+    /// Moves by [`PAGE`] entries or, in a folded list, to the first entry of the adjacent group.
+    /// `direction` is -1 or 1.
     fn turn_page(&mut self, direction: isize) {
         let Some(group) = self.open_group() else {
             return self.move_selection(direction * PAGE);

@@ -13,7 +13,7 @@ use crate::tui::{
     state::{FooterHeight, SettingRow},
 };
 
-/// A card that is dropped further than this many columns from every other card stays on its side.
+/// A dropped card joins the side of another card only if it lands within this many columns of it.
 const MAX_DROP_DISTANCE: u16 = 12;
 
 /// The areas of the last frame that the mouse and the arrow keys refer to.
@@ -168,6 +168,7 @@ impl LastFrame {
 fn distance(card: Rect, at: Position) -> u16 {
     let across = at.x.abs_diff(at.x.clamp(card.left(), card.right() - 1));
     let down = at.y.abs_diff(at.y.clamp(card.top(), card.bottom() - 1));
+    // A row is twice as high as a column is wide.
     across.saturating_add(down.saturating_mul(2))
 }
 

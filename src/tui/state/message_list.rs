@@ -12,7 +12,8 @@ use laggard_support::text::{clip, join};
 use super::{CommandPlan, ListChoice, ListEntry, cache_messages::cache_message_entries};
 use crate::tui::keys::Action;
 
-/// A longer content would leave the list no rows.
+/// The content of a program's message is clipped to this width, so that its preview leaves room
+/// for the list.
 const MAX_CONTENT_WIDTH: usize = 400;
 
 /// Returns the messages in flight, in the order of their arrival. Those of the cache come first,
@@ -90,6 +91,8 @@ fn content_text(message: &MessageView) -> Option<String> {
 
 /// Returns the faults that the user can apply to one message.
 pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<ListEntry> {
+    // A delayed message takes one more link latency. The minimum gives the fault an effect on a
+    // link without latency.
     let link_delay = snapshot.view.links.delay.unwrap_or(SimDuration::secs(1));
     let delay = link_delay.max(SimDuration::millis(1));
     let later = format!("it comes {delay} later");

@@ -125,6 +125,7 @@ impl CommandPlan {
         selected: NodeId,
         snapshot: &Snapshot,
     ) -> Result<Self, Refusal> {
+        // A move leaves the sides as they are if the cluster has only one replica.
         if *sides == Sides::of(snapshot) {
             return Err(Refusal::SingleReplica);
         }
@@ -199,9 +200,9 @@ impl CommandPlan {
         direction: TurnDirection,
         snapshot: &Snapshot,
     ) -> Result<Self, Refusal> {
-        let now = snapshot.link_latency(link.from, link.to);
-        let next = latency_step(now, direction)
-            .ok_or_else(|| Refusal::LinkLatencyLimit(short_duration(now)))?;
+        let current = snapshot.link_latency(link.from, link.to);
+        let next = latency_step(current, direction)
+            .ok_or_else(|| Refusal::LinkLatencyLimit(short_duration(current)))?;
         // The simulation scales every delay by this percentage.
         let percent = u64::from(snapshot.view.latency_percent.max(1));
         let unscaled = SimDuration(next.as_nanos().saturating_mul(100).div_ceil(percent));
@@ -216,11 +217,11 @@ impl CommandPlan {
 
 /// Doubles or halves a latency. Nobody can watch the difference between short latencies, so the
 /// steps below [`VISIBLE_LATENCY`] are larger. Returns `None` at the limit.
-fn latency_step(now: SimDuration, direction: TurnDirection) -> Option<SimDuration> {
+fn latency_step(current: SimDuration, direction: TurnDirection) -> Option<SimDuration> {
     if direction == TurnDirection::Down {
-        let divisor = if now > VISIBLE_LATENCY { 2 } else { 10 };
-        (now > MIN_LATENCY).then(|| SimDuration(now.as_nanos() / divisor).max(MIN_LATENCY))
+        let divisor = if current > VISIBLE_LATENCY { 2 } else { 10 };
+        (current > MIN_LATENCY).then(|| SimDuration(current.as_nanos() / divisor).max(MIN_LATENCY))
     } else {
-        (now < MAX_LATENCY).then(|| now.scaled(200).clamp(VISIBLE_LATENCY, MAX_LATENCY))
+        (current < MAX_LATENCY).then(|| current.scaled(200).clamp(VISIBLE_LATENCY, MAX_LATENCY))
     }
 }

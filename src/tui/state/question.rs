@@ -201,23 +201,22 @@ impl QuestionState {
         let group = keys::entry(action).map(|entry| entry.group);
         let has_moved_on =
             || self.step.is_some_and(|step| script.next > step) && script.waits_for.is_none();
-        let stays = match self.phase {
-            QuestionPhase::Open | QuestionPhase::Closed => true,
-            _ if action == Action::Close => false,
+        let closes = match self.phase {
+            QuestionPhase::Open | QuestionPhase::Closed => false,
+            _ if action == Action::Close => true,
             QuestionPhase::Locked => {
-                !matches!(action, Action::PreviousSentence | Action::Backward) && !has_moved_on()
+                matches!(action, Action::PreviousSentence | Action::Backward) || has_moved_on()
             }
-            QuestionPhase::Answered => {
-                matches!(
-                    group,
-                    Some(ActionGroup::Program | ActionGroup::Move | ActionGroup::Typing)
-                )
-            }
+            // The answer stays while the user only selects, types or opens help.
+            QuestionPhase::Answered => !matches!(
+                group,
+                Some(ActionGroup::Program | ActionGroup::Move | ActionGroup::Typing)
+            ),
         };
-        if !stays {
+        if closes {
             self.phase = QuestionPhase::Closed;
         }
-        !stays && action == Action::Close
+        closes && action == Action::Close
     }
 
     /// Returns true if the key would have been a vote but the vote is over, in which case the key's

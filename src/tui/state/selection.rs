@@ -66,19 +66,19 @@ impl Selection {
         snapshot.replica_name(self.replica)
     }
 
-    /// Returns the id that the replica which is selected in `own` has in `other`, if it exists there.
-    pub(crate) fn replica_in(&self, other: &Snapshot, own: &Snapshot) -> Option<NodeId> {
-        let replica = own.view.replicas.get(self.replica.index())?;
+    /// Finds the selected replica of `main_run` in the `other` run of a comparison, by its name.
+    pub(crate) fn replica_in(&self, other: &Snapshot, main_run: &Snapshot) -> Option<NodeId> {
+        let replica = main_run.view.replicas.get(self.replica.index())?;
         other.view.names.node_named(&replica.name)
     }
 
     /// Returns the selection with the ids of the `other` run of a comparison. The first replica or
     /// client stands in for one that this run lacks.
-    pub(crate) fn in_other_run(&self, other: &Snapshot, own: &Snapshot) -> Self {
-        let client = own.view.clients.get(self.client.index());
+    pub(crate) fn in_other_run(&self, other: &Snapshot, main_run: &Snapshot) -> Self {
+        let client = main_run.view.clients.get(self.client.index());
         let client = client.and_then(|client| other.run.simulation().client_named(&client.name));
         Self {
-            replica: self.replica_in(other, own).unwrap_or_default(),
+            replica: self.replica_in(other, main_run).unwrap_or_default(),
             client: client.unwrap_or_default(),
             ..Self::default()
         }
@@ -157,8 +157,10 @@ impl Selection {
     }
 
     fn would_cross_by_accident(&self, node: NodeId, snapshot: &Snapshot) -> bool {
-        let is_asked = self.may_cross && node == self.replica;
-        keeps_clients_on_sides(snapshot) && !is_asked && !is_on_side_of(self.client, node, snapshot)
+        let is_deliberate = self.may_cross && node == self.replica;
+        keeps_clients_on_sides(snapshot)
+            && !is_deliberate
+            && !is_on_side_of(self.client, node, snapshot)
     }
 
     /// Selects a client, and keeps it selected even if it is not connected to the selected replica.

@@ -87,8 +87,8 @@ impl SettingRow {
         Ok(())
     }
 
-    /// Returns true for the number of replicas where no new run can begin. Replicas then join and
-    /// leave instead, except in regions and under a program.
+    /// Returns true if this row is the number of replicas, and changes it by adding or removing a
+    /// member because no new run can begin. Regions and users' programs do not allow that.
     pub(crate) fn changes_members(self, snapshot: &Snapshot) -> bool {
         self == Self::Run(&REPLICAS)
             && REPLICAS.choices(snapshot.setting_context()).is_err()
@@ -188,9 +188,9 @@ pub(crate) struct SettingsState {
     pub(crate) chosen: SettingRow,
     /// `None` until the user has changed something in the open panel.
     pub(crate) visit: Option<SettingsVisit>,
-    /// The result of [`fewest_replicas`] for `sized`, which is too slow for every frame.
+    /// The result of [`fewest_replicas`] for `measured_scenario`, which is too slow for every frame.
     fewest_replicas: usize,
-    sized: Weak<Scenario>,
+    measured_scenario: Weak<Scenario>,
 }
 
 /// The changes since the panel was opened.
@@ -203,12 +203,12 @@ pub(crate) struct SettingsVisit {
 
 impl SettingsVisit {
     /// Returns true if every row that the user has changed has its old value again.
-    pub(crate) fn ends_where_it_began(&self, now: &Snapshot) -> bool {
+    pub(crate) fn ends_where_it_began(&self, after: &Snapshot) -> bool {
         self.changed.iter().all(|&(row, client)| {
-            // A typed latency leaves the factor as it is.
+            // The row's value is a factor, but a typed latency changes the delay of the links instead.
             let has_other_delay = row == SettingRow::Run(&LATENCY)
-                && now.view.links.delay != self.before.view.links.delay;
-            !has_other_delay && row.value_for(client, now) == row.value_for(client, &self.before)
+                && after.view.links.delay != self.before.view.links.delay;
+            !has_other_delay && row.value_for(client, after) == row.value_for(client, &self.before)
         })
     }
 }
@@ -226,8 +226,11 @@ impl SettingsState {
     }
 
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        if !ptr::eq(self.sized.as_ptr(), Arc::as_ptr(&snapshot.scenario)) {
-            self.sized = Arc::downgrade(&snapshot.scenario);
+        if !ptr::eq(
+            self.measured_scenario.as_ptr(),
+            Arc::as_ptr(&snapshot.scenario),
+        ) {
+            self.measured_scenario = Arc::downgrade(&snapshot.scenario);
             self.fewest_replicas = fewest_replicas(snapshot);
         }
     }
@@ -243,6 +246,8 @@ impl SettingsState {
         let accepts = |commands: &[Command]| snapshot.run.simulation().check_call(commands).is_ok();
         choices.retain(|choice| match &choice.change {
             Some(RowChange::Command(command)) => {
+                // Traffic cannot be checked alone, because `with_clients` adds the commands that it
+                // needs.
                 matches!(command, Command::Traffic(_)) || accepts(slice::from_ref(command))
             }
             Some(RowChange::Members(plan)) => accepts(&plan.commands),
@@ -273,8 +278,8 @@ fn table_choices(setting: &'static Setting, context: Context<'_>) -> Vec<RowChoi
     row
 }
 
-/// Returns the sizes of a cluster that cannot begin again, in which the newest replica may leave,
-/// or another one may join.
+/// Returns the numbers of replicas on offer when no new run can begin: one fewer (the newest replica
+/// leaves), the current number, and one more.
 fn member_choices(selection: &Selection, snapshot: &Snapshot) -> Vec<RowChoice> {
     let replicas = staying_replicas(snapshot);
     let choice = |count: usize, plan: Option<CommandPlan>| RowChoice {

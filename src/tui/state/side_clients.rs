@@ -41,8 +41,8 @@ pub(super) fn client_on_side_of(node: NodeId, snapshot: &Snapshot) -> Option<Cli
         })
 }
 
-/// Returns the commands that submit `operation`. If its request could otherwise pass a wall, the
-/// client first gets its home where the screen shows it.
+/// Returns the commands that submit `operation`. A client without a home replica reaches every side
+/// of a partition, so it first gets one if its request could otherwise cross to another side.
 pub(super) fn submit_from_home(operation: ClientOperation, snapshot: &Snapshot) -> Vec<Command> {
     let settle = new_home(&operation, snapshot).map(|home| Command::SetClient {
         client: operation.client,
@@ -57,6 +57,8 @@ pub(super) fn submit_from_home(operation: ClientOperation, snapshot: &Snapshot) 
         .collect()
 }
 
+/// Returns the home that keeps the client of `operation` on its side, or `None` if it needs no new
+/// one.
 fn new_home(operation: &ClientOperation, snapshot: &Snapshot) -> Option<NodeId> {
     // A goal decides where its clients are.
     if snapshot.walls().next().is_none() || snapshot.goal_attempt.is_some() {
@@ -64,7 +66,7 @@ fn new_home(operation: &ClientOperation, snapshot: &Snapshot) -> Option<NodeId> 
     }
     let client = snapshot.view.clients.get(operation.client.index())?;
     if let Some(named) = operation.node {
-        // Only a session or a repeated read leads on from the named replica to another one.
+        // The request goes to another replica only for a session guarantee, or after a miss.
         let may_move_on = !client.policy.guarantees.is_empty() || client.policy.on_miss.is_some();
         return (may_move_on && !client.has_home).then_some(named);
     }

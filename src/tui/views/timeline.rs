@@ -34,10 +34,11 @@ impl Ui {
     }
 
     fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let now = snapshot.run.position();
+        let playhead = snapshot.run.position();
         let chart = snapshot.chart();
-        let is_before =
-            |event: &&ChartEvent| event.position.step <= now.step && event.position != now;
+        let is_before = |event: &&ChartEvent| {
+            event.position.step <= playhead.step && event.position != playhead
+        };
         match chart.events.iter().rfind(is_before) {
             Some(event) => self.go_to_event(*event),
             // The chart of a busy run does not keep its older events.
@@ -47,13 +48,14 @@ impl Ui {
     }
 
     fn go_to_next_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let now = snapshot.run.position();
+        let playhead = snapshot.run.position();
         let chart = snapshot.chart();
         match chart
             .events
             .iter()
-            .position(|event| event.position.step > now.step)
+            .position(|event| event.position.step > playhead.step)
         {
+            // The chart of a busy run may have dropped events between the playhead and its first one.
             Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
             None if snapshot.is_in_past() => vec![Effect::Request(LaboratoryRequest::ToEnd)],

@@ -212,6 +212,7 @@ impl ClassList {
         let columns = match (self.layout, full_name) {
             (_, Some(column)) if !cells[column].is_empty() => column..column + 1,
             (Layout::Canvas { id, .. }, _) => 0..id,
+            // Unless the second cell is an ID number, it is taken for the rest of the name.
             (Layout::Plain, _) if cells.get(1).is_some_and(|cell| !is_number(cell)) => 0..2,
             (Layout::Plain | Layout::Worksheet { .. }, _) => 0..1,
         };
@@ -235,26 +236,16 @@ impl ClassList {
         let key_width = key_width.min(first_marks).min(self.rows[0].len());
 
         for old in &earlier.rows[1..] {
-            let shared_cells = |row: usize| {
-                let pairs = self.rows[row].iter().zip(&old[..first_marks]);
-                pairs
-                    .take_while(|(own, theirs)| {
-                        own.trim_start_matches('\'') == theirs.trim_start_matches('\'')
-                    })
-                    .count()
-            };
-            let rows = 1..self.rows.len();
-            let most = rows.clone().map(shared_cells).max()?.max(key_width);
-            let matches: Vec<usize> = rows.filter(|row| shared_cells(*row) == most).collect();
+            let matching_row = self.row_beginning_like(&old[..first_marks], key_width);
             for (index, cell) in old.iter().enumerate().filter(|(_, cell)| !cell.is_empty()) {
                 let mut is_kept = false;
-                if let [row] = matches[..] {
-                    let column = self.column(&headings[index]);
-                    let own = &mut self.rows[row][column];
-                    if own.is_empty() {
-                        own.clone_from(cell);
+                if let Some(row) = matching_row {
+                    let column = self.find_or_add_column(&headings[index]);
+                    let current = &mut self.rows[row][column];
+                    if current.is_empty() {
+                        current.clone_from(cell);
                     }
-                    is_kept = own == cell;
+                    is_kept = current == cell;
                 }
                 if is_marks(index) && !is_kept {
                     return None;
@@ -264,8 +255,28 @@ impl ClassList {
         Some(self)
     }
 
+    /// Returns the row that shares the most leading cells with `cells`. Returns `None` if it shares
+    /// fewer than `min_shared`, or if several rows tie.
+    fn row_beginning_like(&self, cells: &[String], min_shared: usize) -> Option<usize> {
+        let shared_cells = |row: usize| {
+            let pairs = self.rows[row].iter().zip(cells);
+            // `escape_formulas` may have put an apostrophe before either cell.
+            pairs
+                .take_while(|(a, b)| a.trim_start_matches('\'') == b.trim_start_matches('\''))
+                .count()
+        };
+        let rows = 1..self.rows.len();
+        let most = rows.clone().map(shared_cells).max()?.max(min_shared);
+        let matches: Vec<usize> = rows.filter(|row| shared_cells(*row) == most).collect();
+        match matches[..] {
+            [row] => Some(row),
+            _ => None,
+        }
+    }
+
     /// Enters each student's highest mark in the column `heading`, which is added unless it exists.
     /// A student without a new mark keeps the earlier one.
+    /// It also escapes formulas, and fills in the other cells that the platform imports.
     /// Returns the lines that tell the teacher what was entered and what was not.
     pub(super) fn enter(
         &mut self,
@@ -276,7 +287,7 @@ impl ClassList {
         let mut notes = self.mismatches(marks);
         notes.extend(self.escape_formulas());
 
-        let column = self.column(heading);
+        let column = self.find_or_add_column(heading);
         self.copy_imported_marks(column);
         let mut entries = Vec::new();
         for row in self.rows_where(|_| true) {
@@ -286,29 +297,14 @@ impl ClassList {
                 Err(reason) => {
                     notes.push(format!(
                         "{student} {}, because {reason}.",
-                        self.without_new_mark(row, column)
+                        self.kept_mark_text(row, column)
                     ));
                     continue;
                 }
             };
-            let count = marks
-                .iter()
-                .filter(|mark| mark.rows == [row] && mark.points.is_some())
-                .count();
-            if count > 1 {
-                notes.push(format!(
-                    "{student} has {count} submissions and gets the highest mark among them."
-                ));
-            }
-            let earlier = printable(self.rows[row][column].trim());
-            let is_same =
-                earlier == points.to_string() || hundredths(&earlier) == Some(100 * points);
-            if !earlier.is_empty() && !is_same {
-                notes.push(format!(
-                    "warning: the mark of {student} changes from {earlier} to {points}"
-                ));
-            }
-            entries.push(NewMark { row, points });
+            let entry = NewMark { row, points };
+            notes.extend(self.notes_on_mark(entry, column, marks));
+            entries.push(entry);
         }
 
         for &NewMark { row, points } in &entries {
@@ -325,6 +321,35 @@ impl ClassList {
         notes
     }
 
+    /// Returns a note if the student has several marks, and a warning if `column` has another mark.
+    fn notes_on_mark(
+        &self,
+        entry: NewMark,
+        column: usize,
+        marks: &[SubmissionMark],
+    ) -> Vec<String> {
+        let NewMark { row, points } = entry;
+        let student = self.label(row);
+        let mut notes = Vec::new();
+        let count = marks
+            .iter()
+            .filter(|mark| mark.rows == [row] && mark.points.is_some())
+            .count();
+        if count > 1 {
+            notes.push(format!(
+                "{student} has {count} submissions and gets the highest mark among them."
+            ));
+        }
+        let earlier = printable(self.rows[row][column].trim());
+        let is_same = earlier == points.to_string() || hundredths(&earlier) == Some(100 * points);
+        if !earlier.is_empty() && !is_same {
+            notes.push(format!(
+                "warning: the mark of {student} changes from {earlier} to {points}"
+            ));
+        }
+        notes
+    }
+
     /// Returns true if each mark belongs to one student, whose grade the platform will change.
     pub(super) fn accepts_all(&self, marks: &[SubmissionMark]) -> bool {
         marks.iter().all(|mark| match mark.rows[..] {
@@ -334,7 +359,7 @@ impl ClassList {
     }
 
     /// Says what a student who gets no new mark is left with.
-    fn without_new_mark(&self, row: usize, column: usize) -> String {
+    fn kept_mark_text(&self, row: usize, column: usize) -> String {
         let cell = |column: usize| printable(self.rows[row][column].trim());
         match self.layout {
             _ if !cell(column).is_empty() => format!("keeps the earlier mark of {}", cell(column)),
@@ -375,6 +400,7 @@ impl ClassList {
         const MIN_TIME_COLUMN: usize = 4;
         /// A Unix time in 2001. A smaller number is not the time of an export.
         const MIN_EXPORT_TIME: u64 = 1_000_000_000;
+        /// How far the times in the rows of one export may differ.
         const MAX_EXPORT_SECONDS: u64 = 600;
         let Some(last @ MIN_TIME_COLUMN..) = self.rows[0]
             .iter()
@@ -461,7 +487,7 @@ impl ClassList {
     }
 
     /// Returns the index of the column with this heading, which is added unless it exists.
-    fn column(&mut self, heading: &str) -> usize {
+    fn find_or_add_column(&mut self, heading: &str) -> usize {
         if let Some(column) = self.rows[0].iter().position(|cell| cell == heading) {
             return column;
         }
@@ -651,18 +677,20 @@ impl Student {
 
 /// Returns the highest mark of the student in `row`, unless it could be too low or someone else's.
 fn points_of(row: usize, marks: &[SubmissionMark]) -> Result<usize, NoMark> {
-    let own = || marks.iter().filter(|mark| mark.rows == [row]);
-    if own().next().is_none() {
+    let submissions = || marks.iter().filter(|mark| mark.rows == [row]);
+    if submissions().next().is_none() {
         return Err(NoMark::NoSubmission);
     }
-    if own().any(|mark| mark.result == GradeResult::NotGraded) {
+    if submissions().any(|mark| mark.result == GradeResult::NotGraded) {
         return Err(NoMark::NotGraded);
     }
-    let points = own()
+    let points = submissions()
         .filter_map(|mark| mark.points)
         .max()
         .ok_or(NoMark::Refused)?;
-    let accounts: Vec<&Account> = own().filter_map(|mark| mark.account.as_ref()).collect();
+    let accounts: Vec<&Account> = submissions()
+        .filter_map(|mark| mark.account.as_ref())
+        .collect();
     if accounts.iter().any(|account| *account != accounts[0]) {
         return Err(NoMark::SeveralAccounts);
     }

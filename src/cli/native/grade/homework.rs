@@ -11,7 +11,7 @@ use super::{
     class_list::{ClassList, Matcher, SubmissionMark},
     feedback::{Feedback, most_missed, refusal_sheet, write_sheets},
     files::{SubmissionError, SubmissionKind, read_submission},
-    list_files, nothing_written,
+    list_files, nothing_written_warning,
     sender::{Account, Sender, spelling, spellings},
     table::{DataCell, DataTable, TextRow, text_table},
 };
@@ -77,7 +77,7 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
     let best = best_of_each_student(&files);
     let mut notes: Vec<String> = most_missed(&syllabus, &best).into_iter().collect();
     match &args.sheets {
-        Some(folder) if best.is_empty() => notes.push(nothing_written(folder)),
+        Some(folder) if best.is_empty() => notes.push(nothing_written_warning(folder)),
         Some(folder) => write_sheets(folder, &sheets(&files, name))?,
         None => {}
     }
@@ -142,9 +142,11 @@ impl<'a> GradedFile<'a> {
         }
 
         self.is_from_author = is_named_after(&self.sender, &author);
+        // Without an account, only the path can show who has sent the file.
         if !self.is_from_author && self.sender.account.is_none() {
             return self.refuse_as_foreign(HomeworkRefusal::Misnamed(author));
         }
+        // The name that a student has typed must not overrule the number of the account.
         let is_matched_by_number =
             class.is_some_and(|class| class.rows_by_number(&self.sender).is_some());
         if self.rows.is_empty() && !is_matched_by_number {
@@ -317,7 +319,7 @@ fn remove_attachments(files: &mut Vec<GradedFile<'_>>) {
                 .sender
                 .account
                 .as_ref()
-                .is_none_or(|own| !accounts.contains(own))
+                .is_none_or(|account| !accounts.contains(account))
     });
 }
 

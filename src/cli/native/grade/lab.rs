@@ -88,26 +88,9 @@ pub(super) fn grade(
     let mut marks = Vec::new();
     let mut notes = Vec::new();
     for (submission, grade) in submissions.iter().zip(&grades) {
-        let sender = &grade.file.sender;
-        let senders: Vec<&Sender> = submission.files.iter().map(|file| &file.sender).collect();
-        marks.push(SubmissionMark {
-            file: grade.path(),
-            account: sender.account.clone(),
-            result: grade.result,
-            points: grade.score.map(|score| score.points),
-            rows: matcher.map_or_else(Vec::new, |matcher| {
-                matcher.rows_of_program(sender, &senders)
-            }),
-        });
+        marks.push(grade.mark(submission, matcher));
         data.rows.push(grade.data_row(stages.len(), &grades));
-        if let Ok(programs @ [_, _, ..]) = submission.programs.as_deref() {
-            notes.push(format!(
-                "{} handed in {} programs, and the row describes `{}`.",
-                printable(&grade.student(&grades)),
-                programs.len(),
-                printable(&sender.file)
-            ));
-        }
+        notes.extend(several_programs_note(submission, grade, &grades));
     }
     notes.extend(identical_programs(&grades));
     Ok(Report {
@@ -116,6 +99,22 @@ pub(super) fn grade(
         notes,
         marks,
         maximum: maximum(stages),
+    })
+}
+
+/// Says which program counts, if the student has handed in several.
+fn several_programs_note<'a>(
+    submission: &Submission<'_>,
+    grade: &ProgramGrade<'a>,
+    all: &[ProgramGrade<'a>],
+) -> Option<String> {
+    let count = submission.programs.as_ref().ok()?.len();
+    (count > 1).then(|| {
+        format!(
+            "{} handed in {count} programs, and the row describes `{}`.",
+            printable(&grade.student(all)),
+            printable(&grade.file.sender.file)
+        )
     })
 }
 
@@ -223,6 +222,20 @@ impl<'a> ProgramGrade<'a> {
             self.result != GradeResult::Pass,
             self.score.map(|score| Reverse(score.points)),
         )
+    }
+
+    fn mark(&self, submission: &Submission<'_>, matcher: Option<Matcher<'_>>) -> SubmissionMark {
+        let sender = &self.file.sender;
+        let senders: Vec<&Sender> = submission.files.iter().map(|file| &file.sender).collect();
+        SubmissionMark {
+            file: self.path(),
+            account: sender.account.clone(),
+            result: self.result,
+            points: self.score.map(|score| score.points),
+            rows: matcher.map_or_else(Vec::new, |matcher| {
+                matcher.rows_of_program(sender, &senders)
+            }),
+        }
     }
 
     fn path(&self) -> String {

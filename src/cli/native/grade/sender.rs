@@ -87,11 +87,14 @@ impl Sender {
         // The outermost name counts, because a student can choose the names inside their folder.
         let mut names = absolute.iter().map(OsStr::to_string_lossy);
         let moodle = names.find_map(|name| moodle_name(&name).map(|(account, _)| account));
-        let (account, own) = match moodle {
-            Some(account) => (Some(account), moodle_name(&file).map(|(_, own)| own)),
+        let (account, original_name) = match moodle {
+            Some(account) => (
+                Some(account),
+                moodle_name(&file).map(|(_, original_name)| original_name),
+            ),
             None => canvas_name(&file).unzip(),
         };
-        let file = own.unwrap_or(file);
+        let file = original_name.unwrap_or(file);
         Self {
             account,
             file,
@@ -131,12 +134,14 @@ fn without_copy_number(stem: &str) -> &str {
 fn moodle_name(text: &str) -> Option<(Account, String)> {
     let (prefix, rest) = text.split_once("_assignsubmission_")?;
     let (name, participant) = prefix.rsplit_once('_')?;
-    let own = rest.split_once('_').map_or("", |(_, own)| own);
+    let original_name = rest
+        .split_once('_')
+        .map_or("", |(_, original_name)| original_name);
     let account = Account::Moodle {
         name: name.to_owned(),
         participant: participant.to_owned(),
     };
-    is_number(participant).then(|| (account, own.to_owned()))
+    is_number(participant).then(|| (account, original_name.to_owned()))
 }
 
 /// Parses `NAME_USER_ATTACHMENT_FILE` or `anon_ID_ATTACHMENT_FILE`. A late submission has `LATE_`
@@ -145,18 +150,19 @@ fn moodle_name(text: &str) -> Option<(Account, String)> {
 /// Source: `get_filename` and `add_upload_submission` in Canvas's `lib/content_zipper.rb`.
 fn canvas_name(text: &str) -> Option<(Account, String)> {
     let words: Vec<&str> = text.split('_').collect();
-    if let ["LATE", "anon", id, attachment, own @ ..] | ["anon", id, attachment, own @ ..] =
-        &words[..]
+    if let ["LATE", "anon", id, attachment, original_name @ ..]
+    | ["anon", id, attachment, original_name @ ..] = &words[..]
         && is_number(attachment)
     {
         let id = (*id).to_owned();
-        return Some((Account::AnonymousCanvas { id }, own.join("_")));
+        return Some((Account::AnonymousCanvas { id }, original_name.join("_")));
     }
 
     let mut pairs = words.windows(2);
     let user = pairs.position(|pair| pair.iter().all(|word| is_number(word)))?;
     let name = &words[..user];
     let name = name.strip_suffix(&["LATE"]).unwrap_or(name).join("_");
+    // Canvas writes the name like `leeann`, so a name such as `Ann-Lee` does not come from Canvas.
     let is_sanitized = name
         .chars()
         .all(|c| !c.is_uppercase() && !" -.".contains(c));

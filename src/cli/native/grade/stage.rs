@@ -94,8 +94,9 @@ pub(super) fn load_stages(
     let mut presets = Vec::new();
     for name in preset_names(argument)? {
         let preset = load(&name)?;
-        let has_no_problems = problems_of(&preset).is_ok_and(|problems| problems.is_empty());
-        if !has_no_problems {
+        // A preset with practice problems is homework, even if they are invalid.
+        let is_stage = problems_of(&preset).is_ok_and(|problems| problems.is_empty());
+        if !is_stage {
             return Ok(None);
         }
         presets.push((name, preset));

@@ -76,12 +76,7 @@ pub(super) fn group<'a>(files: &'a [LabFile], arguments: &[PathBuf]) -> Vec<Subm
         .iter()
         .filter(|file| owner_of(file) == Owner::Unknown)
         .collect();
-    let mut importers: BTreeMap<&Path, usize> = BTreeMap::new();
-    for program in loose.iter().filter(|file| file.defines_replica) {
-        for module in &program.with_modules(&loose)[1..] {
-            *importers.entry(&module.path).or_default() += 1;
-        }
-    }
+    let importers = importer_counts(&loose);
 
     let mut groups: Vec<(Owner<'_>, Vec<&LabFile>)> = Vec::new();
     for file in files
@@ -91,31 +86,54 @@ pub(super) fn group<'a>(files: &'a [LabFile], arguments: &[PathBuf]) -> Vec<Subm
         let owner = owner_of(file);
         if owner == Owner::Unknown {
             groups.push((owner, file.with_modules(&loose)));
-        } else if let Some((_, own)) = groups.iter_mut().find(|(other, _)| *other == owner) {
-            own.push(file);
+        } else if let Some((_, members)) = groups.iter_mut().find(|(other, _)| *other == owner) {
+            members.push(file);
         } else {
             groups.push((owner, vec![file]));
         }
     }
 
     let mut submissions = Vec::new();
-    for (owner, own) in groups {
-        let is_shared =
-            |file: &&&LabFile| importers.get(&*file.path).is_some_and(|count| *count > 1);
-        let mut foreign = own.iter().find(is_shared).copied();
-        if owner == Owner::Unknown {
-            foreign = foreign.or(loose
-                .iter()
-                .copied()
-                .find(|other| own[0].borrows_replica(other)));
-        }
-        let mut submission = Submission::new(own, arguments);
+    for (owner, members) in groups {
+        let foreign = foreign_import(&owner, &members, &loose, &importers);
+        let mut submission = Submission::new(members, arguments);
         if let Some(file) = foreign {
             submission.programs = Err(NoProgram::SharedModule(file.sender.file.clone()));
         }
         submissions.push(submission);
     }
     submissions
+}
+
+/// Returns, for each module among the `loose` files, how many of their programs need it. A file is
+/// loose if its owner is unknown.
+fn importer_counts<'a>(loose: &[&'a LabFile]) -> BTreeMap<&'a Path, usize> {
+    let mut importers: BTreeMap<&Path, usize> = BTreeMap::new();
+    for program in loose.iter().filter(|file| file.defines_replica) {
+        for module in &program.with_modules(loose)[1..] {
+            *importers.entry(&module.path).or_default() += 1;
+        }
+    }
+    importers
+}
+
+/// Returns an imported file that may be another student's. This is a module that several programs
+/// need, or a loose program from which the first of the `members` takes its class `Replica`.
+fn foreign_import<'a>(
+    owner: &Owner<'_>,
+    members: &[&'a LabFile],
+    loose: &[&'a LabFile],
+    importers: &BTreeMap<&Path, usize>,
+) -> Option<&'a LabFile> {
+    let is_shared = |file: &&LabFile| importers.get(&*file.path).is_some_and(|count| *count > 1);
+    let shared = members.iter().copied().find(is_shared);
+    if shared.is_some() || *owner != Owner::Unknown {
+        return shared;
+    }
+    loose
+        .iter()
+        .copied()
+        .find(|other| members[0].borrows_replica(other))
 }
 
 /// Returns the folders that belong to one student, because they contain only one program. A folder
@@ -143,6 +161,8 @@ impl<'a> Submission<'a> {
     fn new(mut files: Vec<&'a LabFile>, arguments: &[PathBuf]) -> Self {
         let is_named_program =
             |file: &LabFile| arguments.contains(&file.path) && is_executable(&file.path);
+        // `false` sorts first, so these are the kinds of file in order of preference. The kind of
+        // the first file then decides what is run.
         files.sort_by_key(|file| {
             (
                 !file.defines_replica,

@@ -49,7 +49,7 @@ impl JudgeReport<'_> {
         self.history.objects.iter().zip(&self.verdict.verdicts)
     }
 
-    fn key(&self, object: &ObjectHistory) -> String {
+    fn key_label(&self, object: &ObjectHistory) -> String {
         match (self.verdict.consistency, &object.key) {
             (ConsistencyCheck::Sequential, _) => "all keys together".to_owned(),
             (ConsistencyCheck::Linearizable, Some(key)) => {
@@ -64,6 +64,37 @@ impl JudgeReport<'_> {
     }
 
     pub(super) fn text(&self) -> String {
+        let mut text = self.heading();
+        let mut listed = 0;
+        for (object, verdict) in self.objects() {
+            let interesting = matches!(
+                verdict,
+                ObjectVerdict::Violated(_) | ObjectVerdict::Exhausted(_)
+            );
+            if self.has_many_keys() && (!interesting || listed == MAX_KEYS) {
+                continue;
+            }
+            listed += 1;
+            let why = verdict
+                .reason(self.budget)
+                .map_or_else(String::new, |why| format!(": {why}"));
+            let _ = writeln!(
+                text,
+                "  {:<8}  {}{why}",
+                verdict.overall().name(),
+                self.key_label(object)
+            );
+            if let ObjectVerdict::Violated(Some(witness)) = verdict {
+                write_witness(&mut text, object, witness);
+            }
+        }
+
+        let _ = writeln!(text, "{}", self.verdict.sentence(self.history));
+        text
+    }
+
+    /// Returns the lines that say what was read and skipped, with the caveat of the format.
+    fn heading(&self) -> String {
         let OutcomeCounts {
             ok,
             failed,
@@ -88,32 +119,6 @@ impl JudgeReport<'_> {
         if let Some(caveat) = self.format.caveat() {
             let _ = writeln!(text, "{caveat}");
         }
-
-        let mut listed = 0;
-        for (object, verdict) in self.objects() {
-            let interesting = matches!(
-                verdict,
-                ObjectVerdict::Violated(_) | ObjectVerdict::Exhausted(_)
-            );
-            if self.has_many_keys() && (!interesting || listed == MAX_KEYS) {
-                continue;
-            }
-            listed += 1;
-            let why = verdict
-                .reason(self.budget)
-                .map_or_else(String::new, |why| format!(": {why}"));
-            let _ = writeln!(
-                text,
-                "  {:<8}  {}{why}",
-                verdict.overall().name(),
-                self.key(object)
-            );
-            if let ObjectVerdict::Violated(Some(witness)) = verdict {
-                write_witness(&mut text, object, witness);
-            }
-        }
-
-        let _ = writeln!(text, "{}", self.verdict.sentence(self.history));
         text
     }
 
@@ -131,16 +136,16 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
     for index in shown {
         let operation = &object.operations[*index];
         let mark = if *index == witness.culprit { ">" } else { " " };
-        let did = shortened_to(&operation.to_text(), MAX_VALUE_LENGTH);
+        let description = shortened_to(&operation.to_text(), MAX_VALUE_LENGTH);
         let _ = writeln!(
             text,
-            "    {mark} {:<16} process {:<4} {did}",
+            "    {mark} {:<16} process {:<4} {description}",
             operation.lines, operation.process
         );
     }
-    let left = witness.operations.len() - shown.len();
-    if left > 0 {
-        let _ = writeln!(text, "      and {left} more");
+    let omitted = witness.operations.len() - shown.len();
+    if omitted > 0 {
+        let _ = writeln!(text, "      and {omitted} more");
     }
     if witness.minimality == Minimality::Unproved {
         text.push_str(

@@ -17,6 +17,7 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     let writes = writes_in_partition(snapshot);
+    // A wall divides the cluster into sides. If only links are cut, there are no sides to write on.
     if snapshot.walls().next().is_none() {
         return Some(if writes.is_empty() {
             Advice::new(Action::Heal, "heal, or write and see who gets it")
@@ -46,20 +47,25 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if let Some(node) = candidates.find(|node| snapshot.is_up(*node) && !has_write(*node)) {
         return Some(Advice::new(Action::Write, "write on that side too").at(node));
     }
+    Some(heal_after(&writes, snapshot))
+}
+
+/// Suggests healing after `writes` on each side, and says so if only one of them can survive.
+fn heal_after(writes: &[&RunOperation], snapshot: &Snapshot) -> Advice {
     let all_acknowledged = writes.iter().all(|write| {
         let answer = write.answer.as_ref();
         answer.is_some_and(OperationOutcome::is_ok)
     });
-    let settings = &view.settings;
+    let settings = &snapshot.view.settings;
     let keeps_both = settings.is_crdt(snapshot.focus)
         || settings
             .conflict_resolution(snapshot.focus)
             .keeps_siblings();
-    Some(if all_acknowledged && !keeps_both {
+    if all_acknowledged && !keeps_both {
         Advice::new(Action::Heal, "heal, and see which write survives")
     } else {
         heal(snapshot)
-    })
+    }
 }
 
 /// Returns true if `write` was made on the side of `node`. A client that has crossed the wall

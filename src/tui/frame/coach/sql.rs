@@ -17,6 +17,7 @@ use super::advice::{
 };
 use crate::tui::{keys::Action, state::Ui};
 
+/// Returns advice about the most urgent problem of an SQL cluster, or else suggests a first write.
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;
     let selected = SqlStatus::of(ui.selection.replica, snapshot)?;
@@ -65,17 +66,19 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 }
 
 fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
-    let is_coming = |server: SqlStatus<'_>| match server.view.role {
+    if policy.patroni.is_some() {
+        return Advice::new(
+            Action::Faster,
+            "run faster; Patroni may start or promote a primary",
+        );
+    }
+    let becomes_primary = |server: SqlStatus<'_>| match server.view.role {
         SqlRole::Promoting(_) => server.is_running(),
         SqlRole::Primary => matches!(server.view.process, ProcessState::Starting(_)),
         SqlRole::Standby => false,
     };
     match best_standby(SqlStatus::all(snapshot)) {
-        _ if policy.patroni.is_some() => Advice::new(
-            Action::Faster,
-            "run faster; Patroni may start or promote a primary",
-        ),
-        Some(best) if !SqlStatus::all(snapshot).any(is_coming) => promote(best.node),
+        Some(best) if !SqlStatus::all(snapshot).any(becomes_primary) => promote(best.node),
         _ => run_until_converged(),
     }
 }
@@ -126,12 +129,14 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
     let detached = SqlStatus::all(snapshot).filter(|server| fails_to_follow(*server, primary.node));
     let server = detached.min_by_key(|server| server.node != ui.selection.replica)?;
     let follows_primary = server.view.follows == Some(primary.node);
-    let own = name(snapshot, server.node);
+    let follower = name(snapshot, server.node);
     let primary = name(snapshot, primary.node);
     let purpose = match server.view.fault {
-        Some(ReplicationFault::GaveUp) if follows_primary => format!("tell {own} to reconnect"),
-        Some(ReplicationFault::GaveUp) | None => format!("tell {own} to follow {primary}"),
-        Some(_) => format!("give {own} the data of {primary}; it is stuck"),
+        Some(ReplicationFault::GaveUp) if follows_primary => {
+            format!("tell {follower} to reconnect")
+        }
+        Some(ReplicationFault::GaveUp) | None => format!("tell {follower} to follow {primary}"),
+        Some(_) => format!("give {follower} the data of {primary}; it is stuck"),
     };
     Some(
         Advice::new(Action::RepairNow, purpose)

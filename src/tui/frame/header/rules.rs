@@ -99,7 +99,12 @@ impl Rules {
     }
 
     /// Keeps only the rules that also hold in the other run of a comparison.
-    pub(super) fn keep_common(&mut self, own: &Snapshot, other: &Snapshot, selection: &Selection) {
+    pub(super) fn keep_common(
+        &mut self,
+        this_run: &Snapshot,
+        other: &Snapshot,
+        selection: &Selection,
+    ) {
         // With other regions, words such as "a majority" mean other replicas.
         let regions = |snapshot: &Snapshot| {
             snapshot
@@ -108,9 +113,9 @@ impl Rules {
                 .regions()
                 .map(|regions| regions.names.len())
         };
-        let theirs = Self::of(other, &selection.in_other_run(other, own));
+        let other_rules = Self::of(other, &selection.in_other_run(other, this_run));
         self.0
-            .retain(|rule| regions(own) == regions(other) && theirs.0.contains(rule));
+            .retain(|rule| regions(this_run) == regions(other) && other_rules.0.contains(rule));
         self.0.insert(
             0,
             Rule {
@@ -246,24 +251,33 @@ impl Rules {
             && write.is_cluster_default
             && read.is_cluster_default
         {
-            let Rule { long, short } = count_text(settings, write.level, zone);
+            let Rule { long, short } = counted_replicas(settings, write.level, zone);
             return self.add(
                 format!("write and read wait for {long}"),
                 format!("W, R {short}"),
             );
         } else {
-            let Rule { long, short } = count_text(settings, write.level, zone);
+            let Rule { long, short } = counted_replicas(settings, write.level, zone);
             self.add(
                 format!("{} waits for {long}", write.subject),
                 format!("W {short}"),
             );
         }
+        self.add_leaderless_read(settings, read, zone);
+    }
+
+    fn add_leaderless_read(
+        &mut self,
+        settings: &ClusterSettings,
+        read: &Level,
+        zone: Option<ZoneId>,
+    ) {
         // With read repair, a read asks more replicas than it waits for, and their answers matter
         // too.
         let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
             && settings.protocol.has_read_repair();
         let verb = if asks_more { "waits for" } else { "asks" };
-        let Rule { long, short } = count_text(settings, read.level, zone);
+        let Rule { long, short } = counted_replicas(settings, read.level, zone);
         self.add(
             format!("{} {verb} {long}", read.subject),
             format!("R {short}"),
@@ -301,8 +315,10 @@ impl Rules {
             format!("{} waits for {awaited}", write.subject),
             format!("W {count}"),
         );
+        if cache_chooses_replica(settings) {
+            return;
+        }
         match policy.reads_from {
-            _ if has_fixed_loads(settings) => {}
             ReadPreference::Primary => self.add("the primary answers reads", ""),
             ReadPreference::Any => self.add("any replica answers reads", ""),
         }
@@ -324,8 +340,10 @@ impl Rules {
                 );
             }
         }
+        if cache_chooses_replica(settings) {
+            return;
+        }
         match policy.reads_from {
-            _ if has_fixed_loads(settings) => {}
             ReadPreference::Primary => self.add("the primary answers reads", ""),
             ReadPreference::Any => self.add(format!("reads may go to a {follower}"), ""),
         }
@@ -408,13 +426,17 @@ fn requested_level(kind: OperationKind, snapshot: &Snapshot) -> Option<Consisten
 }
 
 /// Returns true if the cache, and not the routing of reads, decides which replica is asked.
-fn has_fixed_loads(settings: &ClusterSettings) -> bool {
+fn cache_chooses_replica(settings: &ClusterSettings) -> bool {
     let cache = settings.cache.as_ref();
     cache.is_some_and(|cache| cache.load_from != LoadSource::Route)
 }
 
 /// Returns the replicas that a level counts, in a long and a short form.
-fn count_text(settings: &ClusterSettings, level: ConsistencyLevel, zone: Option<ZoneId>) -> Rule {
+fn counted_replicas(
+    settings: &ClusterSettings,
+    level: ConsistencyLevel,
+    zone: Option<ZoneId>,
+) -> Rule {
     let required = settings.block_for(level, zone);
     let count = required.count;
     let (long, short) = match required.counted {

@@ -44,6 +44,8 @@ const GUTTER: u16 = 5;
 const MIN_PICTURE_HEIGHT: u16 = 7;
 /// The rows of the lowest cards, which the operations leave to the picture.
 const LOW_PICTURE_HEIGHT: u16 = 2;
+/// From this height on, blank rows separate the title, the picture and the summary of a run.
+const MIN_HEIGHT_FOR_BLANKS: u16 = 14;
 const MAX_OPERATIONS: usize = 4;
 /// Figures follow the operations while both take no more than this many rows.
 const SUMMARY_ROWS: u16 = 3;
@@ -124,25 +126,31 @@ impl<'a> ComparisonPicture<'a> {
         }
     }
 
-    fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
-        let styles = self.ui.styles();
-        let blank = row_if(area.height >= 14);
-        let spare = area
+    /// Returns the areas of a run's title, picture, operations and figures.
+    fn divide_side(&self, side: &Side<'_>, area: Rect) -> [Rect; 4] {
+        let blank = row_if(area.height >= MIN_HEIGHT_FOR_BLANKS);
+        let below_full_picture = area
             .height
             .saturating_sub(1 + 2 * blank + MIN_PICTURE_HEIGHT);
-        let room = area
+        let below_low_picture = area
             .height
             .saturating_sub(1 + 2 * blank + LOW_PICTURE_HEIGHT);
-        let operation_rows = cells(self.listed.len()).min(room);
+        let operation_rows = cells(self.listed.len()).min(below_low_picture);
         let figure_rows = cells(side.figures.len())
             .min(SUMMARY_ROWS.saturating_sub(operation_rows).max(1))
-            .min(spare.saturating_sub(operation_rows));
+            .min(below_full_picture.saturating_sub(operation_rows));
         let [title, picture, summary] =
             Layout::vertical([Length(1), Fill(1), Length(operation_rows + figure_rows)])
                 .spacing(blank)
                 .areas(area);
         let [operations, figures] =
             Layout::vertical([Length(operation_rows), Fill(1)]).areas(summary);
+        [title, picture, operations, figures]
+    }
+
+    fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        let styles = self.ui.styles();
+        let [title, picture, operations, figures] = self.divide_side(side, area);
         self.render_operations(side.snapshot, operations, buffer);
 
         let text = clip(&side.title, usize::from(area.width.saturating_sub(2)), "…");
@@ -162,6 +170,11 @@ impl<'a> ComparisonPicture<'a> {
         }
         StatefulWidget::render(cluster, picture, buffer, cards);
 
+        self.render_figures(side, figures, buffer);
+    }
+
+    fn render_figures(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer) {
+        let styles = self.ui.styles();
         let rows = side.figures.iter().map(|figure| {
             let role = if figure.is_trouble {
                 ColourRole::Trouble
@@ -179,7 +192,7 @@ impl<'a> ComparisonPicture<'a> {
             .unwrap_or(0);
         Widget::render(
             Table::new(rows, [Fill(1), Length(cells(value_width))]),
-            figures,
+            area,
             buffer,
         );
     }
@@ -227,7 +240,8 @@ impl StatefulWidget for ComparisonPicture<'_> {
 }
 
 /// Returns the origins of the operations of this run's latest anomaly, and of the latest others. A
-/// lesson's own comparison lists none, because its sentences speak of the figures.
+/// lesson's own comparison lists none, because its sentences speak of the figures. Nor are any
+/// listed once either run has dropped old operations from its history.
 fn listed_operations(this: &Snapshot, other: &Snapshot) -> Vec<OperationOrigin> {
     let is_scripted = this
         .script
@@ -262,8 +276,8 @@ fn titles(snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
             format!("the branch from {forked}")
         }
         ComparisonKind::Changed { change, .. } => {
-            if let Some(own) = compared_setting(change, snapshot, &comparison.other) {
-                return [own, change.clone()];
+            if let Some(this_title) = compared_setting(change, snapshot, &comparison.other) {
+                return [this_title, change.clone()];
             }
             format!("with {change}")
         }
@@ -327,8 +341,8 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
 /// failed. Returns "still waits" if a pending operation has already waited longer.
 fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
     let now = snapshot.view.position.time;
-    let mut ended = None;
-    let mut open = None;
+    let mut slowest_ended = None;
+    let mut longest_wait = None;
     for operation in snapshot.operations.operations.iter() {
         if (operation.act.verb() == "read") != (kind == OperationKind::Read) {
             continue;
@@ -340,13 +354,17 @@ fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
             .is_some_and(OperationOutcome::is_ok);
         match operation.returned {
             Some(returned) => {
-                ended = ended.max(Some((returned.time().since(began), succeeded)));
+                slowest_ended = slowest_ended.max(Some((returned.time().since(began), succeeded)));
             }
-            None => open = open.max(Some(now.since(began))),
+            None => longest_wait = longest_wait.max(Some(now.since(began))),
         }
     }
-    match ended {
-        _ if open.is_some() && open >= ended.map(|(duration, _)| duration) => "still waits".into(),
+    match slowest_ended {
+        _ if longest_wait.is_some()
+            && longest_wait >= slowest_ended.map(|(duration, _)| duration) =>
+        {
+            "still waits".into()
+        }
         Some((duration, true)) => short_duration(duration),
         Some((duration, false)) => format!("failed after {}", short_duration(duration)),
         None => "none yet".into(),
