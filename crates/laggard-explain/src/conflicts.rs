@@ -208,11 +208,11 @@ fn conflicting_versions<'a>(
         .all_versions()
         .iter()
         .filter(|version| !there.contains(version));
-    let only_there: Vec<_> = there
+    let missing_here: Vec<_> = there
         .all_versions()
         .iter()
         .filter(|version| !here.contains(version))
         .collect();
-    let mut pairs = only_here.flat_map(|a| only_there.iter().map(move |b| (a, *b)));
+    let mut pairs = only_here.flat_map(|a| missing_here.iter().map(move |b| (a, *b)));
     pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
 }

@@ -321,41 +321,27 @@ impl<'a> ScriptEncoder<'a> {
                 };
                 step.write = Some(write);
             }
-            KeyOperation::Update(CrdtUpdate::Increment(amount)) => {
-                step.increment = Some(file::CounterStep {
-                    by,
-                    at,
-                    key,
+            KeyOperation::Update(update) => {
+                let counter = |amount: u32| file::CounterStep {
+                    by: by.clone(),
+                    at: at.clone(),
+                    key: key.clone(),
                     amount: Some(amount.into()),
                     level,
-                });
-            }
-            KeyOperation::Update(CrdtUpdate::Decrement(amount)) => {
-                step.decrement = Some(file::CounterStep {
-                    by,
-                    at,
-                    key,
-                    amount: Some(amount.into()),
+                };
+                let element = |value| file::SetElementStep {
+                    by: by.clone(),
+                    at: at.clone(),
+                    key: key.clone(),
+                    value,
                     level,
-                });
-            }
-            KeyOperation::Update(CrdtUpdate::Add(value)) => {
-                step.add = Some(file::SetElementStep {
-                    by,
-                    at,
-                    key,
-                    value: literal(&value)?,
-                    level,
-                });
-            }
-            KeyOperation::Update(CrdtUpdate::Remove(value)) => {
-                step.remove = Some(file::SetElementStep {
-                    by,
-                    at,
-                    key,
-                    value: literal(&value)?,
-                    level,
-                });
+                };
+                match update {
+                    CrdtUpdate::Increment(amount) => step.increment = Some(counter(amount)),
+                    CrdtUpdate::Decrement(amount) => step.decrement = Some(counter(amount)),
+                    CrdtUpdate::Add(value) => step.add = Some(element(literal(&value)?)),
+                    CrdtUpdate::Remove(value) => step.remove = Some(element(literal(&value)?)),
+                }
             }
         }
         Some(step)

@@ -146,7 +146,7 @@ impl Prompt {
                     None => return Err(PromptError::ReadOfUnknownKey { key: value.into() }),
                 },
                 "level" => {
-                    operation.level = Some(parse_level(value, kind, &snapshot.view.settings)?)
+                    operation.level = Some(parse_level(value, kind, &snapshot.view.settings)?);
                 }
                 "by" => operation.client = client_named(snapshot, value)?,
                 _ => operation.node = Some(node_named(snapshot, value)?),

@@ -86,7 +86,7 @@ fn perform(stage: &mut Stage, input: &Input) {
             }
         }
         Input::Complete(seed) => {
-            RandomUser::new(stage, *seed, &mut Transcript::default()).run_any_action()
+            RandomUser::new(stage, *seed, &mut Transcript::default()).run_any_action();
         }
         Input::Use(feature, seed) => {
             RandomUser::new(stage, *seed, &mut Transcript::default()).use_feature(*feature);

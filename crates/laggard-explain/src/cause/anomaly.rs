@@ -28,14 +28,14 @@ impl<'a> CauseBuilder<'a> {
             .and_then(|write| self.words.write(anomaly.key, write));
         match (anomaly.kind, operation, write) {
             (AnomalyKind::Broken(guarantee), _, Some(shown)) if !guarantee.is_read_guarantee() => {
-                self.show_write_order(anomaly, guarantee, &shown)
+                self.show_write_order(anomaly, guarantee, &shown);
             }
             (AnomalyKind::StaleRead | AnomalyKind::Broken(_), Some(read), _) => {
-                self.show_stale_read(anomaly, read)
+                self.show_stale_read(anomaly, read);
             }
             (AnomalyKind::LostWrite, _, Some(lost)) => self.show_lost_write(anomaly, lost),
             (AnomalyKind::LostUpdate, Some(update), Some(overwritten)) => {
-                self.show_lost_update(anomaly, update, overwritten)
+                self.show_lost_update(anomaly, update, overwritten);
             }
             (AnomalyKind::SplitBrain, _, Some(second)) => self.show_split_brain(anomaly, &second),
             (AnomalyKind::CountedTwice, Some(update), _) => self.show_double_count(anomaly, update),

@@ -49,8 +49,8 @@ impl Snapshot {
             let whose = possessive(&self.short_client_name(operation));
             return format!("{whose} retry did not reach {replica}.");
         }
-        let cause = self.latest_drop(operation).and_then(|lost| lost.partition);
-        let is_partitioned = self.walls().any(|wall| Some(wall.id) == cause);
+        let partition = self.latest_drop(operation).and_then(|lost| lost.partition);
+        let is_partitioned = self.walls().any(|wall| Some(wall.id) == partition);
         let clause = if is_partitioned {
             format!("{subject} was kept from {replica} by a partition")
         } else {

@@ -105,7 +105,7 @@ impl CommandChange {
                     *change = override_change(change.clone(), key, value)?;
                 }
                 (_, Command::Submit(operation)) => {
-                    self.change_operation(assignment, operation, earlier)
+                    self.change_operation(assignment, operation, earlier);
                 }
                 (_, command) => self.change_command(assignment, command),
             }

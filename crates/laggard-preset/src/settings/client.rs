@@ -125,7 +125,7 @@ pub static RETRIES: Setting = Setting {
             retry_choice(handling)
                 .written(RETRIES.key, to_inline_yaml(&TimeoutConfig::from(handling)))
                 .by_command(set_client(context, |change| {
-                    change.on_timeout = Some(handling)
+                    change.on_timeout = Some(handling);
                 }))
         }))
     },
@@ -229,7 +229,7 @@ fn guarantee_choices(
             choice = choice.written(FALLBACK.key, policy.when_unable.name());
         }
         choice.by_command(set_client(context, |change| {
-            change.guarantees = Some(guarantees)
+            change.guarantees = Some(guarantees);
         }))
     };
     Ok(Choices::list(

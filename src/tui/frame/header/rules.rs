@@ -41,7 +41,7 @@ struct Rule {
 }
 
 /// The consistency level of the next read or write.
-struct Level {
+struct NextRequest {
     level: ConsistencyLevel,
     /// The words for the operation, such as "write" if it uses the cluster's level, and "Ann's
     /// write" or "this write" if it uses another level.
@@ -70,8 +70,8 @@ impl Rules {
             ValueKind::Value | ValueKind::Register(_) => {}
         }
 
-        let write = Level::of(OperationKind::Write, snapshot, selection);
-        let read = Level::of(OperationKind::Read, snapshot, selection);
+        let write = NextRequest::of(OperationKind::Write, snapshot, selection);
+        let read = NextRequest::of(OperationKind::Read, snapshot, selection);
         match &settings.protocol {
             Protocol::Program(policy) => {
                 let program = policy.program.name();
@@ -224,8 +224,8 @@ impl Rules {
     fn add_leaderless(
         &mut self,
         snapshot: &Snapshot,
-        write: &Level,
-        read: &Level,
+        write: &NextRequest,
+        read: &NextRequest,
         zone: Option<ZoneId>,
     ) {
         let settings = &snapshot.view.settings;
@@ -269,7 +269,7 @@ impl Rules {
     fn add_leaderless_read(
         &mut self,
         settings: &ClusterSettings,
-        read: &Level,
+        read: &NextRequest,
         zone: Option<ZoneId>,
     ) {
         // With read repair, a read asks more replicas than it waits for, and their answers matter
@@ -287,8 +287,8 @@ impl Rules {
     fn add_primary(
         &mut self,
         policy: &PrimaryPolicy,
-        write: &Level,
-        read: &Level,
+        write: &NextRequest,
+        read: &NextRequest,
         snapshot: &Snapshot,
         selection: &Selection,
     ) {
@@ -359,7 +359,7 @@ impl Rules {
     }
 }
 
-impl Level {
+impl NextRequest {
     /// Returns the level that a waiting operation or the latest command asked for. The fallbacks are
     /// the selected client's level, then the cluster's.
     fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {

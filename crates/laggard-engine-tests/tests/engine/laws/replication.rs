@@ -160,7 +160,7 @@ impl Observer for LogObserver {
                     self.offsets.retain(|(known, _), _| known != node);
                 }
                 EventKind::Replication { node, event } => {
-                    self.note_failover(*node, event, mistakes)
+                    self.note_failover(*node, event, mistakes);
                 }
                 _ => {}
             }

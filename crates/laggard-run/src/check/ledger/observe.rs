@@ -285,7 +285,7 @@ impl Ledger {
             }
             EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
             EventKind::Membership { node, event } => {
-                self.on_membership(node, event, at, simulation)
+                self.on_membership(node, event, at, simulation);
             }
             EventKind::Replication { node, event } if TurningPoint::is_made_by(event) => {
                 self.turning_points.push(TurningPoint {
