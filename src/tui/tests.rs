@@ -14,6 +14,7 @@ pub(super) mod contrast;
 mod course;
 mod deciding;
 mod drawings;
+pub(crate) mod driver;
 mod editing;
 pub(super) mod emulator;
 mod events;
@@ -60,7 +61,6 @@ mod setting_laws;
 mod settings;
 mod sizes;
 mod sql;
-pub(crate) mod stage;
 mod stage_laws;
 mod timeline_laws;
 mod topics;
@@ -77,10 +77,10 @@ use proptest::{collection::vec, sample::select, strategy::Strategy};
 /// A named state of the screen. It is played only on demand, because playing all states is slow.
 struct State {
     name: &'static str,
-    play: Box<dyn FnOnce() -> stage::Stage>,
+    play: Box<dyn FnOnce() -> driver::Driver>,
 }
 
-fn state(name: &'static str, play: impl FnOnce() -> stage::Stage + 'static) -> State {
+fn state(name: &'static str, play: impl FnOnce() -> driver::Driver + 'static) -> State {
     State {
         name,
         play: Box::new(play),
@@ -91,7 +91,7 @@ fn state(name: &'static str, play: impl FnOnce() -> stage::Stage + 'static) -> S
 fn play_sample(
     states: Vec<State>,
     nth: usize,
-) -> impl Iterator<Item = (&'static str, stage::Stage)> {
+) -> impl Iterator<Item = (&'static str, driver::Driver)> {
     let sampled = laggard_testkit::sample(states, nth);
     sampled.map(|state| (state.name, (state.play)()))
 }

@@ -443,19 +443,19 @@ fn lost_value(snapshot: &Snapshot, loss: &Loss) -> String {
 #[cfg(test)]
 mod tests {
     use super::{RepairPlan, Snapshot, advice};
-    use crate::tui::tests::{pictures::monitored, regions, stage::Stage};
+    use crate::tui::tests::{driver::Driver, pictures::monitored, regions};
 
-    fn text(stage: &Stage) -> String {
-        advice(&stage.ui, &stage.snapshot()).unwrap_or_default()
+    fn text(driver: &Driver) -> String {
+        advice(&driver.ui, &driver.snapshot()).unwrap_or_default()
     }
 
     #[test]
     fn the_advice_from_a_stale_read_to_a_branch() {
-        let mut stage = Stage::after(3, "");
+        let mut driver = Driver::after(3, "");
         let steps = ["w2r", "eg||pw", "1", "w |||Pg||||||||||,"];
         let lines = steps.map(|keys| {
-            stage.keys(keys);
-            text(&stage)
+            driver.keys(keys);
+            text(&driver)
         });
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press e to see why that read was stale.
@@ -468,10 +468,10 @@ mod tests {
     #[test]
     fn the_advice_while_all_replicas_agree() {
         let lines = [
-            text(&Stage::built_in("lesson-copies")),
-            text(&Stage::after(1, "w|")),
-            text(&Stage::after(3, "pw|||P|||||||||||||||| ")),
-            text(&Stage::played(monitored(), "2")),
+            text(&Driver::built_in("lesson-copies")),
+            text(&Driver::after(1, "w|")),
+            text(&Driver::after(3, "pw|||P|||||||||||||||| ")),
+            text(&Driver::played(monitored(), "2")),
         ];
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press n to begin the lesson, which takes 5 minutes.
@@ -483,10 +483,10 @@ mod tests {
 
     #[test]
     fn the_advice_for_a_sql_database_in_good_health() {
-        let mut stage = regions::stage("postgres-saved-profile");
+        let mut driver = regions::driver("postgres-saved-profile");
         let lines = ["2", "1w|||"].map(|keys| {
-            stage.keys(keys);
-            text(&stage)
+            driver.keys(keys);
+            text(&driver)
         });
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press 1, then w to write at db1, the primary; then read elsewhere.
@@ -496,13 +496,13 @@ mod tests {
 
     #[test]
     fn the_advice_without_a_repair_plan_and_on_a_route() {
-        let mut stage = Stage::after(3, "wr");
-        let mut snapshot = Snapshot::clone(&stage.snapshot());
+        let mut driver = Driver::after(3, "wr");
+        let mut snapshot = Snapshot::clone(&driver.snapshot());
         snapshot.convergence_plan = Some(RepairPlan::Nothing);
-        assert_eq!(advice(&stage.ui, &snapshot), None);
-        stage.ui.selection.is_routed = true;
+        assert_eq!(advice(&driver.ui, &snapshot), None);
+        driver.ui.selection.is_routed = true;
         assert_eq!(
-            text(&stage),
+            text(&driver),
             "Press r to read at the next replica on your route."
         );
     }

@@ -10,7 +10,7 @@ use crate::{
     tui::{
         keys::{KeyChord, KeymapLayer, TABLE},
         linear::Repl,
-        tests::{pictures::lesson, stage::favourite_colour},
+        tests::{driver::favourite_colour, pictures::lesson},
     },
 };
 

@@ -5,13 +5,13 @@ use laggard_sim::action::{Command, ReplicationFactor, SettingChange};
 
 use crate::tui::{
     state::SettingRow,
-    tests::{regions::stage as of_preset, stage::Stage},
+    tests::{driver::Driver, regions::driver as of_preset},
 };
 
 /// Returns the value that a setting shows.
-fn value(stage: &Stage, setting: &'static Setting) -> String {
+fn value(driver: &Driver, setting: &'static Setting) -> String {
     setting
-        .current(stage.snapshot().setting_context())
+        .current(driver.snapshot().setting_context())
         .expect("a value")
         .name
 }
@@ -29,16 +29,16 @@ fn what_is_typed_is_what_the_setting_shows() {
         (&network::LOSS, "7%", "7%"),
         (&network::DUPLICATION, "3%", "3%"),
     ] {
-        let mut stage = Stage::after(5, "K");
-        stage.ui.settings.chosen = SettingRow::Run(setting);
-        stage.keys(&format!("⏎{typed}⏎"));
-        assert_eq!(value(&stage, setting), shows, "{}", stage.status());
+        let mut driver = Driver::after(5, "K");
+        driver.ui.settings.chosen = SettingRow::Run(setting);
+        driver.keys(&format!("⏎{typed}⏎"));
+        assert_eq!(value(&driver, setting), shows, "{}", driver.status());
     }
-    let mut stage = Stage::after(5, "=K");
-    stage.ui.settings.chosen = SettingRow::Run(&network::LATENCY);
-    stage.keys("⏎3s⏎");
+    let mut driver = Driver::after(5, "=K");
+    driver.ui.settings.chosen = SettingRow::Run(&network::LATENCY);
+    driver.keys("⏎3s⏎");
     assert_eq!(
-        stage.snapshot().view.links.delay,
+        driver.snapshot().view.links.delay,
         Some(laggard_sim::SimDuration::secs(3)),
         "the factor is allowed for"
     );
@@ -52,48 +52,48 @@ fn a_setting_refuses_what_makes_no_sense_and_says_why() {
         (&requests::TIMEOUT, "5", "for example"),
         (&network::LOSS, "120%", "100%"),
     ] {
-        let mut stage = Stage::after(5, "K");
-        stage.ui.settings.chosen = SettingRow::Run(setting);
-        stage.keys(&format!("⏎{typed}⏎"));
+        let mut driver = Driver::after(5, "K");
+        driver.ui.settings.chosen = SettingRow::Run(setting);
+        driver.keys(&format!("⏎{typed}⏎"));
         assert!(
-            stage.status().contains(says),
+            driver.status().contains(says),
             "{setting:?} {typed}: {}",
-            stage.status()
+            driver.status()
         );
     }
 }
 
 #[test]
 fn an_end_of_the_scale_says_so() {
-    let mut stage = Stage::after(3, "K▼▼◄");
+    let mut driver = Driver::after(3, "K▼▼◄");
     assert!(
-        stage.status().contains("this is its limit"),
+        driver.status().contains("this is its limit"),
         "{}",
-        stage.status()
+        driver.status()
     );
-    stage.keys("K");
+    driver.keys("K");
     assert!(
-        !stage.text(80, 24).contains("Settings"),
+        !driver.text(80, 24).contains("Settings"),
         "K closes what K opened"
     );
 }
 
 #[test]
 fn arrows_change_n_in_all_zones_and_typing_changes_it_in_one() {
-    let mut stage = of_preset("cassandra-multi-dc");
-    assert_eq!(value(&stage, &requests::COPIES), "eu: 3, us: 3");
-    stage.keys(":copies⏎►");
+    let mut driver = of_preset("cassandra-multi-dc");
+    assert_eq!(value(&driver, &requests::COPIES), "eu: 3, us: 3");
+    driver.keys(":copies⏎►");
     assert!(
-        stage.refusal().is_some(),
+        driver.refusal().is_some(),
         "no zone has more than three replicas"
     );
-    stage.keys("◄");
-    assert_eq!(value(&stage, &requests::COPIES), "eu: 2, us: 2");
+    driver.keys("◄");
+    assert_eq!(value(&driver, &requests::COPIES), "eu: 2, us: 2");
 
-    let typed = |stage: &Stage, text: &str| {
+    let typed = |driver: &Driver, text: &str| {
         (requests::COPIES.parser.expect("it can be typed").parse)(
             text,
-            stage.snapshot().setting_context(),
+            driver.snapshot().setting_context(),
         )
     };
     let copies = |zones: &[u16]| {
@@ -101,9 +101,9 @@ fn arrows_change_n_in_all_zones_and_typing_changes_it_in_one() {
             ReplicationFactor::PerZone(zones.to_vec()),
         ))))
     };
-    assert_eq!(typed(&stage, "us 3"), copies(&[2, 3]));
-    assert_eq!(typed(&stage, "eu 1, us 0"), copies(&[1, 0]));
+    assert_eq!(typed(&driver, "us 3"), copies(&[2, 3]));
+    assert_eq!(typed(&driver, "eu 1, us 0"), copies(&[1, 0]));
     for wrong in ["3", "ue 1", "eu 4", "eu x", "eu 0, us 0", ""] {
-        assert!(typed(&stage, wrong).is_err(), "{wrong}");
+        assert!(typed(&driver, wrong).is_err(), "{wrong}");
     }
 }

@@ -9,15 +9,15 @@ use laggard_testkit::{for_draws, runs};
 use proptest::{collection::vec, sample::select};
 use unicode_width::UnicodeWidthStr;
 
-use super::stage::{Stage, favourite_colour};
+use super::driver::{Driver, favourite_colour};
 use crate::tui::frame::coach;
 
 /// The width of a caption on a screen of 80 columns.
 const MAX_WIDTH: usize = 78;
 
-fn advice(stage: &Stage) -> String {
-    let snapshot = stage.snapshot();
-    let text = coach::advice(&stage.ui, &snapshot).unwrap_or_default();
+fn advice(driver: &Driver) -> String {
+    let snapshot = driver.snapshot();
+    let text = coach::advice(&driver.ui, &snapshot).unwrap_or_default();
     assert!(
         text.width() <= MAX_WIDTH,
         "{} columns: {text}",
@@ -28,23 +28,23 @@ fn advice(stage: &Stage) -> String {
 
 /// Presses the keys of each step, and asserts that the advice then begins with the step's text.
 #[track_caller]
-fn walk(stage: &mut Stage, steps: &[(&str, &str)]) {
+fn walk(driver: &mut Driver, steps: &[(&str, &str)]) {
     for (keys, expected) in steps {
-        stage.keys(keys);
-        let text = advice(stage);
+        driver.keys(keys);
+        let text = advice(driver);
         assert!(
             text.starts_with(expected),
             "after {keys:?}: {text}\n{}",
-            stage.text(80, 24)
+            driver.text(80, 24)
         );
     }
 }
 
 #[test]
 fn the_advice_leads_through_the_first_minute() {
-    let mut stage = Stage::new(favourite_colour(3));
+    let mut driver = Driver::new(favourite_colour(3));
     walk(
-        &mut stage,
+        &mut driver,
         &[
             ("", "Press w to"),
             ("w", "Press 2, then r to"),
@@ -65,23 +65,25 @@ fn the_advice_leads_through_the_first_minute() {
             (",", "Press w to"),
         ],
     );
-    stage.keys("w");
-    assert_eq!(stage.snapshot().run.branches().len(), 1);
-    assert_eq!(advice(&stage), "");
+    driver.keys("w");
+    assert_eq!(driver.snapshot().run.branches().len(), 1);
+    assert_eq!(advice(&driver), "");
 }
 
 #[test]
 fn the_tour_ends_by_naming_the_settings_the_presets_and_the_course() {
-    let mut stage = Stage::launched("favorite-color");
-    stage.keys("w2rpw3w|||Pg");
-    stage.wait_secs(10).assert_shows(&["LOST", "its timestamp"]);
-    stage.keys(" ");
-    stage.wait_secs(10).assert_shows(&[
+    let mut driver = Driver::launched("favorite-color");
+    driver.keys("w2rpw3w|||Pg");
+    driver
+        .wait_secs(10)
+        .assert_shows(&["LOST", "its timestamp"]);
+    driver.keys(" ");
+    driver.wait_secs(10).assert_shows(&[
         "Next: K changes the settings, and Ctrl-O opens the presets and the course.",
         "K settings",
     ]);
-    stage.keys("pw");
-    assert_eq!(advice(&stage), "");
+    driver.keys("pw");
+    assert_eq!(advice(&driver), "");
 }
 
 #[test]
@@ -92,14 +94,14 @@ fn after_a_step_off_the_tour_no_experiment_is_suggested() {
         0..20,
     );
     for_draws(runs(10, 200), &(detours, steps), |(detour, steps)| {
-        let mut stage = Stage::played(laggard_testkit::built_in("favorite-color"), detour);
+        let mut driver = Driver::played(laggard_testkit::built_in("favorite-color"), detour);
 
         for keys in steps {
-            stage.keys(keys);
+            driver.keys(keys);
             if let Some(Action::Write | Action::Read | Action::Isolate | Action::StepBack) =
-                coach::advised_action(&stage.ui, &stage.snapshot())
+                coach::advised_action(&driver.ui, &driver.snapshot())
             {
-                assert_eq!(advice(&stage), "");
+                assert_eq!(advice(&driver), "");
             }
         }
         Ok(())
@@ -109,14 +111,14 @@ fn after_a_step_off_the_tour_no_experiment_is_suggested() {
 #[test]
 fn whoever_follows_the_advice_about_siblings_merges_them() {
     for selected in ["1", "2", "3"] {
-        let mut stage = Stage::launched("favorite-color");
-        stage.keys(":siblings⏎⎋2pw3w|||Pg");
-        stage.wait_secs(20).keys(selected);
-        stage.assert_shows(&["2 siblings", "Press r to read the siblings"]);
-        stage.keys("r|");
-        stage.assert_shows(&["Press w to write one value"]);
-        stage.keys("wg");
-        let snapshot = stage.wait_secs(20).snapshot();
+        let mut driver = Driver::launched("favorite-color");
+        driver.keys(":siblings⏎⎋2pw3w|||Pg");
+        driver.wait_secs(20).keys(selected);
+        driver.assert_shows(&["2 siblings", "Press r to read the siblings"]);
+        driver.keys("r|");
+        driver.assert_shows(&["Press w to write one value"]);
+        driver.keys("wg");
+        let snapshot = driver.wait_secs(20).snapshot();
         assert!(snapshot.convergence.converged());
         assert_eq!(snapshot.convergence.groups[0].0.versions().len(), 1);
     }
@@ -124,8 +126,8 @@ fn whoever_follows_the_advice_about_siblings_merges_them() {
 
 #[test]
 fn a_lost_write_is_shown_with_its_cause_within_eighty_columns() {
-    let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::after(3, "2pw1w|||Pg||||||||||");
+    let text = driver.text(80, 24);
     assert!(text.contains("LOST"), "{text}");
     assert!(text.contains("its timestamp was 1 ms later."), "{text}");
     assert!(text.contains("that acknowledged write is lost"), "{text}");
@@ -136,10 +138,10 @@ fn the_key_line_offers_space_while_the_clock_is_paused_with_messages_in_flight()
     for keys in [
         "w ", " w", " wp", " wl2x⎋", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
     ] {
-        let mut stage = Stage::after(3, keys);
-        let snapshot = stage.snapshot();
+        let mut driver = Driver::after(3, keys);
+        let snapshot = driver.snapshot();
         if !snapshot.is_running() && !snapshot.view.messages.is_empty() {
-            let text = stage.text(80, 24);
+            let text = driver.text(80, 24);
             assert!(
                 text.lines()
                     .last()
@@ -173,11 +175,11 @@ fn the_advice_fits_eighty_columns_whatever_names_and_values_are() {
                 replica.name =
                     format!("{index}-a-very-long-name-of-a-replica-in-a-far-country").into();
             }
-            let mut stage = Stage::new(scenario);
-            stage.keys(keys);
+            let mut driver = Driver::new(scenario);
+            driver.keys(keys);
             for _ in 0..count {
-                stage.keys("►");
-                advice(&stage);
+                driver.keys("►");
+                advice(&driver);
             }
         }
     }
@@ -186,23 +188,23 @@ fn the_advice_fits_eighty_columns_whatever_names_and_values_are() {
 #[test]
 fn with_one_replica_the_advice_never_asks_for_a_second() {
     for keys in ["", "w", "w|r"] {
-        let stage = Stage::after(1, keys);
+        let driver = Driver::after(1, keys);
         assert!(
-            !advice(&stage).contains("then") && !advice(&stage).contains("cut"),
+            !advice(&driver).contains("then") && !advice(&driver).contains("cut"),
             "{}",
-            advice(&stage)
+            advice(&driver)
         );
     }
 }
 
 #[test]
 fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
-    let mut stage = Stage::new(favourite_colour(3));
-    let snapshot = stage.snapshot();
-    let effects = stage.ui.on_action(Action::Isolate, &snapshot);
-    assert_eq!(stage.status(), "", "nothing is said yet");
-    stage.obey(effects);
-    assert!(stage.status().contains("isolated"), "{}", stage.status());
+    let mut driver = Driver::new(favourite_colour(3));
+    let snapshot = driver.snapshot();
+    let effects = driver.ui.on_action(Action::Isolate, &snapshot);
+    assert_eq!(driver.status(), "", "nothing is said yet");
+    driver.obey(effects);
+    assert!(driver.status().contains("isolated"), "{}", driver.status());
 }
 
 #[test]
@@ -228,64 +230,64 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
             text: String::new(),
         })
         .collect();
-    let mut stage = Stage::new(scenario);
-    assert!(stage.text(80, 24).contains("n play the script"));
-    walk(&mut stage, &[("n ", "Press n to continue the script")]);
-    stage.keys("n||| ");
+    let mut driver = Driver::new(scenario);
+    assert!(driver.text(80, 24).contains("n play the script"));
+    walk(&mut driver, &[("n ", "Press n to continue the script")]);
+    driver.keys("n||| ");
     assert!(
-        advice(&stage).starts_with("Press w to"),
+        advice(&driver).starts_with("Press w to"),
         "the story is over: {}",
-        advice(&stage)
+        advice(&driver)
     );
 }
 
 #[test]
 fn the_advice_knows_who_keeps_a_hint_and_for_whom() {
-    let mut stage = Stage::new(super::pictures::hinting());
+    let mut driver = Driver::new(super::pictures::hinting());
     walk(
-        &mut stage,
+        &mut driver,
         &[
             ("3c", "Press C to restart nyc from its disk"),
             ("1w|||", "Press 3, then C to restart nyc; ams keeps a hint"),
             ("3", "Press C to restart nyc; ams keeps a hint"),
         ],
     );
-    assert_eq!(stage.snapshot().view.replicas[0].hints.len(), 1);
-    stage.keys("C||||||||||||||||");
+    assert_eq!(driver.snapshot().view.replicas[0].hints.len(), 1);
+    driver.keys("C||||||||||||||||");
     assert!(
-        stage.snapshot().convergence.converged(),
+        driver.snapshot().convergence.converged(),
         "{}",
-        stage.text(80, 24)
+        driver.text(80, 24)
     );
-    assert!(stage.snapshot().view.replicas[0].hints.is_empty());
+    assert!(driver.snapshot().view.replicas[0].hints.is_empty());
     walk(
-        &mut stage,
+        &mut driver,
         &[(":destroy⏎", "Press C to restart nyc; it comes back empty")],
     );
 }
 
 #[test]
 fn the_inspector_names_what_is_kept_for_whom() {
-    let mut stage = Stage::new(super::pictures::hinting());
-    stage.keys("3c1w|||⏎");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::new(super::pictures::hinting());
+    driver.keys("3c1w|||⏎");
+    let text = driver.text(80, 24);
     assert!(text.contains("hints     1 for nyc: v2"), "{text}");
 }
 
 #[test]
 fn the_inspector_tells_a_session_and_its_token() {
-    let mut stage = Stage::new(super::pictures::crowded());
-    stage.keys("w:session⏎►⎋⏎");
-    let text = stage.text(120, 36);
+    let mut driver = Driver::new(super::pictures::crowded());
+    driver.keys("w:session⏎►⎋⏎");
+    let text = driver.text(120, 36);
     assert!(text.contains("Alice: guaranteed read your"), "{text}");
     assert!(text.contains("token     v2"), "{text}");
 }
 
 #[test]
 fn the_advice_follows_a_failover() {
-    let mut stage = Stage::new(super::pictures::monitored());
+    let mut driver = Driver::new(super::pictures::monitored());
     walk(
-        &mut stage,
+        &mut driver,
         &[
             ("2", "Press 1, then w to"),
             ("1p", "Press w to"),
@@ -296,7 +298,7 @@ fn the_advice_follows_a_failover() {
             ),
         ],
     );
-    let view = &stage.snapshot().view;
+    let view = &driver.snapshot().view;
     let member = view.replicas[0].member.as_ref().expect("a member");
     assert_ne!(
         member.role,
@@ -307,15 +309,15 @@ fn the_advice_follows_a_failover() {
 
 #[test]
 fn the_inspector_compares_the_failure_detector_with_the_truth() {
-    let mut stage = Stage::new(super::pictures::opinionated());
-    stage.keys("3p1:delete⏎||||||||⏎");
-    let text = stage.text(120, 36);
+    let mut driver = Driver::new(super::pictures::opinionated());
+    driver.keys("3p1:delete⏎||||||||⏎");
+    let text = driver.text(120, 36);
     assert!(text.contains("nyc down, but it is up"), "{text}");
     assert!(text.contains("deleted; remembered for"), "{text}");
 
-    stage.keys("⎋P");
+    driver.keys("⎋P");
     walk(
-        &mut stage,
+        &mut driver,
         &[(
             "",
             "Press Enter to see that ams wrongly believes nyc is down",

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_testkit::built_in;
 
-use super::stage::{Stage, favourite_colour};
+use super::driver::{Driver, favourite_colour};
 
 const PRESETS: [&str; 21] = [
     "cosmos-levels",
@@ -74,9 +74,9 @@ fn paused_labels(timeline: &Timeline) -> Vec<String> {
     ))
 }
 
-fn labels(stage: &mut Stage, replicas: &[usize]) -> Vec<String> {
-    stage.execute(cut_off(replicas));
-    labels_of(&stage.snapshot())
+fn labels(driver: &mut Driver, replicas: &[usize]) -> Vec<String> {
+    driver.execute(cut_off(replicas));
+    labels_of(&driver.snapshot())
 }
 
 /// The first replica is cut off, which is the primary if there is one.
@@ -109,7 +109,7 @@ fn the_usual_partitions_have_a_label_on_each_side() {
         let mut scenario = favourite_colour(5);
         scenario.settings.write_level = write;
         scenario.settings.read_level = read;
-        labels(&mut Stage::new(scenario), &[0, 1])
+        labels(&mut Driver::new(scenario), &[0, 1])
     };
     assert_eq!(
         at(ConsistencyLevel::Quorum, ConsistencyLevel::Quorum),
@@ -124,7 +124,7 @@ fn the_usual_partitions_have_a_label_on_each_side() {
     );
     for preset in ["redis-failover", "postgres-saved-profile"] {
         assert_eq!(
-            labels(&mut Stage::built_in(preset), &[0]),
+            labels(&mut Driver::built_in(preset), &[0]),
             [
                 "available: can write and read",
                 "no primary: can read, NO WRITES"

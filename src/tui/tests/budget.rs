@@ -7,20 +7,20 @@ use ratatui::layout::Size;
 use strum::VariantArray;
 
 use super::{
+    driver::Driver,
     pictures::{TIERS, states},
     play_sample,
-    stage::Stage,
 };
 use crate::tui::{keys::Action, state::View};
 
 #[test]
 fn the_same_snapshot_drawn_again_writes_nothing() {
-    for (name, mut stage) in play_sample(states(), 11) {
+    for (name, mut driver) in play_sample(states(), 11) {
         for (width, height) in TIERS {
-            stage.screen.resize(Size::new(width, height));
-            assert!(stage.show() > 0, "{name}");
-            assert_eq!(stage.show(), 0, "{name} at {width}x{height}");
-            assert_eq!(stage.show(), 0, "{name} at {width}x{height}");
+            driver.screen.resize(Size::new(width, height));
+            assert!(driver.show() > 0, "{name}");
+            assert_eq!(driver.show(), 0, "{name} at {width}x{height}");
+            assert_eq!(driver.show(), 0, "{name} at {width}x{height}");
         }
     }
 }
@@ -28,30 +28,30 @@ fn the_same_snapshot_drawn_again_writes_nothing() {
 #[test]
 fn a_frame_writes_nothing_while_the_clock_is_paused() {
     for keys in [" ", "w| ", "w|2r", "2pw1w|||Pg||||||||||"] {
-        let mut stage = Stage::after(3, keys);
-        stage.show();
-        stage.frame();
-        stage.wait(50);
-        stage.frame();
-        assert_eq!(stage.show(), 0, "after {keys:?}");
+        let mut driver = Driver::after(3, keys);
+        driver.show();
+        driver.frame();
+        driver.wait(50);
+        driver.frame();
+        assert_eq!(driver.show(), 0, "after {keys:?}");
     }
 }
 
 /// Returns the bytes written by each of 100 frames, 50 ms apart, while a write spreads among six
 /// replicas.
 fn frame_sizes(keys: &str, view: View, size: Size) -> Vec<usize> {
-    let mut stage = Stage::comparable(6, keys);
-    stage.ui.view = view;
-    stage.screen.resize(size);
-    stage.show();
+    let mut driver = Driver::comparable(6, keys);
+    driver.ui.view = view;
+    driver.screen.resize(size);
+    driver.show();
     let mut bytes = Vec::new();
-    stage.act(stage.ui.layer(), Action::Write);
+    driver.act(driver.ui.layer(), Action::Write);
     for _ in 0..100 {
-        stage.wait(50);
-        stage.frame();
-        bytes.push(stage.show());
+        driver.wait(50);
+        driver.frame();
+        bytes.push(driver.show());
     }
-    assert!(stage.snapshot().is_running() && stage.ui.view == view);
+    assert!(driver.snapshot().is_running() && driver.ui.view == view);
     bytes
 }
 
@@ -91,16 +91,16 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
 fn a_frame_writes_nothing_in_any_view_while_the_clock_is_paused() {
     for keys in [" ", "w| ", "2pw1w|||Pg||||||||||"] {
         for &view in View::VARIANTS {
-            let mut stage = Stage::after(3, keys);
-            stage.ui.view = view;
+            let mut driver = Driver::after(3, keys);
+            driver.ui.view = view;
             for (width, height) in TIERS {
-                stage.screen.resize(Size::new(width, height));
-                stage.show();
-                stage.frame();
-                stage.wait(50);
-                stage.frame();
+                driver.screen.resize(Size::new(width, height));
+                driver.show();
+                driver.frame();
+                driver.wait(50);
+                driver.frame();
                 assert_eq!(
-                    stage.show(),
+                    driver.show(),
                     0,
                     "{} after {keys:?} at {width}x{height}",
                     view.name()

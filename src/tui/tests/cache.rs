@@ -7,7 +7,7 @@ use laggard_testkit::scenario;
 
 use super::{
     course::go_on,
-    stage::{Stage, rows},
+    driver::{Driver, rows},
 };
 use crate::{
     print::illustration::describe_cluster,
@@ -30,28 +30,28 @@ pub(super) fn shop(cluster: &str, cache: &str) -> Scenario {
 }
 
 /// Ben reads, and his fill is held. Then Ann writes 12, and her delete arrives.
-pub(super) fn slow_fill(cache: &str) -> Stage {
-    let mut stage = Stage::new(shop(ONE_DATABASE, cache));
-    stage.read_as("ben").wait_secs(2).hold_message("fill");
-    stage.write_as("ann", "12").wait_secs(2).frame();
-    stage
+pub(super) fn slow_fill(cache: &str) -> Driver {
+    let mut driver = Driver::new(shop(ONE_DATABASE, cache));
+    driver.read_as("ben").wait_secs(2).hold_message("fill");
+    driver.write_as("ann", "12").wait_secs(2).frame();
+    driver
 }
 
 /// Ann writes 12 at the primary. Then Ben misses, and fills the cache from the standby.
-pub(super) fn lagging_standby() -> Stage {
-    let mut stage = Stage::new(shop(LAGGING_STANDBY, "fill: lease"));
-    stage.select_replica(1).write_as("ann", "12").wait_secs(1);
-    stage.select_replica(2).read_as("ben").wait_secs(2);
-    run_for(&mut stage, "||·");
-    stage
+pub(super) fn lagging_standby() -> Driver {
+    let mut driver = Driver::new(shop(LAGGING_STANDBY, "fill: lease"));
+    driver.select_replica(1).write_as("ann", "12").wait_secs(1);
+    driver.select_replica(2).read_as("ben").wait_secs(2);
+    run_for(&mut driver, "||·");
+    driver
 }
 
 /// Presses `keys` with the clock running, even if a stale read has stopped it.
-fn run_for(stage: &mut Stage, keys: &str) {
-    if !stage.snapshot().is_running() {
-        stage.keys(" ");
+fn run_for(driver: &mut Driver, keys: &str) {
+    if !driver.snapshot().is_running() {
+        driver.keys(" ");
     }
-    stage.keys(keys);
+    driver.keys(keys);
 }
 
 /// Returns the numbered steps, such as `1 miss`.
@@ -73,22 +73,22 @@ fn place_of(rows: &[String], text: &str) -> (usize, usize) {
 
 #[test]
 fn a_slow_fill_is_drawn_as_five_numbered_steps() {
-    let mut stage = slow_fill("");
+    let mut driver = slow_fill("");
     let expected = ["1 miss", "2 load", "3 commit", "4 delete", "5 fill"];
-    assert_eq!(steps(&stage.snapshot()), expected);
-    insta::assert_snapshot!(stage.text(80, 24));
+    assert_eq!(steps(&driver.snapshot()), expected);
+    insta::assert_snapshot!(driver.text(80, 24));
     for (width, height) in [(60, 24), (120, 36), (200, 55), (40, 28)] {
-        let text = stage.text(width, height);
+        let text = driver.text(width, height);
         assert!(expected.iter().all(|step| text.contains(step)), "{text}");
     }
 }
 
 #[test]
 fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
-    let mut stage = slow_fill("");
-    stage.deliver_message("fill").wait_secs(1);
-    stage.read_as("ann").wait_secs(1);
-    stage.assert_shows(&[
+    let mut driver = slow_fill("");
+    driver.deliver_message("fill").wait_secs(1);
+    driver.read_as("ann").wait_secs(1);
+    driver.assert_shows(&[
         "1 behind",
         "6 hit  10 v1",
         "3 commit ─── 4 delete ─── 5 fill",
@@ -97,43 +97,43 @@ fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
         "The cache serves the old 10 until the next write",
         "e why?",
     ]);
-    assert!(!stage.text(80, 24).contains("converged"));
+    assert!(!driver.text(80, 24).contains("converged"));
 }
 
 #[test]
 fn a_lease_is_shown_until_a_delete_ends_it_and_its_fill_is_refused() {
-    let mut stage = Stage::played(shop(ONE_DATABASE, "fill: lease"), "ir|");
-    stage.assert_shows(&["lease: Ben", "1 miss, gets lease", "· lease ·"]);
-    let mut stage = slow_fill("fill: lease");
-    stage.deliver_message("fill").wait_secs(1);
-    stage.assert_shows(&["4 delete, ends lease", "refused", "empty", "no lease"]);
-    assert!(!stage.text(80, 24).contains("lease: Ben"));
+    let mut driver = Driver::played(shop(ONE_DATABASE, "fill: lease"), "ir|");
+    driver.assert_shows(&["lease: Ben", "1 miss, gets lease", "· lease ·"]);
+    let mut driver = slow_fill("fill: lease");
+    driver.deliver_message("fill").wait_secs(1);
+    driver.assert_shows(&["4 delete, ends lease", "refused", "empty", "no lease"]);
+    assert!(!driver.text(80, 24).contains("lease: Ben"));
 }
 
 #[test]
 fn a_dropped_delete_is_marked_and_a_delayed_one_comes_later() {
-    let mut stage = Stage::new(shop(ONE_DATABASE, ""));
-    stage.read_as("ann").wait_secs(3).write_as("ann", "12");
-    stage.drop_message("delete");
-    stage.assert_shows(&["5 delete lost", "×", "1 behind"]);
-    let mut stage = Stage::new(shop(ONE_DATABASE, ""));
-    stage.read_as("ann").wait_secs(3).write_as("ann", "12");
-    stage.delay_message("delete").wait_secs(1).frame();
-    stage.assert_shows(&["5 delete delayed", "version 1"]);
-    stage.wait_secs(1);
-    stage.assert_shows(&["empty", "deleted"]);
+    let mut driver = Driver::new(shop(ONE_DATABASE, ""));
+    driver.read_as("ann").wait_secs(3).write_as("ann", "12");
+    driver.drop_message("delete");
+    driver.assert_shows(&["5 delete lost", "×", "1 behind"]);
+    let mut driver = Driver::new(shop(ONE_DATABASE, ""));
+    driver.read_as("ann").wait_secs(3).write_as("ann", "12");
+    driver.delay_message("delete").wait_secs(1).frame();
+    driver.assert_shows(&["5 delete delayed", "version 1"]);
+    driver.wait_secs(1);
+    driver.assert_shows(&["empty", "deleted"]);
 }
 
 #[test]
 fn each_wire_ends_at_the_replica_that_was_asked() {
-    let mut stage = lagging_standby();
-    insta::assert_snapshot!(stage.text(80, 24));
+    let mut driver = lagging_standby();
+    insta::assert_snapshot!(driver.text(80, 24));
     // The wires would cross if the writer stayed on the left.
-    let mut mirrored = Stage::played(shop("cluster: {replicas: 3}", ""), "3w|1r|||");
-    for (stage, written, read) in [(&mut stage, 0, 1), (&mut mirrored, 2, 0)] {
+    let mut mirrored = Driver::played(shop("cluster: {replicas: 3}", ""), "3w|1r|||");
+    for (driver, written, read) in [(&mut driver, 0, 1), (&mut mirrored, 2, 0)] {
         for (width, height) in [(80, 24), (120, 36)] {
-            let rows = rows(&stage.buffer(width, height));
-            let cards = &stage.ui.frame.cards;
+            let rows = rows(&driver.buffer(width, height));
+            let cards = &driver.ui.frame.cards;
             let tips = &rows[usize::from(cards[0].y) - 1];
             for (tip, replica) in [("▼", written), ("╭╮", read)] {
                 let x = tips
@@ -153,19 +153,19 @@ fn each_wire_ends_at_the_replica_that_was_asked() {
 #[test]
 fn a_step_names_its_replica_if_no_wire_can_reach_it() {
     let tiles = "cluster: {replicas: 40, replication: {leaderless: {n: 40}}}";
-    let mut stage = Stage::played(shop(tiles, ""), "9r|||");
-    stage.assert_shows(&["2 load at n9"]);
+    let mut driver = Driver::played(shop(tiles, ""), "9r|||");
+    driver.assert_shows(&["2 load at n9"]);
 }
 
 #[test]
 fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
-    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||r|r|");
+    let mut driver = Driver::played(shop(ONE_DATABASE, ""), "r|||r|r|");
     assert_eq!(
-        steps(&stage.snapshot()),
+        steps(&driver.snapshot()),
         ["1 miss", "2 load", "3 fill", "4 hit"]
     );
-    stage.keys("w|w|r|||");
-    let snapshot = stage.snapshot();
+    driver.keys("w|w|r|||");
+    let snapshot = driver.snapshot();
     let expected = ["1 commit", "2 delete", "3 miss", "4 load", "5 fill"];
     assert_eq!(steps(&snapshot), expected);
     let last_write = snapshot
@@ -176,54 +176,54 @@ fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
 
 #[test]
 fn the_set_of_an_overtaken_writer_keeps_its_name() {
-    let mut stage = Stage::new(shop(ONE_DATABASE, "on_write: set"));
-    stage.write_as("ann", "12").hold_message("set");
-    stage.write_as("ben", "15").wait_secs(1);
-    stage.deliver_message("set").wait_secs(1);
-    stage.assert_shows(&["Ben wrote", "2 set  15 v3", "3 Ann: set  12 v2", "1 behind"]);
+    let mut driver = Driver::new(shop(ONE_DATABASE, "on_write: set"));
+    driver.write_as("ann", "12").hold_message("set");
+    driver.write_as("ben", "15").wait_secs(1);
+    driver.deliver_message("set").wait_secs(1);
+    driver.assert_shows(&["Ben wrote", "2 set  15 v3", "3 Ann: set  12 v2", "1 behind"]);
 }
 
 #[test]
 fn an_entry_counts_down_and_expires() {
-    let mut stage = Stage::new(shop(ONE_DATABASE, "ttl: 5s"));
-    stage.assert_shows(&["Press r to read through the cache"]);
-    stage.keys("r||||·");
-    stage.assert_shows(&["TTL 5 s", "expires in 4 s", "Reads get 10 without"]);
-    stage.wait_secs(4);
-    stage.assert_shows(&["empty", "expired", "The cached 10 has expired."]);
+    let mut driver = Driver::new(shop(ONE_DATABASE, "ttl: 5s"));
+    driver.assert_shows(&["Press r to read through the cache"]);
+    driver.keys("r||||·");
+    driver.assert_shows(&["TTL 5 s", "expires in 4 s", "Reads get 10 without"]);
+    driver.wait_secs(4);
+    driver.assert_shows(&["empty", "expired", "The cached 10 has expired."]);
 }
 
 #[test]
 fn the_caption_does_not_stop_at_converged_replicas_while_the_cache_is_behind() {
-    let mut stage = lagging_standby();
-    stage.wait_secs(8);
-    stage.assert_shows(&["The replicas agree, but the cache differs."]);
+    let mut driver = lagging_standby();
+    driver.wait_secs(8);
+    driver.assert_shows(&["The replicas agree, but the cache differs."]);
 }
 
 #[test]
 fn the_timeline_has_a_ribbon_for_the_cache_which_no_key_selects() {
-    let mut stage = lagging_standby();
-    stage.keys("r|⇥");
-    insta::assert_snapshot!(stage.text(80, 24));
-    let rows = rows(&stage.buffer(80, 24));
+    let mut driver = lagging_standby();
+    driver.keys("r|⇥");
+    insta::assert_snapshot!(driver.text(80, 24));
+    let rows = rows(&driver.buffer(80, 24));
     let (y, _) = place_of(&rows, " cache  ");
     assert!(rows[y].contains("empty") && rows[y].contains("v1"));
-    stage.keys("▲▲▲");
-    assert_eq!(stage.ui.selection.replica.index(), 0);
+    driver.keys("▲▲▲");
+    assert_eq!(driver.ui.selection.replica.index(), 0);
 }
 
 #[test]
 fn the_other_tabs_keep_the_cache_beside_the_replicas() {
-    let mut stage = lagging_standby();
-    stage.keys("⇥⇥");
-    let rows = rows(&stage.buffer(80, 24));
+    let mut driver = lagging_standby();
+    driver.keys("⇥⇥");
+    let rows = rows(&driver.buffer(80, 24));
     assert_eq!(place_of(&rows, " cache  ").0, place_of(&rows, "PRIMARY").0);
 }
 
 #[test]
 fn the_table_of_operations_says_that_the_cache_answered() {
-    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||r|⇥⇥");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::played(shop(ONE_DATABASE, ""), "r|||r|⇥⇥");
+    let text = driver.text(80, 24);
     let reads = text.lines().filter(|row| row.contains("read  10 v1"));
     let from_cache: Vec<bool> = reads.map(|row| row.contains("cache")).collect();
     assert_eq!(from_cache, [false, true], "{text}");
@@ -243,34 +243,34 @@ fn a_screen_reader_gets_the_entry_and_the_steps() {
 
 #[test]
 fn the_settings_add_a_cache_and_a_strategy_keeps_its_ttl() {
-    let mut stage = Stage::after(3, "K");
+    let mut driver = Driver::after(3, "K");
     assert!(
         cache::TTL
-            .current(stage.snapshot().setting_context())
+            .current(driver.snapshot().setting_context())
             .is_err()
     );
-    stage.ui.settings.chosen = SettingRow::Run(&cache::STRATEGY);
-    stage.keys("►");
-    stage.assert_shows(&["commit, then delete", "empty", "A miss fills the cache"]);
-    stage.keys("▼⏎7s⏎▲►►");
-    let policy = stage.snapshot().view.settings.cache.clone();
+    driver.ui.settings.chosen = SettingRow::Run(&cache::STRATEGY);
+    driver.keys("►");
+    driver.assert_shows(&["commit, then delete", "empty", "A miss fills the cache"]);
+    driver.keys("▼⏎7s⏎▲►►");
+    let policy = driver.snapshot().view.settings.cache.clone();
     let policy = policy.expect("a cache");
     assert_eq!(policy.ttl, Some(laggard_sim::SimDuration::secs(7)));
-    stage.assert_shows(&[CacheStrategy::Set.name(), "TTL 7 s"]);
-    stage.keys("◄◄◄");
-    assert!(!stage.snapshot().has_cache());
-    assert!(!stage.text(80, 24).contains("empty"));
+    driver.assert_shows(&[CacheStrategy::Set.name(), "TTL 7 s"]);
+    driver.keys("◄◄◄");
+    assert!(!driver.snapshot().has_cache());
+    assert!(!driver.text(80, 24).contains("empty"));
 }
 
 #[test]
 fn a_question_covers_the_entry_that_the_next_read_returns() {
     let script = "script: [read: {by: ann, key: price}, pause: 2s, \
                   {predict: What now, choices: {a: 10, b: 12}}, {read: {by: ben, key: price}, answer: a}]";
-    let mut stage = Stage::new(shop(&format!("{ONE_DATABASE}\n{script}"), ""));
-    go_on(&mut stage, "a");
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::new(shop(&format!("{ONE_DATABASE}\n{script}"), ""));
+    go_on(&mut driver, "a");
+    let snapshot = driver.snapshot();
     assert!(snapshot.hides_cache() && snapshot.hidden_replica().is_none());
-    stage.assert_shows(&["3 fill  ?"]);
+    driver.assert_shows(&["3 fill  ?"]);
     assert!(describe_cluster(&snapshot).contains(&"The cache: hidden until you answer".into()));
 }
 
@@ -287,9 +287,9 @@ fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
         "load miss delete fill",
     ];
     let mut expected = expected.into_iter();
-    let mut stage = Stage::built_in("lesson-caches");
-    while let Some(said) = go_on(&mut stage, "a")
-        && stage.ui.summary_page == SummaryPage::Hidden
+    let mut driver = Driver::built_in("lesson-caches");
+    while let Some(said) = go_on(&mut driver, "a")
+        && driver.ui.summary_page == SummaryPage::Hidden
     {
         let numbers: Vec<_> = numbered.captures_iter(&said).collect();
         if numbers.is_empty() {
@@ -298,7 +298,7 @@ fn every_step_that_the_lesson_numbers_is_drawn_with_that_number() {
         let words: Vec<_> = expected.next().expect("a sentence").split(' ').collect();
         assert_eq!(numbers.len(), words.len(), "{said}");
         for (number, word) in numbers.iter().zip(words) {
-            stage.assert_shows(&[&format!(" {} {word}", &number[1])]);
+            driver.assert_shows(&[&format!(" {} {word}", &number[1])]);
         }
     }
     assert_eq!(expected.next(), None);
@@ -311,6 +311,6 @@ cluster: {replicas: 4, replication: {leaderless: {n: 2}}}
 cache: {}
 data: {v: 1, w: 1, x: 1, y: 1, z: 1}";
     let scenario = scenario(preset);
-    let mut stage = Stage::played(scenario, "3w||");
-    stage.assert_shows(&["ring ", "commit at c"]);
+    let mut driver = Driver::played(scenario, "3w||");
+    driver.assert_shows(&["ring ", "commit at c"]);
 }

@@ -22,8 +22,8 @@ use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    driver::{Driver, favourite_colour},
     key_sequences,
-    stage::{Stage, favourite_colour},
 };
 use crate::{
     presets::builtin_presets,
@@ -36,8 +36,8 @@ use crate::{
 /// The width of a caption on a screen of 80 columns.
 const WIDTH: u16 = 78;
 
-pub(super) fn caption(stage: &Stage) -> String {
-    let lines = Caption::new(&stage.ui, &stage.snapshot()).lines(WIDTH);
+pub(super) fn caption(driver: &Driver) -> String {
+    let lines = Caption::new(&driver.ui, &driver.snapshot()).lines(WIDTH);
     lines
         .iter()
         .map(ToString::to_string)
@@ -45,13 +45,13 @@ pub(super) fn caption(stage: &Stage) -> String {
         .join("\n")
 }
 
-fn favorite_color() -> Stage {
-    Stage::built_in("favorite-color")
+fn favorite_color() -> Driver {
+    Driver::built_in("favorite-color")
 }
 
 #[test]
 fn the_caption_tells_the_first_minute() {
-    let mut stage = favorite_color();
+    let mut driver = favorite_color();
     let steps = [
         (
             "",
@@ -85,27 +85,27 @@ fn the_caption_tells_the_first_minute() {
         ),
     ];
     for (keys, expected) in steps {
-        stage.keys(keys);
+        driver.keys(keys);
         assert!(
-            caption(&stage).starts_with(expected),
+            caption(&driver).starts_with(expected),
             "after {keys:?}: {}",
-            caption(&stage)
+            caption(&driver)
         );
     }
 }
 
 #[test]
 fn the_answer_to_a_key_gives_way_to_a_newer_event() {
-    let mut stage = favorite_color();
-    stage.keys("w+");
+    let mut driver = favorite_color();
+    driver.keys("w+");
     let response = "messages sent from now on";
-    stage.assert_shows(&[response]);
-    stage.keys("|||||·");
-    assert!(!stage.text(80, 24).contains(response));
+    driver.assert_shows(&[response]);
+    driver.keys("|||||·");
+    assert!(!driver.text(80, 24).contains(response));
     assert!(
-        caption(&stage).starts_with("The replicas have converged"),
+        caption(&driver).starts_with("The replicas have converged"),
         "{}",
-        caption(&stage)
+        caption(&driver)
     );
 }
 
@@ -117,14 +117,14 @@ network: {latency: 200ms}
 data: {x: 0}
 workload: {rate: 50/s, reads: 50%}
 ";
-    let mut stage = Stage::new(scenario(preset));
+    let mut driver = Driver::new(scenario(preset));
     let mut captions = BTreeSet::new();
     for _ in 0..100 {
-        stage.wait(50);
-        stage.frame();
-        captions.insert(caption(&stage));
+        driver.wait(50);
+        driver.frame();
+        captions.insert(caption(&driver));
     }
-    assert!(stage.snapshot().is_running() && !stage.snapshot().lost_writes().is_empty());
+    assert!(driver.snapshot().is_running() && !driver.snapshot().lost_writes().is_empty());
     assert_eq!(captions.len(), 1, "{captions:#?}");
 }
 
@@ -136,65 +136,65 @@ network: {latency: 10s}
 data: {x: 0}
 workload: {rate: 20/s, reads: 80%}
 ";
-    let mut stage = Stage::new(scenario(preset));
-    stage.wait_secs(1).keys("1w2r");
+    let mut driver = Driver::new(scenario(preset));
+    driver.wait_secs(1).keys("1w2r");
     // The replica will accept a newer write within a second, which is no arrival of this one.
-    assert!(caption(&stage).contains("is due"), "{}", caption(&stage));
+    assert!(caption(&driver).contains("is due"), "{}", caption(&driver));
 
-    stage.keys(" ");
-    stage.wait_secs(2);
-    assert!(stage.snapshot().is_busy());
-    assert!(stage.snapshot().caption().kind.is_anomaly());
+    driver.keys(" ");
+    driver.wait_secs(2);
+    assert!(driver.snapshot().is_busy());
+    assert!(driver.snapshot().caption().kind.is_anomaly());
 }
 
 #[test]
 fn a_standby_that_has_received_a_write_is_distinguished_from_one_that_has_applied_it() {
-    let mut stage = Stage::built_in("postgres-saved-profile");
-    stage.keys("1w");
-    stage.wait(30);
-    stage.frame();
+    let mut driver = Driver::built_in("postgres-saved-profile");
+    driver.keys("1w");
+    driver.wait(30);
+    driver.frame();
     assert_eq!(
-        check(&stage, "a standby"),
+        check(&driver, "a standby"),
         "NotApplied",
         "{}",
-        caption(&stage)
+        caption(&driver)
     );
 }
 
 #[test]
 fn two_primaries_are_split_brain_and_an_anomaly_once_both_have_taken_a_write() {
-    let mut stage = Stage::new(super::pictures::monitored());
-    stage.keys("p||||||||||");
+    let mut driver = Driver::new(super::pictures::monitored());
+    driver.keys("p||||||||||");
     assert!(
-        caption(&stage).contains("If both take writes"),
+        caption(&driver).contains("If both take writes"),
         "{}",
-        caption(&stage)
+        caption(&driver)
     );
-    stage.keys("w3w");
+    driver.keys("w3w");
     assert_eq!(
-        check(&stage, "two primaries"),
+        check(&driver, "two primaries"),
         "SplitBrain",
         "{}",
-        caption(&stage)
+        caption(&driver)
     );
     assert!(
-        caption(&stage).contains("Both have taken writes"),
+        caption(&driver).contains("Both have taken writes"),
         "{}",
-        caption(&stage)
+        caption(&driver)
     );
 }
 
 #[test]
 fn an_exported_caption_names_no_key() {
-    let stage = Stage::after(3, "w");
-    let exported = Caption::of_snapshot(&stage.snapshot(), stage.ui.styles());
+    let driver = Driver::after(3, "w");
+    let exported = Caption::of_snapshot(&driver.snapshot(), driver.ui.styles());
     assert!(exported.advice.is_none() && exported.headline.lead.contains("saved green"));
 }
 
 #[test]
 fn a_click_on_a_key_of_the_key_line_presses_it() {
-    let mut stage = Stage::new(favourite_colour(3));
-    let text = stage.text(80, 24);
+    let mut driver = Driver::new(favourite_colour(3));
+    let text = driver.text(80, 24);
     let column = text
         .lines()
         .last()
@@ -202,7 +202,7 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
         .expect("the key for writing");
     let at = ratatui::layout::Position::new(u16::try_from(column).expect("a column"), 23);
     assert_eq!(
-        stage.ui.frame.action_at(at),
+        driver.ui.frame.action_at(at),
         Some(crate::tui::keys::Action::Write)
     );
 }
@@ -708,8 +708,8 @@ impl Judge<'_> {
 }
 
 /// Checks the present caption, and returns the name of its kind.
-pub(super) fn check(stage: &Stage, context: &str) -> &'static str {
-    let snapshot = stage.snapshot();
+pub(super) fn check(driver: &Driver, context: &str) -> &'static str {
+    let snapshot = driver.snapshot();
     let caption = snapshot.caption();
     let judge = Judge {
         snapshot: &snapshot,
@@ -722,7 +722,7 @@ pub(super) fn check(stage: &Stage, context: &str) -> &'static str {
         assert!(!row.to_lowercase().contains("you's"), "{context}: {row}");
     }
     assert!(
-        KeyLine::new(&stage.ui, &snapshot).hints.len() <= MAX_KEYS,
+        KeyLine::new(&driver.ui, &snapshot).hints.len() <= MAX_KEYS,
         "{context}"
     );
     if let Some(cause) = &snapshot.explanation.cause {
@@ -768,32 +768,32 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
     for (index, (name, _)) in sample(builtin_presets().enumerate(), 5) {
         let sequences = key_sequences(KEYS.map(String::from).into(), 60, index);
         for_draws(runs(1, 5), &sequences, |sequence| {
-            let mut stage = Stage::built_in(name);
+            let mut driver = Driver::built_in(name);
             let mut pressed = String::new();
             for keys in sequence {
                 // An anomaly or a step back has stopped the clock.
-                let resume = if keys.starts_with('|') && !stage.snapshot().is_running() {
+                let resume = if keys.starts_with('|') && !driver.snapshot().is_running() {
                     " "
                 } else {
                     ""
                 };
                 let keys = format!("{resume}{keys}");
-                stage.keys(&keys);
+                driver.keys(&keys);
                 pressed += &keys;
-                kinds.insert(check(&stage, &format!("{name} after {pressed:?}")));
+                kinds.insert(check(&driver, &format!("{name} after {pressed:?}")));
             }
-            stage.keys("e");
-            check(&stage, &format!("{name} after {pressed:?} and e"));
+            driver.keys("e");
+            check(&driver, &format!("{name} after {pressed:?} and e"));
             Ok(())
         });
     }
     // Random keys seldom lead to a failover, to quorums that overlap, or to a lost write.
     for name in ["mariadb-lost-order", "lesson-quorum", "split-brain"] {
-        let mut stage = Stage::built_in(name);
+        let mut driver = Driver::built_in(name);
         for press in 0..40 {
-            stage.request(laggard_live::LaboratoryRequest::NextStep);
-            stage.wait(500);
-            kinds.insert(check(&stage, &format!("{name} after {press} steps")));
+            driver.request(laggard_live::LaboratoryRequest::NextStep);
+            driver.wait(500);
+            kinds.insert(check(&driver, &format!("{name} after {press} steps")));
         }
     }
     for kind in [
@@ -814,16 +814,16 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
 #[test]
 fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
     for (name, _) in sample(builtin_presets(), 4) {
-        let mut stage = Stage::built_in(name);
+        let mut driver = Driver::built_in(name);
         for press in 0..200 {
-            let script = stage.snapshot().script.clone();
+            let script = driver.snapshot().script.clone();
             if script.next == script.steps {
                 break;
             }
-            stage.request(laggard_live::LaboratoryRequest::NextStep);
-            stage.wait(500);
+            driver.request(laggard_live::LaboratoryRequest::NextStep);
+            driver.wait(500);
             check(
-                &stage,
+                &driver,
                 &format!("{name} at step {}, press {press}", script.next),
             );
         }
@@ -832,61 +832,61 @@ fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
 
 #[test]
 fn a_confirmation_that_waited_for_the_disk_is_shown_for_its_full_time() {
-    let mut stage = Stage::after(3, "w");
-    if !stage.snapshot().is_running() {
-        stage.keys(" ");
+    let mut driver = Driver::after(3, "w");
+    if !driver.snapshot().is_running() {
+        driver.keys(" ");
     }
-    let mut status = std::mem::take(&mut stage.ui.status);
+    let mut status = std::mem::take(&mut driver.ui.status);
     status.show("saved");
-    stage.wait(6_000);
-    status.on_snapshot(&stage.snapshot());
-    assert!(!status.is_outdated(&stage.snapshot()));
+    driver.wait(6_000);
+    status.on_snapshot(&driver.snapshot());
+    assert!(!status.is_outdated(&driver.snapshot()));
     // The clock of a quiet cluster waits, so keep it going.
-    stage.keys("w");
-    stage.wait(6_000);
-    assert!(status.is_outdated(&stage.snapshot()));
+    driver.keys("w");
+    driver.wait(6_000);
+    assert!(status.is_outdated(&driver.snapshot()));
 }
 
 #[test]
 fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("1l2++++⎋w");
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("1l2++++⎋w");
     let is_shown = (0..12).any(|_| {
-        stage.keys("|·");
-        stage
+        driver.keys("|·");
+        driver
             .text(80, 24)
             .contains("Gossip brings version 2 to lima")
     });
     assert!(is_shown);
 
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
-    stage.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
-    stage.keys("||||·");
-    stage.assert_shows(&["TIMED OUT", "tokyo got it indirectly"]);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
+    driver.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
+    driver.keys("||||·");
+    driver.assert_shows(&["TIMED OUT", "tokyo got it indirectly"]);
 }
 
 #[test]
 fn a_caption_counts_a_third_concurrent_write() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("1p2pp1w2w");
-    stage.assert_shows(&["Neither write saw the other"]);
-    stage.keys("3w");
-    stage.assert_shows(&["A third write conflicts too"]);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("1p2pp1w2w");
+    driver.assert_shows(&["Neither write saw the other"]);
+    driver.keys("3w");
+    driver.assert_shows(&["A third write conflicts too"]);
 }
 
 #[test]
 fn a_grown_cluster_still_suggests_the_values_of_its_script() {
-    let mut stage = Stage::built_in("postgres-saved-profile");
-    stage.keys("K►►⎋w");
-    stage.assert_shows(&["saved Rome"]);
+    let mut driver = Driver::built_in("postgres-saved-profile");
+    driver.keys("K►►⎋w");
+    driver.assert_shows(&["saved Rome"]);
 }
 
 #[test]
 fn advice_and_undo_do_not_call_a_cut_link_a_partition() {
-    let mut stage = Stage::built_in("chain");
-    stage.keys("2l3x1w|·");
-    stage.assert_shows(&["restore every cut link"]);
-    stage.keys("uu");
-    stage.assert_shows(&["Undone: cut of a link"]);
+    let mut driver = Driver::built_in("chain");
+    driver.keys("2l3x1w|·");
+    driver.assert_shows(&["restore every cut link"]);
+    driver.keys("uu");
+    driver.assert_shows(&["Undone: cut of a link"]);
 }

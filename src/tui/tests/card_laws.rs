@@ -17,8 +17,8 @@ use ratatui::{
 };
 
 use super::{
+    driver::{Driver, rows},
     network_laws::{Extra, SYSTEMS, Verdict, require, scenario},
-    stage::{Stage, rows},
     traffic::MORE_TRAFFIC,
 };
 
@@ -48,9 +48,9 @@ struct Frame {
 }
 
 impl Frame {
-    fn draw(stage: &mut Stage, (width, height): (u16, u16)) -> Self {
-        let buffer = stage.buffer(width, height);
-        let frame = &stage.ui.frame;
+    fn draw(driver: &mut Driver, (width, height): (u16, u16)) -> Self {
+        let buffer = driver.buffer(width, height);
+        let frame = &driver.ui.frame;
         let layer = |wanted| {
             let mut layers = frame.network.layers.iter();
             layers
@@ -60,7 +60,7 @@ impl Frame {
         };
         let clients = layer(Layer::Clients);
         Self {
-            snapshot: Arc::new(stage.ui.picture_throttle.shown(&stage.snapshot()).clone()),
+            snapshot: Arc::new(driver.ui.picture_throttle.shown(&driver.snapshot()).clone()),
             buffer,
             cards: frame
                 .cards
@@ -146,13 +146,13 @@ impl Frame {
     }
 
     /// Only a word that names a colour takes that colour from another value.
-    fn keeps_the_colours(&self, before: &Self, stage: &Stage) -> Verdict {
+    fn keeps_the_colours(&self, before: &Self, driver: &Driver) -> Verdict {
         let fills = self.fills();
         for (value, old) in before.fills() {
             let words = ["", "blue", "green", "red", "lilac", "plum"];
             let may_change = words
                 .iter()
-                .any(|word| stage.ui.styles().fill(word).bg == Some(old));
+                .any(|word| driver.ui.styles().fill(word).bg == Some(old));
             let has_changed = fills.get(value).is_some_and(|new| *new != old);
             require(may_change || !has_changed, || {
                 format!("{value} has changed its colour")
@@ -161,8 +161,8 @@ impl Frame {
         Ok(())
     }
 
-    fn has_one_event_on_at_most_half_a_card(&self, stage: &Stage) -> Verdict {
-        let is_amber = |at: &Position| Some(self.buffer[*at].bg) == stage.ui.styles().alarm().bg;
+    fn has_one_event_on_at_most_half_a_card(&self, driver: &Driver) -> Verdict {
+        let is_amber = |at: &Position| Some(self.buffer[*at].bg) == driver.ui.styles().alarm().bg;
         for card in &self.cards {
             let amber: Vec<Position> = card.positions().filter(is_amber).collect();
             let is_one_band = amber.is_sorted_by(|upper, lower| lower.y <= upper.y + 1);
@@ -200,18 +200,18 @@ impl Frame {
     }
 }
 
-fn check(mut stage: Stage, size: (u16, u16), phrases: &[String]) -> Verdict {
-    let mut before = Frame::draw(&mut stage, size);
+fn check(mut driver: Driver, size: (u16, u16), phrases: &[String]) -> Verdict {
+    let mut before = Frame::draw(&mut driver, size);
     for (index, phrase) in phrases.iter().enumerate() {
-        stage.keys(phrase);
-        if stage.ui.overlay.is_open() {
-            stage.keys("⎋");
+        driver.keys(phrase);
+        if driver.ui.overlay.is_open() {
+            driver.keys("⎋");
         }
-        let frame = Frame::draw(&mut stage, size);
+        let frame = Frame::draw(&mut driver, size);
         let verdicts = [
             frame.shows_the_touched_keys_in_their_rows(&before),
-            frame.keeps_the_colours(&before, &stage),
-            frame.has_one_event_on_at_most_half_a_card(&stage),
+            frame.keeps_the_colours(&before, &driver),
+            frame.has_one_event_on_at_most_half_a_card(&driver),
             before.has_marked_the_client_that_acts(&frame.snapshot),
         ];
         if let Some(why) = verdicts.into_iter().find_map(Result::err) {
@@ -236,18 +236,18 @@ proptest! {
         size in select(&[(80, 24), (80, 24), (120, 36)][..]),
         phrases in phrases(),
     ) {
-        let stage = Stage::new(scenario(replicas, system, Extra::Nothing));
-        check(stage, size, &phrases).map_err(TestCaseError::fail)?;
+        let driver = Driver::new(scenario(replicas, system, Extra::Nothing));
+        check(driver, size, &phrases).map_err(TestCaseError::fail)?;
     }
 }
 
 #[test]
 fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
-    let mut stage = Stage::played(
+    let mut driver = Driver::played(
         scenario(3, "primary: {}", Extra::Nothing),
         "1l3+++⎋1w|·i2r3r",
     );
-    stage.assert_shows(&[
+    driver.assert_shows(&[
         "Ann wrote  green",
         "Ben read  green",
         "then read  blue  WENT BACK",
@@ -257,20 +257,20 @@ fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
 
 #[test]
 fn a_chip_on_a_shared_wire_names_its_destination() {
-    let mut stage = Stage::played(scenario(3, "primary: {}", Extra::Nothing), "w");
-    stage.wait(500);
-    stage.frame();
-    stage.assert_shows(&["v2 ► r2", "v2 ► r3"]);
+    let mut driver = Driver::played(scenario(3, "primary: {}", Extra::Nothing), "w");
+    driver.wait(500);
+    driver.frame();
+    driver.assert_shows(&["v2 ► r2", "v2 ► r3"]);
 }
 
 #[test]
 fn gossip_is_drawn_only_if_it_will_change_a_replica() {
     let shows_gossip = |keys| {
-        let mut stage = Stage::after(3, keys);
+        let mut driver = Driver::after(3, keys);
         (0..16).any(|_| {
-            stage.wait(500);
-            stage.frame();
-            stage.text(80, 24).contains("gossip v2")
+            driver.wait(500);
+            driver.frame();
+            driver.text(80, 24).contains("gossip v2")
         })
     };
     assert!(!shows_gossip("||w") && !shows_gossip("pw"));
@@ -280,18 +280,18 @@ fn gossip_is_drawn_only_if_it_will_change_a_replica() {
 #[test]
 fn the_users_own_stale_read_stays_in_view_under_traffic() {
     for level in 1..=2 {
-        let mut stage = Stage::launched("favorite-color");
-        stage.keys(&MORE_TRAFFIC.repeat(level));
-        stage.keys("1w3r");
-        if !stage.snapshot().is_running() {
-            stage.keys(" ");
+        let mut driver = Driver::launched("favorite-color");
+        driver.keys(&MORE_TRAFFIC.repeat(level));
+        driver.keys("1w3r");
+        if !driver.snapshot().is_running() {
+            driver.keys(" ");
         }
-        stage.keys("||||·");
-        let frame = Frame::draw(&mut stage, (80, 24));
+        driver.keys("||||·");
+        let frame = Frame::draw(&mut driver, (80, 24));
         assert_eq!(
             Some(frame.buffer[frame.cards[2].as_position()].bg),
-            stage.ui.styles().alarm().bg
+            driver.ui.styles().alarm().bg
         );
-        stage.assert_shows(&["► Ben read  blue  STALE"]);
+        driver.assert_shows(&["► Ben read  blue  STALE"]);
     }
 }

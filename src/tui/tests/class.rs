@@ -21,7 +21,7 @@ use ratatui::{
 };
 use strum::VariantArray;
 
-use super::{State, pictures::TIERS, stage::Stage, state};
+use super::{State, driver::Driver, pictures::TIERS, state};
 use crate::{
     presets::{builtin_presets, builtin_text},
     tui::state::Overlay,
@@ -38,46 +38,46 @@ script:
 ";
 
 /// Returns the preset `favorite-color` at its question, with two participants.
-fn at_question() -> Stage {
-    let mut stage = Stage::built_in("favorite-color");
+fn at_question() -> Driver {
+    let mut driver = Driver::built_in("favorite-color");
     for name in ["ada", "ben"] {
-        stage.ui.class.join(None, name, name).expect("a place");
+        driver.ui.class.join(None, name, name).expect("a place");
     }
     for _ in 0..9 {
-        if !matches!(stage.ui.overlay, Overlay::Question) {
-            stage.keys("n|");
+        if !matches!(driver.ui.overlay, Overlay::Question) {
+            driver.keys("n|");
         }
     }
-    stage
+    driver
 }
 
-fn question(stage: &Stage) -> Option<ClassQuestion> {
-    stage.ui.class.state().question.clone()
+fn question(driver: &Driver) -> Option<ClassQuestion> {
+    driver.ui.class.state().question.clone()
 }
 
 #[test]
 fn phones_count_beside_the_hands_and_receive_the_answer() {
-    let mut stage = at_question();
+    let mut driver = at_question();
     assert_eq!(
-        question(&stage).map(|question| question.answer),
+        question(&driver).map(|question| question.answer),
         Some(AnswerState::Open)
     );
-    assert!(stage.ui.class.vote("ada", 1));
-    assert!(stage.text(80, 24).contains("1 of 2 phones have voted"));
-    assert!(stage.ui.class.vote("ben", 0));
-    stage.keys("b+");
-    assert_eq!(stage.votes(), [1, 2, 0, 0, 0]);
-    stage.keys("⏎");
+    assert!(driver.ui.class.vote("ada", 1));
+    assert!(driver.text(80, 24).contains("1 of 2 phones have voted"));
+    assert!(driver.ui.class.vote("ben", 0));
+    driver.keys("b+");
+    assert_eq!(driver.votes(), [1, 2, 0, 0, 0]);
+    driver.keys("⏎");
     assert_eq!(
-        question(&stage).map(|question| question.answer),
+        question(&driver).map(|question| question.answer),
         Some(AnswerState::Known("blue".into()))
     );
-    assert!(stage.ui.class.state().revealed.is_some());
+    assert!(driver.ui.class.state().revealed.is_some());
 }
 
 #[test]
 fn the_screen_does_not_depend_on_what_phones_chose_until_the_lecturer_asks() {
-    let mut stages = [at_question(), at_question()];
+    let mut drivers = [at_question(), at_question()];
     for (keys, is_hidden) in [
         ("b+", true),
         ("s", false),
@@ -86,10 +86,10 @@ fn the_screen_does_not_depend_on_what_phones_chose_until_the_lecturer_asks() {
         ("s", true),
     ] {
         let [one, other] = [0, 1].map(|choice| {
-            let stage = &mut stages[choice];
-            stage.keys(keys);
-            assert!(stage.ui.class.vote("ada", choice));
-            stage.text(80, 24)
+            let driver = &mut drivers[choice];
+            driver.keys(keys);
+            assert!(driver.ui.class.vote("ada", choice));
+            driver.text(80, 24)
         });
         assert_eq!(one == other, is_hidden, "{keys}\n{one}\n{other}");
     }
@@ -97,13 +97,13 @@ fn the_screen_does_not_depend_on_what_phones_chose_until_the_lecturer_asks() {
 
 #[test]
 fn after_the_vote_phones_get_the_counts_and_the_colours_of_the_screen() {
-    let mut stage = at_question();
-    assert!(stage.ui.class.vote("ada", 1));
-    assert!(stage.ui.class.state().screen.colours.is_empty());
-    stage.keys("a3b1⏎|");
-    let class = stage.ui.class.state();
+    let mut driver = at_question();
+    assert!(driver.ui.class.vote("ada", 1));
+    assert!(driver.ui.class.state().screen.colours.is_empty());
+    driver.keys("a3b1⏎|");
+    let class = driver.ui.class.state();
     assert_eq!([0, 1].map(|choice| class.votes_with_hands(choice)), [3, 2]);
-    stage.assert_shows(&["of 5 were right"]);
+    driver.assert_shows(&["of 5 were right"]);
     assert!(
         class
             .screen
@@ -119,14 +119,14 @@ fn both_rounds_of_a_vote_are_kept_when_the_next_lesson_opens() {
                   - {read: {key: x}, answer: b}\n\
                   - say: Done.\n";
     let scenario = laggard_testkit::scenario(preset);
-    let mut stage = Stage::played(scenario, "n|");
-    stage.ui.class.join(None, "ada", "ada").expect("a place");
+    let mut driver = Driver::played(scenario, "n|");
+    driver.ui.class.join(None, "ada", "ada").expect("a place");
     for (choice, keys) in [(0, "a3b2v"), (1, "5⏎|")] {
-        assert!(stage.ui.class.vote("ada", choice));
-        stage.keys(keys);
+        assert!(driver.ui.class.vote("ada", choice));
+        driver.keys(keys);
     }
-    stage.ui.reset();
-    let table = stage.ui.vote_log.to_csv();
+    driver.ui.reset();
+    let table = driver.ui.vote_log.to_csv();
     assert_eq!(
         table.lines().collect::<Vec<_>>(),
         [
@@ -141,15 +141,15 @@ fn both_rounds_of_a_vote_are_kept_when_the_next_lesson_opens() {
 
 #[test]
 fn a_question_that_is_put_aside_keeps_its_votes() {
-    let mut stage = at_question();
-    assert!(stage.ui.class.vote("ada", 1));
+    let mut driver = at_question();
+    assert!(driver.ui.class.vote("ada", 1));
     for keys in [":join⏎⎋", ":join⏎:join⏎", "⎋⎋"] {
-        stage.keys(keys);
-        assert!(matches!(stage.ui.overlay, Overlay::Question), "{keys}");
+        driver.keys(keys);
+        assert!(matches!(driver.ui.overlay, Overlay::Question), "{keys}");
     }
-    stage.keys(":join⏎");
-    assert!(stage.text(80, 24).contains("Nobody can join yet"));
-    assert!(stage.ui.class.vote("ben", 1), "phones go on voting");
+    driver.keys(":join⏎");
+    assert!(driver.text(80, 24).contains("Nobody can join yet"));
+    assert!(driver.ui.class.vote("ben", 1), "phones go on voting");
     let read = ClientOperation {
         client: ClientId(0),
         node: None,
@@ -159,17 +159,17 @@ fn a_question_that_is_put_aside_keeps_its_votes() {
         wait: None,
     };
     for command in [Command::Submit(read), Command::AddKey("shape".into())] {
-        stage.execute(command);
+        driver.execute(command);
         assert_eq!(
-            stage.votes(),
+            driver.votes(),
             [0, 2, 0, 0, 0],
             "what others do meanwhile takes no question away"
         );
     }
-    stage.keys("n");
-    assert_eq!(stage.votes(), [0, 2, 0, 0, 0]);
+    driver.keys("n");
+    assert_eq!(driver.votes(), [0, 2, 0, 0, 0]);
     assert_eq!(
-        question(&stage).map(|question| question.answer),
+        question(&driver).map(|question| question.answer),
         Some(AnswerState::Known("blue".into()))
     );
 }
@@ -184,20 +184,20 @@ fn phones_receive_the_answer_of_every_question_or_that_the_script_gives_none() {
     let unanswered = laggard_testkit::scenario(UNANSWERED);
     for scenario in built_in.chain([unanswered]) {
         let name = scenario.title.clone();
-        let mut stage = Stage::new(scenario);
+        let mut driver = Driver::new(scenario);
         let mut is_over = false;
         while !is_over {
-            let before = question(&stage);
-            stage.keys(if matches!(stage.ui.overlay, Overlay::Question) {
+            let before = question(&driver);
+            driver.keys(if matches!(driver.ui.overlay, Overlay::Question) {
                 "⏎"
             } else {
                 "n"
             });
-            while stage.snapshot().run_until.is_some() {
-                stage.wait(5_000);
+            while driver.snapshot().run_until.is_some() {
+                driver.wait(5_000);
             }
-            let now = question(&stage);
-            is_over = stage.snapshot().script.next == stage.snapshot().script.steps;
+            let now = question(&driver);
+            is_over = driver.snapshot().script.next == driver.snapshot().script.steps;
 
             // A question has ended when another one replaces it, or when the script is over.
             let text = |question: &Option<ClassQuestion>| {
@@ -223,38 +223,38 @@ fn phones_receive_the_answer_of_every_question_or_that_the_script_gives_none() {
 }
 
 /// Returns a stage that shows the join page of a server with two addresses.
-fn join_page() -> Stage {
-    let mut stage = Stage::after(3, "");
+fn join_page() -> Driver {
+    let mut driver = Driver::after(3, "");
     let addresses = ["192.168.1.5:8080", "10.20.30.40:8080"]
         .map(|address| address.parse().expect("an address"));
     let codes = AccessCodes {
         join: "K7QM".into(),
         admin: "SECRET".into(),
     };
-    stage.ui.options.server = Some(Arc::new(ServerInfo {
+    driver.ui.options.server = Some(Arc::new(ServerInfo {
         addresses: addresses.into(),
         codes: Some(codes),
         clock: ClockMode::WallClock,
     }));
-    stage.keys(":join⏎");
-    stage
+    driver.keys(":join⏎");
+    driver
 }
 
 pub(super) fn states() -> Vec<State> {
     vec![
         state("join", joined),
-        state("join-closed", || Stage::after(3, ":join⏎")),
+        state("join-closed", || Driver::after(3, ":join⏎")),
         state("question-by-phone", at_question),
     ]
 }
 
 /// Returns the join page after five participants have joined.
-fn joined() -> Stage {
-    let stage = join_page();
+fn joined() -> Driver {
+    let driver = join_page();
     for name in ["ada", "grace", "edsger", "barbara", "leslie"] {
-        stage.ui.class.join(None, name, name).expect("a place");
+        driver.ui.class.join(None, name, name).expect("a place");
     }
-    stage
+    driver
 }
 
 /// Returns the brightness of the upper and the lower half of a cell, on a terminal with this theme.
@@ -316,19 +316,19 @@ fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
         }
     }
 
-    let mut stage = join_page();
+    let mut driver = join_page();
     for (kind, depth, glyphs, (width, height)) in sample(screens, 17) {
-        stage.theme(kind, depth);
-        stage.glyphs(glyphs);
-        let read = scanned(&stage.buffer(width, height), kind);
+        driver.theme(kind, depth);
+        driver.glyphs(glyphs);
+        let read = scanned(&driver.buffer(width, height), kind);
         // Without half blocks a code takes 29 rows.
         let has_room = height >= if glyphs == &ASCII { 36 } else { 24 };
         let expected = has_room.then(|| "HTTP://192.168.1.5:8080/?code=K7QM".to_owned());
         assert_eq!(read, expected, "{kind:?} {depth:?} {width}x{height}");
     }
-    stage.theme(ThemeKind::Mono, ColourDepth::True);
-    stage.keys("►");
-    let read = scanned(&stage.buffer(200, 55), ThemeKind::Mono);
+    driver.theme(ThemeKind::Mono, ColourDepth::True);
+    driver.keys("►");
+    let read = scanned(&driver.buffer(200, 55), ThemeKind::Mono);
     assert_eq!(read.as_deref(), Some("HTTP://10.20.30.40:8080/?code=K7QM"));
 }
 
@@ -348,15 +348,15 @@ fn the_picture_of_the_gallery_is_what_the_program_draws() {
 
 #[test]
 fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
-    let mut stage = join_page();
-    assert!(stage.text(80, 24).contains("Nobody has joined yet"));
+    let mut driver = join_page();
+    assert!(driver.text(80, 24).contains("Nobody has joined yet"));
     for name in ["ada", "李雷", "cyn"] {
-        stage.ui.class.join(None, name, name).expect("a place");
+        driver.ui.class.join(None, name, name).expect("a place");
     }
     // The newest participant is listed first.
-    stage.keys("▼:delete⏎");
+    driver.keys("▼:delete⏎");
     let status = |name| {
-        stage
+        driver
             .ui
             .class
             .state()
@@ -372,15 +372,19 @@ fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
         ]
         .map(Some)
     );
-    assert_eq!(stage.status(), "", "nobody else notices");
-    stage.ui.class.join(None, "雷", "another").expect("a place");
-    let text = stage.text(80, 24);
+    assert_eq!(driver.status(), "", "nobody else notices");
+    driver
+        .ui
+        .class
+        .join(None, "雷", "another")
+        .expect("a place");
+    let text = driver.text(80, 24);
     assert!(
         text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"),
         "{text}"
     );
-    stage.keys(":names⏎");
-    let text = stage.text(80, 24);
+    driver.keys(":names⏎");
+    let text = driver.text(80, 24);
     assert!(
         ["3 have joined", "@1", "@3", "@4"]
             .iter()
@@ -389,9 +393,9 @@ fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
     );
     assert!(!text.contains("@ada") && !text.contains('雷'), "{text}");
     let join = Command::Join(ClientSpec::new("@ada", NodeId(1)));
-    stage.execute(join);
-    stage.keys(":join⏎⇥⇥");
-    let text = stage.text(120, 36);
+    driver.execute(join);
+    driver.keys(":join⏎⇥⇥");
+    let text = driver.text(120, 36);
     assert!(
         text.contains("@1 joined as"),
         "no gap is as long as the name: {text}"
@@ -400,15 +404,15 @@ fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
 
 #[test]
 fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
-    let mut stage = join_page();
+    let mut driver = join_page();
     for number in 0..6 {
         let address = Some([10, 0, 0, 7].into());
-        stage
+        driver
             .ui
             .class
-            .begin_session(address, &format!("secret{number}"), &stage.snapshot().view);
+            .begin_session(address, &format!("secret{number}"), &driver.snapshot().view);
     }
-    let text = stage.text(120, 36);
+    let text = driver.text(120, 36);
     assert!(
         ["6 sessions", "10.0.0.7", "session6"]
             .iter()
@@ -419,30 +423,30 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
         !text.contains("Nobody") && !text.contains("secret"),
         "{text}"
     );
-    stage.keys(":delete⏎");
-    let class = stage.ui.class.state();
+    driver.keys(":delete⏎");
+    let class = driver.ui.class.state();
     assert!(class.session("secret5").is_none() && class.session("secret4").is_some());
 }
 
 #[test]
 fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same() {
-    let mut stage = join_page();
+    let mut driver = join_page();
     for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {
-        stage.ui.class.join(None, name, name).expect("a place");
+        driver.ui.class.join(None, name, name).expect("a place");
     }
-    stage.keys(":names⏎");
-    let text = stage.text(120, 36);
+    driver.keys(":names⏎");
+    let text = driver.text(120, 36);
     assert!(
         (1..=11).all(|number| text.contains(&format!("@{number}\n"))),
         "{text}"
     );
     let join = Command::Join(ClientSpec::new("@2", NodeId(1)));
-    stage.execute(join);
-    stage.keys(":join⏎⇥⇥");
-    let text = stage.text(120, 36);
+    driver.execute(join);
+    driver.keys(":join⏎⇥⇥");
+    let text = driver.text(120, 36);
     assert!(text.contains("@11 joined as"), "{text}");
-    stage.keys("⎋");
-    let client = ClientId::at(stage.snapshot().view.clients.len() - 1);
+    driver.keys("⎋");
+    let client = ClientId::at(driver.snapshot().view.clients.len() - 1);
     let read = ClientOperation {
         client,
         node: None,
@@ -451,8 +455,8 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         level: None,
         wait: None,
     };
-    stage.execute(Command::Submit(read));
-    let text = stage.text(120, 36);
+    driver.execute(Command::Submit(read));
+    let text = driver.text(120, 36);
     assert!(
         text.contains("@11 asks") || text.contains("@11 read"),
         "above its card: {text}"

@@ -7,11 +7,11 @@ use laggard_sim::{
 };
 use laggard_testkit::scenario;
 
-use super::stage::Stage;
+use super::driver::Driver;
 
 const ANN: ClientId = ClientId(0);
 
-fn stage_with(clients: &str) -> Stage {
+fn stage_with(clients: &str) -> Driver {
     let preset = format!(
         "title: A colour
 cluster:
@@ -21,26 +21,26 @@ network: {{latency: 100ms}}
 clients: {clients}
 data: {{colour: blue}}"
     );
-    Stage::new(scenario(&preset))
+    Driver::new(scenario(&preset))
 }
 
 #[test]
 fn a_lost_answer_is_ordered_by_keys_and_drawn_until_after_the_timeout() {
-    let mut stage = stage_with("[{name: ann, at: ams}]");
+    let mut driver = stage_with("[{name: ann, at: ams}]");
     let mut screens = Vec::new();
     for (keys, millis) in [("d", 0), ("⏎", 0), ("w", 500), ("", 2_000)] {
-        stage.keys(keys);
-        stage.wait(millis);
-        screens.push(stage.text(80, 24));
+        driver.keys(keys);
+        driver.wait(millis);
+        screens.push(driver.text(80, 24));
     }
     insta::assert_snapshot!(screens.join("\n"));
 }
 
 #[test]
 fn a_lost_request_writes_nothing() {
-    let mut stage = stage_with("[{name: ann, at: ams}]");
-    stage.keys("d▼⏎w");
-    stage.assert_shows(&[
+    let mut driver = stage_with("[{name: ann, at: ams}]");
+    driver.keys("d▼⏎w");
+    driver.assert_shows(&[
         "× request lost",
         "did not reach ams, so nothing was written.",
     ]);
@@ -48,15 +48,15 @@ fn a_lost_request_writes_nothing() {
 
 #[test]
 fn a_routed_request_stops_at_the_wall_although_its_client_had_no_home() {
-    let mut stage = stage_with("[{name: ann, route: round_robin}]");
-    stage.execute(Command::partition(PartitionShape::Isolate(NodeId(0))));
-    stage.ui.selection.is_routed = true;
-    stage.keys("r");
-    stage.wait(100);
-    stage.keys("r");
-    stage.wait(100);
-    assert_eq!(stage.snapshot().replica_of_client(ANN), Some(NodeId(0)));
-    insta::assert_snapshot!(stage.text(80, 24));
+    let mut driver = stage_with("[{name: ann, route: round_robin}]");
+    driver.execute(Command::partition(PartitionShape::Isolate(NodeId(0))));
+    driver.ui.selection.is_routed = true;
+    driver.keys("r");
+    driver.wait(100);
+    driver.keys("r");
+    driver.wait(100);
+    assert_eq!(driver.snapshot().replica_of_client(ANN), Some(NodeId(0)));
+    insta::assert_snapshot!(driver.text(80, 24));
 }
 
 #[test]
@@ -73,22 +73,22 @@ fn a_cut_is_shown_at_the_client_that_it_names() {
         ),
         (only_answers, "Ann · gets no answer from ams"),
     ] {
-        let mut stage = stage_with("[{name: ann, at: ams}]");
-        stage.execute(Command::partition(PartitionShape::Clients(cut)));
-        stage.assert_shows(&[note, "This cut separates no replicas."]);
-        stage.keys("P");
-        assert!(!stage.text(80, 24).contains(note));
+        let mut driver = stage_with("[{name: ann, at: ams}]");
+        driver.execute(Command::partition(PartitionShape::Clients(cut)));
+        driver.assert_shows(&[note, "This cut separates no replicas."]);
+        driver.keys("P");
+        assert!(!driver.text(80, 24).contains(note));
     }
 }
 
 #[test]
 fn a_client_is_drawn_in_the_group_that_names_it() {
-    let mut stage = stage_with("[{name: ann, at: ams}]");
-    stage.execute(Command::partition(PartitionShape::GroupsWithClients {
+    let mut driver = stage_with("[{name: ann, at: ams}]");
+    driver.execute(Command::partition(PartitionShape::GroupsWithClients {
         groups: vec![vec![NodeId(0)], vec![NodeId(1), NodeId(2)]],
         clients: vec![Vec::new(), vec![ANN]],
     }));
-    assert_eq!(stage.snapshot().replica_of_client(ANN), Some(NodeId(1)));
+    assert_eq!(driver.snapshot().replica_of_client(ANN), Some(NodeId(1)));
 }
 
 #[test]
@@ -104,9 +104,9 @@ fn a_retry_that_meets_its_first_attempt_stays_in_the_caption() {
              {{thaw: a, after: 1500ms}}]}}"
         );
         let scenario = scenario(&preset);
-        let mut stage = Stage::played(scenario, "n");
-        stage.wait_for_script();
-        let caption = stage.snapshot().caption();
+        let mut driver = Driver::played(scenario, "n");
+        driver.wait_for_script();
+        let caption = driver.snapshot().caption();
         let text = format!("{} {}", caption.lead, caption.rest);
         assert!(text.contains(said), "{text}");
     }

@@ -16,20 +16,20 @@ use laggard_testkit::{proptest_config, runs, scenario};
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
-use super::stage::{Stage, favourite_colour, rows};
+use super::driver::{Driver, favourite_colour, rows};
 use crate::tui::{frame::header::Header, keys::KeymapLayer, state::LastFrame};
 
-fn played(keys: &str) -> Stage {
-    let mut stage = Stage::launched("favorite-color");
-    stage.keys(keys);
-    stage
+fn played(keys: &str) -> Driver {
+    let mut driver = Driver::launched("favorite-color");
+    driver.keys(keys);
+    driver
 }
 
 /// Returns the first row of the header, with single blanks between its words.
-fn header(stage: &Stage) -> String {
+fn header(driver: &Driver) -> String {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 1));
-    let snapshot = stage.snapshot();
-    Header::new(&stage.ui, &snapshot, None).render(
+    let snapshot = driver.snapshot();
+    Header::new(&driver.ui, &snapshot, None).render(
         buffer.area,
         &mut buffer,
         &mut LastFrame::default(),
@@ -56,18 +56,18 @@ fn write_times(snapshot: &Snapshot) -> Vec<SimTime> {
 
 #[test]
 fn the_first_write_is_held_with_a_countdown_and_arrives_within_fifteen_seconds() {
-    let mut stage = played("w||");
+    let mut driver = played("w||");
     for left in (1..=10).rev() {
         let expected = format!("Favorite color PAUSED for {left} s 1.5 s");
-        assert_eq!(header(&stage), expected);
+        assert_eq!(header(&driver), expected);
         if left == 10 {
-            stage.assert_shows(&["The clock waits 10 s. Press 2, then r to read at lima"]);
+            driver.assert_shows(&["The clock waits 10 s. Press 2, then r to read at lima"]);
         }
-        stage.keys("|");
+        driver.keys("|");
     }
-    assert!(stage.snapshot().is_running());
-    stage.keys("||");
-    assert_eq!(stage.values(), ["green"; 3]);
+    assert!(driver.snapshot().is_running());
+    driver.keys("||");
+    assert_eq!(driver.values(), ["green"; 3]);
 }
 
 #[test]
@@ -77,10 +77,10 @@ fn a_fresh_read_leaves_the_countdown_alone_and_a_panel_ends_it() {
         "Favorite color PAUSED for 9 s 1.5 s"
     );
     for keys in ["2r", "e", "d", "⇥⏎"] {
-        let mut stage = played("w||");
-        stage.keys(keys);
-        stage.wait(60_000);
-        assert_eq!(header(&stage), "Favorite color PAUSED 1.5 s", "{keys}");
+        let mut driver = played("w||");
+        driver.keys(keys);
+        driver.wait(60_000);
+        assert_eq!(header(&driver), "Favorite color PAUSED 1.5 s", "{keys}");
     }
 }
 
@@ -99,10 +99,10 @@ fn every_pause_that_the_user_did_not_ask_for_ends_with_a_write_or_a_fault() {
     ];
     for (pause, keys) in pauses {
         for command in ["w", "p"] {
-            let mut stage = played(keys);
-            assert!(header(&stage).contains("PAUSED"), "{pause}");
-            stage.keys(command);
-            assert!(stage.snapshot().is_running(), "{command} after {pause}");
+            let mut driver = played(keys);
+            assert!(header(&driver).contains("PAUSED"), "{pause}");
+            driver.keys(command);
+            assert!(driver.snapshot().is_running(), "{command} after {pause}");
         }
     }
 }
@@ -120,69 +120,73 @@ fn every_kind_of_fault_and_its_end_starts_the_clock_again() {
         ("3z", "3Z"),
     ];
     for (before, keys) in faults {
-        let mut stage = played(&format!("{before}1w2r"));
+        let mut driver = played(&format!("{before}1w2r"));
         assert_eq!(
-            stage.snapshot().pause(),
+            driver.snapshot().pause(),
             Some(PauseKind::Automatic),
             "{keys}"
         );
-        stage.keys(keys);
-        assert!(stage.snapshot().is_running(), "{keys}: {}", stage.status());
+        driver.keys(keys);
+        assert!(
+            driver.snapshot().is_running(),
+            "{keys}: {}",
+            driver.status()
+        );
     }
 }
 
 #[test]
 fn a_pause_that_the_user_asked_for_outlasts_writes_and_faults() {
     for keys in [" ", "w.", "w|,", " w2re", " wg|||"] {
-        let mut stage = played(keys);
-        stage.keys("wp|");
-        assert_eq!(stage.snapshot().pause(), Some(PauseKind::Chosen), "{keys}");
+        let mut driver = played(keys);
+        driver.keys("wp|");
+        assert_eq!(driver.snapshot().pause(), Some(PauseKind::Chosen), "{keys}");
     }
 }
 
 #[test]
 fn a_fault_that_prevents_agreement_ends_g_and_leaves_the_clock_running() {
-    let mut stage = Stage::after(5, "wgp");
-    stage.assert_shows(&["will not agree by themselves", "running"]);
+    let mut driver = Driver::after(5, "wgp");
+    driver.assert_shows(&["will not agree by themselves", "running"]);
 }
 
 #[test]
 fn a_setting_and_the_command_of_a_program_do_not_end_a_pause() {
-    let mut stage = played("w2r+");
-    let write = stage.snapshot().run.log()[0].command.clone();
-    stage.execute(write);
-    assert_eq!(stage.snapshot().commands.total, 4);
-    assert_eq!(stage.snapshot().pause(), Some(PauseKind::Automatic));
+    let mut driver = played("w2r+");
+    let write = driver.snapshot().run.log()[0].command.clone();
+    driver.execute(write);
+    assert_eq!(driver.snapshot().commands.total, 4);
+    assert_eq!(driver.snapshot().pause(), Some(PauseKind::Automatic));
 }
 
 #[test]
 fn a_read_that_needs_a_second_replica_ends_an_automatic_pause() {
-    let mut stage = played("w2rK▼▼▼►⎋");
-    assert!(!stage.snapshot().is_running());
-    stage.keys("r||||");
-    assert_eq!(stage.snapshot().tally.reads, 2);
+    let mut driver = played("w2rK▼▼▼►⎋");
+    assert!(!driver.snapshot().is_running());
+    driver.keys("r||||");
+    assert_eq!(driver.snapshot().tally.reads, 2);
 }
 
 #[test]
 fn a_failover_follows_a_partition_during_the_hold() {
-    let mut stage = Stage::launched("redis-failover");
-    stage.keys("w|pw");
-    stage.wait(6_000);
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::launched("redis-failover");
+    driver.keys("w|pw");
+    driver.wait(6_000);
+    let snapshot = driver.snapshot();
     let member = snapshot.view.replicas[1].member.as_ref();
     assert_eq!(member.expect("a member").role, MemberRole::Primary);
 }
 
 #[test]
 fn an_idle_clock_says_so() {
-    let mut stage = played("");
-    assert_eq!(header(&stage), "Favorite color clock idle");
-    stage.run("add-replica");
-    assert!(header(&stage).contains(" running "));
-    stage.wait(40_000);
-    assert_eq!(header(&stage), "Favorite color clock idle");
-    stage.keys("w");
-    assert_eq!(header(&stage), "Favorite color running 40.0 s");
+    let mut driver = played("");
+    assert_eq!(header(&driver), "Favorite color clock idle");
+    driver.run("add-replica");
+    assert!(header(&driver).contains(" running "));
+    driver.wait(40_000);
+    assert_eq!(header(&driver), "Favorite color clock idle");
+    driver.keys("w");
+    assert_eq!(header(&driver), "Favorite color running 40.0 s");
 }
 
 #[test]
@@ -192,11 +196,11 @@ fn the_second_of_two_writes_wins_while_paused_and_at_any_speed() {
     // In a tie the larger value wins, which is red and not lilac.
     for keys in ["w2w3w", " w2w3w ", " w2w3w,w "] {
         for speed in [slowest, Speed::NORMAL, fastest] {
-            let mut stage = played("");
-            stage.request(LaboratoryRequest::SetSpeed(speed));
-            stage.keys(keys);
-            stage.request(LaboratoryRequest::SeekTime(SimTime(4_000_000_000)));
-            assert_eq!(stage.values(), ["lilac"; 3], "{keys} at {speed}");
+            let mut driver = played("");
+            driver.request(LaboratoryRequest::SetSpeed(speed));
+            driver.keys(keys);
+            driver.request(LaboratoryRequest::SeekTime(SimTime(4_000_000_000)));
+            assert_eq!(driver.values(), ["lilac"; 3], "{keys} at {speed}");
         }
     }
 }
@@ -206,22 +210,22 @@ fn no_message_arrives_between_two_writes_during_a_pause() {
     let mut scenario = favourite_colour(3);
     let latency = LatencyDistribution::Fixed(SimDuration::micros(100));
     scenario.network = Network::new(3, LinkProfile::plain(latency));
-    let stage = Stage::played(scenario, " w2w3w");
-    assert_eq!(stage.values(), ["green", "red", "lilac"]);
-    assert!(write_times(&stage.snapshot()).is_sorted_by(|one, next| one < next));
+    let driver = Driver::played(scenario, " w2w3w");
+    assert_eq!(driver.values(), ["green", "red", "lilac"]);
+    assert!(write_times(&driver.snapshot()).is_sorted_by(|one, next| one < next));
 }
 
 #[test]
 fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
-    let mut stage = played(" w2w3w");
-    let typed = stage.snapshot();
-    stage.keys("uu:redo⏎:redo⏎");
-    assert_eq!(stage.snapshot().run.log(), typed.run.log());
+    let mut driver = played(" w2w3w");
+    let typed = driver.snapshot();
+    driver.keys("uu:redo⏎:redo⏎");
+    assert_eq!(driver.snapshot().run.log(), typed.run.log());
 
     let text = encode_session(&typed.scenario, typed.seed, typed.run.log(), typed.end);
     let text = text.expect("a session");
     let session = scenario(&text);
-    stage.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
+    driver.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
     let positions = |snapshot: &Snapshot| -> Vec<_> {
         snapshot
             .run
@@ -230,7 +234,7 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
             .map(|logged| logged.position)
             .collect()
     };
-    assert_eq!(positions(&stage.snapshot()), positions(&typed));
+    assert_eq!(positions(&driver.snapshot()), positions(&typed));
 }
 
 /// The keys of the law. Writes and faults come more often than the others.
@@ -240,14 +244,14 @@ const GESTURES: [&str; 30] = [
 ];
 
 /// Opens one of the clusters of the law.
-fn cluster(which: usize) -> Stage {
+fn cluster(which: usize) -> Driver {
     match which {
-        0 => Stage::launched("favorite-color"),
-        1 => Stage::for_newcomer(favourite_colour(5)),
-        2 => Stage::launched("quorum"),
-        3 => Stage::launched("redis-failover"),
-        4 => Stage::launched("postgres-saved-profile"),
-        _ => Stage::launched("lesson-conflicts"),
+        0 => Driver::launched("favorite-color"),
+        1 => Driver::for_newcomer(favourite_colour(5)),
+        2 => Driver::launched("quorum"),
+        3 => Driver::launched("redis-failover"),
+        4 => Driver::launched("postgres-saved-profile"),
+        _ => Driver::launched("lesson-conflicts"),
     }
 }
 
@@ -287,17 +291,17 @@ fn has_new_reason_to_stop(before: &Snapshot, after: &Snapshot) -> bool {
 }
 
 /// Presses the keys of `gestures`, and checks the rules of the clock after each gesture.
-fn check_clock(mut stage: Stage, gestures: &[&str]) -> Result<(), TestCaseError> {
+fn check_clock(mut driver: Driver, gestures: &[&str]) -> Result<(), TestCaseError> {
     let mut has_asked_for_pause = false;
     for (index, gesture) in gestures.iter().enumerate() {
         // A list or a question would take the keys as text or as votes.
-        while stage.ui.layer() != KeymapLayer::Main {
-            stage.code(KeyCode::Esc);
+        while driver.ui.layer() != KeymapLayer::Main {
+            driver.code(KeyCode::Esc);
         }
-        let before = stage.snapshot();
-        stage.keys(gesture);
-        let after = stage.snapshot();
-        let header = header(&stage);
+        let before = driver.snapshot();
+        driver.keys(gesture);
+        let after = driver.snapshot();
+        let header = header(&driver);
         let place = format!("after {:?}: {header}", gestures[..=index].concat());
 
         match *gesture {

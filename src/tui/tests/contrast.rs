@@ -10,9 +10,9 @@ use ratatui::{
 use strum::VariantArray;
 
 use super::{
+    driver::{Driver, rows},
     pictures::states,
     play_sample,
-    stage::{Stage, rows},
 };
 use crate::{presets::builtin_presets, tui::state::View};
 
@@ -109,26 +109,26 @@ fn luminance(colour: [u8; 3]) -> f64 {
 }
 
 /// Checks the present screen in each theme. Each theme has another size.
-fn check_themes(name: &str, stage: &mut Stage) {
+fn check_themes(name: &str, driver: &mut Driver) {
     let sizes = [(80, 24), (120, 36), (40, 28), (60, 18)];
     for (theme, (width, height)) in MEASURABLE_THEMES.into_iter().zip(sizes) {
-        stage.theme(theme.kind, theme.depth);
-        if let Err(why) = check_contrast(&stage.buffer(width, height), theme) {
+        driver.theme(theme.kind, theme.depth);
+        if let Err(why) = check_contrast(&driver.buffer(width, height), theme) {
             panic!("{name}: {why}");
         }
     }
 }
 
 /// Checks each view, and then each panel.
-fn check_views_and_panels(name: &str, stage: &mut Stage) {
+fn check_views_and_panels(name: &str, driver: &mut Driver) {
     for _ in View::VARIANTS {
-        check_themes(name, stage);
-        stage.keys("⇥");
+        check_themes(name, driver);
+        driver.keys("⇥");
     }
     for panel in ["e", "⏎", "K", ":", "?", "V", "W"] {
-        stage.keys(panel);
-        check_themes(name, stage);
-        stage.keys("⎋");
+        driver.keys(panel);
+        check_themes(name, driver);
+        driver.keys("⎋");
     }
 }
 
@@ -145,12 +145,12 @@ fn the_check_refuses_dark_red_text_but_not_a_dark_red_bar() {
 #[test]
 fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
     for (name, _) in sample(builtin_presets(), 11) {
-        let mut stage = Stage::built_in(name);
+        let mut driver = Driver::built_in(name);
         for _ in 0..8 {
-            stage.keys("n|");
-            check_themes(name, &mut stage);
+            driver.keys("n|");
+            check_themes(name, &mut driver);
         }
-        check_views_and_panels(name, &mut stage);
+        check_views_and_panels(name, &mut driver);
     }
 }
 
@@ -159,35 +159,35 @@ fn a_theme_that_is_chosen_by_hand_can_be_read_on_a_dark_and_on_a_light_terminal(
     let depths = [ColourDepth::True, ColourDepth::Indexed]
         .into_iter()
         .cycle();
-    for ((name, mut stage), depth) in play_sample(states(), 9).zip(depths) {
-        stage.theme(ThemeKind::Dark, depth);
-        stage.keys("⎋⎋");
+    for ((name, mut driver), depth) in play_sample(states(), 9).zip(depths) {
+        driver.theme(ThemeKind::Dark, depth);
+        driver.keys("⎋⎋");
         for _ in ThemeKind::VARIANTS {
-            stage.run("next-theme");
-            assert!(stage.ui.theme.is_chosen, "{name}");
+            driver.run("next-theme");
+            assert!(driver.ui.theme.is_chosen, "{name}");
             for keys in ["", "⇥", "⇥", "⇥", "⇥K", "⎋?"] {
-                stage.keys(keys);
-                check_contrast(&stage.buffer(80, 24), stage.ui.theme)
+                driver.keys(keys);
+                check_contrast(&driver.buffer(80, 24), driver.ui.theme)
                     .unwrap_or_else(|why| panic!("{name}: {why}"));
             }
-            stage.keys("⎋");
+            driver.keys("⎋");
         }
     }
 }
 
 #[test]
 fn all_text_can_be_read_in_the_shared_states() {
-    for (name, mut stage) in play_sample(states(), 3) {
-        check_themes(name, &mut stage);
+    for (name, mut driver) in play_sample(states(), 3) {
+        check_themes(name, &mut driver);
     }
 }
 
 #[test]
 fn values_that_name_very_dark_or_light_colours_can_be_read() {
     for replicas in [3, 5, 9, 25] {
-        let mut stage = Stage::after(replicas, "Wnavy⏎2pWwhite⏎|3Wblack⏎2r·");
-        check_views_and_panels("named colours", &mut stage);
-        stage.keys("P ||||||");
-        check_views_and_panels("named colours, healed", &mut stage);
+        let mut driver = Driver::after(replicas, "Wnavy⏎2pWwhite⏎|3Wblack⏎2r·");
+        check_views_and_panels("named colours", &mut driver);
+        driver.keys("P ||||||");
+        check_views_and_panels("named colours, healed", &mut driver);
     }
 }

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{built_in, sample, scenario};
 
-use super::{key_scenes::GOAL_KEYS, stage::Stage};
+use super::{driver::Driver, key_scenes::GOAL_KEYS};
 use crate::{
     course::parts::{CLOSING, Part},
     presets::lesson_names,
@@ -29,20 +29,20 @@ fn lesson(name: &str) -> Scenario {
 
 /// Presses `n`, or `answer` and Enter at a question, and waits for the script's next sentence.
 /// Returns that sentence.
-pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
-    if stage.ui.layer() == KeymapLayer::Question {
-        stage.keys(answer);
-        stage.keys("⏎");
+pub(super) fn go_on(driver: &mut Driver, answer: &str) -> Option<String> {
+    if driver.ui.layer() == KeymapLayer::Question {
+        driver.keys(answer);
+        driver.keys("⏎");
     } else {
-        stage.keys("n");
+        driver.keys("n");
     }
     for _ in 0..LONGEST_WAIT_MS / 500 {
-        if stage.snapshot().script.waits_for.is_none() {
+        if driver.snapshot().script.waits_for.is_none() {
             break;
         }
-        stage.wait(500);
+        driver.wait(500);
     }
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     assert_eq!(
         snapshot.script.waits_for, None,
         "{}: the class waits too long",
@@ -68,7 +68,11 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
 fn every_lesson_reads_well_and_hides_its_answers() {
     let mut questions = Vec::new();
     for name in lesson_names() {
-        questions.extend(play_to_the_rule(&mut Stage::new(lesson(&name)), &name, "a"));
+        questions.extend(play_to_the_rule(
+            &mut Driver::new(lesson(&name)),
+            &name,
+            "a",
+        ));
     }
 
     let total = questions.len();
@@ -105,7 +109,7 @@ fn every_lesson_reads_well_and_hides_its_answers() {
 #[test]
 fn a_lesson_reads_as_well_if_the_class_gives_other_answers() {
     for name in sample(lesson_names(), 7) {
-        play_to_the_rule(&mut Stage::new(lesson(&name)), &name, "b");
+        play_to_the_rule(&mut Driver::new(lesson(&name)), &name, "b");
     }
 }
 
@@ -119,13 +123,13 @@ struct AskedQuestion {
 
 /// Plays a lesson up to the page with its rule, gives `answer` to each question, and checks each
 /// frame. Returns the questions.
-fn play_to_the_rule(stage: &mut Stage, name: &str, answer: &str) -> Vec<AskedQuestion> {
+fn play_to_the_rule(driver: &mut Driver, name: &str, answer: &str) -> Vec<AskedQuestion> {
     let write_id = regex_lite::Regex::new(r"\bw[0-9]+\b").expect("a pattern");
     let mut questions = Vec::new();
     let mut presses = 0;
-    while stage.ui.summary_page == SummaryPage::Hidden {
-        let before = stage.snapshot();
-        let text = stage.text(80, 24);
+    while driver.ui.summary_page == SummaryPage::Hidden {
+        let before = driver.snapshot();
+        let text = driver.text(80, 24);
         let drawn = [
             "version ",
             " v1",
@@ -147,34 +151,34 @@ fn play_to_the_rule(stage: &mut Stage, name: &str, answer: &str) -> Vec<AskedQue
             assert!(in_one_line(&text).contains(&said), "{name}: {said}\n{text}");
         }
 
-        go_on(stage, answer);
+        go_on(driver, answer);
         presses += 1;
         assert!(
             presses <= MAX_PRESSES,
             "{name} takes more than {MAX_PRESSES} presses"
         );
         if before.has_question() {
-            questions.push(check_answer_was_hidden(stage, &before, &text));
+            questions.push(check_answer_was_hidden(driver, &before, &text));
         }
     }
 
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     let rule = &snapshot.scenario.lesson.as_ref().expect("a lesson").rule;
     let first_words = rule.split(' ').take(6).collect::<Vec<_>>().join(" ");
-    stage.assert_shows(&[&first_words]);
+    driver.assert_shows(&[&first_words]);
     questions
 }
 
 /// Checks the frame `text` of the question that `stage` has just answered. It must cover the
 /// replica that holds the answer, and hide the verdicts.
-fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> AskedQuestion {
+fn check_answer_was_hidden(driver: &Driver, asked: &Snapshot, text: &str) -> AskedQuestion {
     let verdicts = ["STALE", "fresh", "LOST"];
     assert!(
         verdicts.iter().all(|verdict| !text.contains(verdict)),
         "{text}"
     );
 
-    let result = stage.ui.question.results.last().expect("an answer");
+    let result = driver.ui.question.results.last().expect("an answer");
     assert_eq!(result.step, asked.script.next, "{text}");
     let is_covered = asked.hidden_replica().is_some() || *result.answer == *PredictionChoice::ERROR;
     let is_read = |action: &StepAction| {
@@ -204,7 +208,7 @@ fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> Asked
     let right_choice = choices
         .iter()
         .position(|choice| choice.text == result.answer);
-    let after = stage.snapshot();
+    let after = driver.snapshot();
     let played = &asked.scenario.script[asked.script.next..after.script.next];
     let has_read = played.iter().any(|step| is_read(&step.action));
     AskedQuestion {
@@ -218,12 +222,12 @@ fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> Asked
 
 #[test]
 fn the_timestamps_that_a_sentence_names_are_drawn_above_it() {
-    let mut stage = Stage::new(lesson("lesson-conflicts"));
+    let mut driver = Driver::new(lesson("lesson-conflicts"));
     for (words, stamp) in [("timestamp of 0.5 s", "0.5 s"), ("5.7 s", "5.7 s")] {
-        while !go_on(&mut stage, "a").expect("a sentence").contains(words) {
-            assert_eq!(stage.ui.summary_page, SummaryPage::Hidden, "{stamp}");
+        while !go_on(&mut driver, "a").expect("a sentence").contains(words) {
+            assert_eq!(driver.ui.summary_page, SummaryPage::Hidden, "{stamp}");
         }
-        let text = stage.text(80, 24);
+        let text = driver.text(80, 24);
         assert!(text.contains(&format!("stamped {stamp}")), "{text}");
     }
 }
@@ -239,11 +243,11 @@ fn the_lesson_on_replicas_defines_eventual_consistency_in_a_step_and_in_its_rule
 
 #[test]
 fn one_goes_back_through_a_lesson_and_forth_again() {
-    let mut stage = Stage::new(lesson("lesson-replicas"));
-    let first: Vec<Option<String>> = (0..4).map(|_| go_on(&mut stage, "a")).collect();
+    let mut driver = Driver::new(lesson("lesson-replicas"));
+    let first: Vec<Option<String>> = (0..4).map(|_| go_on(&mut driver, "a")).collect();
     for back in (0..3).rev() {
-        stage.keys("N");
-        let snapshot = stage.snapshot();
+        driver.keys("N");
+        let snapshot = driver.snapshot();
         assert_eq!(
             snapshot.script.said.as_ref().map(LessonPrompt::text),
             first[back].as_deref()
@@ -270,17 +274,17 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
 }
 
 /// Plays a lesson to its end, leaves its problems, and starts the attempt at its goal.
-fn attempt(scenario: Scenario) -> Stage {
-    let mut stage = Stage::new(scenario);
-    while stage.ui.summary_page == SummaryPage::Hidden {
-        go_on(&mut stage, "a");
+fn attempt(scenario: Scenario) -> Driver {
+    let mut driver = Driver::new(scenario);
+    while driver.ui.summary_page == SummaryPage::Hidden {
+        go_on(&mut driver, "a");
     }
-    stage.keys("⏎");
-    if stage.ui.exercise.is_active() {
-        stage.wait_for_script();
-        stage.keys("N⏎");
+    driver.keys("⏎");
+    if driver.ui.exercise.is_active() {
+        driver.wait_for_script();
+        driver.keys("N⏎");
     }
-    stage
+    driver
 }
 
 /// Returns a built-in lesson with a goal in place of its problems.
@@ -302,8 +306,8 @@ fn keys_reach_each_goal() {
     }
 }
 
-fn progress(stage: &Stage) -> GoalProgress {
-    stage
+fn progress(driver: &Driver) -> GoalProgress {
+    driver
         .snapshot()
         .goal_attempt
         .as_ref()
@@ -312,28 +316,28 @@ fn progress(stage: &Stage) -> GoalProgress {
 }
 
 /// Checks that `keys` reach the goal of a new attempt with as many actions as the goal says.
-fn check_goal_is_reached(stage: &mut Stage, name: &str, keys: &str) {
-    let snapshot = stage.snapshot();
+fn check_goal_is_reached(driver: &mut Driver, name: &str, keys: &str) {
+    let snapshot = driver.snapshot();
     let goal = snapshot.scenario.goal.as_ref().expect("a goal");
     assert_eq!(
-        progress(stage),
+        progress(driver),
         GoalProgress::ActionsLeft(goal.actions),
         "{name}"
     );
     let home = snapshot.scenario.clients[goal.client.index()].node;
-    let selection = &stage.ui.selection;
+    let selection = &driver.ui.selection;
     assert_eq!(
         (selection.client, selection.replica),
         (goal.client, home),
         "{name}"
     );
 
-    stage.keys("n");
-    stage.assert_shows(&["A hint: "]);
-    stage.keys(keys);
-    let text = stage.text(80, 24);
+    driver.keys("n");
+    driver.assert_shows(&["A hint: "]);
+    driver.keys(keys);
+    let text = driver.text(80, 24);
     assert_eq!(
-        progress(stage),
+        progress(driver),
         GoalProgress::Reached(goal.actions),
         "{name}\n{text}"
     );
@@ -343,13 +347,13 @@ fn check_goal_is_reached(stage: &mut Stage, name: &str, keys: &str) {
 fn each_goal_is_also_reached_if_every_key_comes_late() {
     let mut missed = Vec::new();
     for (name, keys) in sample(GOAL_KEYS, 5) {
-        let mut stage = attempt(lesson(name));
+        let mut driver = attempt(lesson(name));
         for key in keys.chars() {
-            stage.keys(&key.to_string());
-            stage.wait(7_300);
+            driver.keys(&key.to_string());
+            driver.wait(7_300);
         }
-        if !matches!(progress(&stage), GoalProgress::Reached(_)) {
-            missed.push(format!("{name}\n{}", stage.text(80, 24)));
+        if !matches!(progress(&driver), GoalProgress::Reached(_)) {
+            missed.push(format!("{name}\n{}", driver.text(80, 24)));
         }
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));
@@ -359,44 +363,44 @@ fn each_goal_is_also_reached_if_every_key_comes_late() {
 fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
     let goal =
         "actions: 2, reached: {all: [{write: last, by: ann, outcome: ok}, {stale_reads: 1}]}";
-    let mut stage = attempt(with_goal("replicas", goal));
-    stage.keys("3w2r");
+    let mut driver = attempt(with_goal("replicas", goal));
+    driver.keys("3w2r");
     assert_eq!(
-        (stage.snapshot().tally.stale_reads, progress(&stage)),
+        (driver.snapshot().tally.stale_reads, progress(&driver)),
         (1, GoalProgress::Missed),
         "Cleo wrote"
     );
-    stage.keys("1w");
+    driver.keys("1w");
     assert_eq!(
-        stage.snapshot().notification.message,
+        driver.snapshot().notification.message,
         Some(StatusMessage::NoActionLeft)
     );
     assert_eq!(
-        stage.snapshot().commands,
+        driver.snapshot().commands,
         PlayheadCount {
             so_far: 2,
             total: 2
         }
     );
-    stage.keys("uu");
-    assert_eq!(progress(&stage), GoalProgress::ActionsLeft(2));
-    stage.keys("1w2r");
-    assert_eq!(progress(&stage), GoalProgress::Reached(2));
-    stage.keys("w");
+    driver.keys("uu");
+    assert_eq!(progress(&driver), GoalProgress::ActionsLeft(2));
+    driver.keys("1w2r");
+    assert_eq!(progress(&driver), GoalProgress::Reached(2));
+    driver.keys("w");
     assert_eq!(
-        stage.snapshot().commands.so_far,
+        driver.snapshot().commands.so_far,
         3,
         "after the goal the run is free"
     );
 
     let goal = "by: zoe, actions: 3, reached: {write: last, by: zoe, outcome: error}";
-    let mut stage = attempt(with_goal("levels", goal));
+    let mut driver = attempt(with_goal("levels", goal));
     assert_eq!(
-        (stage.ui.selection.client, stage.ui.selection.replica),
+        (driver.ui.selection.client, driver.ui.selection.replica),
         (ClientId(1), NodeId(2))
     );
-    stage.keys(":write-level⏎pw");
-    assert_eq!(progress(&stage), GoalProgress::NeedsTime);
+    driver.keys(":write-level⏎pw");
+    assert_eq!(progress(&driver), GoalProgress::NeedsTime);
 }
 
 /// Each of these labels once stayed on the screen, where it contradicted the lesson's last
@@ -411,26 +415,30 @@ fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
         ("lesson-cassandra", "hint for"),
         ("lesson-dynamo", "STALE"),
     ] {
-        let mut stage = Stage::new(lesson(name));
-        while stage.snapshot().script.upcoming.is_some() {
-            go_on(&mut stage, "a");
+        let mut driver = Driver::new(lesson(name));
+        while driver.snapshot().script.upcoming.is_some() {
+            go_on(&mut driver, "a");
         }
-        assert!(!stage.text(80, 24).contains(over), "{}", stage.text(80, 24));
+        assert!(
+            !driver.text(80, 24).contains(over),
+            "{}",
+            driver.text(80, 24)
+        );
     }
 }
 
 /// Plays the last of `lessons` as a lesson of `course`, and checks that the page after it has the
 /// rule of each of `lessons`.
-fn rules_page(lessons: &[String], course: &[String]) -> Stage {
+fn rules_page(lessons: &[String], course: &[String]) -> Driver {
     let last = lessons.last().expect("a lesson");
-    let mut stage = Stage::new(lesson(last));
-    stage.ui.preset = Some(last.clone());
-    stage.ui.options.course = course.into();
-    while !matches!(stage.ui.summary_page, SummaryPage::Course(_)) {
-        go_on(&mut stage, "a");
+    let mut driver = Driver::new(lesson(last));
+    driver.ui.preset = Some(last.clone());
+    driver.ui.options.course = course.into();
+    while !matches!(driver.ui.summary_page, SummaryPage::Course(_)) {
+        go_on(&mut driver, "a");
     }
-    let small = in_one_line(&stage.text(80, 24));
-    let large = in_one_line(&stage.text(120, 36));
+    let small = in_one_line(&driver.text(80, 24));
+    let large = in_one_line(&driver.text(120, 36));
     for name in lessons {
         let rule = lesson(name).lesson.expect("a lesson").rule.clone();
         assert!(
@@ -439,7 +447,7 @@ fn rules_page(lessons: &[String], course: &[String]) -> Stage {
         );
         assert!(large.contains(&rule), "{name}\n{large}");
     }
-    stage
+    driver
 }
 
 pub(super) fn in_one_line(text: &str) -> String {
@@ -450,49 +458,49 @@ pub(super) fn in_one_line(text: &str) -> String {
 fn each_part_ends_with_its_rules_and_the_course_with_its_closing_words() {
     let course: Vec<String> = lesson_names().collect();
     for part in Part::all() {
-        let mut stage = rules_page(&part.lessons, &course);
-        let text = stage.text(80, 24);
+        let mut driver = rules_page(&part.lessons, &course);
+        let text = driver.text(80, 24);
         assert!(text.contains(&format!("The rules of part {}", part.number)));
         assert_eq!(text.contains("n the next part"), !part.is_final(), "{text}");
         if !part.is_final() {
             continue;
         }
-        stage.keys("n");
-        let text = in_one_line(&stage.text(80, 24));
+        driver.keys("n");
+        let text = in_one_line(&driver.text(80, 24));
         for (_, paragraph) in CLOSING {
             assert!(text.contains(paragraph), "{text}");
         }
-        stage.keys("n");
-        assert_eq!(stage.refusal(), Some(&Refusal::LastLesson));
-        stage.keys("⎋");
-        assert_eq!(stage.ui.summary_page, SummaryPage::Hidden);
+        driver.keys("n");
+        assert_eq!(driver.refusal(), Some(&Refusal::LastLesson));
+        driver.keys("⎋");
+        assert_eq!(driver.ui.summary_page, SummaryPage::Hidden);
     }
 }
 
 #[test]
 fn a_selection_of_lessons_ends_with_the_rule_of_every_lesson() {
     let course = ["lesson-cap", "lesson-conflicts"].map(str::to_owned);
-    let mut stage = rules_page(&course, &course);
-    assert!(stage.text(80, 24).contains("The rules of the course"));
-    stage.keys("n");
-    assert_eq!(stage.refusal(), Some(&Refusal::LastLesson));
+    let mut driver = rules_page(&course, &course);
+    assert!(driver.text(80, 24).contains("The rules of the course"));
+    driver.keys("n");
+    assert_eq!(driver.refusal(), Some(&Refusal::LastLesson));
 }
 
 #[test]
 fn votes_stand_beside_the_answer_until_the_next_press() {
-    let mut stage = Stage::new(lesson("lesson-replicas"));
-    while stage.ui.layer() != KeymapLayer::Question {
-        go_on(&mut stage, "a");
+    let mut driver = Driver::new(lesson("lesson-replicas"));
+    while driver.ui.layer() != KeymapLayer::Question {
+        go_on(&mut driver, "a");
     }
-    let text = stage.text(80, 24);
+    let text = driver.text(80, 24);
     assert!(
         !text.contains("STALE") && !text.contains("fresh"),
         "the picture gives nothing away\n{text}"
     );
-    stage.keys("a+++b+v");
-    assert_eq!(stage.votes(), [0; 5], "a second vote");
-    stage.keys("b++a+⏎|");
-    let text = stage.text(80, 24);
+    driver.keys("a+++b+v");
+    assert_eq!(driver.votes(), [0; 5], "a second vote");
+    driver.keys("b++a+⏎|");
+    let text = driver.text(80, 24);
     for shown in [
         "blue (correct)",
         "1 of 4 were right, then 2 of 3",
@@ -500,29 +508,29 @@ fn votes_stand_beside_the_answer_until_the_next_press() {
     ] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
-    stage.keys("c");
-    assert_eq!(stage.refusal(), Some(&Refusal::VoteOver("crash")));
+    driver.keys("c");
+    assert_eq!(driver.refusal(), Some(&Refusal::VoteOver("crash")));
     assert_eq!(
-        stage.snapshot().view.replicas[0].status,
+        driver.snapshot().view.replicas[0].status,
         laggard_sim::NodeStatus::Up
     );
-    stage.keys("n|");
-    assert!(!stage.text(80, 24).contains("were right"));
-    stage.keys("NN");
+    driver.keys("n|");
+    assert!(!driver.text(80, 24).contains("were right"));
+    driver.keys("NN");
     assert_eq!(
-        stage.ui.layer(),
+        driver.ui.layer(),
         KeymapLayer::Question,
         "whoever goes back is asked again\n{}",
-        stage.text(80, 24)
+        driver.text(80, 24)
     );
-    while stage.ui.summary_page == SummaryPage::Hidden {
-        go_on(&mut stage, "b");
+    while driver.ui.summary_page == SummaryPage::Hidden {
+        go_on(&mut driver, "b");
     }
-    let text = stage.text(80, 24);
+    let text = driver.text(80, 24);
     assert!(text.contains("Press Enter for 2 problems"), "{text}");
-    stage.keys("?⎋");
+    driver.keys("?⎋");
     assert_eq!(
-        stage.text(80, 24),
+        driver.text(80, 24),
         text,
         "help leaves the page where it was"
     );

@@ -6,20 +6,20 @@ use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
 use laggard_testkit::{for_draws, runs, scenario};
 use proptest::{collection::vec, sample::select};
 
-use super::{contrast::check_contrast, course::go_on, stage::Stage};
+use super::{contrast::check_contrast, course::go_on, driver::Driver};
 use crate::presets::builtin_presets;
 
 /// Plays a lesson up to the sentence or question that has `words`. Returns the rows above it, in
 /// one line.
-fn picture_at(stage: &mut Stage, words: &str) -> String {
+fn picture_at(driver: &mut Driver, words: &str) -> String {
     let said = loop {
-        assert!(stage.snapshot().script.upcoming.is_some(), "{words}");
-        let said = go_on(stage, "a").expect("a sentence");
+        assert!(driver.snapshot().script.upcoming.is_some(), "{words}");
+        let said = go_on(driver, "a").expect("a sentence");
         if said.contains(words) {
             break said;
         }
     };
-    let text = stage.text(80, 24);
+    let text = driver.text(80, 24);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let (picture, _) = text.split_once(&said).expect("the sentence is shown");
     picture.to_owned()
@@ -27,11 +27,11 @@ fn picture_at(stage: &mut Stage, words: &str) -> String {
 
 /// Checks that the picture has the given texts while each sentence is shown.
 fn assert_drawn(lesson: &str, sentences: &[(&str, &[&str])]) {
-    let mut stage = Stage::built_in(lesson);
+    let mut driver = Driver::built_in(lesson);
     for (words, texts) in sentences {
-        let picture = picture_at(&mut stage, words);
+        let picture = picture_at(&mut driver, words);
         for text in *texts {
-            assert!(picture.contains(text), "{text}\n{}", stage.text(80, 24));
+            assert!(picture.contains(text), "{text}\n{}", driver.text(80, 24));
         }
     }
 }
@@ -39,7 +39,7 @@ fn assert_drawn(lesson: &str, sentences: &[(&str, &[&str])]) {
 #[test]
 fn the_pictures_of_the_lessons_can_be_chosen_for_a_run_without_a_script() {
     let yaml = "title: Own\ncluster: {replicas: 3, replication: {leaderless: {replicate: gossip, anti_entropy: {every: 1s}}}}\nnetwork: {latency: 10ms}\ndata: {x: 0}";
-    let mut stage = Stage::played(scenario(yaml), "w||||");
+    let mut driver = Driver::played(scenario(yaml), "w||||");
     for (name, drawn) in [
         ("Lamport clocks", "(1) write"),
         ("vector clocks", "[1 0 0]"),
@@ -48,10 +48,10 @@ fn the_pictures_of_the_lessons_can_be_chosen_for_a_run_without_a_script() {
         ("gossip rounds", "rounds on average"),
         ("next exchange", "keys, in"),
     ] {
-        stage.keys(&format!(":{name}⏎"));
-        stage.assert_shows(&[drawn]);
-        stage.keys("⎋");
-        assert!(!stage.text(80, 24).contains(drawn), "{name}");
+        driver.keys(&format!(":{name}⏎"));
+        driver.assert_shows(&[drawn]);
+        driver.keys("⎋");
+        assert!(!driver.text(80, 24).contains(drawn), "{name}");
     }
 }
 
@@ -88,11 +88,11 @@ fn a_chosen_picture_can_be_drawn_after_any_keys_at_any_size() {
         runs(10, 400),
         &(presets, pictures, keys, 40..130_u16, 18..40_u16),
         |(preset, picture, keys, width, height)| {
-            let mut stage = Stage::built_in(preset);
+            let mut driver = Driver::built_in(preset);
             for keys in keys {
-                stage.keys(keys);
-                stage.ui.show_picture(picture);
-                check_contrast(&stage.buffer(width, height), stage.ui.theme)
+                driver.keys(keys);
+                driver.ui.show_picture(picture);
+                check_contrast(&driver.buffer(width, height), driver.ui.theme)
                     .unwrap_or_else(|why| panic!("{why}"));
             }
             Ok(())
@@ -107,7 +107,7 @@ fn a_run_without_a_story_has_the_ring_whenever_some_replica_keeps_no_copy() {
             let yaml = format!(
                 "title: Own\ncluster: {{replicas: {replicas}, replication: {{leaderless: {{n: {copies}}}}}}}\ndata: {{key: 0}}"
             );
-            let text = Stage::new(scenario(&yaml)).text(80, 24);
+            let text = Driver::new(scenario(&yaml)).text(80, 24);
             let row = text
                 .lines()
                 .find(|row| row.starts_with(" key") && row.contains('▲'));
@@ -122,14 +122,14 @@ fn a_run_without_a_story_has_the_ring_whenever_some_replica_keeps_no_copy() {
 
 #[test]
 fn an_uncommitted_entry_is_named_as_such_and_is_no_conflict() {
-    let mut stage = Stage::built_in("lesson-consensus");
-    picture_at(&mut stage, "elect a leader for term 2");
-    stage.keys("1⏎");
-    stage.assert_shows(&["NOT COMMITTED"]);
-    stage.keys("2");
-    stage.assert_shows(&["fresh"]);
-    stage.keys("⇥");
-    stage.assert_shows(&["not committed"]);
+    let mut driver = Driver::built_in("lesson-consensus");
+    picture_at(&mut driver, "elect a leader for term 2");
+    driver.keys("1⏎");
+    driver.assert_shows(&["NOT COMMITTED"]);
+    driver.keys("2");
+    driver.assert_shows(&["fresh"]);
+    driver.keys("⇥");
+    driver.assert_shows(&["not committed"]);
 }
 
 #[test]
@@ -204,12 +204,12 @@ fn the_lesson_on_consensus_draws_a_stale_read_at_a_leader_that_was_replaced() {
 fn the_commit_point_is_drawn_in_logs_and_on_cards_with_and_without_colours() {
     let mut pictures = Vec::new();
     for words in ["cannot commit", "reaches both logs"] {
-        let mut stage = Stage::built_in("lesson-consensus");
-        picture_at(&mut stage, words);
-        pictures.push(stage.text(80, 24));
-        stage.theme(ThemeKind::Dark, ColourDepth::None);
-        stage.glyphs(&ASCII);
-        pictures.push(stage.text(80, 24));
+        let mut driver = Driver::built_in("lesson-consensus");
+        picture_at(&mut driver, words);
+        pictures.push(driver.text(80, 24));
+        driver.theme(ThemeKind::Dark, ColourDepth::None);
+        driver.glyphs(&ASCII);
+        pictures.push(driver.text(80, 24));
     }
     insta::assert_snapshot!(pictures.join("\n\n"));
 }
@@ -258,9 +258,9 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
 
 #[test]
 fn clocks_merge_at_each_arrival_and_a_lamport_clock_rises_along_every_path() {
-    let mut stage = Stage::built_in("lesson-clocks");
-    picture_at(&mut stage, "siblings");
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::built_in("lesson-clocks");
+    picture_at(&mut driver, "siblings");
+    let snapshot = driver.snapshot();
     let events = clocked_events(&snapshot.chart()).expect("a short run");
     let last = events.last().expect("an event");
     // Tokyo has written red and received green, and now receives lilac from Lima's second event.
@@ -281,10 +281,10 @@ fn clocks_merge_at_each_arrival_and_a_lamport_clock_rises_along_every_path() {
 
 #[test]
 fn a_merge_is_drawn_in_the_instant_in_which_it_happens() {
-    let mut stage = Stage::built_in("lesson-merging");
+    let mut driver = Driver::built_in("lesson-merging");
     for words in ["Five", "A remove", "marker", "is back"] {
-        picture_at(&mut stage, words);
-        let snapshot = stage.snapshot();
+        picture_at(&mut driver, words);
+        let snapshot = driver.snapshot();
         let merge = Merge::latest(&snapshot).expect("a merge");
         assert_eq!(merge.position.time, snapshot.view.position.time, "{words}");
     }
@@ -299,21 +299,21 @@ data: {k0: 0, k1: 0, k2: 0, k3: 0, k4: 0, k5: 0, k6: 0, k7: 0}
 script: [write: {key: k0, value: 1}, write: {key: k7, value: 1}, {say: Two keys differ., show: exchange}]
 ";
     let scenario = scenario(preset);
-    let mut stage = Stage::new(scenario);
-    go_on(&mut stage, "a");
-    let exchange = Exchange::next(&stage.snapshot()).expect("an exchange");
+    let mut driver = Driver::new(scenario);
+    go_on(&mut driver, "a");
+    let exchange = Exchange::next(&driver.snapshot()).expect("an exchange");
     assert_eq!((exchange.hashes, exchange.keys.len()), (1 + 2 + 4 + 4, 2));
-    stage.assert_shows(&["× = · · · · = ×"]);
+    driver.assert_shows(&["× = · · · · = ×"]);
 }
 
 #[test]
 fn each_drawing_fits_the_smallest_and_the_largest_screens_or_gives_way() {
     for lesson in ["lesson-clocks", "lesson-merging", "lesson-gossip"] {
-        let mut stage = Stage::built_in(lesson);
-        while stage.snapshot().script.upcoming.is_some() {
-            go_on(&mut stage, "a");
+        let mut driver = Driver::built_in(lesson);
+        while driver.snapshot().script.upcoming.is_some() {
+            go_on(&mut driver, "a");
             for (width, height) in [(60, 18), (40, 28), (120, 36)] {
-                let text = stage.text(width, height);
+                let text = driver.text(width, height);
                 assert!(text.contains("help"), "{text}");
             }
         }
@@ -331,9 +331,9 @@ data: {{x: egg}}
 script: [{script}]"
     );
     let scenario = scenario(&preset);
-    let mut stage = Stage::new(scenario);
-    go_on(&mut stage, "a");
-    stage.text(80, 24)
+    let mut driver = Driver::new(scenario);
+    go_on(&mut driver, "a");
+    driver.text(80, 24)
 }
 
 #[test]

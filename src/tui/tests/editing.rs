@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use ratatui::layout::{Position, Rect};
 
-use super::stage::{Stage, values};
+use super::driver::{Driver, values};
 use crate::{link::RunLink, tui::frame::caption::Caption};
 
 /// The keys that give the first preset five replicas.
@@ -19,15 +19,15 @@ const FIVE: &str = "K►►⎋";
 /// The keys that set both levels to QUORUM.
 const QUORUMS: &str = "K▼▼⏎quorum⏎▼⏎quorum⏎⎋";
 
-fn after(keys: &str) -> Stage {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(keys);
-    stage
+fn after(keys: &str) -> Driver {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(keys);
+    driver
 }
 
 /// Returns the sides by the numbers of their replicas, as in `12|345`.
-fn sides(stage: &Stage) -> String {
-    let snapshot = stage.snapshot();
+fn sides(driver: &Driver) -> String {
+    let snapshot = driver.snapshot();
     let nodes: Vec<NodeId> = snapshot.node_ids().collect();
     let numbers = |side: &Vec<NodeId>| {
         let numbers = side.iter().map(|node| (node.index() + 1).to_string());
@@ -41,15 +41,15 @@ fn sides(stage: &Stage) -> String {
     sides.join("|")
 }
 
-fn caption(stage: &Stage) -> String {
-    let lines = Caption::new(&stage.ui, &stage.snapshot()).lines(78);
+fn caption(driver: &Driver) -> String {
+    let lines = Caption::new(&driver.ui, &driver.snapshot()).lines(78);
     let lines: Vec<_> = lines.iter().map(ToString::to_string).collect();
     lines.join(" ")
 }
 
 /// Returns who made each operation, and where: `Ann 1`.
-fn operations(stage: &Stage) -> Vec<String> {
-    let snapshot = stage.snapshot();
+fn operations(driver: &Driver) -> Vec<String> {
+    let snapshot = driver.snapshot();
     let operations = snapshot.operations.operations.iter();
     operations
         .map(|operation| {
@@ -64,7 +64,7 @@ fn operations(stage: &Stage) -> Vec<String> {
 
 #[test]
 fn p_cuts_off_crosses_the_wall_stands_alone_and_returns() {
-    let mut stage = after(FIVE);
+    let mut driver = after(FIVE);
     for (keys, expected) in [
         ("1p", "1|2345"),
         ("2p", "12|345"),
@@ -75,57 +75,57 @@ fn p_cuts_off_crosses_the_wall_stands_alone_and_returns() {
         ("u", "12|345"),
         ("2p1p", "12345"),
     ] {
-        stage.keys(keys);
-        assert_eq!(sides(&stage), expected, "after {keys}");
+        driver.keys(keys);
+        assert_eq!(sides(&driver), expected, "after {keys}");
     }
 }
 
 #[test]
 fn a_cut_link_outlasts_a_change_of_sides_and_a_heal_ends_both() {
-    let mut stage = after("1l2x3pp");
-    assert_eq!(sides(&stage), "123");
+    let mut driver = after("1l2x3pp");
+    assert_eq!(sides(&driver), "123");
     assert_eq!(
-        stage.snapshot().link_cut(NodeId(0), NodeId(1)),
+        driver.snapshot().link_cut(NodeId(0), NodeId(1)),
         LinkCut::Both
     );
-    stage.keys("pP");
-    assert!(stage.snapshot().view.partitions.is_empty());
+    driver.keys("pP");
+    assert!(driver.snapshot().view.partitions.is_empty());
 }
 
 #[test]
 fn any_link_among_five_replicas_is_slowed_or_cut_by_four_keys() {
-    let mut stage = after(&format!("{FIVE} "));
+    let mut driver = after(&format!("{FIVE} "));
     for (from, to) in (0..25).map(|pair| (NodeId(pair / 5), NodeId(pair % 5))) {
         if from == to {
             continue;
         }
         let pick = format!("{}l{}", from.0 + 1, to.0 + 1);
-        let before = stage.snapshot().link_latency(from, to);
-        stage.keys(&format!("{pick}+"));
-        assert_eq!(stage.snapshot().link_latency(to, from), before.scaled(200));
+        let before = driver.snapshot().link_latency(from, to);
+        driver.keys(&format!("{pick}+"));
+        assert_eq!(driver.snapshot().link_latency(to, from), before.scaled(200));
         for (key, cut) in [("x", LinkCut::Both), ("o", LinkCut::Outgoing)] {
-            stage.keys(&format!("u{pick}{key}"));
-            assert_eq!(stage.snapshot().link_cut(from, to), cut);
-            assert_eq!(stage.snapshot().view.partitions.len(), 1);
+            driver.keys(&format!("u{pick}{key}"));
+            assert_eq!(driver.snapshot().link_cut(from, to), cut);
+            assert_eq!(driver.snapshot().view.partitions.len(), 1);
         }
-        stage.keys("u");
+        driver.keys("u");
     }
 }
 
 #[test]
 fn only_the_digit_after_l_names_the_other_end_and_other_keys_end_the_picking() {
-    let stage = after("2l3+w3r");
-    assert_eq!(operations(&stage), ["Ann 2", "Ben 3"]);
-    assert_eq!(stage.ui.selection.link, None);
+    let driver = after("2l3+w3r");
+    assert_eq!(operations(&driver), ["Ann 2", "Ben 3"]);
+    assert_eq!(driver.ui.selection.link, None);
 
-    let stage = after("2l3+1r+");
-    assert_eq!(operations(&stage), ["Ann 1"]);
-    assert_eq!(stage.snapshot().view.latency_percent, 150);
+    let driver = after("2l3+1r+");
+    assert_eq!(operations(&driver), ["Ann 1"]);
+    assert_eq!(driver.snapshot().view.latency_percent, 150);
 }
 
 #[test]
 fn the_caption_says_what_the_picked_link_is_now() {
-    let mut stage = after("");
+    let mut driver = after("");
     for (keys, expected) in [
         (
             "l",
@@ -147,22 +147,22 @@ fn the_caption_says_what_the_picked_link_is_now() {
         ),
         ("x⎋P", "The two links are no longer cut."),
     ] {
-        stage.keys(keys);
+        driver.keys(keys);
         assert!(
-            caption(&stage).contains(expected),
+            caption(&driver).contains(expected),
             "{keys}: {}",
-            caption(&stage)
+            caption(&driver)
         );
     }
 }
 
 #[test]
 fn a_side_without_a_client_gets_one_and_a_write_on_it_can_be_lost() {
-    let mut stage = after("2p");
-    stage.assert_shows(&["Cleo"]);
-    stage.keys("w1w||||Pg||||||||||||");
-    assert_eq!(operations(&stage), ["Cleo 2", "Ann 1"]);
-    stage.assert_shows(&[
+    let mut driver = after("2p");
+    driver.assert_shows(&["Cleo"]);
+    driver.keys("w1w||||Pg||||||||||||");
+    assert_eq!(operations(&driver), ["Cleo 2", "Ann 1"]);
+    driver.assert_shows(&[
         "LOST",
         "Cleo saved green, and that acknowledged write is lost.",
     ]);
@@ -170,9 +170,9 @@ fn a_side_without_a_client_gets_one_and_a_write_on_it_can_be_lost() {
 
 #[test]
 fn a_client_stays_where_it_read_last_unless_the_user_asks() {
-    let stage = after("w2repw1w");
-    assert_eq!(operations(&stage), ["Ann 1", "Ann 2", "Ann 2", "Ben 1"]);
-    assert!(caption(&stage).starts_with("Ann wrote red at lima, and Ben wrote"));
+    let driver = after("w2repw1w");
+    assert_eq!(operations(&driver), ["Ann 1", "Ann 2", "Ann 2", "Ben 1"]);
+    assert!(caption(&driver).starts_with("Ann wrote red at lima, and Ben wrote"));
     assert!(caption(&after("w2repw")).starts_with("Ann saved red at lima."));
 
     assert_eq!(operations(&after("2piw")), ["Ann 2"]);
@@ -182,19 +182,21 @@ fn a_client_stays_where_it_read_last_unless_the_user_asks() {
 
 #[test]
 fn a_write_without_a_quorum_counts_down_and_is_not_said_to_conflict() {
-    let mut stage = after(&format!("{FIVE}{QUORUMS}1p2p"));
-    assert!(caption(&stage).contains("Only the side with three replicas can acknowledge a write."));
-    stage.keys("1w|||||·");
-    stage.assert_shows(&["●●○", "and oslo can reach only 2.", "It times out in 10 s."]);
-    stage.keys("3w|||||||||·");
+    let mut driver = after(&format!("{FIVE}{QUORUMS}1p2p"));
     assert!(
-        caption(&stage).contains("but Ann got no OK for green."),
-        "{}",
-        caption(&stage)
+        caption(&driver).contains("Only the side with three replicas can acknowledge a write.")
     );
-    stage.assert_shows(&["1 s"]);
-    stage.keys("|·");
-    let snapshot = stage.snapshot();
+    driver.keys("1w|||||·");
+    driver.assert_shows(&["●●○", "and oslo can reach only 2.", "It times out in 10 s."]);
+    driver.keys("3w|||||||||·");
+    assert!(
+        caption(&driver).contains("but Ann got no OK for green."),
+        "{}",
+        caption(&driver)
+    );
+    driver.assert_shows(&["1 s"]);
+    driver.keys("|·");
+    let snapshot = driver.snapshot();
     let first = snapshot
         .operations
         .operations
@@ -215,9 +217,9 @@ fn the_line_of_a_client_keeps_its_verdict_on_small_screens() {
         ("cw", "REFUSED"),
         (&format!("{QUORUMS}pw||||||||||||||||"), "TIMEOUT"),
     ] {
-        let mut stage = after(keys);
+        let mut driver = after(keys);
         for (width, height) in [(40, 28), (60, 18), (80, 24)] {
-            let text = stage.text(width, height);
+            let text = driver.text(width, height);
             assert!(text.contains(verdict), "{keys}\n{text}");
         }
     }
@@ -233,8 +235,8 @@ fn the_line_of_a_client_keeps_its_verdict_on_small_screens() {
 
 #[test]
 fn no_advice_asks_for_a_write_that_is_under_way() {
-    let stage = after(&format!("{QUORUMS}w"));
-    assert!(!caption(&stage).contains("Press"), "{}", caption(&stage));
+    let driver = after(&format!("{QUORUMS}w"));
+    assert!(!caption(&driver).contains("Press"), "{}", caption(&driver));
 }
 
 #[test]
@@ -261,37 +263,37 @@ fn the_keys_on_the_first_page_of_help_make_the_four_demonstrations() {
 }
 
 /// Presses the mouse button at one place, and releases it at another.
-fn drag(stage: &mut Stage, from: Position, to: Position) {
-    stage.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
-    stage.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
+fn drag(driver: &mut Driver, from: Position, to: Position) {
+    driver.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
+    driver.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
 }
 
 /// Draws a frame, and returns the card of the replica with this number.
-fn card(stage: &mut Stage, number: usize) -> Rect {
-    stage.text(80, 24);
-    stage.ui.frame.cards[number - 1]
+fn card(driver: &mut Driver, number: usize) -> Rect {
+    driver.text(80, 24);
+    driver.ui.frame.cards[number - 1]
 }
 
 #[test]
 fn a_click_between_cards_sets_or_removes_a_wall_and_a_drag_crosses_it() {
-    let mut stage = after("");
-    let click_right_of = |stage: &mut Stage, number| {
-        let card = card(stage, number);
+    let mut driver = after("");
+    let click_right_of = |driver: &mut Driver, number| {
+        let card = card(driver, number);
         let at = Position::new(card.right(), card.y + 2);
-        drag(stage, at, at);
+        drag(driver, at, at);
     };
-    let drag_card = |stage: &mut Stage, from, to| {
-        let [from, to] = [from, to].map(|number| card(stage, number).as_position());
-        drag(stage, from, to);
+    let drag_card = |driver: &mut Driver, from, to| {
+        let [from, to] = [from, to].map(|number| card(driver, number).as_position());
+        drag(driver, from, to);
     };
-    drag_card(&mut stage, 1, 2);
-    assert_eq!(sides(&stage), "123");
-    click_right_of(&mut stage, 2);
-    assert_eq!(sides(&stage), "12|3");
-    drag_card(&mut stage, 2, 3);
-    assert_eq!(sides(&stage), "1|23");
-    click_right_of(&mut stage, 1);
-    assert_eq!(sides(&stage), "123");
+    drag_card(&mut driver, 1, 2);
+    assert_eq!(sides(&driver), "123");
+    click_right_of(&mut driver, 2);
+    assert_eq!(sides(&driver), "12|3");
+    drag_card(&mut driver, 2, 3);
+    assert_eq!(sides(&driver), "1|23");
+    click_right_of(&mut driver, 1);
+    assert_eq!(sides(&driver), "123");
 }
 
 #[test]
@@ -303,12 +305,12 @@ fn wherever_a_card_is_dropped_the_sides_change_or_a_notice_says_why_not() {
         0..24_u16,
     );
     laggard_testkit::for_draws(runs(20, 300), &draws, |(keys, number, x, y)| {
-        let mut stage = Stage::after(5, keys);
-        let before = sides(&stage);
-        let from = card(&mut stage, number);
+        let mut driver = Driver::after(5, keys);
+        let before = sides(&driver);
+        let from = card(&mut driver, number);
         let to = Position::new(x, y);
-        drag(&mut stage, from.as_position(), to);
-        let is_answered = sides(&stage) != before || stage.refusal().is_some();
+        drag(&mut driver, from.as_position(), to);
+        let is_answered = sides(&driver) != before || driver.refusal().is_some();
         assert_eq!(is_answered, !from.contains(to));
         Ok(())
     });
@@ -316,23 +318,23 @@ fn wherever_a_card_is_dropped_the_sides_change_or_a_notice_says_why_not() {
 
 #[test]
 fn a_click_picks_a_link_for_the_wheel_or_opens_a_message() {
-    let mut stage = after("w|·");
-    stage.text(80, 24);
-    let (_, cells) = &stage.ui.frame.network.links[0];
-    let (wire, (message, chip)) = (cells[1], stage.ui.frame.network.chips[0]);
-    drag(&mut stage, wire, wire);
-    let link = stage.ui.selection.link.expect("a picked link");
-    let before = stage.snapshot().link_latency(link.from, link.to);
-    stage.mouse(MouseEventKind::ScrollUp, 0, 0);
+    let mut driver = after("w|·");
+    driver.text(80, 24);
+    let (_, cells) = &driver.ui.frame.network.links[0];
+    let (wire, (message, chip)) = (cells[1], driver.ui.frame.network.chips[0]);
+    drag(&mut driver, wire, wire);
+    let link = driver.ui.selection.link.expect("a picked link");
+    let before = driver.snapshot().link_latency(link.from, link.to);
+    driver.mouse(MouseEventKind::ScrollUp, 0, 0);
     assert_eq!(
-        stage.snapshot().link_latency(link.from, link.to),
+        driver.snapshot().link_latency(link.from, link.to),
         before.scaled(200)
     );
 
-    drag(&mut stage, chip.as_position(), chip.as_position());
-    assert!(!stage.snapshot().is_running());
-    stage.keys("drop⏎");
-    let snapshot = stage.snapshot();
+    drag(&mut driver, chip.as_position(), chip.as_position());
+    assert!(!driver.snapshot().is_running());
+    driver.keys("drop⏎");
+    let snapshot = driver.snapshot();
     let last = &snapshot.run.log().last().expect("a command").command;
     assert!(matches!(last, Command::Message { id, .. } if *id == message));
 }
@@ -359,10 +361,10 @@ fn state(snapshot: &Snapshot) -> String {
 
 /// Presses a key that may give commands. Checks that one undo takes them all back, that one redo
 /// restores them, and that no client has crossed a wall.
-fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
-    let before = stage.snapshot();
-    stage.keys(&key.to_string());
-    let after = stage.snapshot();
+fn press_and_check(driver: &mut Driver, key: char) -> Result<(), TestCaseError> {
+    let before = driver.snapshot();
+    driver.keys(&key.to_string());
+    let after = driver.snapshot();
     let given = &after.run.log()[before.commands.total..];
     for logged in given {
         if let Command::Submit(operation) = &logged.command
@@ -379,12 +381,12 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
     if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());
     }
-    stage.request(laggard_live::LaboratoryRequest::Undo);
-    let undone = stage.snapshot();
+    driver.request(laggard_live::LaboratoryRequest::Undo);
+    let undone = driver.snapshot();
     prop_assert_eq!(undone.run.log(), before.run.log());
     prop_assert_eq!(state(&undone), state(&before));
-    stage.request(laggard_live::LaboratoryRequest::Redo);
-    let redone = stage.snapshot();
+    driver.request(laggard_live::LaboratoryRequest::Redo);
+    let redone = driver.snapshot();
     prop_assert_eq!(redone.run.log(), after.run.log());
     prop_assert_eq!(state(&redone), state(&after));
     Ok(())
@@ -414,14 +416,14 @@ proptest! {
         ]),
         keys in "([1-5]?(p|p|w|w|r|l[1-5►]?[-+xo]{1,3})|P|\\|){5,15}",
     ) {
-        let mut stage = Stage::built_in(preset);
-        stage.keys(first);
+        let mut driver = Driver::built_in(preset);
+        driver.keys(first);
         for key in keys.chars() {
-            stage.frame();
-            press_and_check(&mut stage, key)?;
+            driver.frame();
+            press_and_check(&mut driver, key)?;
         }
-        stage.frame();
-        let end = stage.snapshot();
+        driver.frame();
+        let end = driver.snapshot();
         let saved = encode_session(&end.scenario, end.seed, end.run.log(), end.view.position)?;
         let link = RunLink::parse(&RunLink::to_moment(&end)?.to_string())?;
         for text in [saved, link.preset_text()?.expect("a moment")] {

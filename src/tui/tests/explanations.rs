@@ -10,32 +10,32 @@ use laggard_sim::{
 };
 use laggard_testkit::scenario;
 
-use super::{course::go_on, stage::Stage};
+use super::{course::go_on, driver::Driver};
 use crate::{
     presets::lesson_names,
     tui::{keys::KeymapLayer, state::SummaryPage},
 };
 
 /// Plays a script with a stale read at db2 to its last sentence.
-fn after_the_stale_read(seed: u64) -> Stage {
+fn after_the_stale_read(seed: u64) -> Driver {
     let preset = include_str!("../../../tests/cases/stale-reads/the-read-just-judged.yaml");
     let scenario = scenario(preset);
-    let mut stage = Stage::new(Scenario {
+    let mut driver = Driver::new(Scenario {
         seed: Seed(seed),
         ..scenario
     });
-    go_on(&mut stage, "a");
-    go_on(&mut stage, "a");
-    stage
+    go_on(&mut driver, "a");
+    go_on(&mut driver, "a");
+    driver
 }
 
 #[test]
 fn e_explains_the_stale_read_of_a_script_where_it_was() {
     for seed in 1..=20 {
-        let mut stage = after_the_stale_read(seed);
-        stage.keys("e");
-        let snapshot = stage.snapshot();
-        assert_eq!(stage.ui.selection.replica, NodeId(1));
+        let mut driver = after_the_stale_read(seed);
+        driver.keys("e");
+        let snapshot = driver.snapshot();
+        assert_eq!(driver.ui.selection.replica, NodeId(1));
         assert_eq!(
             snapshot.explanation.read,
             snapshot.operations.operations.last().map(|read| read.op)
@@ -47,12 +47,12 @@ fn e_explains_the_stale_read_of_a_script_where_it_was() {
 #[test]
 fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() {
     for keys in ["e1", "e►►►1"] {
-        let mut stage = after_the_stale_read(1);
-        stage.keys(keys);
+        let mut driver = after_the_stale_read(1);
+        driver.keys(keys);
         assert_eq!(
             (
-                stage.ui.selection.replica,
-                stage.snapshot().explanation.read
+                driver.ui.selection.replica,
+                driver.snapshot().explanation.read
             ),
             (NodeId(0), None)
         );
@@ -63,13 +63,13 @@ fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() 
 fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     let mut answers = 0;
     for name in laggard_testkit::sample(lesson_names(), 4) {
-        let mut stage = Stage::built_in(&name);
-        while stage.ui.summary_page == SummaryPage::Hidden {
-            let was_asked = stage.ui.layer() == KeymapLayer::Question;
-            let from = stage.snapshot().script.next;
-            let earlier = stage.snapshot().operations.operations.len();
-            go_on(&mut stage, "a");
-            let snapshot = stage.snapshot();
+        let mut driver = Driver::built_in(&name);
+        while driver.ui.summary_page == SummaryPage::Hidden {
+            let was_asked = driver.ui.layer() == KeymapLayer::Question;
+            let from = driver.snapshot().script.next;
+            let earlier = driver.snapshot().operations.operations.len();
+            go_on(&mut driver, "a");
+            let snapshot = driver.snapshot();
             let steps = || {
                 snapshot.scenario.script[from..snapshot.script.next]
                     .iter()
@@ -102,22 +102,22 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
             let place = earlier + steps().take(answer).filter(is_operation).count();
             let read = snapshot.operations.operations.get(place).expect("the read");
             assert_eq!(*read.act, KeyOperation::Read, "{name}");
-            stage.keys("e");
-            let explanation = stage.snapshot().explanation.clone();
+            driver.keys("e");
+            let explanation = driver.snapshot().explanation.clone();
             if let Some(DiagnosisSubject::Anomaly(anomaly)) = &explanation.subject
                 && anomaly.kind == AnomalyKind::LostWrite
             {
                 // An explanation may be about a lost write if that loss caused the read's answer,
                 // so both must concern the same key.
                 assert_eq!(anomaly.key, read.key, "{name}");
-                stage.keys("e");
+                driver.keys("e");
                 answers += 1;
                 continue;
             }
             assert_eq!(explanation.read, Some(read.op), "{name}: {explanation:?}");
             assert_eq!(
                 read.contacts.last(),
-                Some(&stage.ui.selection.replica),
+                Some(&driver.ui.selection.replica),
                 "{name}"
             );
             let client = &snapshot.view.clients[read.client.index()].name;
@@ -125,7 +125,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
                 explanation.lines[0].to_lowercase().contains(&**client),
                 "{name}: {explanation:?}"
             );
-            stage.keys("e");
+            driver.keys("e");
             answers += 1;
         }
     }
@@ -135,16 +135,16 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     );
 }
 
-fn favorite_color(keys: &str) -> Stage {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(keys);
-    stage
+fn favorite_color(keys: &str) -> Driver {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(keys);
+    driver
 }
 
 #[test]
 fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
-    let mut stage = favorite_color("w|2re");
-    stage.assert_shows(&[
+    let mut driver = favorite_color("w|2re");
+    driver.assert_shows(&[
         "Why did Ann read color = \"blue\"?",
         "Replica oslo acknowledged  green v2  to Ann without waiting for other",
         "Ann read  blue v1  from lima, which did not have the newer write",
@@ -154,8 +154,8 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
         "A session token",
         "slowest read 0 s → 1 s",
     ]);
-    assert!(stage.text(80, 28).contains("Result: Ann reads"));
-    let narrow = stage.text(40, 28);
+    assert!(driver.text(80, 28).contains("Result: Ann reads"));
+    let narrow = driver.text(40, 28);
     for text in [
         "Why did Ann read color = \"blue\"?",
         "lima will store",
@@ -164,14 +164,14 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     ] {
         assert!(narrow.contains(text), "{text}\n{narrow}");
     }
-    assert!(stage.text(40, 36).contains("Result: Ann reads"));
-    let second = stage.snapshot().explanation.fixes.named[1]
+    assert!(driver.text(40, 36).contains("Result: Ann reads"));
+    let second = driver.snapshot().explanation.fixes.named[1]
         .fix
         .change
         .description
         .clone();
-    stage.keys("▼⏎");
-    let kind = stage
+    driver.keys("▼⏎");
+    let kind = driver
         .snapshot()
         .comparison
         .as_ref()
@@ -191,8 +191,8 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
         format!("2pw|3wPg{wait}1re"),
     ];
     for keys in sessions {
-        let mut stage = favorite_color(&keys);
-        let snapshot = stage.snapshot();
+        let mut driver = favorite_color(&keys);
+        let snapshot = driver.snapshot();
         assert!(
             !snapshot.is_running() && snapshot.run_until.is_none(),
             "{keys}"
@@ -202,16 +202,16 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
             Some(StatusMessage::LostWrite),
             "{keys}"
         );
-        stage.assert_shows(&[
+        driver.assert_shows(&[
             "so Cleo's write was lost.",
             "Cleo wrote  green v2  at lima with timestamp",
             "Ben wrote  red v3  at tokyo with timestamp",
             "Last-write-wins keeps the later timestamp",
             "Siblings",
         ]);
-        stage.keys("⎋ ||");
+        driver.keys("⎋ ||");
         assert!(
-            stage.snapshot().is_running(),
+            driver.snapshot().is_running(),
             "{keys}: the same loss stops the clock only once"
         );
     }
@@ -229,9 +229,9 @@ fn without_an_anomaly_the_selected_replica_is_explained() {
 
 #[test]
 fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
-    let mut stage = Stage::new(super::pictures::monitored());
-    stage.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
-    stage.assert_shows(&[
+    let mut driver = Driver::new(super::pictures::monitored());
+    driver.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
+    driver.assert_shows(&[
         "promoted to primary in a failover",
         "which its primary did not have",
     ]);
@@ -240,10 +240,10 @@ fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
 #[test]
 fn a_broken_guarantee_is_explained_although_no_read_is_stale() {
     let preset = include_str!("../../../tests/cases/causes/only-linearizability-is-broken.yaml");
-    let mut stage = Stage::played(scenario(preset), "n");
-    stage.wait_for_script();
-    stage.keys("e");
-    stage.assert_shows(&[
+    let mut driver = Driver::played(scenario(preset), "n");
+    driver.wait_for_script();
+    driver.keys("e");
+    driver.assert_shows(&[
         "Why was linearizability violated?",
         "Ben read  new v2",
         "Cy read  old v1",
@@ -253,25 +253,25 @@ fn a_broken_guarantee_is_explained_although_no_read_is_stale() {
 #[test]
 fn every_row_of_long_details_can_be_read() {
     let value = format!("{}end", "long-".repeat(70));
-    let mut stage = favorite_color(&format!(" W{value}⏎⏎"));
-    let mut seen = stage.text(60, 18);
-    let hidden = stage.ui.frame.hidden_detail_rows;
+    let mut driver = favorite_color(&format!(" W{value}⏎⏎"));
+    let mut seen = driver.text(60, 18);
+    let hidden = driver.ui.frame.hidden_detail_rows;
     assert!(hidden > 0, "it fits:\n{seen}");
     for _ in 0..hidden {
-        stage.keys("▼");
-        seen += &stage.text(60, 18);
+        driver.keys("▼");
+        seen += &driver.text(60, 18);
     }
     for text in ["end", "timestamp", "[oslo 1]", "0 in, 2 out", "seed 1"] {
         assert!(seen.contains(text), "{text}\n{seen}");
     }
-    assert_eq!(stage.ui.selection.replica, NodeId(0));
+    assert_eq!(driver.ui.selection.replica, NodeId(0));
 }
 
 #[test]
 fn a_compared_run_keeps_both_writes_inside_their_partition() {
     let keys = format!("2pw3w{}Pg{}e", "|".repeat(20), "|".repeat(8));
-    let mut stage = favorite_color(&keys);
-    let fixes = stage.snapshot().explanation.fixes.clone();
+    let mut driver = favorite_color(&keys);
+    let fixes = driver.snapshot().explanation.fixes.clone();
     let quorum = fixes
         .named
         .iter()
@@ -280,8 +280,8 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
     // Cleo is alone and times out, while Ben has a majority.
     assert_eq!(fixes.named[quorum].rerun.new_failures(), 1);
 
-    stage.keys(&format!("{}⏎", "▼".repeat(quorum)));
-    let snapshot = stage.snapshot();
+    driver.keys(&format!("{}⏎", "▼".repeat(quorum)));
+    let snapshot = driver.snapshot();
     let other = &snapshot.comparison.as_ref().expect("a comparison").other;
     let [own, compared] = [&snapshot.operations, &other.operations].map(|history| {
         let operations = history.operations.iter();
@@ -297,11 +297,11 @@ fn a_gap_divides_cause_and_fixes_and_the_caveats_follow_on_enter() {
     let screen = favorite_color("w2rp||w|||3w|||P|||||||e").text(80, 24);
     assert!(screen.contains("\n\n Ways to prevent it"), "{screen}");
 
-    let mut stage = favorite_color("w|2re▼▼▼⏎");
-    while stage.snapshot().explanation.fixes.figures.is_none() {
-        stage.settle();
+    let mut driver = favorite_color("w|2re▼▼▼⏎");
+    while driver.snapshot().explanation.fixes.figures.is_none() {
+        driver.settle();
     }
-    stage.assert_shows(&[
+    driver.assert_shows(&[
         "Cost: Operations fail without a majority.",
         "Does not prevent: Write",
     ]);

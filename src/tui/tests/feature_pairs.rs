@@ -14,8 +14,8 @@ use proptest::{collection::vec, option, prelude::*, sample::select};
 use strum::VariantArray;
 
 use super::{
+    driver::Driver,
     random_user::{Feature, RandomUser, Transcript},
-    stage::Stage,
 };
 use crate::tui::keys::TABLE;
 
@@ -69,7 +69,7 @@ fn clusters_for(aim: Pair) -> Vec<&'static str> {
     }
 }
 
-fn open(cluster: &str, aim: Pair) -> Stage {
+fn open(cluster: &str, aim: Pair) -> Driver {
     let mut scenario = scenario(&format!(
         "title: Two features
 {cluster}
@@ -85,19 +85,19 @@ script:
             .with_program(Arc::new(Gossip::default()))
             .expect("it suits a program");
     }
-    Stage::new(scenario)
+    Driver::new(scenario)
 }
 
 /// Draws a frame after each turn. Returns the pairs that were active together in one of them.
 fn play(
-    mut stage: Stage,
+    mut driver: Driver,
     aim: Pair,
     turns: &[Option<u64>],
     transcript: &mut Transcript,
 ) -> BTreeSet<Pair> {
     let mut active = BTreeSet::new();
     for seed in turns.iter().flatten() {
-        let mut user = RandomUser::new(&mut stage, *seed, transcript);
+        let mut user = RandomUser::new(&mut driver, *seed, transcript);
         match user.below(12) {
             0..4 => {
                 user.use_feature(aim[0]);
@@ -117,7 +117,7 @@ fn play(
         }
         user.draw();
 
-        let snapshot = stage.snapshot();
+        let snapshot = driver.snapshot();
         let is_active = |pair: &Pair| pair.iter().all(|feature| feature.is_active(&snapshot));
         active.extend(possible_pairs().into_iter().filter(is_active));
     }

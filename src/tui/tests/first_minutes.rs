@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{built_in, scenario};
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::{presets::lesson_names, tui::frame::coach};
 
 const SEEDS: std::ops::Range<u64> = 0..20;
@@ -30,11 +30,11 @@ fn a_script_begins_the_same_whatever_the_user_did_before() {
         .chain(lessons)
     {
         let begin = |keys: &str| {
-            let mut stage = Stage::new(scenario.clone());
-            stage.keys(keys);
-            stage.keys("n");
-            stage.wait_for_script();
-            stage.snapshot()
+            let mut driver = Driver::new(scenario.clone());
+            driver.keys(keys);
+            driver.keys("n");
+            driver.wait_for_script();
+            driver.snapshot()
         };
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
@@ -61,23 +61,23 @@ fn a_script_begins_the_same_whatever_the_user_did_before() {
 
 #[test]
 fn a_script_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings() {
-    let mut stage = Stage::new(preset("favorite-color", 1));
-    stage.keys("nNNwn");
-    assert!(stage.snapshot().convergence.converged());
+    let mut driver = Driver::new(preset("favorite-color", 1));
+    driver.keys("nNNwn");
+    assert!(driver.snapshot().convergence.converged());
     assert_eq!(
-        stage.snapshot().notification.message,
+        driver.snapshot().notification.message,
         Some(StatusMessage::ScriptRestarted)
     );
-    let mut stage = Stage::new(preset("favorite-color", 1));
-    stage.keys("=n");
+    let mut driver = Driver::new(preset("favorite-color", 1));
+    driver.keys("=n");
     assert!(
-        stage.snapshot().view.latency_percent > 100 && stage.snapshot().run.branches().is_empty()
+        driver.snapshot().view.latency_percent > 100 && driver.snapshot().run.branches().is_empty()
     );
 }
 
 /// Opens a script in which Ann writes and Bob reads elsewhere at `level`. The steps in `then`
 /// follow.
-fn stale_script(level: &str, then: &str, seed: u64) -> Stage {
+fn stale_script(level: &str, then: &str, seed: u64) -> Driver {
     let text = format!(
         "title: Stale
 seed: {seed}
@@ -90,7 +90,7 @@ script:
   - read: {{by: bob, key: x, level: {level}}}
 {then}"
     );
-    Stage::new(scenario(&text))
+    Driver::new(scenario(&text))
 }
 
 #[test]
@@ -98,9 +98,9 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
     let silent =
         "  - write: {by: ann, key: x, value: newer}\n  - until: converged\n  - say: All agree.\n";
     for (seed, level) in SEEDS.flat_map(|seed| [(seed, "one"), (seed, "quorum")]) {
-        let mut stage = stale_script(level, silent, seed);
-        stage.keys("n||");
-        let stopped = stage.snapshot();
+        let mut driver = stale_script(level, silent, seed);
+        driver.keys("n||");
+        let stopped = driver.snapshot();
         assert_eq!(
             stopped.notification.message,
             Some(StatusMessage::StaleRead),
@@ -116,35 +116,35 @@ fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
             EventCategory::StaleRead,
             "{level}"
         );
-        stage.keys("n");
-        stage.wait_for_script();
+        driver.keys("n");
+        driver.wait_for_script();
         assert!(
-            stage.snapshot().script.said.is_some(),
+            driver.snapshot().script.said.is_some(),
             "{level}: one press goes on"
         );
 
-        let mut stage = stale_script(level, "  - say: Bob read the old value.\n", seed);
-        stage.keys("n||");
+        let mut driver = stale_script(level, "  - say: Bob read the old value.\n", seed);
+        driver.keys("n||");
         assert!(
-            stage.snapshot().script.said.is_some(),
+            driver.snapshot().script.said.is_some(),
             "{level}: the sentence needs no second press"
         );
     }
 }
 
-fn is_held(stage: &Stage) -> bool {
-    matches!(stage.snapshot().pause(), Some(PauseKind::Hold { .. }))
+fn is_held(driver: &Driver) -> bool {
+    matches!(driver.snapshot().pause(), Some(PauseKind::Hold { .. }))
 }
 
 #[test]
 fn the_clock_waits_at_the_key_that_was_written() {
     let mut scenario = preset("favorite-color", 1);
     scenario.keys.push("size".into());
-    let mut stage = Stage::for_newcomer(scenario);
-    stage.keys("|Wbig key=size⏎||||||||");
-    assert!(is_held(&stage));
-    stage.keys("2r");
-    assert_eq!(stage.snapshot().tally.stale_reads, 1);
+    let mut driver = Driver::for_newcomer(scenario);
+    driver.keys("|Wbig key=size⏎||||||||");
+    assert!(is_held(&driver));
+    driver.keys("2r");
+    assert_eq!(driver.snapshot().tally.stale_reads, 1);
 }
 
 #[test]
@@ -153,19 +153,19 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
         let mut fast = preset("favorite-color", seed);
         fast.network = Scenario::with_replicas(3).network;
         for scenario in [preset("favorite-color", seed), fast] {
-            let mut stage = Stage::for_newcomer(scenario.clone());
-            stage.keys("|w||||||||");
-            assert!(is_held(&stage));
-            assert_eq!(follow_advice(&mut stage), "r");
-            assert_eq!(stage.snapshot().tally.stale_reads, 1);
-            stage.keys("g||||");
-            assert!(stage.snapshot().is_running() && stage.snapshot().convergence.converged());
+            let mut driver = Driver::for_newcomer(scenario.clone());
+            driver.keys("|w||||||||");
+            assert!(is_held(&driver));
+            assert_eq!(follow_advice(&mut driver), "r");
+            assert_eq!(driver.snapshot().tally.stale_reads, 1);
+            driver.keys("g||||");
+            assert!(driver.snapshot().is_running() && driver.snapshot().convergence.converged());
 
             for keys in ["w||| ||||w||||", "wg||||", "w2r ||||", "ww||||"] {
-                let mut stage = Stage::for_newcomer(scenario.clone());
-                stage.keys(keys);
+                let mut driver = Driver::for_newcomer(scenario.clone());
+                driver.keys(keys);
                 assert!(
-                    stage.snapshot().convergence.converged(),
+                    driver.snapshot().convergence.converged(),
                     "{keys}: nothing else holds the clock"
                 );
             }
@@ -174,14 +174,14 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
 }
 
 /// Presses the keys that the advice names. Returns the last key.
-fn follow_advice(stage: &mut Stage) -> String {
-    let advice = coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default();
+fn follow_advice(driver: &mut Driver) -> String {
+    let advice = coach::advice(&driver.ui, &driver.snapshot()).unwrap_or_default();
     let (keys, _) = advice
         .trim_start_matches("Press ")
         .split_once(" to ")
         .expect("keys");
     let keys = keys.replace(", then ", "").replace("Space", " ");
-    stage.keys(&keys);
+    driver.keys(&keys);
     keys.trim_start_matches(char::is_numeric).to_owned()
 }
 
@@ -204,13 +204,13 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
                 "3p1w|3iw",
                 "2pw|1w|Pg||||||||||||||||||||",
             ] {
-                let mut stage = Stage::new(scenario.clone());
-                stage.keys("w||||");
-                stage.keys(keys);
+                let mut driver = Driver::new(scenario.clone());
+                driver.keys("w||||");
+                driver.keys(keys);
                 let mut pressed = Vec::new();
-                while stage.snapshot().losses.is_empty() {
-                    pressed.push(follow_advice(&mut stage));
-                    stage.keys(if stage.snapshot().run_until.is_some() {
+                while driver.snapshot().losses.is_empty() {
+                    pressed.push(follow_advice(&mut driver));
+                    driver.keys(if driver.snapshot().run_until.is_some() {
                         "||||||||||||||||||||"
                     } else {
                         "|"
@@ -218,7 +218,7 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
                     assert!(
                         pressed.len() < 12,
                         "seed {seed}, {keys}, then {pressed:?}\n{}",
-                        stage.text(80, 24)
+                        driver.text(80, 24)
                     );
                 }
             }
@@ -232,10 +232,10 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         let mut scenario = preset("favorite-color", seed);
         let latency = LatencyDistribution::Fixed(SimDuration::millis(millis));
         scenario.network = Network::new(3, LinkProfile::plain(latency));
-        let mut stage = Stage::new(scenario);
-        stage.wait(seed * 1_000);
-        stage.keys("w|⇥⇥");
-        let text = stage.text(80, 24);
+        let mut driver = Driver::new(scenario);
+        driver.wait(seed * 1_000);
+        driver.keys("w|⇥⇥");
+        let text = driver.text(80, 24);
         let time = |row: &str| {
             let (time, _) = row.split_once(" ms ").or(row.split_once(" s "))?;
             time.trim_start_matches([' ', '►']).parse::<f64>().ok()

@@ -5,7 +5,7 @@ use laggard_sim::scenario::Drawing;
 use laggard_testkit::{sample, scenario};
 use ratatui::layout::Rect;
 
-use super::stage::{Stage, rows};
+use super::driver::{Driver, rows};
 use crate::{presets::builtin_presets, tui::frame::lab_stage};
 
 /// More key presses than any script needs.
@@ -22,15 +22,15 @@ struct Seating {
 }
 
 impl Seating {
-    fn of(stage: &Stage) -> Self {
-        let snapshot = stage.snapshot();
-        let cards = stage.ui.frame.cards.clone();
+    fn of(driver: &Driver) -> Self {
+        let snapshot = driver.snapshot();
+        let cards = driver.ui.frame.cards.clone();
         let replicas = snapshot.view.replicas.iter();
         let members: Vec<_> = replicas.map(|replica| replica.membership).collect();
         let walls: Vec<_> = snapshot.walls().map(|wall| &wall.shape).collect();
         // Another tab, a comparison, or a drawing in place of the cards counts as an opened panel.
         let has_cards = cards.iter().any(|card| !card.is_empty());
-        let panels = (stage.ui.view, snapshot.comparison.is_some(), has_cards);
+        let panels = (driver.ui.view, snapshot.comparison.is_some(), has_cards);
         // The bars of operations take the rows that they need from the cards.
         let has_bars = snapshot.drawing() == Drawing::Operations;
         let bars = has_bars.then_some(snapshot.operations.revision);
@@ -41,33 +41,33 @@ impl Seating {
 
 /// Plays the script with `n`. At each step, checks that the body and the cards have kept their
 /// places, and that the whole sentence or question is on the screen. Returns the body's height.
-fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
-    stage.buffer(width, height);
-    let body = stage.ui.frame.views[0].0;
-    let mut previous = Seating::of(&stage);
+fn play_through(name: &str, mut driver: Driver, width: u16, height: u16) -> u16 {
+    driver.buffer(width, height);
+    let body = driver.ui.frame.views[0].0;
+    let mut previous = Seating::of(&driver);
     for _ in 0..MAX_PRESSES {
-        let script = stage.snapshot().script.clone();
-        if script.next == script.steps && !stage.ui.question.is_open() {
+        let script = driver.snapshot().script.clone();
+        if script.next == script.steps && !driver.ui.question.is_open() {
             return body.height;
         }
-        stage.keys("n");
-        stage.wait_for_script();
+        driver.keys("n");
+        driver.wait_for_script();
 
-        let text = stage.text(width, height);
-        let area = stage.ui.frame.views[0].0;
+        let text = driver.text(width, height);
+        let area = driver.ui.frame.views[0].0;
         assert_eq!(area.bottom(), body.bottom(), "{name}\n{text}");
-        let seating = Seating::of(&stage);
+        let seating = Seating::of(&driver);
         let may_move = seating.reason != previous.reason;
         assert!(
             may_move || seating.cards == previous.cards,
             "{name}: a card has moved\n{text}"
         );
         previous = seating;
-        let Some(said) = stage.snapshot().script.said.clone() else {
+        let Some(said) = driver.snapshot().script.said.clone() else {
             continue;
         };
         // The result of a stage of the lab takes the place of its last sentence.
-        let mut expected = vec![match lab_stage::ending(&stage.ui, &stage.snapshot()) {
+        let mut expected = vec![match lab_stage::ending(&driver.ui, &driver.snapshot()) {
             Some(ending) => ending.to_string(),
             None => said.text().to_owned(),
         }];
@@ -90,7 +90,7 @@ fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
 fn the_picture_has_sixteen_rows_at_every_step_of_every_preset() {
     for (name, _) in sample(builtin_presets(), 12) {
         assert_eq!(
-            play_through(name, Stage::built_in(name), 80, 24),
+            play_through(name, Driver::built_in(name), 80, 24),
             16,
             "{name}"
         );
@@ -100,8 +100,8 @@ fn the_picture_has_sixteen_rows_at_every_step_of_every_preset() {
 #[test]
 fn the_picture_holds_still_on_small_screens() {
     for (name, _) in sample(builtin_presets(), 31) {
-        play_through(name, Stage::built_in(name), 40, 28);
-        play_through(name, Stage::built_in(name), 60, 18);
+        play_through(name, Driver::built_in(name), 40, 28);
+        play_through(name, Driver::built_in(name), 60, 18);
     }
 }
 
@@ -119,7 +119,7 @@ script:
 "
     );
     let scenario = scenario(&preset);
-    assert!(play_through("long", Stage::new(scenario), 80, 24) < 16);
+    assert!(play_through("long", Driver::new(scenario), 80, 24) < 16);
 }
 
 #[test]
@@ -136,7 +136,7 @@ script:
 "
     );
     let scenario = scenario(&preset);
-    assert!(play_through("long", Stage::new(scenario), 80, 24) >= 10);
+    assert!(play_through("long", Driver::new(scenario), 80, 24) >= 10);
 }
 
 #[test]
@@ -146,11 +146,11 @@ fn only_a_refusal_takes_the_row_below_the_caption() {
         ("w|,w", 21, " A new branch"),
         ("P", 22, " × "),
     ] {
-        let mut stage = Stage::after(3, keys);
-        let rows = rows(&stage.buffer(80, 24));
+        let mut driver = Driver::after(3, keys);
+        let rows = rows(&driver.buffer(80, 24));
         let text = rows.join("\n");
         assert!(rows[row].starts_with(start), "{text}");
         assert_eq!(rows[22].is_empty(), row != 22, "{text}");
-        assert_eq!(stage.ui.frame.views[0].0.height, 16, "{text}");
+        assert_eq!(driver.ui.frame.views[0].0.height, 16, "{text}");
     }
 }

@@ -7,7 +7,7 @@ use laggard_sim::{
     data::ConflictResolution,
 };
 
-use super::stage::{Stage, favourite_colour};
+use super::driver::{Driver, favourite_colour};
 use crate::tui::{
     keys::{Action, KeymapLayer},
     state::{Overlay, PromptKind},
@@ -15,40 +15,40 @@ use crate::tui::{
 
 #[test]
 fn the_metrics_count_only_writes_that_every_replica_has_and_say_so() {
-    let mut stage = Stage::after(3, "⇥⇥⇥");
-    stage.assert_shows(&["writes  0", "reads   0"]);
-    stage.keys("w|2r");
-    stage.assert_shows(&["1 write open", "0 fresh", "1 STALE"]);
-    stage.keys(" |||r");
-    stage.assert_shows(&["median 2 s", "slowest 2 s", "1 fresh", "1 STALE"]);
-    assert!(!stage.text(80, 24).contains("write open"));
+    let mut driver = Driver::after(3, "⇥⇥⇥");
+    driver.assert_shows(&["writes  0", "reads   0"]);
+    driver.keys("w|2r");
+    driver.assert_shows(&["1 write open", "0 fresh", "1 STALE"]);
+    driver.keys(" |||r");
+    driver.assert_shows(&["median 2 s", "slowest 2 s", "1 fresh", "1 STALE"]);
+    assert!(!driver.text(80, 24).contains("write open"));
 }
 
 #[test]
 fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("3pw1w");
-    stage.wait_secs(20).keys("⇥⇥⇥");
-    let age = short_duration(stage.snapshot().view.position.time.since(SimTime::ZERO));
-    stage.assert_shows(&[
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("3pw1w");
+    driver.wait_secs(20).keys("⇥⇥⇥");
+    let age = short_duration(driver.snapshot().view.position.time.since(SimTime::ZERO));
+    driver.assert_shows(&[
         "Time to consistency   2 writes open",
         &format!("max {age}"),
         &format!("differed for {age}"),
     ]);
-    stage.keys("Pg");
-    stage
+    driver.keys("Pg");
+    driver
         .wait_secs(20)
         .assert_shows(&["1 LOST", "1 write disappeared"]);
 }
 
 #[test]
 fn a_countdown_follows_the_write_along_a_detour() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("1l3+++⎋1w|||3r");
-    let caption = stage.text(80, 24);
-    let read_at = stage.snapshot().view.position.time;
-    stage.keys("g");
-    let agreed = stage.wait_secs(30).snapshot().run.ledger().converged_since;
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("1l3+++⎋1w|||3r");
+    let caption = driver.text(80, 24);
+    let read_at = driver.snapshot().view.position.time;
+    driver.keys("g");
+    let agreed = driver.wait_secs(30).snapshot().run.ledger().converged_since;
     let took = agreed.expect("convergence").since(read_at);
     assert!(took < SimDuration::secs(21), "gossip beats the slow link");
     assert!(
@@ -59,11 +59,11 @@ fn a_countdown_follows_the_write_along_a_detour() {
 
 #[test]
 fn the_timeline_and_the_caption_agree_on_how_long_the_replicas_differed() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("||3p1w");
-    stage.wait_secs(10).keys("Pg");
-    stage.wait_secs(10).keys("⇥");
-    let agreed = stage
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("||3p1w");
+    driver.wait_secs(10).keys("Pg");
+    driver.wait_secs(10).keys("⇥");
+    let agreed = driver
         .snapshot()
         .run
         .ledger()
@@ -71,7 +71,7 @@ fn the_timeline_and_the_caption_agree_on_how_long_the_replicas_differed() {
         .expect("convergence");
     let since = |second| short_duration(agreed.since(SimTime::ZERO + SimDuration::secs(second)));
     let (differed, healed) = (since(2), since(12));
-    stage.assert_shows(&[
+    driver.assert_shows(&[
         &format!("the replicas differed for {differed}"),
         &format!("They differed for {differed}, and agreed {healed} after the heal."),
     ]);
@@ -79,29 +79,29 @@ fn the_timeline_and_the_caption_agree_on_how_long_the_replicas_differed() {
 
 #[test]
 fn the_99th_percentile_appears_with_the_hundredth_write() {
-    let mut stage = Stage::after(3, &format!("{}|||⇥⇥⇥", "w".repeat(99)));
-    stage.assert_shows(&["slowest 2 s"]);
-    stage.keys("w|||");
-    stage.assert_shows(&["p99 2 s"]);
+    let mut driver = Driver::after(3, &format!("{}|||⇥⇥⇥", "w".repeat(99)));
+    driver.assert_shows(&["slowest 2 s"]);
+    driver.keys("w|||");
+    driver.assert_shows(&["p99 2 s"]);
 }
 
 #[test]
 fn turning_a_level_turns_the_prediction() {
-    let missed = |stage: &Stage| match &*stage.snapshot().forecast() {
+    let missed = |driver: &Driver| match &*driver.snapshot().forecast() {
         Ok(forecast) => forecast.stale_at(SimDuration::ZERO),
         Err(why) => panic!("{why}"),
     };
-    let mut stage = Stage::after(3, "");
-    assert!(missed(&stage).abs_diff(667) < 23);
-    stage.open_setting("write level");
+    let mut driver = Driver::after(3, "");
+    assert!(missed(&driver).abs_diff(667) < 23);
+    driver.open_setting("write level");
     assert!(
-        stage.text(200, 55).contains("% stale right after a write"),
+        driver.text(200, 55).contains("% stale right after a write"),
         "{}",
-        stage.text(200, 55)
+        driver.text(200, 55)
     );
-    stage.keys("►►");
-    assert_eq!(missed(&stage), 0, "W = 3");
-    assert!(stage.text(200, 55).contains("Predicted: 0 %"));
+    driver.keys("►►");
+    assert_eq!(missed(&driver), 0, "W = 3");
+    assert!(driver.text(200, 55).contains("Predicted: 0 %"));
 }
 
 #[test]
@@ -110,31 +110,31 @@ fn where_the_model_does_not_apply_nothing_is_predicted() {
     scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(3)));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    stage.keys("K▼▼");
-    assert!(stage.snapshot().forecast().is_err());
-    assert!(!stage.text(200, 55).contains("Predicted"));
+    let mut driver = Driver::new(scenario);
+    driver.keys("K▼▼");
+    assert!(driver.snapshot().forecast().is_err());
+    assert!(!driver.text(200, 55).contains("Predicted"));
 }
 
 #[test]
 fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
-    let mut stage = Stage::after(3, "w2 gg");
-    stage.keys("or another⏎");
+    let mut driver = Driver::after(3, "w2 gg");
+    driver.keys("or another⏎");
     assert!(
-        matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.kind == PromptKind::Until
+        matches!(&driver.ui.overlay, Overlay::Prompt(prompt) if prompt.kind == PromptKind::Until
             && prompt.text().starts_with("lon holds ")),
         "{:?}",
-        stage.ui.overlay
+        driver.ui.overlay
     );
     // Tab cycles through the values that the replicas hold.
-    stage.keys("⇥⇥");
+    driver.keys("⇥⇥");
     assert!(
-        matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text() == "lon holds green")
+        matches!(&driver.ui.overlay, Overlay::Prompt(prompt) if prompt.text() == "lon holds green")
     );
-    stage.keys("⏎");
-    assert!(stage.snapshot().is_running(), "{}", stage.status());
-    stage.wait_secs(4);
-    let snapshot = stage.snapshot();
+    driver.keys("⏎");
+    assert!(driver.snapshot().is_running(), "{}", driver.status());
+    driver.wait_secs(4);
+    let snapshot = driver.snapshot();
     assert!(!snapshot.is_running());
     assert_eq!(
         snapshot.view.position.time.as_nanos(),
@@ -142,9 +142,9 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
         "where the write comes to lon"
     );
     assert!(
-        stage.status().contains("lon holds green"),
+        driver.status().contains("lon holds green"),
         "{}",
-        stage.status()
+        driver.status()
     );
     for (typed, says) in [
         ("green", "for example: lon holds green"),
@@ -152,12 +152,16 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
         ("lon keeps green", "holds or lacks"),
         ("lon holds green key=cart", "no key cart"),
     ] {
-        let mut stage = Stage::after(3, "w2 gg");
-        stage.keys("or another⏎");
-        stage.act(KeymapLayer::Prompt, Action::EraseAll);
-        stage.keys(typed);
-        stage.keys("⏎");
-        assert!(stage.status().contains(says), "{typed}: {}", stage.status());
+        let mut driver = Driver::after(3, "w2 gg");
+        driver.keys("or another⏎");
+        driver.act(KeymapLayer::Prompt, Action::EraseAll);
+        driver.keys(typed);
+        driver.keys("⏎");
+        assert!(
+            driver.status().contains(says),
+            "{typed}: {}",
+            driver.status()
+        );
     }
 }
 
@@ -167,7 +171,7 @@ fn a_write_to_a_cut_off_mongodb_primary_counts_down_to_its_timeout() {
 system: mongodb
 cluster: {replicas: [a, b, c], replication: {primary: {timeout: 3s}}}
 data: {x: old}";
-    let mut stage = Stage::new(laggard_testkit::scenario(preset));
-    stage.keys("pw");
-    stage.assert_shows(&["It times out in 3 s."]);
+    let mut driver = Driver::new(laggard_testkit::scenario(preset));
+    driver.keys("pw");
+    driver.assert_shows(&["It times out in 3 s."]);
 }

@@ -4,41 +4,41 @@ use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use strum::VariantArray;
 
 use super::{
+    driver::{Driver, rows},
     pictures::{TIERS, lesson},
-    stage::{Stage, rows},
 };
 use crate::{presets::builtin_presets, tui::state::View};
 
 /// Returns a row of the screen with single blanks between its words.
-fn row(stage: &mut Stage, width: u16, height: u16, index: usize) -> String {
-    let rows = rows(&stage.buffer(width, height));
+fn row(driver: &mut Driver, width: u16, height: u16, index: usize) -> String {
+    let rows = rows(&driver.buffer(width, height));
     rows[index].split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Clicks on the last place in a row at which `text` begins.
-fn click(stage: &mut Stage, row: u16, text: &str) {
-    let line = &rows(&stage.buffer(80, 24))[usize::from(row)];
+fn click(driver: &mut Driver, row: u16, text: &str) {
+    let line = &rows(&driver.buffer(80, 24))[usize::from(row)];
     let start = line
         .rfind(text)
         .unwrap_or_else(|| panic!("{text} in {line}"));
     let column = u16::try_from(line[..start].chars().count()).expect("a column");
-    stage.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
+    driver.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
 }
 
 #[test]
 fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
-    let mut stage = Stage::after(3, "w|2r");
-    assert_eq!(row(&mut stage, 80, 24, 0), "Favourite colour PAUSED 1.0 s");
+    let mut driver = Driver::after(3, "w|2r");
+    assert_eq!(row(&mut driver, 80, 24, 0), "Favourite colour PAUSED 1.0 s");
     assert_eq!(
-        row(&mut stage, 80, 24, 1),
+        row(&mut driver, 80, 24, 1),
         "3 copies · write waits for 1 · read asks 1 latency - 2 s +"
     );
     assert_eq!(
-        row(&mut stage, 40, 28, 1),
+        row(&mut driver, 40, 28, 1),
         "N 3 · W 1 · R 1 latency - 2 s +"
     );
-    stage.keys(",");
-    assert!(row(&mut stage, 80, 24, 0).contains(" past "));
+    driver.keys(",");
+    assert!(row(&mut driver, 80, 24, 0).contains(" past "));
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn the_header_states_the_rules_of_each_protocol() {
         ("lossy-network", "loss 20%"),
         ("sixty-four", "64 copies · writes spread by gossip"),
     ] {
-        let header = row(&mut Stage::built_in(name), 100, 24, 1);
+        let header = row(&mut Driver::built_in(name), 100, 24, 1);
         assert!(header.contains(rules), "{name}: {header}");
     }
 }
@@ -70,7 +70,7 @@ fn the_header_states_the_rules_of_each_protocol() {
 #[test]
 fn no_preset_has_its_rules_cut_off_on_a_projector() {
     for (name, _) in builtin_presets() {
-        let header = row(&mut Stage::built_in(name), 80, 24, 1);
+        let header = row(&mut Driver::built_in(name), 80, 24, 1);
         assert!(
             !header.contains('…') && !header.starts_with("latency"),
             "{name}: {header}"
@@ -80,53 +80,53 @@ fn no_preset_has_its_rules_cut_off_on_a_projector() {
 
 #[test]
 fn the_header_shows_a_level_that_one_operation_asks_for() {
-    let mut stage = Stage::after(3, "Wgreen level=all⏎");
-    assert!(row(&mut stage, 80, 24, 1).contains("this write waits for 3"));
-    stage.keys("r");
+    let mut driver = Driver::after(3, "Wgreen level=all⏎");
+    assert!(row(&mut driver, 80, 24, 1).contains("this write waits for 3"));
+    driver.keys("r");
     assert!(
-        row(&mut stage, 80, 24, 1).contains("this write"),
+        row(&mut driver, 80, 24, 1).contains("this write"),
         "it still waits"
     );
-    stage.wait_secs(10);
-    assert!(row(&mut stage, 80, 24, 1).contains("· write waits for 1"));
+    driver.wait_secs(10);
+    assert!(row(&mut driver, 80, 24, 1).contains("· write waits for 1"));
 }
 
 #[test]
 fn clicks_change_the_tab_and_the_latency() {
-    let mut stage = Stage::after(3, "");
-    click(&mut stage, 23, "Tab views");
-    assert_eq!(stage.ui.view, View::Timeline);
+    let mut driver = Driver::after(3, "");
+    click(&mut driver, 23, "Tab views");
+    assert_eq!(driver.ui.view, View::Timeline);
     for view in View::VARIANTS.iter().copied().rev() {
-        click(&mut stage, 0, view.title());
-        assert_eq!(stage.ui.view, view);
+        click(&mut driver, 0, view.title());
+        assert_eq!(driver.ui.view, view);
     }
-    click(&mut stage, 1, "+");
-    assert!(stage.snapshot().view.latency_percent > 100);
-    click(&mut stage, 1, "- ");
-    assert_eq!(stage.snapshot().view.latency_percent, 100);
+    click(&mut driver, 1, "+");
+    assert!(driver.snapshot().view.latency_percent > 100);
+    click(&mut driver, 1, "- ");
+    assert_eq!(driver.snapshot().view.latency_percent, 100);
 }
 
 #[test]
 fn tab_goes_round_four_views_and_a_phone_names_only_the_current_one() {
-    let mut stage = Stage::after(3, "⇥⇥");
-    let bar = row(&mut stage, 40, 28, 0);
+    let mut driver = Driver::after(3, "⇥⇥");
+    let bar = row(&mut driver, 40, 28, 0);
     assert!(bar.contains("Events") && !bar.contains("Metrics"), "{bar}");
-    stage.keys("⇥⇥");
-    assert_eq!(stage.ui.view, View::Replicas);
+    driver.keys("⇥⇥");
+    assert_eq!(driver.ui.view, View::Replicas);
 }
 
 #[test]
 fn a_panel_replaces_the_tab_bar_and_leaves_every_card_in_sight() {
-    let mut question = Stage::new(lesson());
+    let mut question = Driver::new(lesson());
     question.keys("nn");
-    let others = ["w|2re", "w|⏎", "w|K", "w|W", "w|⇥⇥K"].map(|keys| Stage::after(3, keys));
-    for mut stage in others.into_iter().chain([question]) {
+    let others = ["w|2re", "w|⏎", "w|K", "w|W", "w|⇥⇥K"].map(|keys| Driver::after(3, keys));
+    for mut driver in others.into_iter().chain([question]) {
         for (width, height) in TIERS {
-            let buffer = stage.buffer(width, height);
+            let buffer = driver.buffer(width, height);
             let text = rows(&buffer).join("\n");
             assert!(!text.contains("Metrics"), "{text}");
-            assert_eq!(stage.ui.frame.cards.len(), 3, "{text}");
-            for card in &stage.ui.frame.cards {
+            assert_eq!(driver.ui.frame.cards.len(), 3, "{text}");
+            for card in &driver.ui.frame.cards {
                 let inside: String = card.positions().map(|at| buffer[at].symbol()).collect();
                 let has_version = ["v1", "v2", "version", "?"]
                     .iter()

@@ -14,7 +14,7 @@ use ratatui::{
     style::{Modifier, Style},
 };
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::frame::export::render_for_export;
 
 /// One screen in the book.
@@ -23,7 +23,7 @@ struct Plate {
     name: &'static str,
     title: &'static str,
     preset: &'static str,
-    /// The keys, as [`Stage::keys`] takes them.
+    /// The keys, as [`Driver::keys`] takes them.
     keys: &'static str,
     size: Size,
 }
@@ -144,10 +144,10 @@ impl Plate {
     }
 
     fn draw(&self) -> String {
-        let mut stage = stage(self.preset);
-        stage.keys(self.keys);
-        stage.frame();
-        let screen = stage.buffer(self.size.width, self.size.height);
+        let mut driver = driver(self.preset);
+        driver.keys(self.keys);
+        driver.frame();
+        let screen = driver.buffer(self.size.width, self.size.height);
         svg(
             &screen,
             ThemeKind::Dark,
@@ -156,11 +156,11 @@ impl Plate {
     }
 }
 
-fn stage(preset: &str) -> Stage {
+fn driver(preset: &str) -> Driver {
     let scenario = built_in(preset);
-    let mut stage = Stage::for_newcomer(scenario);
-    stage.theme(ThemeKind::Dark, ColourDepth::True);
-    stage
+    let mut driver = Driver::for_newcomer(scenario);
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
+    driver
 }
 
 /// A moving picture of the README.
@@ -227,15 +227,15 @@ impl Film {
     /// highlighted.
     fn draw(&self) -> String {
         let Size { width, height } = PROJECTOR;
-        let mut stage = stage(self.preset);
-        stage.keys(self.setup);
+        let mut driver = driver(self.preset);
+        driver.keys(self.setup);
         let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2).into());
         let mut tenths = 0;
         for (pressed, &(key, lasts)) in self.keys.iter().enumerate() {
-            stage.keys(key);
+            driver.keys(key);
             for tenth in 0..lasts {
                 let mut picture = Buffer::empty(Rect::new(0, 0, width, height + 2));
-                picture.merge(&stage.buffer(width, height));
+                picture.merge(&driver.buffer(width, height));
                 picture.set_string(1, height + 1, "you press", Style::new());
                 for (place, (key, _)) in (1..).zip(&self.keys[1..=pressed]) {
                     let is_new = usize::from(place) == pressed && tenth < 10;
@@ -248,8 +248,8 @@ impl Film {
                 }
                 film.add(Duration::from_millis(100 * tenths), &picture);
                 tenths += 1;
-                stage.wait(100);
-                stage.frame();
+                driver.wait(100);
+                driver.frame();
             }
         }
         film.set_still_frame(Duration::from_secs(self.still));
@@ -260,11 +260,11 @@ impl Film {
 
 /// Renders the moment at which the two sides of a partition have acknowledged different values.
 fn split_brain() -> String {
-    let mut stage = stage("split-brain");
-    stage.keys("nn||||");
-    let snapshot = stage.snapshot();
+    let mut driver = driver("split-brain");
+    driver.keys("nn||||");
+    let snapshot = driver.snapshot();
     let size = Size::new(110, 22);
-    let picture = render_for_export(&mut stage.ui, &snapshot, size);
+    let picture = render_for_export(&mut driver.ui, &snapshot, size);
     svg(
         &picture,
         ThemeKind::Dark,
@@ -297,9 +297,9 @@ fn the_gallery_shows_what_the_program_draws() {
     }
     check_drawn("docs/pictures/split-brain.svg", &split_brain());
 
-    let mut stage = stage("favorite-color");
-    super::traffic::demonstrate_cap(&mut stage);
-    let screen = stage.buffer(PROJECTOR.width, PROJECTOR.height);
+    let mut driver = driver("favorite-color");
+    super::traffic::demonstrate_cap(&mut driver);
+    let screen = driver.buffer(PROJECTOR.width, PROJECTOR.height);
     let title = "laggard: two partitions under traffic";
     check_drawn(
         "docs/pictures/cap.svg",

@@ -14,7 +14,7 @@ use ratatui::{
 
 use super::{
     contrast::check_contrast,
-    stage::{Stage, rows},
+    driver::{Driver, rows},
 };
 
 /// The settings of `replication`. `N` stands for the number of replicas.
@@ -215,23 +215,23 @@ impl Frame<'_> {
 /// Presses the keys of each phrase, and then checks the contrast, the versions, the band and each of
 /// `laws`.
 fn check(scenario: Scenario, size: (u16, u16), phrases: &[String], laws: &[Law]) -> Verdict {
-    let mut stage = Stage::new(scenario);
-    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    let mut driver = Driver::new(scenario);
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
     for (index, phrase) in phrases.iter().enumerate() {
-        stage.keys(phrase);
-        if stage.ui.overlay.is_open() {
-            stage.keys("⎋");
+        driver.keys(phrase);
+        if driver.ui.overlay.is_open() {
+            driver.keys("⎋");
         }
-        let buffer = stage.buffer(size.0, size.1);
+        let buffer = driver.buffer(size.0, size.1);
         let frame = Frame {
-            snapshot: &stage.snapshot(),
+            snapshot: &driver.snapshot(),
             buffer: &buffer,
-            body: stage.ui.frame.views[0].0,
-            cards: &stage.ui.frame.cards,
-            amber: stage.ui.styles().style(ColourRole::Trouble).fg,
-            alarm: stage.ui.styles().alarm().bg,
+            body: driver.ui.frame.views[0].0,
+            cards: &driver.ui.frame.cards,
+            amber: driver.ui.styles().style(ColourRole::Trouble).fg,
+            alarm: driver.ui.styles().alarm().bg,
         };
-        check_contrast(&buffer, stage.ui.theme)?;
+        check_contrast(&buffer, driver.ui.theme)?;
         let always: [Law; 2] = [
             |frame| frame.hides_no_version(),
             |frame| frame.has_a_band_for_the_anomaly(),

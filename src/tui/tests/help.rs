@@ -1,6 +1,6 @@
 //! Help: one page first, and the searchable list behind it.
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::keys::KeymapLayer;
 
 /// Returns the words of a screen in one line.
@@ -10,9 +10,9 @@ fn words(text: &str) -> String {
 
 #[test]
 fn the_first_page_defines_eventual_consistency_and_names_the_keys_at_every_size() {
-    let mut stage = Stage::after(3, "?");
+    let mut driver = Driver::after(3, "?");
     for (width, height) in [(80, 24), (40, 28), (60, 18), (200, 55)] {
-        let text = stage.text(width, height);
+        let text = driver.text(width, height);
         for expected in [
             "Eventual consistency: Replicas may disagree for a while.",
             "w write here",
@@ -29,18 +29,18 @@ fn the_first_page_defines_eventual_consistency_and_names_the_keys_at_every_size(
 #[test]
 fn down_and_enter_lead_to_the_full_list_and_run_nothing() {
     for keys in ["?▼", "?⏎"] {
-        let mut stage = Stage::after(3, keys);
-        assert_eq!(stage.ui.layer(), KeymapLayer::Help);
-        let text = stage.text(80, 24);
+        let mut driver = Driver::after(3, keys);
+        assert_eq!(driver.ui.layer(), KeymapLayer::Help);
+        let text = driver.text(80, 24);
         assert!(words(&text).contains("► 1-9 Pick a replica"), "{text}");
     }
-    assert_eq!(Stage::after(3, "??").ui.layer(), KeymapLayer::Main);
+    assert_eq!(Driver::after(3, "??").ui.layer(), KeymapLayer::Main);
 }
 
 #[test]
 fn typing_finds_words_and_actions_without_a_key() {
     for (typed, expected) in [("eventual", "► eventual consist"), ("save", "► save")] {
-        let text = Stage::after(3, &format!("?{typed}")).text(80, 24);
+        let text = Driver::after(3, &format!("?{typed}")).text(80, 24);
         assert!(text.contains(expected), "{text}");
     }
 }

@@ -6,8 +6,8 @@ use laggard_testkit::{for_draws, runs};
 
 use super::{
     captions::{caption, check},
+    driver::Driver,
     key_sequences,
-    stage::Stage,
 };
 
 const QUORUM: &str = ":write level⏎►▼►⎋";
@@ -16,16 +16,16 @@ const READ_REPAIR: &str = ":read repair⏎►⎋";
 /// Ann's write stays at oslo for half a minute, and later messages to lima are fast again.
 const SLOW_WRITE: &str = "1l2++++⎋1l3++++⎋1w1l2----⎋";
 
-fn played(keys: &[&str]) -> Stage {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(&keys.concat());
-    stage
+fn played(keys: &[&str]) -> Driver {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(&keys.concat());
+    driver
 }
 
 #[track_caller]
-fn assert_tells(stage: &Stage, text: &str) {
-    check(stage, text);
-    assert!(caption(stage).contains(text), "{}", caption(stage));
+fn assert_tells(driver: &Driver, text: &str) {
+    check(driver, text);
+    assert!(caption(driver).contains(text), "{}", caption(driver));
 }
 
 #[test]
@@ -48,27 +48,27 @@ fn a_read_that_goes_back_stops_the_clock_and_is_named() {
             "linearizability",
         ),
     ] {
-        let mut stage = played(keys);
-        assert!(!stage.snapshot().is_running(), "{keys:?}");
-        assert_tells(&stage, &format!("{reads} This breaks \"{name}\"."));
-        stage.keys("e");
-        let lines = stage.snapshot().explanation.lines.join("\n");
+        let mut driver = played(keys);
+        assert!(!driver.snapshot().is_running(), "{keys:?}");
+        assert_tells(&driver, &format!("{reads} This breaks \"{name}\"."));
+        driver.keys("e");
+        let lines = driver.snapshot().explanation.lines.join("\n");
         assert!(lines.contains(name), "{lines}");
     }
 }
 
 #[test]
 fn an_effect_before_its_cause_is_named_with_both_keys() {
-    let mut stage = played(&[NO_GOSSIP, "1l3++++⎋1w1l3----⎋W1 key=x⏎||||"]);
-    assert!(!stage.snapshot().is_running());
-    assert_tells(&stage, "tokyo showed x=1 without the earlier color=green.");
-    stage.keys("3rar");
+    let mut driver = played(&[NO_GOSSIP, "1l3++++⎋1w1l3----⎋W1 key=x⏎||||"]);
+    assert!(!driver.snapshot().is_running());
+    assert_tells(&driver, "tokyo showed x=1 without the earlier color=green.");
+    driver.keys("3rar");
     assert_tells(
-        &stage,
+        &driver,
         "Ben read x=1 and then color=blue. This breaks \"consistent prefix\".",
     );
-    stage.keys("e");
-    stage.assert_shows(&["consistent prefix"]);
+    driver.keys("e");
+    driver.assert_shows(&["consistent prefix"]);
 }
 
 #[test]
@@ -107,18 +107,18 @@ script: [{add: {key: x, value: tea, at: a}}, {remove: {key: x, value: tea, at: b
     ] {
         let preset =
             format!("title: t\ncluster: {{replicas: [a, b]}}\nnetwork: {{latency: 1s}}\n{preset}");
-        let mut stage = Stage::played(laggard_testkit::scenario(&preset), "n");
-        stage.wait_for_script();
-        assert_tells(&stage, text);
+        let mut driver = Driver::played(laggard_testkit::scenario(&preset), "n");
+        driver.wait_for_script();
+        assert_tells(&driver, text);
     }
 }
 
 #[test]
 fn repeated_changes_are_one_event_and_end_the_advice_to_partition() {
-    let mut stage = played(&[QUORUM, "1l2++--⎋w||||||||"]);
-    assert!(!caption(&stage).contains("Press p"));
-    stage.keys("⇥⇥");
-    stage.assert_shows(&["became 2 s (4 changes)", "oslo  QUORUM"]);
+    let mut driver = played(&[QUORUM, "1l2++--⎋w||||||||"]);
+    assert!(!caption(&driver).contains("Press p"));
+    driver.keys("⇥⇥");
+    driver.assert_shows(&["became 2 s (4 changes)", "oslo  QUORUM"]);
 }
 
 /// Checks the latest incident against the verdicts on the whole run.
@@ -184,14 +184,14 @@ fn forecasts_come_true_and_the_checkers_confirm_each_name_under_random_keys() {
     for (index, setup) in setups.into_iter().enumerate() {
         let sequences = key_sequences(KEYS.map(String::from).into(), 25, index);
         for_draws(runs(1, 60), &sequences, |sequence| {
-            let mut stage = played(setup);
+            let mut driver = played(setup);
             for keys in &sequence {
-                if keys.starts_with('|') && !stage.snapshot().is_running() {
-                    stage.keys(" ");
+                if keys.starts_with('|') && !driver.snapshot().is_running() {
+                    driver.keys(" ");
                 }
-                stage.keys(keys);
-                check(&stage, &format!("{setup:?} {sequence:?}"));
-                check_incident(&stage.snapshot());
+                driver.keys(keys);
+                check(&driver, &format!("{setup:?} {sequence:?}"));
+                check_incident(&driver.snapshot());
             }
             Ok(())
         });

@@ -6,34 +6,34 @@ use laggard_sim::{
     action::{ClientSpec, Command},
 };
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::keys::{Action, KeymapLayer, View};
 
 /// Returns true if the Replicas tab shows Ann above a card.
-fn shows_ann(stage: &mut Stage) -> bool {
-    let text = stage.text(120, 40);
+fn shows_ann(driver: &mut Driver) -> bool {
+    let text = driver.text(120, 40);
     let mut above_cards = text.lines().take_while(|line| !line.contains("2 lon"));
     above_cards.any(|line| line.contains("Ann"))
 }
 
 #[test]
 fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
-    let mut stage = Stage::after(3, "|");
-    assert!(!shows_ann(&mut stage));
+    let mut driver = Driver::after(3, "|");
+    assert!(!shows_ann(&mut driver));
     let join = Command::Join(ClientSpec::new("ann", NodeId(1)));
-    stage.execute(join);
-    stage.act(KeymapLayer::Main, Action::Client);
-    assert_eq!(stage.status(), "Ann will make the next read or write");
-    stage.keys("w|");
-    assert!(shows_ann(&mut stage));
-    stage.ui.view = View::Timeline;
-    let text = stage.text(120, 40);
+    driver.execute(join);
+    driver.act(KeymapLayer::Main, Action::Client);
+    assert_eq!(driver.status(), "Ann will make the next read or write");
+    driver.keys("w|");
+    assert!(shows_ann(&mut driver));
+    driver.ui.view = View::Timeline;
+    let text = driver.text(120, 40);
     assert!(
         text.lines()
             .any(|row| row.contains("► Ann") && row.contains("write green")),
         "{text}"
     );
-    stage.ui.view = View::Replicas;
-    stage.request(LaboratoryRequest::SeekTime(SimTime::ZERO));
-    assert!(!shows_ann(&mut stage));
+    driver.ui.view = View::Replicas;
+    driver.request(LaboratoryRequest::SeekTime(SimTime::ZERO));
+    assert!(!shows_ann(&mut driver));
 }

@@ -10,11 +10,11 @@ use laggard_testkit::scenario;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
+    driver::{Driver, favourite_colour},
     key_scenes::{
         Binding, ENDINGS, Effect, Opens, Row, Scene, has_line, keys_of, pressed_bindings, scenes,
     },
     pictures::{crowded, monitored},
-    stage::{Stage, favourite_colour},
 };
 use crate::tui::{
     frame::draw::present,
@@ -66,13 +66,13 @@ test_each_scene!(
 );
 
 fn play(scene: &Scene) {
-    let mut stage = open(scene.opens);
+    let mut driver = open(scene.opens);
     let scene_name = scene.name;
     for row in scene.rows {
         match *row {
             Row::Lead(keys, effect) => {
                 let what = format!("{scene_name}: {keys:?}");
-                check_effect(&mut stage, &what, keys, effect);
+                check_effect(&mut driver, &what, keys, effect);
             }
             Row::Press(
                 Binding {
@@ -83,37 +83,37 @@ fn play(scene: &Scene) {
                 effect,
             ) => {
                 let what = format!("{scene_name}: {action} ({chord} in {layer:?})");
-                assert_eq!(action_name(&stage, chord), Some(action), "{what}");
-                check_effect(&mut stage, &what, &keys_of(chord), effect);
+                assert_eq!(action_name(&driver, chord), Some(action), "{what}");
+                check_effect(&mut driver, &what, &keys_of(chord), effect);
             }
         }
     }
 }
 
-fn open(opens: Opens) -> Stage {
+fn open(opens: Opens) -> Driver {
     match opens {
         Opens::Preset(text) => {
             let scenario = scenario(text);
-            let mut stage = Stage::new(scenario);
-            stage.ui.preset = Some("preset.yaml".into());
-            stage
+            let mut driver = Driver::new(scenario);
+            driver.ui.preset = Some("preset.yaml".into());
+            driver
         }
         Opens::Remote(text) => {
-            let mut stage = open(Opens::Preset(text));
-            stage.ui.options.remote = Toggle::On;
-            stage
+            let mut driver = open(Opens::Preset(text));
+            driver.ui.options.remote = Toggle::On;
+            driver
         }
-        Opens::BuiltIn(name) => Stage::built_in(name),
+        Opens::BuiltIn(name) => Driver::built_in(name),
     }
 }
 
 /// Returns the name of the action that `chord` runs in the current layer.
-fn action_name(stage: &Stage, chord: &str) -> Option<&'static str> {
+fn action_name(driver: &Driver, chord: &str) -> Option<&'static str> {
     let action = if let Some(action) = chord.strip_prefix(':').and_then(keys::named) {
         action
     } else {
         let key = keys_of(chord).chars().next()?;
-        lookup(stage.ui.layer(), key_event(key))?
+        lookup(driver.ui.layer(), key_event(key))?
     };
     Some(keys::entry(action)?.name)
 }
@@ -148,44 +148,44 @@ fn key_event(key: char) -> KeyEvent {
     KeyEvent::new(code, KeyModifiers::NONE)
 }
 
-fn press_all(stage: &mut Stage, keys: &str) {
+fn press_all(driver: &mut Driver, keys: &str) {
     for key in keys.chars() {
-        stage.press(key_event(key));
+        driver.press(key_event(key));
     }
 }
 
 /// Lets up to 20 s pass, until `holds` is true for the text of the screen.
 #[track_caller]
-fn wait(stage: &mut Stage, what: &str, holds: impl Fn(&str) -> bool) {
+fn wait(driver: &mut Driver, what: &str, holds: impl Fn(&str) -> bool) {
     for _ in 0..200 {
-        if holds(&stage.text(80, 24)) {
+        if holds(&driver.text(80, 24)) {
             return;
         }
-        stage.wait(100);
+        driver.wait(100);
     }
-    panic!("{what}: {}\n{}", stage.status(), stage.text(80, 24));
+    panic!("{what}: {}\n{}", driver.status(), driver.text(80, 24));
 }
 
-fn cursor_column(stage: &mut Stage) -> i32 {
+fn cursor_column(driver: &mut Driver) -> i32 {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
-    let snapshot = stage.snapshot();
-    present(&mut stage.ui, &snapshot, &mut buffer).map_or(0, |cursor| i32::from(cursor.x))
+    let snapshot = driver.snapshot();
+    present(&mut driver.ui, &snapshot, &mut buffer).map_or(0, |cursor| i32::from(cursor.x))
 }
 
 /// Waits until `effect` is absent, presses `keys`, and waits for `effect`.
-fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect) {
+fn check_effect(driver: &mut Driver, what: &str, keys: &str, effect: Effect) {
     match effect {
-        Effect::Shows(words) => wait(stage, what, |text| !has_line(text, words)),
-        Effect::Hides(words) => wait(stage, what, |text| has_line(text, words)),
+        Effect::Shows(words) => wait(driver, what, |text| !has_line(text, words)),
+        Effect::Hides(words) => wait(driver, what, |text| has_line(text, words)),
         Effect::Redraws | Effect::Copies | Effect::Moves(_) => {}
     }
-    let column_before = cursor_column(stage);
-    press_all(stage, keys);
+    let column_before = cursor_column(driver);
+    press_all(driver, keys);
 
     let mut needs_event_loop = false;
-    for requested in mem::take(&mut stage.effects) {
+    for requested in mem::take(&mut driver.effects) {
         match (requested, effect) {
-            (UiEffect::OpenPreset(name), _) => *stage = Stage::built_in(&name),
+            (UiEffect::OpenPreset(name), _) => *driver = Driver::built_in(&name),
             (UiEffect::Repaint, Effect::Redraws) | (UiEffect::Copy { .. }, Effect::Copies) => {
                 return;
             }
@@ -198,12 +198,12 @@ fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect) {
     }
 
     match effect {
-        Effect::Shows(words) => wait(stage, what, |text| has_line(text, words)),
-        Effect::Hides(words) => wait(stage, what, |text| !has_line(text, words)),
+        Effect::Shows(words) => wait(driver, what, |text| has_line(text, words)),
+        Effect::Hides(words) => wait(driver, what, |text| !has_line(text, words)),
         Effect::Moves(columns) => {
-            assert_eq!(cursor_column(stage) - column_before, columns, "{what}");
+            assert_eq!(cursor_column(driver) - column_before, columns, "{what}");
         }
-        Effect::Redraws | Effect::Copies => panic!("{what}: {}", stage.status()),
+        Effect::Redraws | Effect::Copies => panic!("{what}: {}", driver.status()),
     }
 }
 
@@ -263,14 +263,14 @@ fn every_layer_can_quit_and_suspend() {
             chord,
         } in ending.bindings()
         {
-            let mut stage = open(ending.opens);
-            press_all(&mut stage, ending.keys);
-            assert_eq!(stage.ui.layer(), layer);
-            let text = stage.text(80, 24);
+            let mut driver = open(ending.opens);
+            press_all(&mut driver, ending.keys);
+            assert_eq!(driver.ui.layer(), layer);
+            let text = driver.text(80, 24);
             assert!(text.contains(ending.text), "{text}");
 
-            press_all(&mut stage, &keys_of(chord));
-            let last = stage.effects.pop();
+            press_all(&mut driver, &keys_of(chord));
+            let last = driver.effects.pop();
             let is_requested = matches!(
                 (action, &last),
                 ("quit", Some(UiEffect::Quit)) | ("suspend", Some(UiEffect::Suspend))
@@ -281,8 +281,8 @@ fn every_layer_can_quit_and_suspend() {
 }
 
 /// Returns the values that a replica holds of the shown key, joined by `+`.
-fn value(stage: &Stage, index: usize) -> String {
-    let snapshot = stage.snapshot();
+fn value(driver: &Driver, index: usize) -> String {
+    let snapshot = driver.snapshot();
     let held = &snapshot.view.replicas[index].held[snapshot.focus.index()];
     held.versions()
         .iter()
@@ -293,16 +293,22 @@ fn value(stage: &Stage, index: usize) -> String {
 
 #[test]
 fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
-    let mut stage = Stage::after(3, "w|d");
-    assert!(!stage.snapshot().is_running(), "the clock stands");
-    stage.keys("ams→lon⏎drop⏎|");
-    assert_eq!((&*value(&stage, 1), &*value(&stage, 2)), ("blue", "green"));
-    let mut stage = Stage::after(3, "w|dams→nyc⏎deliver⏎");
-    stage.wait(10);
-    assert_eq!((&*value(&stage, 1), &*value(&stage, 2)), ("blue", "green"));
-    stage.keys("u||");
+    let mut driver = Driver::after(3, "w|d");
+    assert!(!driver.snapshot().is_running(), "the clock stands");
+    driver.keys("ams→lon⏎drop⏎|");
     assert_eq!(
-        value(&stage, 2),
+        (&*value(&driver, 1), &*value(&driver, 2)),
+        ("blue", "green")
+    );
+    let mut driver = Driver::after(3, "w|dams→nyc⏎deliver⏎");
+    driver.wait(10);
+    assert_eq!(
+        (&*value(&driver, 1), &*value(&driver, 2)),
+        ("blue", "green")
+    );
+    driver.keys("u||");
+    assert_eq!(
+        value(&driver, 2),
         "green",
         "undone, it comes in its own time"
     );
@@ -312,27 +318,27 @@ fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
 fn a_repair_by_hand_brings_what_a_replica_missed() {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    stage.keys("3p1w|||P||");
-    assert_eq!(value(&stage, 2), "blue", "it missed the write");
-    stage.keys("f|||||");
-    assert_eq!(value(&stage, 2), "green", "{}", stage.status());
+    let mut driver = Driver::new(scenario);
+    driver.keys("3p1w|||P||");
+    assert_eq!(value(&driver, 2), "blue", "it missed the write");
+    driver.keys("f|||||");
+    assert_eq!(value(&driver, 2), "green", "{}", driver.status());
 }
 
 #[test]
 fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
-    let mut stage = Stage::new(crowded());
-    stage.keys("i:session⏎►");
+    let mut driver = Driver::new(crowded());
+    driver.keys("i:session⏎►");
     assert_eq!(
-        stage.snapshot().view.clients[1].policy.guarantees,
+        driver.snapshot().view.clients[1].policy.guarantees,
         [SessionGuarantee::ReadYourWrites]
     );
-    stage.keys("⎋");
-    stage.open_setting("requests go to");
-    stage.keys("►⎋w");
-    assert_eq!(stage.ui.selection.replica.index(), 0);
+    driver.keys("⎋");
+    driver.open_setting("requests go to");
+    driver.keys("►⎋w");
+    assert_eq!(driver.ui.selection.replica.index(), 0);
     assert_eq!(
-        value(&stage, 3),
+        value(&driver, 3),
         "green",
         "written beside bob, not at the picked replica"
     );
@@ -340,15 +346,15 @@ fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
 
 #[test]
 fn a_marked_moment_is_gone_back_to_and_its_mark_taken_away() {
-    let mut stage = Stage::after(3, "w|| :mark⏎");
-    let marked = stage.snapshot().view.position;
-    stage.keys(" ||| :mark⏎:branches⏎⏎");
+    let mut driver = Driver::after(3, "w|| :mark⏎");
+    let marked = driver.snapshot().view.position;
+    driver.keys(" ||| :mark⏎:branches⏎⏎");
     assert_eq!(
-        (stage.snapshot().view.position, stage.ui.layer()),
+        (driver.snapshot().view.position, driver.ui.layer()),
         (marked, KeymapLayer::Main)
     );
-    stage.keys(":mark⏎");
-    assert_eq!(stage.ui.marks.len(), 1);
+    driver.keys(":mark⏎");
+    assert_eq!(driver.ui.marks.len(), 1);
 }
 
 #[test]
@@ -365,11 +371,11 @@ fn copy_takes_what_is_selected() {
             "Cut the picked link",
         ),
     ] {
-        let mut stage = Stage::after(3, keys.trim_end_matches('\u{19}'));
+        let mut driver = Driver::after(3, keys.trim_end_matches('\u{19}'));
         if keys.ends_with('\u{19}') {
-            stage.press(key_event('\u{19}'));
+            driver.press(key_event('\u{19}'));
         }
-        match stage.effects.pop() {
+        match driver.effects.pop() {
             Some(UiEffect::Copy {
                 what: said,
                 text: copied,
@@ -379,7 +385,7 @@ fn copy_takes_what_is_selected() {
                     "{keys:?}: {said}: {copied}"
                 );
             }
-            other => panic!("{keys:?} copies, not {other:?}: {}", stage.status()),
+            other => panic!("{keys:?} copies, not {other:?}: {}", driver.status()),
         }
     }
 }
@@ -414,10 +420,10 @@ fn a_key_that_does_nothing_here_says_why() {
         (":mark⏎:mark⏎:branches⏎", Refusal::NoBranches),
         ("l++++++++", Refusal::LinkLatencyLimit("128 s".into())),
     ] {
-        assert_eq!(Stage::after(3, keys).refusal(), Some(&why), "{keys:?}");
+        assert_eq!(Driver::after(3, keys).refusal(), Some(&why), "{keys:?}");
     }
-    assert!(Stage::after(3, "u").status().contains("nothing"));
-    let mut primary = Stage::new(monitored());
+    assert!(Driver::after(3, "u").status().contains("nothing"));
+    let mut primary = Driver::new(monitored());
     for (keys, why) in [
         (":promote⏎", Refusal::AlreadyPrimary("ams".into())),
         ("f", Refusal::NoRepair("primary")),
@@ -428,7 +434,7 @@ fn a_key_that_does_nothing_here_says_why() {
         primary.keys(keys);
         assert_eq!(primary.refusal(), Some(&why), "{keys:?}");
     }
-    let mut alone = Stage::new(favourite_colour(1));
+    let mut alone = Driver::new(favourite_colour(1));
     for key in ["p", "f", "x"] {
         alone.keys(key);
         assert_eq!(alone.refusal(), Some(&Refusal::SingleReplica), "{key:?}");
@@ -437,5 +443,5 @@ fn a_key_that_does_nothing_here_says_why() {
 
 #[test]
 fn the_caption_says_that_the_clock_runs_until_converged() {
-    Stage::after(3, " w2r.g").assert_shows(&["Running until all replicas agree"]);
+    Driver::after(3, " w2r.g").assert_shows(&["Running until all replicas agree"]);
 }

@@ -3,7 +3,7 @@
 use laggard_live::caption::CaptionKind;
 use laggard_testkit::{for_draws, sample, scenario};
 
-use super::{captions::caption, key_sequences, stage::Stage};
+use super::{captions::caption, driver::Driver, key_sequences};
 use crate::{presets::builtin_presets, tui::frame::caption::is_from_script};
 
 /// Actions that change the run. The law adds turns of the first few settings.
@@ -48,17 +48,17 @@ fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
 }
 
 fn check_captions(name: &str, sequence: &[String]) {
-    let mut stage = Stage::built_in(name);
+    let mut driver = Driver::built_in(name);
     let mut pressed = String::new();
     for keys in sequence {
-        let before = stage.snapshot();
-        stage.keys(keys);
+        let before = driver.snapshot();
+        driver.keys(keys);
         pressed += keys;
 
-        let after = stage.snapshot();
+        let after = driver.snapshot();
         let is_same_run = std::sync::Arc::ptr_eq(&before.scenario, &after.scenario);
         if is_same_run && after.commands.so_far > before.commands.so_far {
-            let (latest, shown) = (after.caption(), caption(&stage));
+            let (latest, shown) = (after.caption(), caption(&driver));
             let context = format!("{name} after {pressed:?}: {shown}");
             let began = after.run.log()[before.run.applied_commands()].position;
             assert!(after.caption_step() > began.step, "{context}");
@@ -68,7 +68,7 @@ fn check_captions(name: &str, sequence: &[String]) {
                 assert!(shown.lines().count() <= 2, "{context}");
             }
         }
-        stage.wait(700);
+        driver.wait(700);
     }
 }
 
@@ -85,9 +85,9 @@ fn the_captions_of_settings_and_faults() {
         "2p1l2oo",
     ]
     .map(|keys| {
-        let mut stage = Stage::built_in("favorite-color");
-        stage.keys(keys);
-        caption(&stage)
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(keys);
+        caption(&driver)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
     The clock of oslo is now 10 s ahead.
@@ -143,9 +143,9 @@ data: {x: tea}
         (cached.to_owned(), "w|||2r|||"),
     ]
     .map(|(preset, keys)| {
-        let mut stage = Stage::new(scenario(&preset));
-        stage.keys(keys);
-        caption(&stage)
+        let mut driver = Driver::new(scenario(&preset));
+        driver.keys(keys);
+        caption(&driver)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r#"
     Your write ended in an error, but may have been applied.
@@ -164,10 +164,10 @@ data: {x: tea}
 
 #[test]
 fn a_wait_for_a_failover_names_each_step_and_counts_down() {
-    let mut stage = Stage::built_in("redis-failover");
+    let mut driver = Driver::built_in("redis-failover");
     let captions = ["pw|·", "|||||·", "2wPg·", "|||||·", "|||||·"].map(|keys| {
-        stage.keys(keys);
-        caption(&stage)
+        driver.keys(keys);
+        caption(&driver)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
     Alice saved ticket=alice at redis1.
@@ -190,9 +190,9 @@ fn a_wait_for_a_failover_names_each_step_and_counts_down() {
 #[test]
 fn asking_why_stops_the_clock_and_explains_a_conflict_at_every_moment() {
     for seconds in 0..4 {
-        let mut stage = Stage::built_in("favorite-color");
-        stage.keys(&format!("1pw2w||||Pg{}e", "|".repeat(seconds)));
-        let snapshot = stage.snapshot();
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(&format!("1pw2w||||Pg{}e", "|".repeat(seconds)));
+        let snapshot = driver.snapshot();
         assert!(!snapshot.is_running());
         assert!(snapshot.explanation.cause.is_some(), "after {seconds} s");
     }
@@ -200,12 +200,12 @@ fn asking_why_stops_the_clock_and_explains_a_conflict_at_every_moment() {
 
 #[test]
 fn the_note_above_the_ribbons_touches_no_mark() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("w");
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("w");
     for _ in 0..12 {
-        stage.wait(200);
-        stage.frame();
-        let text = stage.text(120, 36);
+        driver.wait(200);
+        driver.frame();
+        let text = driver.text(120, 36);
         assert!(!text.contains("s▼"), "{text}");
     }
 }

@@ -1,4 +1,4 @@
-//! Tests of the laboratory inside the real event loop. Unlike the tests on a `Stage`, they send the
+//! Tests of the laboratory inside the real event loop. Unlike the tests on a `Driver`, they send the
 //! bytes of a terminal and see every frame that the loop decides to draw.
 
 mod first_minute;

@@ -8,43 +8,43 @@ use laggard_live::LaboratoryRequest;
 use laggard_sim::SimDuration;
 use laggard_testkit::scenario;
 
-use super::stage::Stage;
+use super::driver::Driver;
 
-fn fast_forward(stage: &mut Stage, seconds: u64) {
+fn fast_forward(driver: &mut Driver, seconds: u64) {
     let span = SimDuration::secs(seconds);
-    let end = stage.snapshot().run.position().time + span;
-    stage.request(LaboratoryRequest::Wait(span));
-    while stage.snapshot().run.position().time < end {
-        stage.wait(100);
+    let end = driver.snapshot().run.position().time + span;
+    driver.request(LaboratoryRequest::Wait(span));
+    while driver.snapshot().run.position().time < end {
+        driver.wait(100);
     }
 }
 
-fn fixes(stage: &mut Stage) -> FixReport {
-    stage.keys("e");
-    while stage.snapshot().explanation.fixes.is_searching() {
-        stage.wait(100);
+fn fixes(driver: &mut Driver) -> FixReport {
+    driver.keys("e");
+    while driver.snapshot().explanation.fixes.is_searching() {
+        driver.wait(100);
     }
-    let report = stage.snapshot().explanation.fixes.clone();
+    let report = driver.snapshot().explanation.fixes.clone();
     assert_eq!(report.state, SearchState::Done);
-    assert!(!report.named.is_empty(), "{}", stage.text(80, 24));
-    stage.assert_shows(&[&report.stretch_text().expect("a stretch")]);
+    assert!(!report.named.is_empty(), "{}", driver.text(80, 24));
+    driver.assert_shows(&[&report.stretch_text().expect("a stretch")]);
     report
 }
 
 #[test]
 fn the_counts_of_a_fix_are_those_of_the_named_stretch() {
-    let mut stage = Stage::new(scenario(
+    let mut driver = Driver::new(scenario(
         "title: Busy
 cluster: {replicas: [a, b, c], replication: {leaderless: {write: one, read: one}}}
 network: {latency: 50ms}
 data: {x: 0}
 workload: {rate: 20/s, reads: 90%}",
     ));
-    fast_forward(&mut stage, 120);
-    stage.keys("1w2r");
-    let report = fixes(&mut stage);
+    fast_forward(&mut driver, 120);
+    driver.keys("1w2r");
+    let report = fixes(&mut driver);
 
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     let stretch = report.stretch.expect("a stretch");
     assert!(stretch.end().since(*stretch.start()) < SimDuration::secs(10));
     let operations = snapshot.operations.operations.iter();
@@ -65,10 +65,10 @@ workload: {rate: 20/s, reads: 90%}",
 
 #[test]
 fn a_stretch_keeps_the_traffic_and_the_partition_that_commands_began_long_before() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("||:traffic⏎►►⎋||3p");
-    fast_forward(&mut stage, 120);
-    let report = fixes(&mut stage);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("||:traffic⏎►►⎋||3p");
+    fast_forward(&mut driver, 120);
+    let report = fixes(&mut driver);
     let quorum = report
         .named
         .iter()

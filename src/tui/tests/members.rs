@@ -5,7 +5,7 @@ use laggard_sim::{NodeId, action::Membership};
 use laggard_testkit::{built_in, scenario};
 use strum::VariantArray;
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::state::View;
 
 /// Three replicas with two copies of three keys. A new replica takes `price` from ams.
@@ -31,13 +31,13 @@ const PROTOCOLS: [&str; 8] = [
     "chain",
 ];
 
-fn opened(preset: &str, keys: &str) -> Stage {
+fn opened(preset: &str, keys: &str) -> Driver {
     let scenario = scenario(preset);
-    Stage::played(scenario, keys)
+    Driver::played(scenario, keys)
 }
 
 /// Opens a small ring, and presses `keys`.
-pub(super) fn on_ring(keys: &str) -> Stage {
+pub(super) fn on_ring(keys: &str) -> Driver {
     opened(RING, keys)
 }
 
@@ -91,11 +91,11 @@ fn the_ring_marks_exactly_the_owners_of_each_key_and_the_first_comes_after_its_p
         (&many, ""),
         (&many, ":add-empty-replica⏎"),
     ] {
-        let mut stage = opened(preset, keys);
-        let snapshot = stage.snapshot();
+        let mut driver = opened(preset, keys);
+        let snapshot = driver.snapshot();
         let simulation = snapshot.run.simulation();
         for (width, height) in [(80, 24), (120, 36)] {
-            let text = stage.text(width, height);
+            let text = driver.text(width, height);
             for key in simulation.key_ids() {
                 let name = snapshot.key_name(key);
                 let owners = simulation.owners(key);
@@ -118,10 +118,10 @@ fn a_cluster_in_which_all_replicas_hold_all_keys_has_no_ring() {
 
 #[test]
 fn the_ring_shows_which_keys_move_and_leaves_the_others_in_their_places() {
-    let mut stage = on_ring("");
-    let before = stage.text(80, 24);
-    stage.run("add-replica");
-    let text = stage.text(80, 24);
+    let mut driver = on_ring("");
+    let before = driver.text(80, 24);
+    driver.run("add-replica");
+    let text = driver.text(80, 24);
     assert_eq!(marked_replicas(&text, "price", '○'), ["rome"], "{text}");
     assert!(String::from_iter(ring_row(&text, "price")).ends_with("ams → rome"));
     for key in ["cart", "name"] {
@@ -132,8 +132,8 @@ fn the_ring_shows_which_keys_move_and_leaves_the_others_in_their_places() {
 
 #[test]
 fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
-    let mut stage = on_ring("aa3:add-replica⏎w|·");
-    stage.assert_shows(&[
+    let mut driver = on_ring("aa3:add-replica⏎w|·");
+    driver.assert_shows(&[
         "write waits for 2 + 1",
         "OK via par+ams+rome",
         "JOINING",
@@ -142,20 +142,20 @@ fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
         "old keys",
         "ams → rome   the copy begins in 1 s",
     ]);
-    stage.wait(1_050);
-    stage.frame();
-    stage.assert_shows(&["old keys ►", "0 of 1 key"]);
-    stage.wait(200);
-    stage.assert_shows(&["━━━━ 1 of 1 key"]);
+    driver.wait(1_050);
+    driver.frame();
+    driver.assert_shows(&["old keys ►", "0 of 1 key"]);
+    driver.wait(200);
+    driver.assert_shows(&["━━━━ 1 of 1 key"]);
 
-    stage.keys("|");
-    let text = stage.text(80, 24);
+    driver.keys("|");
+    let text = driver.text(80, 24);
     for over in ["+ 1", "JOINING", "hands over", "no reads", "old keys"] {
         assert!(!text.contains(over), "{over}\n{text}");
     }
-    stage.assert_shows(&["old copy"]);
-    stage.run("cleanup");
-    assert!(!stage.text(80, 24).contains("old copy"));
+    driver.assert_shows(&["old copy"]);
+    driver.run("cleanup");
+    assert!(!driver.text(80, 24).contains("old copy"));
 }
 
 #[test]
@@ -170,10 +170,10 @@ fn the_header_adds_an_acknowledgement_exactly_if_the_write_waits_for_it() {
         (&zoned, ":add-replica⏎aa3"),
         (&zoned, ":add-replica⏎aa4"),
     ] {
-        let mut stage = opened(preset, keys);
-        let has_extra = stage.text(80, 24).contains("waits for 2 + 1");
-        stage.keys("w");
-        let snapshot = stage.snapshot();
+        let mut driver = opened(preset, keys);
+        let has_extra = driver.text(80, 24).contains("waits for 2 + 1");
+        driver.keys("w");
+        let snapshot = driver.snapshot();
         let write = snapshot.operations.operations.last().expect("a write");
         assert_eq!(has_extra, write.required == 3, "{keys}");
         extras.push(has_extra);
@@ -183,49 +183,49 @@ fn the_header_adds_an_acknowledgement_exactly_if_the_write_waits_for_it() {
 
 #[test]
 fn a_replica_that_has_left_has_no_card_and_cannot_be_selected() {
-    let mut stage = on_ring("2:remove-replica⏎");
-    stage.assert_shows(&["LEAVING"]);
-    stage.keys("||||||||");
-    assert!(!stage.text(80, 24).contains("2 ber"));
-    assert_eq!(stage.ui.selection.replica, NodeId(0));
-    stage.keys("2");
-    assert_eq!(stage.status(), "ber has left the cluster");
-    stage.keys("►");
-    assert_eq!(stage.ui.selection.replica, NodeId(2));
-    stage.keys("|||⇥");
-    stage.assert_shows(&["left"]);
+    let mut driver = on_ring("2:remove-replica⏎");
+    driver.assert_shows(&["LEAVING"]);
+    driver.keys("||||||||");
+    assert!(!driver.text(80, 24).contains("2 ber"));
+    assert_eq!(driver.ui.selection.replica, NodeId(0));
+    driver.keys("2");
+    assert_eq!(driver.status(), "ber has left the cluster");
+    driver.keys("►");
+    assert_eq!(driver.ui.selection.replica, NodeId(2));
+    driver.keys("|||⇥");
+    driver.assert_shows(&["left"]);
 }
 
 #[test]
 fn a_replacement_answers_no_reads_while_it_copies() {
-    let mut stage = on_ring("2:destroy⏎:replace-replica⏎");
-    stage.assert_shows(&["REPLACEMENT", "no reads yet", "par → ber"]);
-    assert!(!stage.text(80, 24).contains("ber is down"));
-    stage.keys("|||||");
-    assert!(!stage.text(80, 24).contains("REPLACEMENT"));
-    assert!(stage.snapshot().convergence.converged());
+    let mut driver = on_ring("2:destroy⏎:replace-replica⏎");
+    driver.assert_shows(&["REPLACEMENT", "no reads yet", "par → ber"]);
+    assert!(!driver.text(80, 24).contains("ber is down"));
+    driver.keys("|||||");
+    assert!(!driver.text(80, 24).contains("REPLACEMENT"));
+    assert!(driver.snapshot().convergence.converged());
 }
 
 #[test]
 fn a_cassandra_node_without_its_disk_is_to_be_replaced_and_not_restarted() {
-    let mut stage = opened(&format!("system: cassandra{RING}"), "2c");
-    stage.assert_shows(&["restart ber"]);
-    stage.run("destroy");
-    stage.wait(5_000);
-    stage.assert_shows(&[":replace-replica"]);
-    assert!(!stage.text(80, 24).contains("restart ber"));
+    let mut driver = opened(&format!("system: cassandra{RING}"), "2c");
+    driver.assert_shows(&["restart ber"]);
+    driver.run("destroy");
+    driver.wait(5_000);
+    driver.assert_shows(&[":replace-replica"]);
+    assert!(!driver.text(80, 24).contains("restart ber"));
 }
 
 #[test]
 fn the_ribbon_of_a_new_replica_begins_when_it_joins() {
-    let mut stage = on_ring("aa3w|w|:add-empty-replica⏎w|w|⇥");
-    let buffer = stage.buffer(80, 24);
-    let layout = stage.ui.frame.ribbons.as_ref().expect("ribbons");
+    let mut driver = on_ring("aa3w|w|:add-empty-replica⏎w|w|⇥");
+    let buffer = driver.buffer(80, 24);
+    let layout = driver.ui.frame.ribbons.as_ref().expect("ribbons");
     let is_filled = |lane: usize, x: u16| {
         let y = layout.rows.lanes[lane].rows.start;
         buffer[(x, y)].bg != ratatui::style::Color::Reset
     };
-    let now = layout.x(stage.snapshot().view.position.time);
+    let now = layout.x(driver.snapshot().view.position.time);
     assert!(is_filled(2, layout.area.x) && is_filled(2, now));
     assert!(!is_filled(3, layout.area.x) && is_filled(3, now));
 }
@@ -235,51 +235,51 @@ fn the_arrows_of_the_settings_let_replicas_join_and_leave_a_run_that_cannot_rest
     use Membership::{Joining, Leaving, Member};
     let mut scenario = scenario(RING);
     scenario.text = "".into();
-    let mut stage = Stage::played(scenario, "3w|K►");
+    let mut driver = Driver::played(scenario, "3w|K►");
     assert_eq!(
-        memberships(&stage.snapshot()),
+        memberships(&driver.snapshot()),
         [Member, Member, Member, Joining]
     );
-    assert_eq!(stage.snapshot().tally.writes, 1);
-    stage.assert_shows(&["[4]"]);
-    stage.keys("►");
-    assert!(stage.status().contains("rome is still joining"));
-    stage.keys("||||◄");
-    assert_eq!(memberships(&stage.snapshot())[3], Leaving);
-    stage.assert_shows(&["[3]"]);
-    stage.keys("u");
-    assert_eq!(memberships(&stage.snapshot()), [Member; 3]);
+    assert_eq!(driver.snapshot().tally.writes, 1);
+    driver.assert_shows(&["[4]"]);
+    driver.keys("►");
+    assert!(driver.status().contains("rome is still joining"));
+    driver.keys("||||◄");
+    assert_eq!(memberships(&driver.snapshot())[3], Leaving);
+    driver.assert_shows(&["[3]"]);
+    driver.keys("u");
+    assert_eq!(memberships(&driver.snapshot()), [Member; 3]);
 }
 
 /// Draws every tab, and the panels about a replica.
-fn draw_everything(stage: &mut Stage) {
+fn draw_everything(driver: &mut Driver) {
     for &view in View::VARIANTS {
-        stage.ui.view = view;
-        stage.text(80, 24);
+        driver.ui.view = view;
+        driver.text(80, 24);
     }
-    stage.ui.view = View::Replicas;
+    driver.ui.view = View::Replicas;
     for keys in ["⏎", "K", "x"] {
-        stage.keys(keys);
-        stage.text(120, 36);
-        stage.keys("⎋");
+        driver.keys(keys);
+        driver.text(120, 36);
+        driver.keys("⎋");
     }
-    stage.text(40, 28);
+    driver.text(40, 28);
 }
 
 #[test]
 fn under_every_protocol_a_replica_is_drawn_while_it_joins_and_is_gone_after_an_undo() {
     for name in PROTOCOLS {
-        let mut stage = Stage::built_in(name);
-        let count = stage.snapshot().view.replicas.len();
-        stage.keys("w|| :add-replica⏎");
-        stage.keys(&(count + 1).to_string());
-        let text = stage.text(160, 36);
+        let mut driver = Driver::built_in(name);
+        let count = driver.snapshot().view.replicas.len();
+        driver.keys("w|| :add-replica⏎");
+        driver.keys(&(count + 1).to_string());
+        let text = driver.text(160, 36);
         assert!(text.contains("JOINING"), "{name}\n{text}");
-        draw_everything(&mut stage);
+        draw_everything(&mut driver);
 
-        stage.keys("u");
-        assert_eq!(stage.snapshot().view.replicas.len(), count, "{name}");
-        draw_everything(&mut stage);
+        driver.keys("u");
+        assert_eq!(driver.snapshot().view.replicas.len(), count, "{name}");
+        draw_everything(&mut driver);
     }
 }
 
@@ -288,30 +288,30 @@ fn under_every_protocol_a_replica_is_drawn_while_it_joins_and_is_gone_after_an_u
 fn every_view_survives_a_join_a_departure_and_the_way_back_through_both() {
     for name in PROTOCOLS {
         for beginning in ["", "Vlatency⏎"] {
-            let mut stage = Stage::built_in(name);
-            let count = stage.snapshot().view.replicas.len();
-            stage.keys(beginning);
-            stage.keys("w|:add-replica⏎");
-            stage.keys(&(count + 1).to_string());
-            stage.wait(70_000);
-            let snapshot = stage.snapshot();
+            let mut driver = Driver::built_in(name);
+            let count = driver.snapshot().view.replicas.len();
+            driver.keys(beginning);
+            driver.keys("w|:add-replica⏎");
+            driver.keys(&(count + 1).to_string());
+            driver.wait(70_000);
+            let snapshot = driver.snapshot();
             assert_eq!(memberships(&snapshot)[count], Membership::Member, "{name}");
-            stage.keys("pw|");
-            draw_everything(&mut stage);
-            stage.keys("P||||:remove-replica⏎");
-            draw_everything(&mut stage);
-            stage.wait(70_000);
-            let snapshot = stage.snapshot();
+            driver.keys("pw|");
+            draw_everything(&mut driver);
+            driver.keys("P||||:remove-replica⏎");
+            draw_everything(&mut driver);
+            driver.wait(70_000);
+            let snapshot = driver.snapshot();
             assert_eq!(memberships(&snapshot)[count], Membership::Left, "{name}");
-            draw_everything(&mut stage);
+            draw_everything(&mut driver);
 
-            stage.run("to-start");
-            assert_eq!(stage.snapshot().view.replicas.len(), count, "{name}");
-            draw_everything(&mut stage);
-            stage.keys("⇥");
+            driver.run("to-start");
+            assert_eq!(driver.snapshot().view.replicas.len(), count, "{name}");
+            draw_everything(&mut driver);
+            driver.keys("⇥");
             for _ in 0..30 {
-                stage.keys("►");
-                stage.text(80, 24);
+                driver.keys("►");
+                driver.text(80, 24);
             }
         }
     }
@@ -319,31 +319,31 @@ fn every_view_survives_a_join_a_departure_and_the_way_back_through_both() {
 
 #[test]
 fn a_removed_redis_replica_can_be_added_again_and_counts_as_connected_at_once() {
-    let mut stage = opened("title: Back again\nsystem: redis\ndata: {x: 1}", "2");
-    stage.run("remove-replica");
-    stage.assert_shows(&["HAS LEFT"]);
-    stage.run("add-replica");
-    stage.wait(1_000);
-    assert_eq!(stage.snapshot().view.replicas.len(), 3);
-    stage.keys("1⏎");
-    stage.assert_shows(&["JOINING", "2 connected; waiting for a full copy: b"]);
+    let mut driver = opened("title: Back again\nsystem: redis\ndata: {x: 1}", "2");
+    driver.run("remove-replica");
+    driver.assert_shows(&["HAS LEFT"]);
+    driver.run("add-replica");
+    driver.wait(1_000);
+    assert_eq!(driver.snapshot().view.replicas.len(), 3);
+    driver.keys("1⏎");
+    driver.assert_shows(&["JOINING", "2 connected; waiting for a full copy: b"]);
 }
 
 #[test]
 fn a_removed_redis_replica_is_drawn_as_a_server_on_its_own() {
-    let mut stage = opened("title: Alone\nsystem: redis\ndata: {x: 1}", "3");
-    stage.run("remove-replica");
-    stage.keys("wr");
-    stage.assert_shows(&["HAS LEFT", "on its own"]);
-    assert!(!stage.text(80, 24).contains("old copy"));
+    let mut driver = opened("title: Alone\nsystem: redis\ndata: {x: 1}", "3");
+    driver.run("remove-replica");
+    driver.keys("wr");
+    driver.assert_shows(&["HAS LEFT", "on its own"]);
+    assert!(!driver.text(80, 24).contains("old copy"));
 }
 
 #[test]
 fn a_joining_standby_is_not_called_down() {
-    let mut stage = opened(
+    let mut driver = opened(
         "title: A standby\nsystem: postgres\ndata: {x: 1}",
         " :add-replica⏎4r",
     );
-    stage.assert_shows(&["is still joining"]);
-    assert!(!stage.text(80, 24).contains("is down"));
+    driver.assert_shows(&["is still joining"]);
+    assert!(!driver.text(80, 24).contains("is down"));
 }

@@ -23,7 +23,7 @@ use ratatui::{
 
 use super::{
     contrast::{MEASURABLE_THEMES, check_contrast},
-    stage::{Stage, rows},
+    driver::{Driver, rows},
 };
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
@@ -99,9 +99,9 @@ fn phrase() -> impl Strategy<Value = String> {
 
 /// Presses a key, or uses the mouse. `┃` clicks beside the selected card, and `⇨` drags that card to
 /// the first. `┴` clicks on the end of a wire, and `●` on a message.
-fn press(stage: &mut Stage, key: char) {
-    let frame = &stage.ui.frame;
-    let card = frame.cards[stage.ui.selection.replica.index()];
+fn press(driver: &mut Driver, key: char) {
+    let frame = &driver.ui.frame;
+    let card = frame.cards[driver.ui.selection.replica.index()];
     let wire_end = frame.network.links.last().map(|(_, cells)| cells[0]);
     let chip = frame
         .network
@@ -114,11 +114,11 @@ fn press(stage: &mut Stage, key: char) {
         '⇨' => Some([card.as_position(), frame.cards[0].as_position()]),
         '┴' => wire_end.map(click),
         '●' => chip.map(click),
-        _ => return stage.keys(&key.to_string()),
+        _ => return driver.keys(&key.to_string()),
     };
     if let Some([from, to]) = path {
-        stage.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
-        stage.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
+        driver.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
+        driver.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
     }
 }
 
@@ -138,17 +138,17 @@ struct Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    fn draw(stage: &mut Stage, snapshot: &'a Snapshot, (width, height): (u16, u16)) -> Self {
-        let buffer = stage.buffer(width, height);
-        let (body, _) = stage.ui.frame.views[0];
+    fn draw(driver: &mut Driver, snapshot: &'a Snapshot, (width, height): (u16, u16)) -> Self {
+        let buffer = driver.buffer(width, height);
+        let (body, _) = driver.ui.frame.views[0];
         let lines = &rows(&buffer)[body.top().into()..body.bottom().into()];
-        let styles = stage.ui.styles();
+        let styles = driver.ui.styles();
         Self {
             snapshot,
             picture: lines.join("\n"),
             buffer,
-            cards: stage.ui.frame.cards.clone(),
-            network: stage.ui.frame.network.clone(),
+            cards: driver.ui.frame.cards.clone(),
+            network: driver.ui.frame.network.clone(),
             amber: styles.style(ColourRole::Trouble).fg,
             alarm: styles.alarm().bg,
             body,
@@ -502,20 +502,20 @@ fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
 
 /// Presses `keys`, and checks every law after each of them.
 fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
-    let mut stage = Stage::new(scenario);
-    stage.ui.theme = MEASURABLE_THEMES[keys.len() % MEASURABLE_THEMES.len()];
-    let mut before = stage.snapshot();
-    stage.buffer(size.0, size.1);
-    let mut cards = stage.ui.frame.cards.clone();
+    let mut driver = Driver::new(scenario);
+    driver.ui.theme = MEASURABLE_THEMES[keys.len() % MEASURABLE_THEMES.len()];
+    let mut before = driver.snapshot();
+    driver.buffer(size.0, size.1);
+    let mut cards = driver.ui.frame.cards.clone();
     for (index, key) in keys.char_indices() {
-        press(&mut stage, key);
+        press(&mut driver, key);
         // A digit only selects, the frame after a wait follows at once, and a prompt is a panel.
-        if key.is_ascii_digit() || key == '|' || stage.ui.overlay.is_open() {
-            before = stage.snapshot();
+        if key.is_ascii_digit() || key == '|' || driver.ui.overlay.is_open() {
+            before = driver.snapshot();
             continue;
         }
-        let snapshot = stage.snapshot();
-        let frame = Frame::draw(&mut stage, &snapshot, size);
+        let snapshot = driver.snapshot();
+        let frame = Frame::draw(&mut driver, &snapshot, size);
         let may_move = sides(&before) != sides(&snapshot) || has_other_owners(&before, &snapshot);
         let verdicts = [
             frame.shows_the_latest_operation(&before),
@@ -524,7 +524,7 @@ fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
             frame.has_no_chip_at_a_card_of_its_colour(),
             frame.keeps_the_layers_apart(),
             frame.has_a_band_for_the_latest_anomaly(&before),
-            check_contrast(&frame.buffer, stage.ui.theme),
+            check_contrast(&frame.buffer, driver.ui.theme),
             no_client_has_crossed(&before, &snapshot),
             require(may_move || frame.cards == cards, || {
                 "a card has moved".to_owned()

@@ -8,7 +8,7 @@ use laggard_sim::action::KeyOperation;
 use laggard_testkit::{proptest_config, scenario};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use super::stage::rows;
+use super::driver::rows;
 use crate::print::illustration::Illustrator;
 
 const NAMES: [&str; 4] = ["Ann", "Ben", "Cleo", "Dan"];

@@ -4,7 +4,7 @@ use laggard_live::{SavedRun, encode_journal, saved::encode_session};
 use laggard_preset::WithChanges as _;
 use laggard_testkit::{built_in, scenario};
 
-use super::stage::Stage;
+use super::driver::Driver;
 
 #[test]
 fn a_pasted_fix_plays_without_the_old_captions_and_survives_saving() {
@@ -12,18 +12,18 @@ fn a_pasted_fix_plays_without_the_old_captions_and_survives_saving() {
     let fixed = built_in("favorite-color")
         .with_overrides(&fix, &fix)
         .expect("a valid fix");
-    let mut stage = Stage::played(fixed.clone(), "n");
+    let mut driver = Driver::played(fixed.clone(), "n");
     for _ in 0..4 {
-        stage.wait_for_script();
-        assert_eq!(stage.snapshot().script.said, None);
-        if stage.snapshot().tally.reads > 0 {
+        driver.wait_for_script();
+        assert_eq!(driver.snapshot().script.said, None);
+        if driver.snapshot().tally.reads > 0 {
             break;
         }
-        stage.keys("n");
+        driver.keys("n");
     }
-    stage.assert_shows(&["Ben read green", "ends differently"]);
+    driver.assert_shows(&["Ben read green", "ends differently"]);
 
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     let (log, end) = (snapshot.run.log(), snapshot.view.position);
     let saved = encode_session(&fixed, snapshot.seed, log, end).expect("a session");
     let journal = encode_journal(&fixed, snapshot.seed, log, end);

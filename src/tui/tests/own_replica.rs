@@ -11,7 +11,7 @@ use laggard_term::{
 };
 use laggard_testkit::{built_in, repository};
 
-use super::{gallery::check_drawn, stage::Stage};
+use super::{driver::Driver, gallery::check_drawn};
 
 /// Returns the solution of the stage with this number.
 fn solution(number: u8) -> String {
@@ -40,17 +40,17 @@ pub(super) fn before_solving(stage: &str) -> Scenario {
 
 /// Checks the picture `name`, which shows `scenario` after `keys`. Each `n` waits for the script.
 fn check_picture(name: &str, title: &str, scenario: Scenario, keys: &str) {
-    let mut stage = Stage::for_newcomer(scenario);
-    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    let mut driver = Driver::for_newcomer(scenario);
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
     for key in keys.chars() {
-        stage.keys(&key.to_string());
+        driver.keys(&key.to_string());
         if key == 'n' {
-            stage.wait_for_script();
+            driver.wait_for_script();
         }
     }
-    stage.frame();
+    driver.frame();
     let title = format!("laggard: {title}");
-    let picture = svg(&stage.buffer(80, 24), ThemeKind::Dark, &title);
+    let picture = svg(&driver.buffer(80, 24), ThemeKind::Dark, &title);
     check_drawn(&format!("docs/pictures/lab/{name}.svg"), &picture);
 }
 
@@ -83,15 +83,15 @@ fn the_pictures_of_the_lab_show_what_the_program_draws() {
 }
 
 /// Plays the script of `scenario` to its end.
-fn played_to_end(scenario: Scenario) -> Stage {
-    let mut stage = Stage::for_newcomer(scenario);
-    for _ in 0..stage.snapshot().script.steps {
-        if stage.snapshot().script.upcoming.is_some() {
-            stage.keys("n");
-            stage.wait_for_script();
+fn played_to_end(scenario: Scenario) -> Driver {
+    let mut driver = Driver::for_newcomer(scenario);
+    for _ in 0..driver.snapshot().script.steps {
+        if driver.snapshot().script.upcoming.is_some() {
+            driver.keys("n");
+            driver.wait_for_script();
         }
     }
-    stage
+    driver
 }
 
 #[test]

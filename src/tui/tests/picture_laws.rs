@@ -20,7 +20,7 @@ use regex_lite::Regex;
 
 use super::{
     cache,
-    stage::{Stage, rows},
+    driver::{Driver, rows},
 };
 use crate::{presets::builtin_presets, tui::state::Ui};
 
@@ -303,17 +303,18 @@ fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
         (3, "W1 key=cart⏎:add-replica⏎w·"),
         (9, "2c:remove-replica⏎w·"),
     ];
-    let plain = plain.map(|(replicas, keys)| Stage::after(replicas, keys));
+    let plain = plain.map(|(replicas, keys)| Driver::after(replicas, keys));
     let cached = [cache::slow_fill(""), cache::lagging_standby()];
-    for stage in plain.into_iter().chain(cached) {
-        let snapshot = stage.snapshot();
+    for driver in plain.into_iter().chain(cached) {
+        let snapshot = driver.snapshot();
         let replicas = snapshot.view.replicas.len();
         for width in sample((0..100).step_by(7), 3) {
             for height in 0..20 {
                 let area = Rect::new(2, 1, width, height);
                 let mut buffer = Buffer::empty(Rect::new(0, 0, width + 4, height + 2));
                 let blank = buffer.clone();
-                let picture = ClusterPicture::new(&snapshot, stage.ui.styles()).selected(NodeId(0));
+                let picture =
+                    ClusterPicture::new(&snapshot, driver.ui.styles()).selected(NodeId(0));
                 picture.render(area, &mut buffer, &mut Vec::new());
                 let is_inside = |(x, y, _)| area.contains(Position::new(x, y));
                 assert!(
@@ -328,7 +329,7 @@ fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
 #[test]
 fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
     let column = |keys: &str| {
-        let text = Stage::after(2, keys).text(80, 24);
+        let text = Driver::after(2, keys).text(80, 24);
         let wire = text
             .lines()
             .find(|line| line.contains("green v2 ►"))
@@ -343,11 +344,11 @@ fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
 
 #[test]
 fn an_answer_fades_when_its_replica_moves_on() {
-    let mut stage = Stage::after(3, "w2r");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::after(3, "w2r");
+    let text = driver.text(80, 24);
     assert!(text.contains("read  blue  STALE"), "{text}");
-    stage.keys(" |||");
-    let text = stage.text(80, 24);
+    driver.keys(" |||");
+    let text = driver.text(80, 24);
     assert!(
         text.contains("had read  blue") && !text.contains("blue  STALE"),
         "{text}"
@@ -356,7 +357,7 @@ fn an_answer_fades_when_its_replica_moves_on() {
 
 #[test]
 fn a_wall_stands_between_the_sides_from_the_clients_to_the_wires() {
-    let text = Stage::after(3, "2p").text(80, 24);
+    let text = Driver::after(3, "2p").text(80, 24);
     let names = text
         .lines()
         .find(|line| line.contains("1 ams"))
@@ -401,16 +402,16 @@ fn a_reply_that_overtakes_its_post_shows_both_keys() {
 #[test]
 fn the_cards_of_a_busy_cluster_change_twice_a_second_and_at_once_after_a_key() {
     let preset = include_str!("../../../benches/busy-screen.yaml");
-    let mut stage = Stage::new(laggard_testkit::scenario(preset));
-    stage.wait(1_000);
+    let mut driver = Driver::new(laggard_testkit::scenario(preset));
+    driver.wait(1_000);
     let mut pictures = Vec::new();
     for _ in 0..30 {
-        stage.wait(33);
-        stage.frame();
-        pictures.push(rows(&stage.buffer(80, 24))[3..18].to_vec());
+        driver.wait(33);
+        driver.frame();
+        pictures.push(rows(&driver.buffer(80, 24))[3..18].to_vec());
     }
     pictures.dedup();
     assert!((2..=3).contains(&pictures.len()), "{}", pictures.len());
-    stage.keys("p");
-    assert!(stage.text(80, 24).contains("PARTITION"));
+    driver.keys("p");
+    assert!(driver.text(80, 24).contains("PARTITION"));
 }

@@ -14,8 +14,8 @@ use laggard_sim::{
 
 use super::{
     State, class,
+    driver::{Driver, favourite_colour},
     members::on_ring,
-    stage::{Stage, favourite_colour},
     state,
     zones::three_zones,
 };
@@ -134,65 +134,65 @@ pub(crate) fn lesson() -> Scenario {
 /// Returns the states of the screen on which the general properties are checked.
 pub(super) fn states() -> Vec<State> {
     let mut all = vec![
-        state("start", || Stage::after(3, "")),
-        state("stale-read", || Stage::after(3, "w|2r")),
-        state("why", || Stage::after(3, "w|2re")),
-        state("split", || Stage::after(3, "2pw1w|")),
-        state("lost", || Stage::after(3, "2pw1w|||Pg||||||||||")),
-        state("past", || Stage::after(3, "w|2r,")),
-        state("down-and-frozen", || Stage::after(6, "wc2z|5l6x⎋")),
+        state("start", || Driver::after(3, "")),
+        state("stale-read", || Driver::after(3, "w|2r")),
+        state("why", || Driver::after(3, "w|2re")),
+        state("split", || Driver::after(3, "2pw1w|")),
+        state("lost", || Driver::after(3, "2pw1w|||Pg||||||||||")),
+        state("past", || Driver::after(3, "w|2r,")),
+        state("down-and-frozen", || Driver::after(6, "wc2z|5l6x⎋")),
         state("siblings", || {
-            Stage::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
+            Driver::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
         }),
-        state("zones", || Stage::played(crowded(), "5pw|")),
-        state("tiles", || Stage::after(64, "w||5")),
-        state("heat-map", || Stage::after(1_000, "w||5")),
-        state("help", || Stage::after(3, "?partition")),
-        state("prompt", || Stage::after(3, "Wgreen level=five⏎")),
-        state("session", || Stage::played(crowded(), "iw:session⏎►")),
+        state("zones", || Driver::played(crowded(), "5pw|")),
+        state("tiles", || Driver::after(64, "w||5")),
+        state("heat-map", || Driver::after(1_000, "w||5")),
+        state("help", || Driver::after(3, "?partition")),
+        state("prompt", || Driver::after(3, "Wgreen level=five⏎")),
+        state("session", || Driver::played(crowded(), "iw:session⏎►")),
         state("hints", || {
-            Stage::played(hinting(), "3c1w|Wtea key=drink⏎|||")
+            Driver::played(hinting(), "3c1w|Wtea key=drink⏎|||")
         }),
         state("opinions", || {
-            Stage::played(opinionated(), "3p1:delete⏎||||||||⏎·")
+            Driver::played(opinionated(), "3p1:delete⏎||||||||⏎·")
         }),
-        state("lagging", || Stage::played(monitored(), "3p1w||||")),
+        state("lagging", || Driver::played(monitored(), "3p1w||||")),
         state("split-brain", || {
-            Stage::played(monitored(), "1pw||||||||2w|⏎·")
+            Driver::played(monitored(), "1pw||||||||2w|⏎·")
         }),
-        state("settings-primary", || Stage::played(monitored(), "K►")),
-        state("settings", || Stage::after(3, "wK▼▼►|")),
-        state("timeline", || Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
-        state("metrics", || Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥")),
+        state("settings-primary", || Driver::played(monitored(), "K►")),
+        state("settings", || Driver::after(3, "wK▼▼►|")),
+        state("timeline", || Driver::after(3, "w|2r ||2pw1w|P||3r⇥")),
+        state("metrics", || Driver::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥")),
         state("cause-and-effect", || {
-            Stage::after(3, "w|2r ||||2w|3w||,2⇥⏎")
+            Driver::after(3, "w|2r ||||2w|3w||,2⇥⏎")
         }),
-        state("operations", || Stage::after(3, "w|2r3r1p2w|1w|⇥⇥")),
+        state("operations", || Driver::after(3, "w|2r3r1p2w|1w|⇥⇥")),
         state("events", || {
-            Stage::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
+            Driver::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
         }),
-        state("details", || Stage::played(crowded(), "2pw1w|3⏎")),
-        state("operation", || Stage::after(3, "w|2r⇥⇥⏎")),
-        state("question", || Stage::played(lesson(), "nnb++++a++b")),
+        state("details", || Driver::played(crowded(), "2pw1w|3⏎")),
+        state("operation", || Driver::after(3, "w|2r⇥⇥⏎")),
+        state("question", || Driver::played(lesson(), "nnb++++a++b")),
         state("compare", || {
-            Stage::comparable(3, "Vread level all⏎w|2r| ||")
+            Driver::comparable(3, "Vread level all⏎w|2r| ||")
         }),
         state("compare-branch", || {
-            Stage::after(3, "w|| ,,2w|:branches⏎beside⏎")
+            Driver::after(3, "w|| ,,2w|:branches⏎beside⏎")
         }),
         state("compare-split", || {
-            Stage::played(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")
+            Driver::played(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")
         }),
-        state("verdicts", || Stage::after(3, "w|2r:verdicts⏎")),
-        state("verdicts-nothing-yet", || Stage::after(3, ":verdicts⏎")),
-        state("palette", || Stage::after(3, "w|:partition")),
-        state("messages", || Stage::after(6, "2pw|d")),
-        state("surgery", || Stage::after(3, "w|d⏎")),
+        state("verdicts", || Driver::after(3, "w|2r:verdicts⏎")),
+        state("verdicts-nothing-yet", || Driver::after(3, ":verdicts⏎")),
+        state("palette", || Driver::after(3, "w|:partition")),
+        state("messages", || Driver::after(6, "2pw|d")),
+        state("surgery", || Driver::after(3, "w|d⏎")),
         state("branches", || {
-            Stage::after(3, "w|:mark⏎||| ,,,2w|:mark⏎|:branches⏎")
+            Driver::after(3, "w|:mark⏎||| ,,,2w|:mark⏎|:branches⏎")
         }),
-        state("run-until", || Stage::after(3, "wgg")),
-        state("versus", || Stage::after(3, "w|V")),
+        state("run-until", || Driver::after(3, "wgg")),
+        state("versus", || Driver::after(3, "w|V")),
     ];
     all.extend(class::states());
     all.extend([
@@ -243,10 +243,10 @@ fn wide_characters_do_not_break_frames() {
         "4W千代田区の値千代田区の値⏎|x",
         "4W千代田区の値千代田区の値⏎|?",
     ] {
-        let mut stage = Stage::new(crowded());
-        stage.keys(keys);
+        let mut driver = Driver::new(crowded());
+        driver.keys(keys);
         for (width, height) in [(60, 18), (61, 20), (80, 24), (81, 25), (120, 36), (121, 37)] {
-            let buffer = stage.buffer(width, height);
+            let buffer = driver.buffer(width, height);
             for y in 0..height {
                 for x in 0..width - 1 {
                     let wide = buffer[(x, y)].symbol().width() > 1;

@@ -4,7 +4,7 @@ use laggard_practice::{Homework, LessonProblems, Question, Syllabus, letter};
 use laggard_sim::{Seed, scenario::ScriptStep};
 use laggard_testkit::{built_in, runs, sample};
 
-use super::{course::in_one_line, stage::Stage};
+use super::{course::in_one_line, driver::Driver};
 use crate::{
     course::parts::Part,
     presets::{lesson_names, problems_of},
@@ -16,11 +16,11 @@ use crate::{
 
 /// Checks that the screen shows the whole question and no verdict. No time may pass before that, or
 /// a quick student's letter would act on the cluster.
-fn asked(stage: &mut Stage) -> Question {
-    let question = stage.ui.exercise.question().expect("a question").clone();
-    assert_shows(stage, &question.text);
-    assert_eq!(stage.ui.layer(), KeymapLayer::Question);
-    let text = stage.text(80, 24);
+fn asked(driver: &mut Driver) -> Question {
+    let question = driver.ui.exercise.question().expect("a question").clone();
+    assert_shows(driver, &question.text);
+    assert_eq!(driver.ui.layer(), KeymapLayer::Question);
+    let text = driver.text(80, 24);
     for (index, choice) in question.choices.iter().enumerate() {
         assert!(
             text.contains(&format!("{} {}", letter(index), choice.text)),
@@ -34,16 +34,16 @@ fn asked(stage: &mut Stage) -> Question {
 }
 
 #[track_caller]
-fn assert_shows(stage: &mut Stage, sentence: &str) {
-    let text = stage.text(80, 24);
+fn assert_shows(driver: &mut Driver, sentence: &str) {
+    let text = driver.text(80, 24);
     let is_shown = in_one_line(&text).contains(&in_one_line(sentence));
     assert!(is_shown, "{sentence}\n{text}");
 }
 
-fn practice(lesson: &str) -> Stage {
-    let mut stage = Stage::launched(lesson);
-    stage.run("practice");
-    stage
+fn practice(lesson: &str) -> Driver {
+    let mut driver = Driver::launched(lesson);
+    driver.run("practice");
+    driver
 }
 
 #[test]
@@ -59,33 +59,33 @@ fn every_lesson_has_problems_and_those_of_part_3_have_three() {
 #[test]
 fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
     for lesson in sample(lesson_names(), 7) {
-        let mut stage = Stage::launched(&lesson);
+        let mut driver = Driver::launched(&lesson);
         for round in 0..runs(2, 5) as usize {
-            stage.run("practice");
+            driver.run("practice");
             let mut results = Vec::new();
-            while stage.ui.summary_page == SummaryPage::Hidden {
-                let question = asked(&mut stage);
+            while driver.ui.summary_page == SummaryPage::Hidden {
+                let question = asked(&mut driver);
                 let chosen = (question.answer + round) % question.choices.len();
                 results.push(chosen == question.answer);
-                stage.keys(&format!("{}⏎", letter(chosen)));
+                driver.keys(&format!("{}⏎", letter(chosen)));
                 let right = &question.choices[question.answer].text;
-                assert_shows(&mut stage, &format!("{right} (correct)"));
+                assert_shows(&mut driver, &format!("{right} (correct)"));
                 if chosen != question.answer {
-                    assert_shows(&mut stage, &format!("× {} ", letter(chosen)));
+                    assert_shows(&mut driver, &format!("× {} ", letter(chosen)));
                 }
 
                 let run = &question.choices[chosen].evidence;
-                assert_eq!(stage.snapshot().scenario.text, run.text);
+                assert_eq!(driver.snapshot().scenario.text, run.text);
                 for sentence in run.script.iter().filter_map(ScriptStep::prompt) {
-                    stage.wait_for_script();
-                    assert_shows(&mut stage, sentence);
-                    stage.keys("n");
+                    driver.wait_for_script();
+                    assert_shows(&mut driver, sentence);
+                    driver.keys("n");
                 }
             }
-            stage.wait_for_script();
+            driver.wait_for_script();
             let right = results.iter().filter(|is_right| **is_right).count();
             assert_shows(
-                &mut stage,
+                &mut driver,
                 &format!("You solved {right} of {}.", results.len()),
             );
         }
@@ -94,42 +94,42 @@ fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
 
 #[test]
 fn the_round_and_the_seed_choose_the_case_and_an_experiment_does_not() {
-    let mut stage = practice("lesson-lag");
-    let first = asked(&mut stage).text;
-    stage.keys("⎋wp||n");
-    assert_eq!(asked(&mut stage).text, first);
-    assert_eq!(stage.snapshot().commands.total, 0);
-    stage.keys("N⏎");
-    assert_ne!(asked(&mut stage).text, first);
+    let mut driver = practice("lesson-lag");
+    let first = asked(&mut driver).text;
+    driver.keys("⎋wp||n");
+    assert_eq!(asked(&mut driver).text, first);
+    assert_eq!(driver.snapshot().commands.total, 0);
+    driver.keys("N⏎");
+    assert_ne!(asked(&mut driver).text, first);
 
-    let mut stage = Stage::launched("lesson-lag");
-    stage.ui.options.practice_seed = 2;
-    stage.run("practice");
-    assert_ne!(asked(&mut stage).text, first);
+    let mut driver = Driver::launched("lesson-lag");
+    driver.ui.options.practice_seed = 2;
+    driver.run("practice");
+    assert_ne!(asked(&mut driver).text, first);
 }
 
 #[test]
 fn a_problem_needs_an_answer_and_only_the_first_one_counts() {
-    let mut stage = practice("lesson-why");
-    stage.keys("⏎");
-    assert_shows(&mut stage, "press the letter");
-    let answer = asked(&mut stage).answer;
-    stage.keys(&format!("{}⏎N", letter((answer + 1) % 4)));
-    asked(&mut stage);
-    stage.keys(&format!("{}⏎⏎⏎", letter(answer)));
-    assert_shows(&mut stage, "You solved 0 of 1.");
+    let mut driver = practice("lesson-why");
+    driver.keys("⏎");
+    assert_shows(&mut driver, "press the letter");
+    let answer = asked(&mut driver).answer;
+    driver.keys(&format!("{}⏎N", letter((answer + 1) % 4)));
+    asked(&mut driver);
+    driver.keys(&format!("{}⏎⏎⏎", letter(answer)));
+    assert_shows(&mut driver, "You solved 0 of 1.");
 }
 
 #[test]
 fn a_class_sees_the_run_against_its_most_common_mistake() {
-    let mut stage = practice("lesson-why");
-    let question = asked(&mut stage);
+    let mut driver = practice("lesson-why");
+    let question = asked(&mut driver);
     let [right, common, rare] = [0, 1, 2].map(|offset| letter((question.answer + offset) % 4));
-    stage.keys(&format!("{right}9{common}5{rare}1⏎"));
-    assert_shows(&mut stage, "9 of 15 were right");
+    driver.keys(&format!("{right}9{common}5{rare}1⏎"));
+    assert_shows(&mut driver, "9 of 15 were right");
     let run = &question.choices[(question.answer + 1) % 4].evidence;
-    assert_eq!(stage.snapshot().scenario.text, run.text);
-    assert!(stage.ui.vote_log.to_csv().contains(",yes,0,9"));
+    assert_eq!(driver.snapshot().scenario.text, run.text);
+    assert!(driver.ui.vote_log.to_csv().contains(",yes,0,9"));
 }
 
 #[test]
@@ -144,24 +144,24 @@ fn homework_reveals_nothing_and_lets_the_student_change_an_answer() {
         }],
     };
     let student = "Ann".parse().expect("a name");
-    let mut stage = Stage::launched("favorite-color");
-    let effects = stage.ui.start_homework(Assignment {
+    let mut driver = Driver::launched("favorite-color");
+    let effects = driver.ui.start_homework(Assignment {
         homework: Homework::new(&syllabus, student, Seed(1)).expect("valid"),
         lesson: lesson.lesson,
         file: "ann.yaml".into(),
         saved: None,
         current: 0,
     });
-    stage.obey(effects);
+    driver.obey(effects);
     for keys in ["a⏎", "bN", "c⏎", "⏎", "⏎", "a⏎"] {
-        asked(&mut stage);
-        stage.keys(keys);
+        asked(&mut driver);
+        driver.keys(keys);
     }
-    assert_shows(&mut stage, "You have answered 3 of 4 questions. Open 3");
-    stage.keys("n");
-    asked(&mut stage);
-    assert_shows(&mut stage, "question 3 of 4");
-    let Exercise::Homework(assignment) = &stage.ui.exercise else {
+    assert_shows(&mut driver, "You have answered 3 of 4 questions. Open 3");
+    driver.keys("n");
+    asked(&mut driver);
+    assert_shows(&mut driver, "question 3 of 4");
+    let Exercise::Homework(assignment) = &driver.ui.exercise else {
         panic!("the homework is closed");
     };
     assert_eq!(

@@ -2,14 +2,14 @@
 
 use laggard_sim::NodeId;
 
-use super::stage::Stage;
+use super::driver::Driver;
 
 #[test]
 fn a_write_is_acknowledged_once_the_chosen_followers_have_it() {
     for (turns, copies) in [1, 2, 3, 5].into_iter().enumerate() {
-        let mut stage = Stage::built_in("favorite-color");
-        stage.keys(&format!("K►►⎋:primary⏎▼{}⎋w", "►".repeat(turns)));
-        let snapshot = stage.wait_secs(14).snapshot();
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(&format!("K►►⎋:primary⏎▼{}⎋w", "►".repeat(turns)));
+        let snapshot = driver.wait_secs(14).snapshot();
         let write = snapshot.operations.operations.last().expect("a write");
         assert_eq!((write.required, snapshot.tally.writes), (copies, 1));
     }
@@ -23,10 +23,10 @@ fn each_kind_of_primary_can_wait_for_a_follower() {
         "mariadb-zero-lag",
     ] {
         for (keys, acknowledged) in [("", 1), (":write-level⏎", 0)] {
-            let mut stage = Stage::built_in(preset);
-            stage.keys(&format!("{keys}|1pw|"));
+            let mut driver = Driver::built_in(preset);
+            driver.keys(&format!("{keys}|1pw|"));
             assert_eq!(
-                stage.snapshot().tally.writes,
+                driver.snapshot().tally.writes,
                 acknowledged,
                 "{preset} {keys}"
             );
@@ -38,16 +38,16 @@ fn each_kind_of_primary_can_wait_for_a_follower() {
 fn only_automatic_failover_replaces_a_crashed_primary() {
     for size in ["", "K►⎋", "K►►⎋", "K⏎9⏎⎋"] {
         for (turns, is_replaced) in [("►", true), ("►◄", false)] {
-            let mut stage = Stage::built_in("favorite-color");
-            stage.keys(&format!("{size}:primary⏎⎋:failover⏎{turns}"));
+            let mut driver = Driver::built_in("favorite-color");
+            driver.keys(&format!("{size}:primary⏎⎋:failover⏎{turns}"));
             assert_eq!(
-                stage.status().contains("faster links"),
+                driver.status().contains("faster links"),
                 is_replaced,
                 "{}",
-                stage.status()
+                driver.status()
             );
-            stage.keys("⎋||1c");
-            let snapshot = stage.wait_secs(20).snapshot();
+            driver.keys("⎋||1c");
+            let snapshot = driver.wait_secs(20).snapshot();
             let mut primaries = snapshot.run.simulation().primaries();
             assert_eq!(
                 primaries.any(|node| node != NodeId(0)),

@@ -12,7 +12,7 @@ use laggard_testkit::{
     scenario,
 };
 
-use super::stage::Stage;
+use super::driver::Driver;
 
 const PRESET: &str = "title: My replica
 cluster: {replicas: [oslo, lima, pune]}
@@ -24,13 +24,13 @@ script:
   - read: {by: ann, key: x}";
 
 /// Opens a cluster of three replicas that run `program`, and presses `keys`.
-pub(super) fn running(program: impl Program + 'static, keys: &str) -> Stage {
+pub(super) fn running(program: impl Program + 'static, keys: &str) -> Driver {
     let scenario = scenario(PRESET).with_program(Arc::new(program));
-    Stage::played(scenario.expect("it suits a program"), keys)
+    Driver::played(scenario.expect("it suits a program"), keys)
 }
 
-fn now(stage: &Stage) -> SimTime {
-    stage.snapshot().run.position().time
+fn now(driver: &Driver) -> SimTime {
+    driver.snapshot().run.position().time
 }
 
 #[test]
@@ -40,10 +40,10 @@ fn a_card_shows_the_printed_line() {
 
 #[test]
 fn the_printed_line_rewinds_with_the_run() {
-    let mut stage = running(Gossip::default(), "|w|");
-    stage.assert_shows(&["> writing green"]);
-    stage.run("to-start");
-    assert!(!stage.text(80, 24).contains("> writing"));
+    let mut driver = running(Gossip::default(), "|w|");
+    driver.assert_shows(&["> writing green"]);
+    driver.run("to-start");
+    assert!(!driver.text(80, 24).contains("> writing"));
 }
 
 #[test]
@@ -68,24 +68,24 @@ fn an_error_stops_every_way_of_going_on() {
     seeking.request(LaboratoryRequest::SeekTime(
         failed_at + SimDuration::secs(9),
     ));
-    let stages = ["w|||", "wg|||", "n|||", "w|||, |||"].map(|keys| running(Faulty, keys));
-    for mut stage in stages.into_iter().chain([seeking]) {
-        assert!(!stage.snapshot().is_running());
+    let drivers = ["w|||", "wg|||", "n|||", "w|||, |||"].map(|keys| running(Faulty, keys));
+    for mut driver in drivers.into_iter().chain([seeking]) {
+        assert!(!driver.snapshot().is_running());
         for key in [" ", "w", ".", "g"] {
-            stage.keys(key);
-            assert!(stage.status().contains("cannot continue"), "{key}");
-            stage.keys("|");
-            assert_eq!(now(&stage), failed_at);
+            driver.keys(key);
+            assert!(driver.status().contains("cannot continue"), "{key}");
+            driver.keys("|");
+            assert_eq!(now(&driver), failed_at);
         }
-        stage.keys(",");
-        assert!(stage.snapshot().program_failure().is_none());
+        driver.keys(",");
+        assert!(driver.snapshot().program_failure().is_none());
     }
 }
 
 #[test]
 fn g_says_how_far_it_has_looked() {
-    let stage = running(Template, "wg");
-    assert!(stage.status().starts_with("no agreement after 40 s"));
+    let driver = running(Template, "wg");
+    assert!(driver.status().starts_with("no agreement after 40 s"));
 }
 
 #[test]
@@ -108,17 +108,17 @@ fn the_settings_begin_a_new_run_with_the_program() {
 
 #[test]
 fn a_run_that_lacks_the_program_says_so() {
-    let mut stage = running(Template, "");
-    stage.request(LaboratoryRequest::Load(
+    let mut driver = running(Template, "");
+    driver.request(LaboratoryRequest::Load(
         Arc::new(scenario(PRESET)),
         scenario(PRESET).seed,
     ));
-    stage.assert_shows(&["a built-in protocol, not replica.py"]);
+    driver.assert_shows(&["a built-in protocol, not replica.py"]);
 }
 
 #[test]
 fn a_grid_shows_the_printed_line_of_the_selected_replica() {
     let preset = scenario("{title: Nine, cluster: {replicas: 9}}");
     let scenario = preset.with_program(Arc::new(Gossip::default()));
-    Stage::played(scenario.expect("it suits a program"), "w·").assert_shows(&["> writing"]);
+    Driver::played(scenario.expect("it suits a program"), "w·").assert_shows(&["> writing"]);
 }

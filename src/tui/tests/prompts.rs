@@ -4,8 +4,8 @@ use laggard_live::sentences::Refusal;
 use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use super::{
+    driver::{Driver, favourite_colour},
     pictures::{crowded, lesson},
-    stage::{Stage, favourite_colour},
 };
 use crate::tui::{
     keys::{Action, KeymapLayer},
@@ -13,8 +13,8 @@ use crate::tui::{
 };
 
 /// Returns the text of the open prompt and the position of its cursor, as `text|position`.
-fn typed(stage: &Stage) -> String {
-    match &stage.ui.overlay {
+fn typed(driver: &Driver) -> String {
+    match &driver.ui.overlay {
         Overlay::Prompt(prompt) => format!("{}|{}", prompt.text(), prompt.input.cursor()),
         _ => String::new(),
     }
@@ -29,42 +29,42 @@ fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
     }
 }
 
-fn click(stage: &mut Stage, column: u16, row: u16) {
-    stage.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
+fn click(driver: &mut Driver, column: u16, row: u16) {
+    driver.mouse(MouseEventKind::Down(MouseButton::Left), column, row);
 }
 
 #[test]
 fn a_typed_line_is_edited_where_the_cursor_stands() {
-    let mut stage = Stage::after(3, "Wgren");
-    stage.act(KeymapLayer::Prompt, Action::Left);
-    stage.keys("e");
-    assert_eq!(typed(&stage), "green|4");
-    stage.act(KeymapLayer::Prompt, Action::ToFirst);
-    stage.act(KeymapLayer::Prompt, Action::EraseForward);
-    assert_eq!(typed(&stage), "reen|0");
-    stage.act(KeymapLayer::Prompt, Action::ToLast);
-    stage.act(KeymapLayer::Prompt, Action::EraseBack);
-    assert_eq!(typed(&stage), "ree|3");
-    stage.act(KeymapLayer::Prompt, Action::EraseAll);
-    assert_eq!(typed(&stage), "|0");
+    let mut driver = Driver::after(3, "Wgren");
+    driver.act(KeymapLayer::Prompt, Action::Left);
+    driver.keys("e");
+    assert_eq!(typed(&driver), "green|4");
+    driver.act(KeymapLayer::Prompt, Action::ToFirst);
+    driver.act(KeymapLayer::Prompt, Action::EraseForward);
+    assert_eq!(typed(&driver), "reen|0");
+    driver.act(KeymapLayer::Prompt, Action::ToLast);
+    driver.act(KeymapLayer::Prompt, Action::EraseBack);
+    assert_eq!(typed(&driver), "ree|3");
+    driver.act(KeymapLayer::Prompt, Action::EraseAll);
+    assert_eq!(typed(&driver), "|0");
 }
 
 #[test]
 fn a_typed_line_is_edited_word_by_word() {
-    let mut stage = Stage::after(3, "Wdark olive green");
-    stage.act(KeymapLayer::Prompt, Action::WordLeft);
-    assert_eq!(typed(&stage), "dark olive green|11");
-    stage.act(KeymapLayer::Prompt, Action::EraseWord);
-    assert_eq!(typed(&stage), "dark green|5");
-    stage.act(KeymapLayer::Prompt, Action::ToFirst);
-    stage.act(KeymapLayer::Prompt, Action::WordRight);
-    assert_eq!(typed(&stage), "dark green|5");
+    let mut driver = Driver::after(3, "Wdark olive green");
+    driver.act(KeymapLayer::Prompt, Action::WordLeft);
+    assert_eq!(typed(&driver), "dark olive green|11");
+    driver.act(KeymapLayer::Prompt, Action::EraseWord);
+    assert_eq!(typed(&driver), "dark green|5");
+    driver.act(KeymapLayer::Prompt, Action::ToFirst);
+    driver.act(KeymapLayer::Prompt, Action::WordRight);
+    assert_eq!(typed(&driver), "dark green|5");
 }
 
 #[test]
 fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
     for keys in ["w|d", "w|d⏎", "w|:"] {
-        let text = Stage::after(3, keys).text(80, 24);
+        let text = Driver::after(3, keys).text(80, 24);
         let cards = text.find("version 2").unwrap_or(usize::MAX);
         assert!(text.rfind("► ").is_some_and(|list| cards < list), "{text}");
     }
@@ -72,26 +72,26 @@ fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
 
 #[test]
 fn tab_completes_the_word_before_the_cursor_and_then_goes_on_to_the_next() {
-    let mut stage = Stage::new(crowded());
-    stage.keys("Wred b⇥");
-    assert_eq!(typed(&stage), "red by=|7");
-    stage.keys("⇥");
-    assert_eq!(typed(&stage), "red by=alice|12");
-    stage.keys("⇥");
-    assert_eq!(typed(&stage), "red by=bob|10");
-    stage.keys(" level=q⇥ at=l⇥⏎");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Main, "{}", stage.status());
+    let mut driver = Driver::new(crowded());
+    driver.keys("Wred b⇥");
+    assert_eq!(typed(&driver), "red by=|7");
+    driver.keys("⇥");
+    assert_eq!(typed(&driver), "red by=alice|12");
+    driver.keys("⇥");
+    assert_eq!(typed(&driver), "red by=bob|10");
+    driver.keys(" level=q⇥ at=l⇥⏎");
+    assert_eq!(driver.ui.layer(), KeymapLayer::Main, "{}", driver.status());
 }
 
 #[test]
 fn pasted_control_characters_and_new_lines_are_left_out() {
-    let mut stage = Stage::after(3, "W");
-    let snapshot = stage.snapshot();
-    stage.ui.type_text("gr\u{1b}[31mee\r\nn\u{7}\t", &snapshot);
-    assert_eq!(typed(&stage), "gr[31meen|9");
-    stage.keys("⎋?");
-    stage.ui.type_text("part\r\n", &snapshot);
-    let Overlay::Choice(ListKind::Help, list) = &stage.ui.overlay else {
+    let mut driver = Driver::after(3, "W");
+    let snapshot = driver.snapshot();
+    driver.ui.type_text("gr\u{1b}[31mee\r\nn\u{7}\t", &snapshot);
+    assert_eq!(typed(&driver), "gr[31meen|9");
+    driver.keys("⎋?");
+    driver.ui.type_text("part\r\n", &snapshot);
+    let Overlay::Choice(ListKind::Help, list) = &driver.ui.overlay else {
         panic!("help is up")
     };
     assert_eq!(list.filter(), "part");
@@ -120,44 +120,49 @@ fn an_invalid_line_says_what_to_try_and_stays() {
         (":link-faults⏎5% order=some⏎", "order is fifo or any"),
         (":link-faults⏎5% link=ams⏎", "link=ams-nyc"),
     ] {
-        let mut stage = Stage::after(3, keys);
+        let mut driver = Driver::after(3, keys);
         assert!(
-            stage.status().contains(says),
+            driver.status().contains(says),
             "{keys:?} says: {}",
-            stage.status()
+            driver.status()
         );
-        assert_eq!(stage.ui.layer(), KeymapLayer::Prompt, "{keys:?}");
+        assert_eq!(driver.ui.layer(), KeymapLayer::Prompt, "{keys:?}");
         assert!(
-            stage.text(100, 24).contains(says),
+            driver.text(100, 24).contains(says),
             "{keys:?} hides: {}",
-            stage.status()
+            driver.status()
         );
     }
 }
 
 #[test]
 fn a_long_line_scrolls_with_its_cursor() {
-    let mut stage = Stage::after(3, "W");
-    stage.keys(&"千代".repeat(60));
-    stage.keys("END");
-    assert!(stage.text(80, 24).lines().any(|line| line.ends_with("END")));
+    let mut driver = Driver::after(3, "W");
+    driver.keys(&"千代".repeat(60));
+    driver.keys("END");
+    assert!(
+        driver
+            .text(80, 24)
+            .lines()
+            .any(|line| line.ends_with("END"))
+    );
 }
 
 #[test]
 fn help_is_searched_by_typing_and_runs_what_is_chosen() {
-    let mut stage = Stage::after(3, "?freeze the selected⏎");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Main);
+    let mut driver = Driver::after(3, "?freeze the selected⏎");
+    assert_eq!(driver.ui.layer(), KeymapLayer::Main);
     assert_eq!(
-        stage.snapshot().view.replicas[0].status,
+        driver.snapshot().view.replicas[0].status,
         laggard_sim::NodeStatus::Frozen
     );
-    stage.keys("?no such thing⏎");
+    driver.keys("?no such thing⏎");
     assert_eq!(
-        stage.ui.layer(),
+        driver.ui.layer(),
         KeymapLayer::Help,
         "nothing to run keeps the list"
     );
-    assert_eq!(stage.refusal(), Some(&Refusal::NoMatch));
+    assert_eq!(driver.refusal(), Some(&Refusal::NoMatch));
 }
 
 #[test]
@@ -166,10 +171,10 @@ fn the_palette_finds_every_action_by_its_exact_name() {
         .iter()
         .filter(|entry| entry.is_in_palette())
     {
-        let mut stage = Stage::after(3, ":");
-        let snapshot = stage.snapshot();
-        stage.ui.type_text(entry.name, &snapshot);
-        let list = stage
+        let mut driver = Driver::after(3, ":");
+        let snapshot = driver.snapshot();
+        driver.ui.type_text(entry.name, &snapshot);
+        let list = driver
             .ui
             .overlay
             .list_of(ListKind::Palette)
@@ -184,8 +189,8 @@ fn the_palette_finds_every_action_by_its_exact_name() {
 
 #[test]
 fn the_arrows_reach_a_link_whose_end_has_no_digit() {
-    let stage = Stage::after(12, "l◄x");
-    let partition = stage.snapshot().view.partitions[0].shape.clone();
+    let driver = Driver::after(12, "l◄x");
+    let partition = driver.snapshot().view.partitions[0].shape.clone();
     assert_eq!(
         partition,
         laggard_sim::net::PartitionShape::Link(laggard_sim::NodeId(0), laggard_sim::NodeId(11))
@@ -194,12 +199,12 @@ fn the_arrows_reach_a_link_whose_end_has_no_digit() {
 
 #[test]
 fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
-    let mut stage = Stage::after(3, "w||");
-    stage.text(80, 24);
-    let card = stage.ui.frame.cards[2];
-    click(&mut stage, card.x + 3, card.y + 1);
-    assert_eq!(stage.ui.selection.replica.index(), 2);
-    let (place, action) = stage
+    let mut driver = Driver::after(3, "w||");
+    driver.text(80, 24);
+    let card = driver.ui.frame.cards[2];
+    click(&mut driver, card.x + 3, card.y + 1);
+    assert_eq!(driver.ui.selection.replica.index(), 2);
+    let (place, action) = driver
         .ui
         .frame
         .hints
@@ -207,14 +212,14 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
         .find(|(_, action)| *action == Action::Isolate)
         .copied()
         .expect("p");
-    click(&mut stage, place.x, place.y);
+    click(&mut driver, place.x, place.y);
     assert_eq!(
-        (action, stage.snapshot().view.partitions.len()),
+        (action, driver.snapshot().view.partitions.len()),
         (Action::Isolate, 1)
     );
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     assert!(
-        stage
+        driver
             .ui
             .on_mouse(mouse(MouseEventKind::Moved, card.x, card.y), &snapshot)
             .is_empty()
@@ -223,46 +228,46 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
 
 #[test]
 fn a_click_under_a_list_picks_no_card() {
-    let mut stage = Stage::comparable(3, "V");
-    stage.text(80, 24);
-    let card = stage.ui.frame.cards[1];
-    click(&mut stage, card.x + 1, card.y + 1);
-    assert_eq!(stage.ui.selection.replica.index(), 0);
+    let mut driver = Driver::comparable(3, "V");
+    driver.text(80, 24);
+    let card = driver.ui.frame.cards[1];
+    click(&mut driver, card.x + 1, card.y + 1);
+    assert_eq!(driver.ui.selection.replica.index(), 0);
 }
 
 #[test]
 fn a_question_counts_hands_and_goes_on_with_the_script() {
-    let mut stage = Stage::new(lesson());
-    stage.keys("nn");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Question);
-    stage.keys("+");
-    assert_eq!(stage.refusal(), Some(&Refusal::NoAnswerMarked));
-    stage.keys("sb+++-a+");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::new(lesson());
+    driver.keys("nn");
+    assert_eq!(driver.ui.layer(), KeymapLayer::Question);
+    driver.keys("+");
+    assert_eq!(driver.refusal(), Some(&Refusal::NoAnswerMarked));
+    driver.keys("sb+++-a+");
+    let text = driver.text(80, 24);
     assert!(
         text.contains("► a") && text.contains("▄ 1  ") && text.contains("▄ 2  "),
         "{text}"
     );
-    stage.keys("?⎋");
+    driver.keys("?⎋");
     assert_eq!(
-        stage.ui.layer(),
+        driver.ui.layer(),
         KeymapLayer::Question,
         "help over a question goes back to it"
     );
-    stage.keys("⏎");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Main);
-    assert_eq!(stage.status(), "the class said: a 1, b 2");
-    assert_eq!(stage.text(80, 24).matches("It returns blue.").count(), 1);
+    driver.keys("⏎");
+    assert_eq!(driver.ui.layer(), KeymapLayer::Main);
+    assert_eq!(driver.status(), "the class said: a 1, b 2");
+    assert_eq!(driver.text(80, 24).matches("It returns blue.").count(), 1);
 }
 
 #[test]
 fn escape_leads_back_to_the_cluster() {
     for keys in ["?", "W", "V", "l", "e", "⏎", "⇥", "⇥⇥", "e?", "⇥W"] {
-        let mut stage = Stage::new(favourite_colour(3));
-        stage.keys(keys);
-        stage.keys("⎋⎋⎋");
+        let mut driver = Driver::new(favourite_colour(3));
+        driver.keys(keys);
+        driver.keys("⎋⎋⎋");
         assert_eq!(
-            (stage.ui.layer(), stage.ui.view),
+            (driver.ui.layer(), driver.ui.view),
             (KeymapLayer::Main, View::Replicas),
             "{keys:?}"
         );
@@ -271,8 +276,8 @@ fn escape_leads_back_to_the_cluster() {
 
 #[test]
 fn the_guarantees_and_the_retries_are_in_view_together_on_the_projector() {
-    let mut stage = Stage::after(3, ":session⏎");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::after(3, ":session⏎");
+    let text = driver.text(80, 24);
     for rule in [
         "Read your writes",
         "Writes follow reads",
@@ -289,44 +294,44 @@ fn the_guarantees_and_the_retries_are_in_view_together_on_the_projector() {
 #[test]
 fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
     for keys in ["w|||⇥⇥?", "w|||⇥⇥:"] {
-        let mut stage = Stage::after(3, keys);
-        let bar = |stage: &Stage| match &stage.ui.overlay {
+        let mut driver = Driver::after(3, keys);
+        let bar = |driver: &Driver| match &driver.ui.overlay {
             Overlay::Choice(_, list) => list.selected,
             other => panic!("a list is up, not {other:?}"),
         };
-        let before = bar(&stage);
-        let row = |stage: &Stage| {
-            let snapshot = stage.snapshot();
-            stage
+        let before = bar(&driver);
+        let row = |driver: &Driver| {
+            let snapshot = driver.snapshot();
+            driver
                 .ui
                 .views
                 .events
                 .table
                 .selected(&laggard_widgets::events::RunRows::of(
                     &snapshot,
-                    &stage.ui.views.events.table,
+                    &driver.ui.views.events.table,
                 ))
         };
-        let scroll = row(&stage);
-        let snapshot = stage.snapshot();
+        let scroll = row(&driver);
+        let snapshot = driver.snapshot();
         assert!(
-            stage
+            driver
                 .ui
                 .on_mouse(mouse(MouseEventKind::ScrollDown, 40, 10), &snapshot)
                 .is_empty()
         );
-        assert!(bar(&stage) > before && row(&stage) == scroll, "{keys}");
-        stage
+        assert!(bar(&driver) > before && row(&driver) == scroll, "{keys}");
+        driver
             .ui
             .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);
-        assert_eq!(bar(&stage), before, "{keys}");
+        assert_eq!(bar(&driver), before, "{keys}");
     }
 }
 
 #[test]
 fn the_palette_lists_no_presets_before_a_search() {
-    let mut stage = Stage::after(3, ":");
-    let list = stage.ui.overlay.list_of(ListKind::Palette).expect("open");
+    let mut driver = Driver::after(3, ":");
+    let list = driver.ui.overlay.list_of(ListKind::Palette).expect("open");
     let is_preset =
         |entry: &crate::tui::state::ListEntry| matches!(entry.choice, ListChoice::Preset(_));
     assert!(!list.entries.iter().any(is_preset));
@@ -334,19 +339,19 @@ fn the_palette_lists_no_presets_before_a_search() {
 
 #[test]
 fn every_preset_is_listed_with_its_whole_title_and_description() {
-    let mut stage = Stage::after(3, ":open-preset⏎");
-    let list = stage.ui.overlay.list_of(ListKind::Preset).expect("open");
+    let mut driver = Driver::after(3, ":open-preset⏎");
+    let list = driver.ui.overlay.list_of(ListKind::Preset).expect("open");
     let entries = list.entries.clone().into_iter().enumerate();
     let presets = entries.filter(|(_, entry)| !entry.is_heading());
     for (index, entry) in laggard_testkit::sample(presets, 5) {
-        stage
+        driver
             .ui
             .overlay
             .list_of(ListKind::Preset)
             .expect("open")
             .selected = index;
         for (width, height) in [(80, 24), (40, 28)] {
-            let text = stage.text(width, height);
+            let text = driver.text(width, height);
             let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
             for part in entry.paragraphs().iter().chain([&entry.text]) {
                 assert!(words.contains(part.as_str()), "no {part:?} in\n{text}");
@@ -360,16 +365,16 @@ fn every_preset_is_listed_with_its_whole_title_and_description() {
 
 #[test]
 fn the_list_of_comparisons_says_that_it_goes_on_and_can_be_searched() {
-    let mut stage = Stage::comparable(3, "V");
-    stage.assert_shows(&["↓ more"]);
-    stage.keys("timeo");
-    stage.assert_shows(&["► timeout"]);
+    let mut driver = Driver::comparable(3, "V");
+    driver.assert_shows(&["↓ more"]);
+    driver.keys("timeo");
+    driver.assert_shows(&["► timeout"]);
 }
 
 #[test]
 fn the_list_of_presets_says_why_it_has_opened() {
-    let mut stage = Stage::after(3, "");
-    stage.ui = std::mem::take(&mut stage.ui).with_preset_list("no preset is called `nonsense`");
-    stage.settle();
-    stage.assert_shows(&["Presets: Enter opens", "× no preset is called `nonsense`"]);
+    let mut driver = Driver::after(3, "");
+    driver.ui = std::mem::take(&mut driver.ui).with_preset_list("no preset is called `nonsense`");
+    driver.settle();
+    driver.assert_shows(&["Presets: Enter opens", "× no preset is called `nonsense`"]);
 }

@@ -11,9 +11,9 @@ use ratatui::{
 use strum::VariantArray;
 
 use super::{
+    driver::{Driver, rows},
     pictures::{TIERS, states},
     play_sample,
-    stage::{Stage, rows},
 };
 use crate::tui::state::View;
 
@@ -22,19 +22,19 @@ const TYPED: &str = "千代田区の値";
 
 /// Calls `check` for each sampled state: at every size in its own view, and at two sizes in each
 /// other view.
-fn everywhere(mut check: impl FnMut(&mut Stage, (u16, u16), &str)) {
-    for (name, mut stage) in play_sample(states(), 13) {
-        let own = stage.ui.view;
+fn everywhere(mut check: impl FnMut(&mut Driver, (u16, u16), &str)) {
+    for (name, mut driver) in play_sample(states(), 13) {
+        let own = driver.ui.view;
         for &view in View::VARIANTS {
             let sizes = if view == own {
                 &TIERS[..]
             } else {
                 &[TIERS[1], TIERS[3]]
             };
-            stage.ui.view = view;
+            driver.ui.view = view;
             for (width, height) in sample(sizes, 2) {
                 let place = format!("{name}, {} view at {width}x{height}", view.name());
-                check(&mut stage, (*width, *height), &place);
+                check(&mut driver, (*width, *height), &place);
             }
         }
     }
@@ -48,7 +48,7 @@ fn is_coloured(cell: &Cell) -> bool {
 #[test]
 fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
     let mut kept = Modifier::empty();
-    everywhere(|stage, (width, height), place| {
+    everywhere(|driver, (width, height), place| {
         let mut texts = BTreeMap::new();
         for &kind in ThemeKind::VARIANTS {
             for depth in [
@@ -57,9 +57,9 @@ fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
                 ColourDepth::Indexed,
                 ColourDepth::True,
             ] {
-                stage.theme(kind, depth);
-                let drawn = stage.buffer(width, height);
-                let has_fills = stage.ui.styles().has_fills();
+                driver.theme(kind, depth);
+                let drawn = driver.buffer(width, height);
+                let has_fills = driver.ui.styles().has_fills();
                 let text = texts.entry(has_fills).or_insert_with(|| rows(&drawn));
                 assert_eq!(rows(&drawn), *text, "{place} in {kind:?} at {depth:?}");
                 if depth == ColourDepth::None || kind == ThemeKind::Mono {
@@ -82,33 +82,33 @@ fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
 
 #[test]
 fn the_ascii_set_shows_nothing_beyond_ascii() {
-    everywhere(|stage, (width, height), place| {
-        stage.glyphs(&ASCII);
-        for cell in &stage.buffer(width, height).content {
+    everywhere(|driver, (width, height), place| {
+        driver.glyphs(&ASCII);
+        for cell in &driver.buffer(width, height).content {
             let allowed = cell
                 .symbol()
                 .chars()
                 .all(|c| (' '..='~').contains(&c) || TYPED.contains(c));
             assert!(allowed, "{place}: {:?}", cell.symbol());
         }
-        stage.glyphs(&UNICODE);
+        driver.glyphs(&UNICODE);
     });
 }
 
 #[test]
 fn a_terminal_too_small_has_one_plain_line_in_every_theme() {
-    let mut stage = Stage::after(3, "w|2r");
+    let mut driver = Driver::after(3, "w|2r");
     for &kind in ThemeKind::VARIANTS {
-        stage.theme(kind, ColourDepth::True);
+        driver.theme(kind, ColourDepth::True);
         for (width, height, line) in [
             (59, 17, "laggard needs 60x18 or 40x28; this is 59x17"),
             (60, 17, "laggard needs 60x18 or 40x28; this is 60x17"),
             (59, 27, "laggard needs 60x18 or 40x28; this is 59x27"),
             (20, 1, "laggard needs 60x18"),
         ] {
-            let buffer = stage.buffer(width, height);
+            let buffer = driver.buffer(width, height);
             assert_eq!(rows(&buffer).join("\n").trim_end(), line, "{kind:?}");
-            assert!(!buffer.content.iter().any(is_coloured) && stage.ui.frame.cards.is_empty());
+            assert!(!buffer.content.iter().any(is_coloured) && driver.ui.frame.cards.is_empty());
             assert!(buffer.content.iter().all(|cell| cell.modifier.is_empty()));
         }
     }

@@ -12,12 +12,12 @@ use proptest::prelude::*;
 use strum::VariantArray;
 
 use super::{
+    driver::{Driver, favourite_colour, key_event},
     members::on_ring,
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     programs::running,
     random_user::{Feature, RandomUser, Transcript},
-    regions::stage as of_preset,
-    stage::{Stage, favourite_colour, key_event},
+    regions::driver as of_preset,
 };
 use crate::tui::keys::{Action, KeymapLayer, TABLE};
 
@@ -75,46 +75,46 @@ fn input() -> impl Strategy<Value = Input> {
     ]
 }
 
-fn perform(stage: &mut Stage, input: &Input) {
-    let snapshot = stage.snapshot();
+fn perform(driver: &mut Driver, input: &Input) {
+    let snapshot = driver.snapshot();
     match input {
         Input::Bound(index) => {
             let entry = &TABLE[*index];
             match entry.keys.first() {
-                Some((layers, _)) => stage.press(key_event(layers[0], entry.action)),
-                None => stage.run(entry.name),
+                Some((layers, _)) => driver.press(key_event(layers[0], entry.action)),
+                None => driver.run(entry.name),
             }
         }
         Input::Complete(seed) => {
-            RandomUser::new(stage, *seed, &mut Transcript::default()).run_any_action();
+            RandomUser::new(driver, *seed, &mut Transcript::default()).run_any_action();
         }
         Input::Use(feature, seed) => {
-            RandomUser::new(stage, *seed, &mut Transcript::default()).use_feature(*feature);
+            RandomUser::new(driver, *seed, &mut Transcript::default()).use_feature(*feature);
         }
-        Input::Key(character) => stage.code(KeyCode::Char(*character)),
-        Input::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),
+        Input::Key(character) => driver.code(KeyCode::Char(*character)),
+        Input::Code(code) => driver.press(KeyEvent::new(*code, KeyModifiers::NONE)),
         Input::Paste(text) => {
-            let effects = stage.ui.type_text(text, &snapshot);
-            stage.obey(effects);
+            let effects = driver.ui.type_text(text, &snapshot);
+            driver.obey(effects);
         }
-        Input::Mouse(kind, column, row) => stage.mouse(*kind, *column, *row),
-        Input::Wait(millis) => stage.wait(*millis),
-        Input::Draw(width, height) => drop(stage.text(*width, *height)),
+        Input::Mouse(kind, column, row) => driver.mouse(*kind, *column, *row),
+        Input::Wait(millis) => driver.wait(*millis),
+        Input::Draw(width, height) => drop(driver.text(*width, *height)),
     }
 }
 
-fn open(which: usize) -> Stage {
+fn open(which: usize) -> Driver {
     match which {
         0 => of_preset("dynamodb-global"),
         1 => of_preset("cosmos-levels"),
         2 => of_preset("cassandra-multi-dc"),
-        3 => Stage::new(favourite_colour(3)),
-        4 => Stage::new(crowded()),
-        5 => Stage::new(lesson()),
-        6 => Stage::new(hinting()),
-        7 => Stage::new(monitored()),
-        8 => Stage::new(opinionated()),
-        9 => Stage::new(favourite_colour(12)),
+        3 => Driver::new(favourite_colour(3)),
+        4 => Driver::new(crowded()),
+        5 => Driver::new(lesson()),
+        6 => Driver::new(hinting()),
+        7 => Driver::new(monitored()),
+        8 => Driver::new(opinionated()),
+        9 => Driver::new(favourite_colour(12)),
         _ => on_ring(":add-replica⏎"),
     }
 }
@@ -126,13 +126,13 @@ proptest! {
     fn no_sequence_of_events_panics_or_drops_a_program(
         inputs in prop::collection::vec(input(), 200..300),
     ) {
-        let stages = [running(Gossip::default(), ""), running(Template, ""), running(Faulty, "")];
-        for mut stage in stages {
+        let drivers = [running(Gossip::default(), ""), running(Template, ""), running(Faulty, "")];
+        for mut driver in drivers {
             for input in &inputs {
-                perform(&mut stage, input);
+                perform(&mut driver, input);
             }
-            stage.text(80, 24);
-            prop_assert!(stage.snapshot().runs_program());
+            driver.text(80, 24);
+            prop_assert!(driver.snapshot().runs_program());
         }
     }
 
@@ -141,20 +141,20 @@ proptest! {
         which in 0..11_usize,
         inputs in prop::collection::vec(input(), 200..400),
     ) {
-        let mut stage = open(which);
+        let mut driver = open(which);
         for input in &inputs {
-            perform(&mut stage, input);
+            perform(&mut driver, input);
         }
-        stage.text(80, 24);
+        driver.text(80, 24);
         for _ in 0..5 {
-            stage.code(KeyCode::Esc);
+            driver.code(KeyCode::Esc);
         }
         // Esc alternately hides and shows an open question, so one more press may be needed.
-        if stage.ui.layer() == KeymapLayer::Question {
-            stage.code(KeyCode::Esc);
+        if driver.ui.layer() == KeymapLayer::Question {
+            driver.code(KeyCode::Esc);
         }
-        prop_assert_eq!(stage.ui.layer(), KeymapLayer::Main);
-        prop_assert!(stage.text(80, 24).contains("help"));
-        stage.act(KeymapLayer::Main, Action::PauseOrRun);
+        prop_assert_eq!(driver.ui.layer(), KeymapLayer::Main);
+        prop_assert!(driver.text(80, 24).contains("help"));
+        driver.act(KeymapLayer::Main, Action::PauseOrRun);
     }
 }

@@ -12,7 +12,7 @@ use laggard_testkit::TestRng;
 use rand::{RngExt, SeedableRng};
 use strum::VariantArray;
 
-use super::stage::{Stage, key_event};
+use super::driver::{Driver, key_event};
 use crate::tui::{
     keys::{self, Action, ActionEntry, KeyChord, KeymapLayer, TABLE, View},
     state::{Overlay, PromptKind, Toggle},
@@ -63,16 +63,16 @@ pub(super) struct Transcript {
 }
 
 pub(super) struct RandomUser<'a> {
-    stage: &'a mut Stage,
+    driver: &'a mut Driver,
     rng: TestRng,
     transcript: &'a mut Transcript,
 }
 
 impl<'a> RandomUser<'a> {
     /// Returns the user for one turn. With a seed for each turn, a failure shrinks by whole turns.
-    pub(super) fn new(stage: &'a mut Stage, seed: u64, transcript: &'a mut Transcript) -> Self {
+    pub(super) fn new(driver: &'a mut Driver, seed: u64, transcript: &'a mut Transcript) -> Self {
         Self {
-            stage,
+            driver,
             rng: TestRng::seed_from_u64(seed),
             transcript,
         }
@@ -82,7 +82,7 @@ impl<'a> RandomUser<'a> {
     pub(super) fn draw(&mut self) {
         let (width, height) = self.pick(&[(60, 18), (80, 24), (80, 24), (120, 36)]);
         self.transcript.inputs.push(format!("({width}x{height})\n"));
-        self.stage.buffer(width, height);
+        self.driver.buffer(width, height);
     }
 
     pub(super) fn below(&mut self, bound: usize) -> usize {
@@ -129,7 +129,7 @@ impl<'a> RandomUser<'a> {
                     Action::AddEmptyReplica,
                     Action::RemoveReplica,
                 ]);
-                self.select_replica(self.stage.snapshot().view.replicas.len());
+                self.select_replica(self.driver.snapshot().view.replicas.len());
             }
             Feature::Rewind => {
                 for _ in 0..=self.below(3) {
@@ -153,16 +153,16 @@ impl<'a> RandomUser<'a> {
     }
 
     fn wait_for(&mut self, millis: u64) {
-        if !self.stage.snapshot().is_running() {
+        if !self.driver.snapshot().is_running() {
             self.run(Action::PauseOrRun);
         }
         self.transcript.inputs.push(format!("({millis} ms)"));
-        self.stage.wait(millis);
+        self.driver.wait(millis);
     }
 
     /// Compares with a fix, a branch or any other run. During a comparison, gives it work.
     fn compare(&mut self) {
-        if self.stage.snapshot().comparison.is_some() {
+        if self.driver.snapshot().comparison.is_some() {
             return self.read_or_write();
         }
         match self.below(4) {
@@ -187,7 +187,7 @@ impl<'a> RandomUser<'a> {
 
     /// Gives a command that waits for a write, which takes longer in the other run.
     fn outrun_other_run(&mut self) {
-        if self.stage.snapshot().comparison.is_none() {
+        if self.driver.snapshot().comparison.is_none() {
             self.run(Action::Compare);
             self.accept("writes at ALL");
         }
@@ -199,7 +199,7 @@ impl<'a> RandomUser<'a> {
     }
 
     fn use_traffic(&mut self) {
-        if !Feature::Traffic.is_active(&self.stage.snapshot()) {
+        if !Feature::Traffic.is_active(&self.driver.snapshot()) {
             self.run(Action::Palette);
             self.accept("traffic");
             for _ in 0..=self.below(2) {
@@ -225,21 +225,21 @@ impl<'a> RandomUser<'a> {
             .inputs
             .push(format!("{}[{:?} in {layer:?}]", entry.name, event.code));
         // The screen forgets an action that leads to another one, or to a step of the script.
-        let received = keys::lookup(self.stage.ui.layer(), event).and_then(keys::entry);
+        let received = keys::lookup(self.driver.ui.layer(), event).and_then(keys::entry);
         self.transcript
             .actions
             .extend(received.map(|entry| entry.name));
-        self.stage.press(event);
+        self.driver.press(event);
         self.note_action();
-        self.stage.ui.options.remote = Toggle::Off;
+        self.driver.ui.options.remote = Toggle::Off;
     }
 
     /// Makes `layer` receive the keys. A question can open only if the script has one.
     fn open_layer(&mut self, layer: KeymapLayer) {
         if matches!(layer, KeymapLayer::Remote | KeymapLayer::RemoteQuestion) {
-            self.stage.ui.options.remote = Toggle::On;
+            self.driver.ui.options.remote = Toggle::On;
         }
-        if self.stage.ui.layer() == layer {
+        if self.driver.ui.layer() == layer {
             return;
         }
         match layer {
@@ -257,10 +257,10 @@ impl<'a> RandomUser<'a> {
 
     fn answer_overlays(&mut self) {
         for _ in 0..MAX_OVERLAYS {
-            if self.stage.ui.overlay.is_typing() && self.below(3) == 0 {
+            if self.driver.ui.overlay.is_typing() && self.below(3) == 0 {
                 self.draw();
             }
-            match &mut self.stage.ui.overlay {
+            match &mut self.driver.ui.overlay {
                 Overlay::None | Overlay::Question => return,
                 Overlay::Prompt(prompt) => {
                     let kind = prompt.kind;
@@ -284,7 +284,7 @@ impl<'a> RandomUser<'a> {
 
     /// Returns a line that a prompt of this kind accepts.
     fn any_line(&mut self, kind: PromptKind) -> String {
-        let snapshot = self.stage.snapshot();
+        let snapshot = self.driver.snapshot();
         let key = self.pick(&snapshot.view.keys);
         let client = self.pick(&snapshot.view.clients).name;
         let replica = self.any_replica();
@@ -311,7 +311,7 @@ impl<'a> RandomUser<'a> {
 
     fn close_overlays(&mut self) {
         for _ in 0..MAX_OVERLAYS {
-            if self.stage.ui.overlay.is_open() {
+            if self.driver.ui.overlay.is_open() {
                 self.press(KeyCode::Esc);
             }
         }
@@ -319,7 +319,7 @@ impl<'a> RandomUser<'a> {
 
     /// Returns the number on any card.
     fn any_replica(&mut self) -> usize {
-        1 + self.below(self.stage.snapshot().view.replicas.len())
+        1 + self.below(self.driver.snapshot().view.replicas.len())
     }
 
     fn select_replica(&mut self, number: usize) {
@@ -335,10 +335,10 @@ impl<'a> RandomUser<'a> {
     fn run(&mut self, action: Action) {
         self.close_overlays();
         self.transcript.inputs.push(format!("{action:?}"));
-        let snapshot = self.stage.snapshot();
-        let effects = self.stage.ui.on_action(action, &snapshot);
+        let snapshot = self.driver.snapshot();
+        let effects = self.driver.ui.on_action(action, &snapshot);
         self.note_action();
-        self.stage.obey(effects);
+        self.driver.obey(effects);
     }
 
     fn accept(&mut self, text: &str) {
@@ -348,19 +348,19 @@ impl<'a> RandomUser<'a> {
 
     fn type_text(&mut self, text: &str) {
         self.transcript.inputs.push(format!("{text:?}"));
-        let snapshot = self.stage.snapshot();
-        let effects = self.stage.ui.type_text(text, &snapshot);
-        self.stage.obey(effects);
+        let snapshot = self.driver.snapshot();
+        let effects = self.driver.ui.type_text(text, &snapshot);
+        self.driver.obey(effects);
     }
 
     fn press(&mut self, code: KeyCode) {
         self.transcript.inputs.push(format!("[{code:?}]"));
-        self.stage.code(code);
+        self.driver.code(code);
         self.note_action();
     }
 
     fn note_action(&mut self) {
-        let entry = self.stage.ui.previous_action.and_then(keys::entry);
+        let entry = self.driver.ui.previous_action.and_then(keys::entry);
         self.transcript
             .actions
             .extend(entry.map(|entry| entry.name));

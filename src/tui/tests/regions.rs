@@ -6,28 +6,28 @@ use laggard_run::CommandSource;
 use laggard_sim::{NodeId, action::Command, net::PartitionShape};
 use laggard_testkit::built_in;
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::frame::coach;
 
 /// Opens a built-in preset without its script.
-pub(crate) fn stage(preset: &str) -> Stage {
+pub(crate) fn driver(preset: &str) -> Driver {
     let mut scenario = built_in(preset);
     scenario.script.clear();
-    Stage::new(scenario)
+    Driver::new(scenario)
 }
 
-fn advice(stage: &Stage) -> String {
-    coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default()
+fn advice(driver: &Driver) -> String {
+    coach::advice(&driver.ui, &driver.snapshot()).unwrap_or_default()
 }
 
 #[track_caller]
-fn advises(stage: &mut Stage, keys: &str, expected: &str) {
-    stage.keys(keys);
+fn advises(driver: &mut Driver, keys: &str, expected: &str) {
+    driver.keys(keys);
     assert!(
-        advice(stage).contains(expected),
+        advice(driver).contains(expected),
         "after {keys:?}: {}\n{}",
-        advice(stage),
-        stage.text(120, 36)
+        advice(driver),
+        driver.text(120, 36)
     );
 }
 
@@ -51,10 +51,10 @@ fn is_called_leader(screen: &str, name: &str) -> bool {
 #[test]
 fn leaders_of_regions_are_called_leaders_and_never_primaries() {
     for preset in ["dynamodb-global", "cosmos-levels"] {
-        let mut stage = stage(preset);
+        let mut driver = driver(preset);
         let second = if preset == "cosmos-levels" { 5 } else { 4 };
         for (width, height) in [(60, 18), (80, 24), (120, 36), (200, 55)] {
-            let text = stage.text(width, height);
+            let text = driver.text(width, height);
             assert!(
                 ["us1", "eu1"]
                     .iter()
@@ -66,15 +66,15 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
                 "{preset} at {width}x{height}\n{text}"
             );
         }
-        stage.keys("K");
-        let text = stage.text(200, 55);
+        driver.keys("K");
+        let text = driver.text(200, 55);
         assert!(
             !text.to_lowercase().contains("primar"),
             "the settings of {preset}\n{text}"
         );
-        stage.keys("K");
-        stage.keys(&format!("w1p|||{second}⏎"));
-        let text = stage.text(120, 36);
+        driver.keys("K");
+        driver.keys(&format!("w1p|||{second}⏎"));
+        let text = driver.text(120, 36);
         assert!(text.contains("LEADER"), "{text}");
         assert!(text.contains("region"), "{text}");
         assert!(!text.to_lowercase().contains("primar"), "{preset}\n{text}");
@@ -87,38 +87,38 @@ fn only_a_table_with_several_regions_lets_the_last_writer_win() {
         ("dynamodb-global", "takes writes and ships them"),
         ("lesson-consensus", "keeps one log"),
     ] {
-        let mut stage = stage(preset);
-        stage.keys("1⏎");
-        let text = stage.text(200, 55);
+        let mut driver = driver(preset);
+        driver.keys("1⏎");
+        let text = driver.text(200, 55);
         assert!(text.contains(rule), "{preset}\n{text}");
     }
 }
 
 #[test]
 fn a_write_in_flight_to_another_region_is_mentioned_until_it_arrives() {
-    let mut stage = stage("dynamodb-global");
-    stage.keys("1w");
-    stage.wait(50);
+    let mut driver = driver("dynamodb-global");
+    driver.keys("1w");
+    driver.wait(50);
     assert!(
-        advice(&stage).contains("eu lacks an acknowledged write"),
+        advice(&driver).contains("eu lacks an acknowledged write"),
         "{}",
-        advice(&stage)
+        advice(&driver)
     );
-    stage.keys("4r");
+    driver.keys("4r");
     assert!(
-        !advice(&stage).contains("eu lacks"),
+        !advice(&driver).contains("eu lacks"),
         "just read: {}",
-        advice(&stage)
+        advice(&driver)
     );
-    stage.keys("g||||||||||");
-    assert!(!advice(&stage).contains("lacks"), "{}", advice(&stage));
+    driver.keys("g||||||||||");
+    assert!(!advice(&driver).contains("lacks"), "{}", advice(&driver));
 }
 
 #[test]
 fn behind_a_partition_only_the_write_region_can_write_and_only_up_to_the_bound() {
-    let mut stage = stage("cosmos-levels");
+    let mut driver = driver("cosmos-levels");
     advises(
-        &mut stage,
+        &mut driver,
         "5",
         "Press w to write here; us takes all writes",
     );
@@ -127,17 +127,17 @@ fn behind_a_partition_only_the_write_region_can_write_and_only_up_to_the_bound()
         shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
     };
     let source = CommandSource::Key("p".into());
-    stage.request(LaboratoryRequest::Execute(vec![partition], source));
+    driver.request(LaboratoryRequest::Execute(vec![partition], source));
     advises(
-        &mut stage,
+        &mut driver,
         "",
         "a write here goes to us, behind the partition",
     );
-    advises(&mut stage, "1", "until eu is as far behind as allowed");
-    stage.keys("w|| 5e");
-    let explanation = stage.snapshot().explanation.lines.join(" ");
+    advises(&mut driver, "1", "until eu is as far behind as allowed");
+    driver.keys("w|| 5e");
+    let explanation = driver.snapshot().explanation.lines.join(" ");
     assert!(explanation.contains("heal the partition"), "{explanation}");
-    stage.keys("P |5e");
-    let explanation = stage.snapshot().explanation.lines.join(" ");
+    driver.keys("P |5e");
+    let explanation = driver.snapshot().explanation.lines.join(" ");
     assert!(!explanation.contains("primary"), "{explanation}");
 }

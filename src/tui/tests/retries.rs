@@ -2,7 +2,7 @@
 
 use laggard_testkit::scenario;
 
-use super::{course::go_on, stage::Stage};
+use super::{course::go_on, driver::Driver};
 
 const PRESET: &str = "title: A like
 cluster:
@@ -12,8 +12,8 @@ network: {latency: 100ms}
 clients: [{name: ann}]
 data: {likes: {counter: 10}}";
 
-fn assert_shows(stage: &mut Stage, parts: &[&str]) {
-    let text = stage.text(80, 24);
+fn assert_shows(driver: &mut Driver, parts: &[&str]) {
+    let text = driver.text(80, 24);
     for part in parts {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -21,7 +21,7 @@ fn assert_shows(stage: &mut Stage, parts: &[&str]) {
 
 #[test]
 fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
-    let mut stage = Stage::built_in("lesson-retries");
+    let mut driver = Driver::built_in("lesson-retries");
     let expected: [(&str, &[&str]); 5] = [
         (
             "which is a retry",
@@ -45,29 +45,29 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
     ];
     for (sentence, parts) in expected {
         let is_said =
-            (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));
+            (0..4).any(|_| go_on(&mut driver, "a").is_some_and(|said| said.contains(sentence)));
         assert!(is_said, "{sentence}");
-        assert_shows(&mut stage, parts);
+        assert_shows(&mut driver, parts);
     }
 }
 
 #[test]
 fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
     let scenario = scenario(PRESET);
-    let mut stage = Stage::new(scenario);
-    stage.run("session");
-    stage.keys("▼▼▼▼▼▼►");
-    assert_shows(&mut stage, &["may be applied twice"]);
-    stage.keys("⎋pw");
-    stage.wait(500);
-    stage.keys("P|");
-    assert_shows(&mut stage, &["update twice", "without an idempotency key"]);
+    let mut driver = Driver::new(scenario);
+    driver.run("session");
+    driver.keys("▼▼▼▼▼▼►");
+    assert_shows(&mut driver, &["may be applied twice"]);
+    driver.keys("⎋pw");
+    driver.wait(500);
+    driver.keys("P|");
+    assert_shows(&mut driver, &["update twice", "without an idempotency key"]);
 
-    stage.keys("⇥");
-    assert_shows(&mut stage, &["TWICE"]);
-    stage.keys("e|");
+    driver.keys("⇥");
+    assert_shows(&mut driver, &["TWICE"]);
+    driver.keys("e|");
     assert_shows(
-        &mut stage,
+        &mut driver,
         &[
             "Why was Ann's +1 counted more than once?",
             "an idempotency key",
@@ -77,7 +77,7 @@ fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
 
 #[test]
 fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
-    let mut stage = Stage::built_in("lesson-retries");
+    let mut driver = Driver::built_in("lesson-retries");
     for (sentence, cards) in [
         ("looked like a new like", 0),
         ("has a unique ID", 3),
@@ -85,20 +85,20 @@ fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
         ("Only Amsterdam has", 1),
     ] {
         let is_said =
-            (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));
+            (0..4).any(|_| go_on(&mut driver, "a").is_some_and(|said| said.contains(sentence)));
         assert!(is_said, "{sentence}");
-        let text = stage.text(80, 24);
+        let text = driver.text(80, 24);
         assert_eq!(text.matches("has the key").count(), cards, "{text}");
     }
 }
 
 #[test]
 fn an_increment_has_the_same_verb_above_its_card_and_on_its_bar() {
-    let mut stage = Stage::new(scenario(PRESET));
-    stage.keys("w");
-    assert_shows(&mut stage, &["Ann increments by 1"]);
-    stage.wait(500);
-    assert_shows(&mut stage, &["Ann incremented by 1"]);
-    stage.keys("⇥");
-    assert_shows(&mut stage, &["increment by 1"]);
+    let mut driver = Driver::new(scenario(PRESET));
+    driver.keys("w");
+    assert_shows(&mut driver, &["Ann increments by 1"]);
+    driver.wait(500);
+    assert_shows(&mut driver, &["Ann incremented by 1"]);
+    driver.keys("⇥");
+    assert_shows(&mut driver, &["increment by 1"]);
 }

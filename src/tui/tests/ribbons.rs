@@ -19,14 +19,14 @@ use ratatui::{
     widgets::StatefulWidget,
 };
 
-use super::stage::{Stage, rows};
+use super::driver::{Driver, rows};
 use crate::tui::{
     keys::{Action, KeymapLayer},
     state::{Ui, View},
 };
 
-fn layout(stage: &Stage) -> RibbonsLayout {
-    stage.ui.frame.ribbons.clone().expect("ribbons")
+fn layout(driver: &Driver) -> RibbonsLayout {
+    driver.ui.frame.ribbons.clone().expect("ribbons")
 }
 
 fn render(ui: &Ui, snapshot: &Snapshot, area: Rect) -> (Buffer, Option<RibbonsLayout>) {
@@ -103,7 +103,7 @@ fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
 
 #[test]
 fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
-    let mut stage = Stage::after(3, "·w|2r⇥");
+    let mut driver = Driver::after(3, "·w|2r⇥");
     let words = [
         "blue v1",
         "green v2",
@@ -114,31 +114,31 @@ fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
         "►",
         "now",
     ];
-    assert!(stage.text(100, 24).contains("have differed for 1 s"));
-    stage.assert_shows(&words);
-    stage.keys("⎋");
-    assert!(stage.text(120, 36).contains("read, STALE"));
+    assert!(driver.text(100, 24).contains("have differed for 1 s"));
+    driver.assert_shows(&words);
+    driver.keys("⎋");
+    assert!(driver.text(120, 36).contains("read, STALE"));
 }
 
 #[test]
 fn a_partition_sorts_the_ribbons_and_stops_wires_and_a_lost_write_is_marked() {
-    let mut stage = Stage::after(3, "2p|w|1w|||· ⇥");
-    stage.assert_shows(&["━", " partition ", "×"]);
-    let order: Vec<usize> = layout(&stage)
+    let mut driver = Driver::after(3, "2p|w|1w|||· ⇥");
+    driver.assert_shows(&["━", " partition ", "×"]);
+    let order: Vec<usize> = layout(&driver)
         .rows
         .lanes
         .iter()
         .map(|lane| lane.nodes[0].index())
         .collect();
     assert_eq!(order, [0, 2, 1]);
-    stage.keys("Pg||||||||");
-    stage.assert_shows(&["LOST"]);
+    driver.keys("Pg||||||||");
+    driver.assert_shows(&["LOST"]);
 }
 
 #[test]
 fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
-    let mut stage = Stage::after(3, "w|· ⇥");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::after(3, "w|· ⇥");
+    let text = driver.text(80, 24);
     let ribbon = text
         .lines()
         .find(|row| row.starts_with(" ams"))
@@ -151,17 +151,17 @@ fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
 
 #[test]
 fn crashes_and_freezes_are_named() {
-    let mut stage = Stage::after(3, "|2c3:freeze⏎||· ⇥");
-    stage.assert_shows(&["× down", "frozen"]);
+    let mut driver = Driver::after(3, "|2c3:freeze⏎||· ⇥");
+    driver.assert_shows(&["× down", "frozen"]);
 }
 
 #[test]
 fn ribbons_stand_under_the_cards_only_on_a_tall_screen() {
-    let mut stage = Stage::after(3, "w|");
-    stage.text(80, 24);
-    assert_eq!(stage.ui.frame.ribbons, None);
-    stage.text(120, 36);
-    assert!(layout(&stage).area.y >= stage.ui.frame.cards[0].bottom());
+    let mut driver = Driver::after(3, "w|");
+    driver.text(80, 24);
+    assert_eq!(driver.ui.frame.ribbons, None);
+    driver.text(120, 36);
+    assert!(layout(&driver).area.y >= driver.ui.frame.cards[0].bottom());
 }
 
 #[test]
@@ -172,14 +172,14 @@ fn many_replicas_are_grouped_and_no_size_panics() {
         (12, "2pw||3r"),
         (200, "w|||"),
     ] {
-        let stage = Stage::after(replicas, keys);
-        let snapshot = stage.snapshot();
+        let driver = Driver::after(replicas, keys);
+        let snapshot = driver.snapshot();
         for width in [0, 1, 5, 16, 17, 18, 25, 40, 81] {
             for height in 0..30 {
                 let area = Rect::new(3, 2, width, height);
-                let with_lanes = Ribbons::new(&snapshot, stage.ui.styles()).with_lanes(None);
+                let with_lanes = Ribbons::new(&snapshot, driver.ui.styles()).with_lanes(None);
                 with_lanes.render(area, &mut Buffer::empty(area), &mut None);
-                let (_, layout) = render(&stage.ui, &snapshot, area);
+                let (_, layout) = render(&driver.ui, &snapshot, area);
                 let Some(layout) = layout else {
                     assert!(width < 25 || height < 3);
                     continue;
@@ -193,59 +193,59 @@ fn many_replicas_are_grouped_and_no_size_panics() {
 
 #[test]
 fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
-    let mut stage = Stage::after(3, "||w|2r |p||:mark⏎ ⇥");
-    let anomaly = stage
+    let mut driver = Driver::after(3, "||w|2r |p||:mark⏎ ⇥");
+    let anomaly = driver
         .snapshot()
         .run
         .known_anomalies()
         .positions()
         .next()
         .expect("one");
-    let end = stage.snapshot().end;
-    stage.assert_shows(&["─1"]);
-    let ribbons = layout(&stage);
+    let end = driver.snapshot().end;
+    driver.assert_shows(&["─1"]);
+    let ribbons = layout(&driver);
     let row = ribbons.rows.lanes[0].rows.start;
     let left = MouseButton::Left;
-    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
-    assert_eq!(stage.snapshot().view.position, anomaly);
-    assert_eq!(stage.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
-    stage.assert_shows(&["▲ 3 s", "partition"]);
-    assert_eq!(layout(&stage), ribbons, "travel moves no column");
-    stage.mouse(MouseEventKind::Drag(left), 0, 0);
-    assert_eq!(stage.snapshot().view.position.time, SimTime::ZERO);
-    stage.mouse(MouseEventKind::Drag(left), 79, 0);
-    assert_eq!(stage.snapshot().view.position, end);
+    driver.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
+    assert_eq!(driver.snapshot().view.position, anomaly);
+    assert_eq!(driver.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
+    driver.assert_shows(&["▲ 3 s", "partition"]);
+    assert_eq!(layout(&driver), ribbons, "travel moves no column");
+    driver.mouse(MouseEventKind::Drag(left), 0, 0);
+    assert_eq!(driver.snapshot().view.position.time, SimTime::ZERO);
+    driver.mouse(MouseEventKind::Drag(left), 79, 0);
+    assert_eq!(driver.snapshot().view.position, end);
 
-    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
-    stage.keys("w");
-    stage.assert_shows(&["╲"]);
+    driver.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
+    driver.keys("w");
+    driver.assert_shows(&["╲"]);
     assert!(
-        !stage.text(80, 24).contains('━'),
+        !driver.text(80, 24).contains('━'),
         "the partition is on the old branch"
     );
 }
 
 #[test]
 fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
-    let mut stage = Stage::after(3, "|w|||· ⇥");
-    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    let mut driver = Driver::after(3, "|w|||· ⇥");
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
     let mut visited = Vec::new();
     for code in [KeyCode::Left, KeyCode::Left, KeyCode::Left, KeyCode::Right] {
-        stage.code(code);
+        driver.code(code);
         visited.push((
-            stage.snapshot().view.position.time.as_nanos() / 1_000_000_000,
-            stage.ui.selection.replica.index(),
+            driver.snapshot().view.position.time.as_nanos() / 1_000_000_000,
+            driver.ui.selection.replica.index(),
         ));
     }
     assert_eq!(visited[2], (1, 0), "the write");
     assert_eq!(visited[0].0, 3);
     assert_eq!(visited[1], visited[3]);
 
-    let before = stage.buffer(80, 24);
-    stage.keys("⏎");
-    stage.assert_shows(&["what may have caused the event"]);
-    let after = stage.buffer(80, 24);
-    let ribbons = layout(&stage);
+    let before = driver.buffer(80, 24);
+    driver.keys("⏎");
+    driver.assert_shows(&["what may have caused the event"]);
+    let after = driver.buffer(80, 24);
+    let ribbons = layout(&driver);
     let is_bright = |node: usize, second: u64| {
         let x = ribbons.x(SimTime(second * 1_000_000_000)) - 1;
         let y = ribbons.rows.lanes[node].rows.start;
@@ -263,16 +263,16 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
 #[test]
 fn an_open_question_hides_its_replica_and_the_verdicts() {
     let mut questions = 0;
-    let mut stage = Stage::built_in("lesson-lag");
+    let mut driver = Driver::built_in("lesson-lag");
     for _ in 0..30 {
-        stage.keys("n");
-        stage.wait_for_script();
-        let snapshot = stage.snapshot();
+        driver.keys("n");
+        driver.wait_for_script();
+        let snapshot = driver.snapshot();
         let Some(hidden) = snapshot.hidden_replica() else {
             continue;
         };
         questions += 1;
-        let (buffer, layout) = render(&stage.ui, &snapshot, Rect::new(0, 0, 80, 12));
+        let (buffer, layout) = render(&driver.ui, &snapshot, Rect::new(0, 0, 80, 12));
         let text = rows(&buffer);
         let lanes = layout.expect("ribbons").rows.lanes;
         let lane = lanes
@@ -314,9 +314,9 @@ fn under_load_a_frame_changes_only_the_newest_columns() {
 
 #[test]
 fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
-    let mut stage = Stage::after(3, "|w|2r ||· ⇥⇥");
-    assert_eq!(stage.ui.view, View::Events);
-    let text = stage.text(80, 24);
+    let mut driver = Driver::after(3, "|w|2r ||· ⇥⇥");
+    assert_eq!(driver.ui.view, View::Events);
+    let text = driver.text(80, 24);
     let line = |words: &str| text.lines().position(|row| row.contains(words));
     let write = line("write  green v2").unwrap_or_else(|| panic!("{text}"));
     assert!(Some(write) < line("read  blue v1"), "{text}");
@@ -326,12 +326,12 @@ fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
             .is_some_and(|row| row.contains("ams"))
     );
     for _ in 0..10 {
-        stage.code(KeyCode::Up);
+        driver.code(KeyCode::Up);
     }
-    stage.code(KeyCode::Down);
-    stage.keys("⏎⏎");
-    assert_eq!(stage.snapshot().view.position.time, SimTime(2_000_000_000));
-    assert_eq!(stage.ui.selection.replica.index(), 1);
+    driver.code(KeyCode::Down);
+    driver.keys("⏎⏎");
+    assert_eq!(driver.snapshot().view.position.time, SimTime(2_000_000_000));
+    assert_eq!(driver.ui.selection.replica.index(), 1);
 }
 
 #[test]
@@ -342,11 +342,18 @@ network: {latency: 20ms}
 data: {x: 0}
 workload: {rate: 100/s, reads: 10%}
 ";
-    let mut stage = Stage::new(scenario(preset));
-    stage.keys("3z||·⇥");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::new(scenario(preset));
+    driver.keys("3z||·⇥");
+    let text = driver.text(80, 24);
     assert!(text.contains("height: versions behind"), "{text}");
-    let lanes = &stage.ui.frame.ribbons.as_ref().expect("ribbons").rows.lanes;
+    let lanes = &driver
+        .ui
+        .frame
+        .ribbons
+        .as_ref()
+        .expect("ribbons")
+        .rows
+        .lanes;
     let tallest = |lane: usize| {
         let bottom = text.lines().nth(usize::from(lanes[lane].rows.end - 1));
         bottom
@@ -365,16 +372,16 @@ cluster: {replicas: [a, b], replication: {leaderless: {read: all, read_repair: b
 network: {latency: 200ms}
 data: {x: blue}
 ";
-    Stage::played(scenario(preset), "2c1w|2C1r||⇥").assert_shows(&["read green", "REPAIRED b"]);
+    Driver::played(scenario(preset), "2c1w|2C1r||⇥").assert_shows(&["read green", "REPAIRED b"]);
 }
 
 #[test]
 fn each_key_has_a_row_in_the_ribbons_and_is_named_on_its_bars() {
-    let mut stage = Stage::after(3, "W1 key=x⏎|W2 key=y⏎|||·⇥");
-    stage.assert_shows(&["write x = 1", "write y = 2"]);
-    let text = stage.text(120, 36);
+    let mut driver = Driver::after(3, "W1 key=x⏎|W2 key=y⏎|||·⇥");
+    driver.assert_shows(&["write x = 1", "write y = 2"]);
+    let text = driver.text(120, 36);
     let lines: Vec<_> = text.lines().collect();
-    let first = usize::from(layout(&stage).rows.lanes[0].rows.start);
+    let first = usize::from(layout(&driver).rows.lanes[0].rows.start);
     assert!(
         lines[first].contains("x = 1") && lines[first + 1].contains("y = 2"),
         "{text}"
@@ -383,59 +390,59 @@ fn each_key_has_a_row_in_the_ribbons_and_is_named_on_its_bars() {
 
 #[test]
 fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
-    let mut stage = Stage::after(3, "|w|3p||P|· ");
-    stage.text(80, 24);
-    assert!(stage.ui.frame.time_row.is_none());
-    let cards = stage.ui.frame.cards.clone();
-    let end = stage.snapshot().end;
-    stage.act(KeymapLayer::Main, Action::ToStart);
-    stage.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "End "]);
-    assert_eq!(stage.ui.frame.cards, cards);
+    let mut driver = Driver::after(3, "|w|3p||P|· ");
+    driver.text(80, 24);
+    assert!(driver.ui.frame.time_row.is_none());
+    let cards = driver.ui.frame.cards.clone();
+    let end = driver.snapshot().end;
+    driver.act(KeymapLayer::Main, Action::ToStart);
+    driver.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "End "]);
+    assert_eq!(driver.ui.frame.cards, cards);
 
-    let track = stage
+    let track = driver
         .ui
         .frame
         .time_row
         .as_ref()
         .expect("a row of time")
         .area;
-    stage.mouse(MouseEventKind::Down(MouseButton::Left), track.x, track.y);
+    driver.mouse(MouseEventKind::Down(MouseButton::Left), track.x, track.y);
     let mut visited = Vec::new();
     for x in (track.x..track.right()).rev() {
-        stage.mouse(MouseEventKind::Drag(MouseButton::Left), x, track.y);
-        stage.text(80, 24);
-        visited.insert(0, stage.snapshot().view.position);
+        driver.mouse(MouseEventKind::Drag(MouseButton::Left), x, track.y);
+        driver.text(80, 24);
+        visited.insert(0, driver.snapshot().view.position);
     }
     assert!(visited.is_sorted(), "{visited:?}");
     assert_eq!(visited.last(), Some(&end));
-    assert_eq!(stage.snapshot().end, end);
-    for logged in stage.snapshot().run.log() {
+    assert_eq!(driver.snapshot().end, end);
+    for logged in driver.snapshot().run.log() {
         assert!(visited.iter().any(|at| at.time == logged.position.time));
     }
 }
 
 #[test]
 fn a_promotion_and_a_late_copy_are_named() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("3p1w||||P");
-    stage.wait_secs(12).keys("⇥");
-    stage.assert_shows(&["anti-entropy"]);
-    stage.keys(":primary⏎⎋1w|c2:promote⏎||⇥");
-    stage.assert_shows(&["promoted"]);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("3p1w||||P");
+    driver.wait_secs(12).keys("⇥");
+    driver.assert_shows(&["anti-entropy"]);
+    driver.keys(":primary⏎⎋1w|c2:promote⏎||⇥");
+    driver.assert_shows(&["promoted"]);
 }
 
 #[test]
 fn a_redirected_read_names_the_guarantee_that_it_keeps() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(":session⏎►▼▼▼▼▼►⎋w2r||||⇥");
-    stage.assert_shows(&["REDIRECTED", "Ann's read keeps \"read your writes\""]);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(":session⏎►▼▼▼▼▼►⎋w2r||||⇥");
+    driver.assert_shows(&["REDIRECTED", "Ann's read keeps \"read your writes\""]);
 }
 
 #[test]
 fn the_cut_of_a_client_lies_on_its_lane() {
     let preset = "{title: Cut, clients: [{name: ann, at: a}], data: {x: 0}, script: [{isolate: ann}, {pause: 5s}, {say: Done.}]}";
-    let mut stage = Stage::played(scenario(preset), "n||||||⇥");
-    let text = stage.text(80, 24);
+    let mut driver = Driver::played(scenario(preset), "n||||||⇥");
+    let text = driver.text(80, 24);
     let lane = text.lines().find(|row| row.contains("cut off"));
     assert!(
         lane.is_some_and(|row| row.contains("Ann") && row.contains('━')),

@@ -7,20 +7,20 @@ use laggard_live::{KeyAtReplica, Snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_testkit::scenario;
 
-use super::{stage::Stage, truth::text_of};
+use super::{driver::Driver, truth::text_of};
 use crate::tui::keys::Action;
 
 /// Plays the next step of the script to its end.
-fn play_step(stage: &mut Stage) {
-    stage.keys("⎋:next-step⏎");
-    while stage.snapshot().run_until.is_some() {
-        stage.wait(1_000);
+fn play_step(driver: &mut Driver) {
+    driver.keys("⎋:next-step⏎");
+    while driver.snapshot().run_until.is_some() {
+        driver.wait(1_000);
     }
 }
 
 /// Plays the script up to the sentence that contains `words`.
 #[track_caller]
-fn play_until(stage: &mut Stage, words: &str) {
+fn play_until(driver: &mut Driver, words: &str) {
     let said = |snapshot: &Snapshot| {
         let said = snapshot
             .script
@@ -29,41 +29,41 @@ fn play_until(stage: &mut Stage, words: &str) {
             .map(|said| said.text().to_owned());
         said.is_some_and(|said| said.contains(words))
     };
-    while !said(&stage.snapshot()) {
-        let script = &stage.snapshot().script;
+    while !said(&driver.snapshot()) {
+        let script = &driver.snapshot().script;
         assert!(script.next < script.steps, "it never says {words:?}");
-        play_step(stage);
+        play_step(driver);
     }
 }
 
 /// Returns the selected key, client and replica, as `key, client at replica`.
-fn shown(stage: &Stage) -> String {
-    let snapshot = stage.snapshot();
-    let client = &snapshot.view.clients[usize::from(stage.ui.selection.client.0)].name;
+fn shown(driver: &Driver) -> String {
+    let snapshot = driver.snapshot();
+    let client = &snapshot.view.clients[usize::from(driver.ui.selection.client.0)].name;
     let key = &snapshot.view.keys[snapshot.focus.index()];
     format!(
         "{key}, {client} at {}",
-        snapshot.replica_name(stage.ui.selection.replica)
+        snapshot.replica_name(driver.ui.selection.replica)
     )
 }
 
 #[test]
 fn what_a_step_speaks_of_is_what_the_screen_shows() {
-    let mut stage = Stage::built_in("split-brain");
-    play_until(&mut stage, "both hold a confirmed ticket");
-    assert_eq!(shown(&stage), "seat12a, bob at nyc");
-    play_until(&mut stage, "Who sits in 12A?");
-    assert_eq!(shown(&stage), "seat12a, alice at ams", "who will read");
-    play_until(&mut stage, "Bob wrote half a second later");
+    let mut driver = Driver::built_in("split-brain");
+    play_until(&mut driver, "both hold a confirmed ticket");
+    assert_eq!(shown(&driver), "seat12a, bob at nyc");
+    play_until(&mut driver, "Who sits in 12A?");
+    assert_eq!(shown(&driver), "seat12a, alice at ams", "who will read");
+    play_until(&mut driver, "Bob wrote half a second later");
     assert_eq!(
-        shown(&stage),
+        shown(&driver),
         "seat12a, alice at ams",
         "a sentence tells of what was last"
     );
-    play_until(&mut stage, "Bob's side has only two of the three");
-    assert_eq!(shown(&stage), "seat12b, bob at nyc");
-    play_until(&mut stage, "Who sits in 12B?");
-    assert_eq!(shown(&stage), "seat12b, alice at ams");
+    play_until(&mut driver, "Bob's side has only two of the three");
+    assert_eq!(shown(&driver), "seat12b, bob at nyc");
+    play_until(&mut driver, "Who sits in 12B?");
+    assert_eq!(shown(&driver), "seat12b, alice at ams");
 }
 
 #[test]
@@ -80,174 +80,178 @@ script:
   - {say: The order is paid., claim: {replica: a, key: order, holds: paid}}
 ";
     let scenario = scenario(preset);
-    let mut stage = Stage::new(scenario);
+    let mut driver = Driver::new(scenario);
     for (words, key) in [
         ("What is the coupon?", "coupon"),
         ("It is unused.", "coupon"),
         ("The order is paid.", "order"),
     ] {
-        play_until(&mut stage, words);
-        assert!(shown(&stage).starts_with(key), "{words} {}", shown(&stage));
+        play_until(&mut driver, words);
+        assert!(
+            shown(&driver).starts_with(key),
+            "{words} {}",
+            shown(&driver)
+        );
     }
 }
 
 #[test]
 fn the_selection_of_the_user_lasts_until_the_script_names_another() {
-    let mut stage = Stage::built_in("split-brain");
-    play_until(&mut stage, "both hold a confirmed ticket");
-    stage.keys("2a");
+    let mut driver = Driver::built_in("split-brain");
+    play_until(&mut driver, "both hold a confirmed ticket");
+    driver.keys("2a");
     assert_eq!(
-        shown(&stage),
+        shown(&driver),
         "seat12b, alice at lon",
         "London is on Alice's side of the partition"
     );
-    stage.wait(1_000);
-    assert_eq!(shown(&stage), "seat12b, alice at lon");
-    play_step(&mut stage);
-    assert_eq!(shown(&stage), "seat12a, alice at ams");
+    driver.wait(1_000);
+    assert_eq!(shown(&driver), "seat12b, alice at lon");
+    play_step(&mut driver);
+    assert_eq!(shown(&driver), "seat12a, alice at ams");
 }
 
 #[test]
 fn a_write_at_a_replica_comes_from_the_client_beside_it() {
-    let mut stage = Stage::built_in("favorite-color");
+    let mut driver = Driver::built_in("favorite-color");
     // These are the keys of the README's first minute: write in Oslo, isolate Oslo, write in Tokyo,
     // and heal.
-    stage.keys("wp3w");
-    let writers: Vec<_> = stage
+    driver.keys("wp3w");
+    let writers: Vec<_> = driver
         .snapshot()
         .operations
         .operations
         .iter()
         .map(|operation| operation.client.0)
         .collect();
-    assert_eq!(writers, [0, 1], "{}", stage.text(80, 24));
+    assert_eq!(writers, [0, 1], "{}", driver.text(80, 24));
     // Lima has no client, so the previous client stays selected. A client chosen by hand stays
     // selected until another replica is selected.
-    stage.keys("2");
-    assert_eq!(shown(&stage), "color, ben at lima");
-    stage.keys("1i");
-    assert_eq!(shown(&stage), "color, ben at oslo");
-    stage.keys("31");
-    assert_eq!(shown(&stage), "color, ann at oslo");
+    driver.keys("2");
+    assert_eq!(shown(&driver), "color, ben at lima");
+    driver.keys("1i");
+    assert_eq!(shown(&driver), "color, ben at oslo");
+    driver.keys("31");
+    assert_eq!(shown(&driver), "color, ann at oslo");
 }
 
 /// Returns the text of a replica's card at 80x24.
-fn card(stage: &mut Stage, name: &str) -> String {
-    let buffer = stage.buffer(80, 24);
-    let view = &stage.snapshot().view;
+fn card(driver: &mut Driver, name: &str) -> String {
+    let buffer = driver.buffer(80, 24);
+    let view = &driver.snapshot().view;
     let place = view
         .replicas
         .iter()
         .position(|replica| &*replica.name == name)
         .expect("a replica");
-    text_of(&buffer, stage.ui.frame.cards[place])
+    text_of(&buffer, driver.ui.frame.cards[place])
 }
 
 #[track_caller]
-fn assert_card(stage: &mut Stage, name: &str, words: &[&str]) {
-    let card = card(stage, name);
+fn assert_card(driver: &mut Driver, name: &str, words: &[&str]) {
+    let card = card(driver, name);
     for words in words {
         assert!(
             card.contains(words),
             "{words:?}\n{card}\n{}",
-            stage.text(80, 24)
+            driver.text(80, 24)
         );
     }
 }
 
 #[test]
 fn the_picture_tells_who_asked_and_what_came_back() {
-    let mut stage = Stage::built_in("quorum");
-    play_until(&mut stage, "Two of three are enough");
-    stage.assert_shows(&["Alice wrote  150  OK", "2 acknowledged", "Bob read  150"]);
-    play_until(&mut stage, "What will her read return?");
-    stage.keys("⎋n|");
-    stage.assert_shows(&["Carol", "●○"]);
-    stage.keys("|||");
-    stage.assert_shows(&["Carol", "TIMED OUT"]);
-    play_until(&mut stage, "The store is unavailable");
-    stage.assert_shows(&["Alice", "got NO QUORUM"]);
+    let mut driver = Driver::built_in("quorum");
+    play_until(&mut driver, "Two of three are enough");
+    driver.assert_shows(&["Alice wrote  150  OK", "2 acknowledged", "Bob read  150"]);
+    play_until(&mut driver, "What will her read return?");
+    driver.keys("⎋n|");
+    driver.assert_shows(&["Carol", "●○"]);
+    driver.keys("|||");
+    driver.assert_shows(&["Carol", "TIMED OUT"]);
+    play_until(&mut driver, "The store is unavailable");
+    driver.assert_shows(&["Alice", "got NO QUORUM"]);
 }
 
 #[test]
 fn a_read_that_another_replica_has_just_answered_keeps_its_verdict() {
-    let mut stage = Stage::built_in("cassandra-new-node");
-    play_until(&mut stage, "no longer a replica of the key");
-    stage.assert_shows(&["Alice read", "WENT BACK"]);
+    let mut driver = Driver::built_in("cassandra-new-node");
+    play_until(&mut driver, "no longer a replica of the key");
+    driver.assert_shows(&["Alice read", "WENT BACK"]);
 }
 
 #[test]
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
-    let mut stage = Stage::built_in("split-brain");
-    play_until(&mut stage, "times out");
-    stage.assert_shows(&["bob  TIMED OUT", "alice  OK"]);
-    stage.keys("⏎");
-    stage.assert_shows(&["Details of nyc", "unacknowledged"]);
-    stage.keys("1");
+    let mut driver = Driver::built_in("split-brain");
+    play_until(&mut driver, "times out");
+    driver.assert_shows(&["bob  TIMED OUT", "alice  OK"]);
+    driver.keys("⏎");
+    driver.assert_shows(&["Details of nyc", "unacknowledged"]);
+    driver.keys("1");
     assert!(
-        !stage.text(80, 24).contains("unacknowledged"),
+        !driver.text(80, 24).contains("unacknowledged"),
         "Alice has her ticket"
     );
 }
 
 #[test]
 fn both_sides_that_wrote_are_in_conflict_on_the_cards_and_in_the_events() {
-    let mut stage = Stage::built_in("cart");
-    play_until(&mut stage, "Bob's side has not");
+    let mut driver = Driver::built_in("cart");
+    play_until(&mut driver, "Bob's side has not");
     for name in ["ams", "lon", "nyc"] {
-        assert_card(&mut stage, name, &["conflict"]);
+        assert_card(&mut driver, name, &["conflict"]);
     }
     let logged = |event: &laggard_explain::EventLine| event.text.ends_with("IN CONFLICT with v2");
-    assert!(stage.snapshot().events.iter().any(logged));
-    while stage.snapshot().script.next < stage.snapshot().script.steps {
-        play_step(&mut stage);
+    assert!(driver.snapshot().events.iter().any(logged));
+    while driver.snapshot().script.next < driver.snapshot().script.steps {
+        play_step(&mut driver);
     }
-    assert!(!card(&mut stage, "ams").contains("conflict"));
+    assert!(!card(&mut driver, "ams").contains("conflict"));
 }
 
 /// Returns the index of the script's next step.
-fn next(stage: &Stage) -> usize {
-    stage.snapshot().script.next
+fn next(driver: &Driver) -> usize {
+    driver.snapshot().script.next
 }
 
 #[test]
 fn after_a_step_back_the_script_continues_from_there() {
-    let mut stage = Stage::built_in("favorite-color");
-    play_until(&mut stage, "Oslo has stored green");
-    let after = next(&stage);
-    let there = stage.snapshot().view.position;
-    while next(&stage) == after {
-        stage.keys(",");
+    let mut driver = Driver::built_in("favorite-color");
+    play_until(&mut driver, "Oslo has stored green");
+    let after = next(&driver);
+    let there = driver.snapshot().view.position;
+    while next(&driver) == after {
+        driver.keys(",");
     }
-    assert_eq!(next(&stage), after - 2, "the write comes next");
-    play_step(&mut stage);
+    assert_eq!(next(&driver), after - 2, "the write comes next");
+    play_step(&mut driver);
     assert_eq!(
-        stage.snapshot().script.said,
+        driver.snapshot().script.said,
         None,
         "a write says nothing, least of all what was true before it"
     );
-    play_step(&mut stage);
-    let snapshot = stage.snapshot();
-    assert_eq!((next(&stage), snapshot.view.position), (after, there));
-    stage.assert_shows(&["Oslo has stored green"]);
+    play_step(&mut driver);
+    let snapshot = driver.snapshot();
+    assert_eq!((next(&driver), snapshot.view.position), (after, there));
+    driver.assert_shows(&["Oslo has stored green"]);
     assert!(snapshot.run.branches().is_empty(), "it is the same story");
-    play_until(&mut stage, "Which color does he see?");
+    play_until(&mut driver, "Which color does he see?");
 }
 
 /// A sentence that is true in the preset's own run may be false after the user has changed the run.
 #[test]
 fn a_sentence_is_marked_if_the_run_has_gone_another_way() {
-    let mut stage = Stage::built_in("favorite-color");
-    play_until(&mut stage, "Oslo has stored green");
-    assert!(!stage.snapshot().script.changed_by_user);
-    let play_to_end = |stage: &mut Stage, by_hand: &str| {
-        stage.keys(by_hand);
+    let mut driver = Driver::built_in("favorite-color");
+    play_until(&mut driver, "Oslo has stored green");
+    assert!(!driver.snapshot().script.changed_by_user);
+    let play_to_end = |driver: &mut Driver, by_hand: &str| {
+        driver.keys(by_hand);
         let mut marks = Vec::new();
-        while next(stage) < stage.snapshot().script.steps {
-            play_step(stage);
-            let script = &stage.snapshot().script;
+        while next(driver) < driver.snapshot().script.steps {
+            play_step(driver);
+            let script = &driver.snapshot().script;
             if let Some(LessonPrompt::Text(_)) = script.said {
-                let text = stage.text(120, 36);
+                let text = driver.text(120, 36);
                 let shown_marks = ["This run differs from the script.", "You changed this run."]
                     .map(|mark| text.contains(mark));
                 let fails = script
@@ -265,54 +269,57 @@ fn a_sentence_is_marked_if_the_run_has_gone_another_way() {
         marks
     };
     assert!(
-        play_to_end(&mut stage, "3r")
+        play_to_end(&mut driver, "3r")
             .iter()
             .all(|marks| *marks == (false, false)),
         "a read changes nothing"
     );
-    let mut stage = Stage::built_in("favorite-color");
-    play_step(&mut stage);
-    let marks = play_to_end(&mut stage, "3w");
+    let mut driver = Driver::built_in("favorite-color");
+    play_step(&mut driver);
+    let marks = play_to_end(&mut driver, "3w");
     assert!(marks.iter().all(|(_, is_changed)| *is_changed), "{marks:?}");
     assert!(marks.iter().any(|(fails, _)| *fails), "{marks:?}");
 }
 
 #[test]
 fn undoing_a_step_of_the_script_rewinds_the_script() {
-    let mut stage = Stage::built_in("favorite-color");
-    play_until(&mut stage, "Oslo has stored green");
-    let after = next(&stage);
-    stage.keys("u");
+    let mut driver = Driver::built_in("favorite-color");
+    play_until(&mut driver, "Oslo has stored green");
+    let after = next(&driver);
+    driver.keys("u");
     assert_eq!(
-        (next(&stage), stage.snapshot().run.log().len()),
+        (next(&driver), driver.snapshot().run.log().len()),
         (after - 2, 0)
     );
-    play_until(&mut stage, "Oslo has stored green");
-    assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after, 1));
+    play_until(&mut driver, "Oslo has stored green");
+    assert_eq!(
+        (next(&driver), driver.snapshot().run.log().len()),
+        (after, 1)
+    );
     // Undoing the user's own command leaves the script where it is.
-    stage.keys("3pu");
-    assert_eq!(next(&stage), after);
+    driver.keys("3pu");
+    assert_eq!(next(&driver), after);
 }
 
 #[test]
 fn cards_stay_in_their_columns_while_a_script_plays() {
     for name in ["favorite-color", "quorum", "cart"] {
-        let mut stage = Stage::built_in(name);
-        let cards = |stage: &mut Stage| {
-            stage.text(80, 24);
-            let cards = stage.ui.frame.cards.iter();
+        let mut driver = Driver::built_in(name);
+        let cards = |driver: &mut Driver| {
+            driver.text(80, 24);
+            let cards = driver.ui.frame.cards.iter();
             // Compare only the columns of the cards, because a question, a fork or a bracket takes
             // rows from them.
             cards.map(|card| (card.x, card.width)).collect::<Vec<_>>()
         };
-        let before = cards(&mut stage);
-        let partition = |stage: &Stage| !stage.snapshot().view.partitions.is_empty();
-        while next(&stage) < stage.snapshot().script.steps {
-            play_step(&mut stage);
+        let before = cards(&mut driver);
+        let partition = |driver: &Driver| !driver.snapshot().view.partitions.is_empty();
+        while next(&driver) < driver.snapshot().script.steps {
+            play_step(&mut driver);
             assert!(
-                partition(&stage) || cards(&mut stage) == before,
+                partition(&driver) || cards(&mut driver) == before,
                 "{name}\n{}",
-                stage.text(80, 24)
+                driver.text(80, 24)
             );
         }
     }
@@ -320,43 +327,43 @@ fn cards_stay_in_their_columns_while_a_script_plays() {
 
 #[test]
 fn a_message_moves_and_two_messages_on_one_link_are_both_seen() {
-    let mut stage = Stage::after(2, "w");
+    let mut driver = Driver::after(2, "w");
     let mut places = std::collections::BTreeSet::new();
     for _ in 0..18 {
-        stage.wait(100);
-        stage.frame();
-        let text = stage.text(80, 24);
+        driver.wait(100);
+        driver.frame();
+        let text = driver.text(80, 24);
         places.extend(text.lines().find_map(|row| row.find("v2 ►")));
     }
-    assert!(places.len() > 4, "{places:?}\n{}", stage.text(80, 24));
-    let mut stage = Stage::after(2, "ww·");
-    stage.assert_shows(&["v2", "v3"]);
+    assert!(places.len() > 4, "{places:?}\n{}", driver.text(80, 24));
+    let mut driver = Driver::after(2, "ww·");
+    driver.assert_shows(&["v2", "v3"]);
 }
 
 #[test]
 fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
-    let mut stage = Stage::built_in("split-brain");
-    play_until(&mut stage, "both hold a confirmed ticket");
-    let before = stage.snapshot();
-    assert!(stage.ui.on_action(Action::NextKey, &before).is_empty());
-    stage.settle();
+    let mut driver = Driver::built_in("split-brain");
+    play_until(&mut driver, "both hold a confirmed ticket");
+    let before = driver.snapshot();
+    assert!(driver.ui.on_action(Action::NextKey, &before).is_empty());
+    driver.settle();
     assert!(
-        Arc::ptr_eq(&before.run, &stage.snapshot().run),
+        Arc::ptr_eq(&before.run, &driver.snapshot().run),
         "the same copy of the run answers"
     );
-    assert_eq!(shown(&stage), "seat12b, bob at nyc");
-    assert_eq!(&*stage.ui.class.state().screen.key, "seat12b");
-    stage.keys("e");
+    assert_eq!(shown(&driver), "seat12b, bob at nyc");
+    assert_eq!(&*driver.ui.class.state().screen.key, "seat12b");
+    driver.keys("e");
     assert_eq!(
-        stage.snapshot().explained,
+        driver.snapshot().explained,
         Some(KeyAtReplica {
-            node: stage.ui.selection.replica,
-            key: stage.snapshot().focus
+            node: driver.ui.selection.replica,
+            key: driver.snapshot().focus
         })
     );
-    play_until(&mut stage, "Who sits in 12A?");
+    play_until(&mut driver, "Who sits in 12A?");
     assert_eq!(
-        shown(&stage),
+        shown(&driver),
         "seat12a, alice at ams",
         "also if the script names the same key as before"
     );

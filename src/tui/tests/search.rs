@@ -8,7 +8,7 @@ use laggard_term::platform::events::{KeyCode, MouseEventKind};
 use laggard_testkit::{programs::Template, rng, runs, sample};
 use rand::seq::IndexedRandom;
 
-use super::{programs::running, stage::Stage};
+use super::{driver::Driver, programs::running};
 use crate::{
     presets::find_in_place_of,
     tui::{
@@ -75,16 +75,16 @@ const REPLICATIONS: [(&str, &str); 8] = [
     ("cassandra-multi-dc", ""),
 ];
 
-fn after(preset: &str, keys: &str) -> Stage {
-    Stage::played(crate::presets::find(preset).expect("built in"), keys)
+fn after(preset: &str, keys: &str) -> Driver {
+    Driver::played(crate::presets::find(preset).expect("built in"), keys)
 }
 
-fn index(stage: &Stage) -> Vec<ListEntry> {
-    stage.ui.search_index(&stage.snapshot()).into_entries()
+fn index(driver: &Driver) -> Vec<ListEntry> {
+    driver.ui.search_index(&driver.snapshot()).into_entries()
 }
 
-fn open_list(stage: &mut Stage) -> &mut FilterList {
-    match &mut stage.ui.overlay {
+fn open_list(driver: &mut Driver) -> &mut FilterList {
+    match &mut driver.ui.overlay {
         Overlay::Choice(_, list) => list,
         other => panic!("no list is open: {other:?}"),
     }
@@ -97,36 +97,40 @@ fn first_three<'a>(index: &'a [ListEntry], text: &str) -> Vec<&'a str> {
 
 /// Presses Enter on the results of the index, each time on a new stage. Results that lead to the
 /// same place count as one.
-fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Stage) {
-    let mut stage = new_stage();
+fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Driver) {
+    let mut driver = new_stage();
     let mut tried = Vec::new();
     let mut refused = Vec::new();
-    for entry in index(&stage).into_iter().filter(ListEntry::can_be_chosen) {
+    for entry in index(&driver).into_iter().filter(ListEntry::can_be_chosen) {
         if tried.contains(&entry.choice) {
             continue;
         }
         tried.push(entry.choice.clone());
-        stage.ui.open_list(ListKind::Palette, vec![entry.clone()]);
-        let before = stage.snapshot().view.position;
-        stage.keys("⏎");
-        let snapshot = stage.snapshot();
+        driver.ui.open_list(ListKind::Palette, vec![entry.clone()]);
+        let before = driver.snapshot().view.position;
+        driver.keys("⏎");
+        let snapshot = driver.snapshot();
         // An action that has moved the run was carried out, even if it then waited in vain.
         if snapshot.view.position == before {
-            refused.extend(stage.refusal().map(|why| format!("{}: {why}", entry.label)));
+            refused.extend(
+                driver
+                    .refusal()
+                    .map(|why| format!("{}: {why}", entry.label)),
+            );
         }
         match entry.choice {
             ListChoice::Preset(preset) => {
-                assert!(matches!(stage.effects.pop(), Some(Effect::OpenPreset(_))));
+                assert!(matches!(driver.effects.pop(), Some(Effect::OpenPreset(_))));
                 assert!(
                     find_in_place_of(preset, &snapshot.scenario).is_ok(),
                     "{name}: {preset}"
                 );
             }
             ListChoice::Setting(row) => {
-                assert_eq!(stage.ui.settings.chosen, row, "{name}");
+                assert_eq!(driver.ui.settings.chosen, row, "{name}");
                 assert!(SettingRow::all(&snapshot).contains(&row), "{name}: {row:?}");
             }
-            _ => stage = new_stage(),
+            _ => driver = new_stage(),
         }
     }
     assert!(refused.is_empty(), "{name}: {refused:#?}");
@@ -223,13 +227,13 @@ fn the_glossary_names_only_presets_settings_and_actions_that_exist() {
 
 #[test]
 fn the_three_lists_find_the_same_things() {
-    let mut stage = after("favorite-color", "");
+    let mut driver = after("favorite-color", "");
     let mut rng = rng();
     for _ in 0..runs(2, 60) {
         let typed = TERMS.choose(&mut rng).expect("not empty").name;
         let [palette, help, presets] = [":", "?", ":open-preset⏎"].map(|opener| {
-            stage.keys(&format!("⎋{opener}{typed}"));
-            let found = open_list(&mut stage).filtered().into_iter();
+            driver.keys(&format!("⎋{opener}{typed}"));
+            let found = open_list(&mut driver).filtered().into_iter();
             found.map(|entry| entry.choice.clone()).collect::<Vec<_>>()
         });
         assert!(
@@ -241,15 +245,15 @@ fn the_three_lists_find_the_same_things() {
 
 #[test]
 fn the_name_of_an_action_that_does_not_apply_runs_nothing_else() {
-    let stage = after("favorite-color", ":heal⏎");
-    assert_eq!(stage.refusal(), Some(&Refusal::NoPartition));
-    assert!(stage.effects.is_empty());
+    let driver = after("favorite-color", ":heal⏎");
+    assert_eq!(driver.refusal(), Some(&Refusal::NoPartition));
+    assert!(driver.effects.is_empty());
 }
 
 #[test]
 fn a_value_that_this_run_lacks_opens_a_preset_that_has_it() {
-    let stage = after("favorite-color", ":primary⏎⎋:siblings⏎");
-    assert!(matches!(&stage.effects[..], [Effect::OpenPreset(name)] if name == "siblings"));
+    let driver = after("favorite-color", ":primary⏎⎋:siblings⏎");
+    assert!(matches!(&driver.effects[..], [Effect::OpenPreset(name)] if name == "siblings"));
 }
 
 #[test]
@@ -263,8 +267,8 @@ fn q_in_help_begins_a_search_whose_first_result_quits() {
 #[test]
 fn the_usual_keys_reach_both_ends_of_every_list() {
     for opener in [":", "?▼", ":open-preset⏎", "V", "wd", ":verdicts⏎"] {
-        let mut stage = after("favorite-color", opener);
-        let list = open_list(&mut stage);
+        let mut driver = after("favorite-color", opener);
+        let list = open_list(&mut driver);
         let first = list.selected;
         let bottom = list
             .entries
@@ -277,23 +281,23 @@ fn the_usual_keys_reach_both_ends_of_every_list() {
             (KeyCode::PageDown, 30, bottom),
             (KeyCode::Home, 1, first),
         ] {
-            (0..presses).for_each(|_| stage.code(key));
-            assert_eq!(open_list(&mut stage).selected, end, "{opener} {key:?}");
+            (0..presses).for_each(|_| driver.code(key));
+            assert_eq!(open_list(&mut driver).selected, end, "{opener} {key:?}");
         }
-        stage.mouse(MouseEventKind::ScrollDown, 0, 0);
-        assert!(open_list(&mut stage).selected > first, "{opener}");
+        driver.mouse(MouseEventKind::ScrollDown, 0, 0);
+        assert!(open_list(&mut driver).selected > first, "{opener}");
     }
 }
 
 #[test]
 fn every_preset_has_a_picture() {
-    let mut stage = after("favorite-color", ":open-preset⏎");
+    let mut driver = after("favorite-color", ":open-preset⏎");
     for preset in sample(PRESETS.iter(), 15) {
-        while open_list(&mut stage).selected_choice() != ListChoice::Preset(preset.name) {
-            stage.keys("▼");
+        while open_list(&mut driver).selected_choice() != ListChoice::Preset(preset.name) {
+            driver.keys("▼");
         }
         for (width, height) in [(80, 24), (120, 36)] {
-            let buffer = stage.buffer(width, height);
+            let buffer = driver.buffer(width, height);
             let ground = buffer[(0, 0)].bg;
             let rows = buffer.content.chunks(width.into());
             // The selected entry may have a ground of its own too.
@@ -301,7 +305,7 @@ fn every_preset_has_a_picture() {
                 row[1..4].iter().all(|cell| cell.symbol() != "►")
                     && row.iter().any(|cell| cell.bg != ground)
             });
-            assert!(painted.count() > 0, "{}", stage.text(width, height));
+            assert!(painted.count() > 0, "{}", driver.text(width, height));
         }
     }
 }

@@ -6,7 +6,7 @@ use laggard_live::{JournalFolder, caption::CaptionKind};
 use laggard_testkit::{TestRng, built_in, rng, runs, scenario};
 use rand::{RngExt as _, seq::IndexedRandom};
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::{files::resume::SessionResumer, keys::Action, state::SettingRow};
 
 /// The numbers of ended sessions, and of runs in each, that the book promises to keep.
@@ -14,8 +14,8 @@ const KEPT: usize = 20;
 const PRESET: &str = "{title: Small, clients: [{name: ann, at: a}], data: {x: 0}}";
 
 /// Returns what determines the shown run.
-fn run_of(stage: &Stage) -> String {
-    let snapshot = stage.snapshot();
+fn run_of(driver: &Driver) -> String {
+    let snapshot = driver.snapshot();
     let log = snapshot.run.log().iter();
     let commands: Vec<_> = log
         .map(|logged| (logged.position, &logged.command))
@@ -27,46 +27,46 @@ fn journal_count(folder: &JournalFolder) -> usize {
     fs::read_dir(&folder.0).expect("a folder").count()
 }
 
-fn open_preset(stage: &mut Stage, name: &str) {
-    let request = stage
+fn open_preset(driver: &mut Driver, name: &str) {
+    let request = driver
         .ui
-        .open_preset(name.into(), built_in(name), &stage.snapshot());
-    stage.request(request);
+        .open_preset(name.into(), built_in(name), &driver.snapshot());
+    driver.request(request);
 }
 
-fn visit_settings(stage: &mut Stage, rng: &mut TestRng) {
-    stage.keys("K");
+fn visit_settings(driver: &mut Driver, rng: &mut TestRng) {
+    driver.keys("K");
     for _ in 0..rng.random_range(1..6) {
-        let rows = SettingRow::all(&stage.snapshot());
+        let rows = SettingRow::all(&driver.snapshot());
         let count = if rng.random() { 2 } else { rows.len() };
-        stage.ui.settings.chosen = rows[rng.random_range(0..count)];
-        stage.keys(["►", "►►", "◄", "►|"].choose(rng).expect("keys"));
+        driver.ui.settings.chosen = rows[rng.random_range(0..count)];
+        driver.keys(["►", "►►", "◄", "►|"].choose(rng).expect("keys"));
     }
-    stage.keys("⎋");
+    driver.keys("⎋");
 }
 
 /// Acts at random, and checks that each way to another run is one action.
-fn act(stage: &mut Stage, folder: &JournalFolder, rng: &mut TestRng) {
-    stage.keys(["+w", "2w|", "+p", "wr|"].choose(rng).expect("keys"));
-    let before = run_of(stage);
-    let name = stage.ui.preset.clone();
+fn act(driver: &mut Driver, folder: &JournalFolder, rng: &mut TestRng) {
+    driver.keys(["+w", "2w|", "+p", "wr|"].choose(rng).expect("keys"));
+    let before = run_of(driver);
+    let name = driver.ui.preset.clone();
     let journals = journal_count(folder);
     if rng.random_ratio(1, 5) {
-        open_preset(stage, "quorum");
+        open_preset(driver, "quorum");
     } else {
-        visit_settings(stage, rng);
+        visit_settings(driver, rng);
     }
-    let after = run_of(stage);
+    let after = run_of(driver);
     if after != before {
-        stage.keys("u");
-        assert_eq!((run_of(stage), &stage.ui.preset), (before, &name));
+        driver.keys("u");
+        assert_eq!((run_of(driver), &driver.ui.preset), (before, &name));
         if rng.random() {
-            let effects = stage.ui.on_action(Action::Redo, &stage.snapshot());
-            stage.obey(effects);
-            assert_eq!(run_of(stage), after);
+            let effects = driver.ui.on_action(Action::Redo, &driver.snapshot());
+            driver.obey(effects);
+            assert_eq!(run_of(driver), after);
             // A preset that is only opened has no journal.
-            if stage.ui.preset.is_some() {
-                stage.keys("w");
+            if driver.ui.preset.is_some() {
+                driver.keys("w");
             }
         }
     }
@@ -75,15 +75,15 @@ fn act(stage: &mut Stage, folder: &JournalFolder, rng: &mut TestRng) {
 
 /// Returns the runs that repeated use of `:resume` reaches.
 fn resumed_runs(folder: &JournalFolder) -> Vec<String> {
-    let mut stage = Stage::with_journals(scenario(PRESET), folder);
-    let mut resumer = SessionResumer::new(Some(folder), &mut stage.ui);
+    let mut driver = Driver::with_journals(scenario(PRESET), folder);
+    let mut resumer = SessionResumer::new(Some(folder), &mut driver.ui);
     let mut runs = Vec::new();
-    while resumer.resume(&stage.handle).is_ok() {
-        stage.settle();
-        while stage.snapshot().replay_status.is_some() {
-            stage.wait(1);
+    while resumer.resume(&driver.handle).is_ok() {
+        driver.settle();
+        while driver.snapshot().replay_status.is_some() {
+            driver.wait(1);
         }
-        runs.push(run_of(&stage));
+        runs.push(run_of(&driver));
     }
     runs
 }
@@ -97,12 +97,12 @@ fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
         let mut killed = Vec::new();
         for _ in 0..runs(1, 10).min(10) {
             // Two programs run at once.
-            let mut stages = [(); 2].map(|()| Stage::with_journals(scenario(PRESET), &folder));
+            let mut drivers = [(); 2].map(|()| Driver::with_journals(scenario(PRESET), &folder));
             for turn in 0..8 {
-                act(&mut stages[turn % 2], &folder, &mut rng);
+                act(&mut drivers[turn % 2], &folder, &mut rng);
             }
             assert_eq!(folder.ended_sessions(None).count(), killed.len());
-            killed.extend(stages.iter().map(run_of));
+            killed.extend(drivers.iter().map(run_of));
         }
         let journals = journal_count(&folder);
         let mut resumed = resumed_runs(&folder);
@@ -118,12 +118,12 @@ fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
 fn the_run_before_a_stray_change_can_be_resumed_after_a_kill() {
     let home = tempfile::tempdir().expect("a folder");
     let folder = JournalFolder(home.path().into());
-    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
+    let mut driver = Driver::with_journals(scenario(PRESET), &folder);
     let mut runs = ["w2r", "K►⎋"].map(|keys| {
-        stage.keys(keys);
-        run_of(&stage)
+        driver.keys(keys);
+        run_of(&driver)
     });
-    drop(stage);
+    drop(driver);
     // The run that was resumed last comes first the next time.
     for _ in 0..2 {
         runs.reverse();
@@ -133,13 +133,13 @@ fn the_run_before_a_stray_change_can_be_resumed_after_a_kill() {
 
 #[test]
 fn undo_returns_from_a_preset_to_the_middle_of_a_lesson() {
-    let mut stage = Stage::built_in("lesson-ring");
-    stage.keys("n|n|||");
-    let before = stage.snapshot().script.said.clone();
-    open_preset(&mut stage, "cart");
-    stage.keys("u");
+    let mut driver = Driver::built_in("lesson-ring");
+    driver.keys("n|n|||");
+    let before = driver.snapshot().script.said.clone();
+    open_preset(&mut driver, "cart");
+    driver.keys("u");
     assert!(before.is_some());
-    assert_eq!(stage.snapshot().script.said, before);
+    assert_eq!(driver.snapshot().script.said, before);
 }
 
 #[test]
@@ -147,10 +147,10 @@ fn many_new_runs_evict_no_other_session_and_use_bounded_space() {
     let home = tempfile::tempdir().expect("a folder");
     let folder = JournalFolder(home.path().into());
     for _ in 0..KEPT + 2 {
-        Stage::with_journals(scenario(PRESET), &folder).keys("w");
+        Driver::with_journals(scenario(PRESET), &folder).keys("w");
     }
-    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
-    stage.keys(&"K►⎋K◄⎋".repeat(KEPT / 2 + 2));
+    let mut driver = Driver::with_journals(scenario(PRESET), &folder);
+    driver.keys(&"K►⎋K◄⎋".repeat(KEPT / 2 + 2));
     assert_eq!(folder.ended_sessions(None).count(), KEPT);
     assert_eq!(journal_count(&folder), 2 * KEPT);
 }
@@ -159,26 +159,26 @@ fn many_new_runs_evict_no_other_session_and_use_bounded_space() {
 fn a_visit_that_ends_where_it_began_gives_the_old_run_back() {
     let home = tempfile::tempdir().expect("a folder");
     let folder = JournalFolder(home.path().into());
-    let mut stage = Stage::with_journals(scenario(PRESET), &folder);
-    stage.keys("w|");
-    let before = run_of(&stage);
-    stage.keys("K▼▼►▲▲►►◄◄▼▼◄⎋");
-    assert_eq!((run_of(&stage), journal_count(&folder)), (before, 1));
+    let mut driver = Driver::with_journals(scenario(PRESET), &folder);
+    driver.keys("w|");
+    let before = run_of(&driver);
+    driver.keys("K▼▼►▲▲►►◄◄▼▼◄⎋");
+    assert_eq!((run_of(&driver), journal_count(&folder)), (before, 1));
 }
 
 #[test]
 fn a_new_run_keeps_the_settings_and_does_not_report_them_as_news() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("+l+⎋:session⏎►⎋:primary⏎⎋");
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("+l+⎋:session⏎►⎋:primary⏎⎋");
+    let snapshot = driver.snapshot();
     assert_eq!(snapshot.view.clients[0].policy.guarantees.len(), 1);
     assert_eq!(snapshot.caption().kind, CaptionKind::Start);
 }
 
 #[test]
 fn redo_restores_a_whole_visit_even_from_a_moment_within_it() {
-    let mut stage = Stage::after(3, "wK▼▼►|||▼►⎋");
-    let after = run_of(&stage);
-    stage.keys("u,:redo⏎");
-    assert_eq!(run_of(&stage), after);
+    let mut driver = Driver::after(3, "wK▼▼►|||▼►⎋");
+    let after = run_of(&driver);
+    driver.keys("u,:redo⏎");
+    assert_eq!(run_of(&driver), after);
 }

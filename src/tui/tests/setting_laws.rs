@@ -5,7 +5,7 @@ use laggard_testkit::{rng, sample};
 use rand::seq::SliceRandom;
 use ratatui::layout::Rect;
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::tui::state::SettingRow;
 
 /// A preset for each kind of replication and each system, and the keys that prepare it.
@@ -29,20 +29,20 @@ const CLUSTERS: [(&str, &str); 17] = [
     ("cache-lagging-standby", ""),
 ];
 
-pub(super) fn shown_value(stage: &Stage, row: SettingRow) -> Option<String> {
-    let choices = stage
+pub(super) fn shown_value(driver: &Driver, row: SettingRow) -> Option<String> {
+    let choices = driver
         .ui
         .settings
-        .choices(row, &stage.ui.selection, &stage.snapshot());
+        .choices(row, &driver.ui.selection, &driver.snapshot());
     let current = choices.into_iter().find(|choice| choice.change.is_none())?;
     Some(current.label)
 }
 
 /// Chooses a row, draws the screen, and returns the values of that row with their places.
-fn drawn_choices(stage: &mut Stage, row: SettingRow) -> Vec<(Rect, String)> {
-    stage.ui.settings.chosen = row;
-    stage.buffer(80, 24);
-    let layout = &stage.ui.frame.settings;
+fn drawn_choices(driver: &mut Driver, row: SettingRow) -> Vec<(Rect, String)> {
+    driver.ui.settings.chosen = row;
+    driver.buffer(80, 24);
+    let layout = &driver.ui.frame.settings;
     let (area, _) = layout
         .rows
         .iter()
@@ -61,35 +61,39 @@ fn every_row_accepts_each_choice_that_it_shows_and_then_shows_it() {
     let mut rng = rng();
     let mut failures = Vec::new();
     for (preset, keys) in CLUSTERS {
-        let mut stage = Stage::built_in(preset);
-        stage.keys(&format!("{keys}K"));
-        let mut rows = SettingRow::all(&stage.snapshot());
+        let mut driver = Driver::built_in(preset);
+        driver.keys(&format!("{keys}K"));
+        let mut rows = SettingRow::all(&driver.snapshot());
         rows.shuffle(&mut rng);
         for row in sample(rows, 20) {
-            for (_, label) in sample(drawn_choices(&mut stage, row), 2) {
-                let before = shown_value(&stage, row);
+            for (_, label) in sample(drawn_choices(&mut driver, row), 2) {
+                let before = shown_value(&driver, row);
                 if before.as_ref() == Some(&label) {
                     continue;
                 }
-                let drawn = drawn_choices(&mut stage, row);
+                let drawn = drawn_choices(&mut driver, row);
                 let (place, _) = drawn
                     .iter()
                     .find(|(_, other)| *other == label)
                     .expect("the choice");
-                stage.mouse(MouseEventKind::Down(MouseButton::Left), place.x, place.y);
-                let is_drawn = stage.text(80, 24).contains(&format!("[{label}]"));
-                if !is_drawn || shown_value(&stage, row).as_ref() != Some(&label) {
+                driver.mouse(MouseEventKind::Down(MouseButton::Left), place.x, place.y);
+                let is_drawn = driver.text(80, 24).contains(&format!("[{label}]"));
+                if !is_drawn || shown_value(&driver, row).as_ref() != Some(&label) {
                     failures.push(format!(
                         "{preset} {keys} {row:?} {label}: {}",
-                        stage.status()
+                        driver.status()
                     ));
                 }
-                stage.keys(if row == SettingRow::Target {
+                driver.keys(if row == SettingRow::Target {
                     "◄"
                 } else {
                     "u"
                 });
-                assert_eq!(shown_value(&stage, row), before, "{preset} {row:?} {label}");
+                assert_eq!(
+                    shown_value(&driver, row),
+                    before,
+                    "{preset} {row:?} {label}"
+                );
             }
         }
     }
@@ -98,36 +102,36 @@ fn every_row_accepts_each_choice_that_it_shows_and_then_shows_it() {
 
 #[test]
 fn nothing_happens_behind_the_open_panel() {
-    let mut stage = Stage::after(3, "K");
-    stage.buffer(80, 24);
+    let mut driver = Driver::after(3, "K");
+    driver.buffer(80, 24);
     for code in [
         KeyCode::End,
         KeyCode::PageUp,
         KeyCode::PageDown,
         KeyCode::Home,
     ] {
-        stage.code(code);
+        driver.code(code);
     }
-    let y = stage.ui.frame.cards[0].y;
+    let y = driver.ui.frame.cards[0].y;
     for x in 0..80 {
-        stage.mouse(MouseEventKind::Down(MouseButton::Left), x, y);
+        driver.mouse(MouseEventKind::Down(MouseButton::Left), x, y);
     }
-    assert!(stage.snapshot().is_running() && stage.snapshot().run.log().is_empty());
-    assert!(stage.ui.shows_settings());
-    stage.keys("w");
-    assert!(!stage.ui.shows_settings());
+    assert!(driver.snapshot().is_running() && driver.snapshot().run.log().is_empty());
+    assert!(driver.ui.shows_settings());
+    driver.keys("w");
+    assert!(!driver.ui.shows_settings());
 }
 
 #[test]
 fn turning_the_pages_shows_every_row() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("K");
-    let mut unseen = SettingRow::all(&stage.snapshot());
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("K");
+    let mut unseen = SettingRow::all(&driver.snapshot());
     for _ in 0..10 {
-        stage.buffer(80, 24);
-        let shown = &stage.ui.frame.settings.rows;
+        driver.buffer(80, 24);
+        let shown = &driver.ui.frame.settings.rows;
         unseen.retain(|row| shown.iter().all(|(_, other)| other != row));
-        stage.code(KeyCode::PageDown);
+        driver.code(KeyCode::PageDown);
     }
     assert_eq!(unseen, []);
 }

@@ -5,29 +5,29 @@ use laggard_preset::settings::{Restart, cluster, leaderless, requests, sql};
 use laggard_run::CommandSource;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::{
     presets::builtin_presets,
     tui::{keys::KeymapLayer, settings::RestartPlan, state::SettingRow},
 };
 
-fn opened(preset: &str, keys: &str) -> Stage {
-    let mut stage = Stage::built_in(preset);
-    stage.keys(keys);
-    stage
+fn opened(preset: &str, keys: &str) -> Driver {
+    let mut driver = Driver::built_in(preset);
+    driver.keys(keys);
+    driver
 }
 
-fn replica_names(stage: &Stage) -> Vec<String> {
-    let snapshot = stage.snapshot();
+fn replica_names(driver: &Driver) -> Vec<String> {
+    let snapshot = driver.snapshot();
     let replicas = snapshot.view.replicas.iter();
     replicas.map(|replica| replica.name.to_string()).collect()
 }
 
 #[test]
 fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
-    let mut stage = opened("favorite-color", "K");
+    let mut driver = opened("favorite-color", "K");
     for (width, height) in [(80, 24), (40, 28), (120, 36)] {
-        let text = stage.text(width, height);
+        let text = driver.text(width, height);
         let mut rest = text.as_str();
         for word in [
             "oslo",
@@ -53,8 +53,8 @@ fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
 
 #[test]
 fn settings_that_do_not_apply_are_hidden() {
-    let stage = opened("postgres-price", "K");
-    let rows = SettingRow::all(&stage.snapshot());
+    let driver = opened("postgres-price", "K");
+    let rows = SettingRow::all(&driver.snapshot());
     assert!(rows.contains(&SettingRow::Run(&sql::SYNCHRONOUS_COMMIT)));
     for row in [
         SettingRow::Run(&cluster::CONFLICTS),
@@ -69,12 +69,12 @@ fn settings_that_do_not_apply_are_hidden() {
 
 #[test]
 fn the_sentence_about_the_levels_follows_them() {
-    let mut stage = opened("favorite-color", "K▼▼►");
-    let text = stage.text(80, 24);
+    let mut driver = opened("favorite-color", "K▼▼►");
+    let text = driver.text(80, 24);
     assert!(text.contains("W 2 + R 1 is not more than N 3"), "{text}");
     assert!(text.contains("Raise the read level to QUORUM"), "{text}");
-    stage.keys("▼►");
-    let text = stage.text(80, 24);
+    driver.keys("▼►");
+    let text = driver.text(80, 24);
     assert!(text.contains("W 2 + R 2 is more than N 3"), "{text}");
 
     // With a sloppy quorum, W + R > N does not guarantee an overlap.
@@ -84,40 +84,40 @@ fn the_sentence_about_the_levels_follows_them() {
 
 #[test]
 fn the_latency_is_typed_in_milliseconds() {
-    let mut stage = opened("favorite-color", "+:latency⏎⏎300⏎");
-    let delay = stage.snapshot().view.links.delay;
+    let mut driver = opened("favorite-color", "+:latency⏎⏎300⏎");
+    let delay = driver.snapshot().view.links.delay;
     assert_eq!(delay, Some(SimDuration::millis(300)));
-    assert!(stage.text(80, 24).contains("typically takes 300 ms"));
+    assert!(driver.text(80, 24).contains("typically takes 300 ms"));
 }
 
 #[test]
 fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
-    let mut stage = opened("favorite-color", "wK▼▼►▲▲");
-    stage.assert_shows(&["Enter asks for a number"]);
-    assert_eq!(replica_names(&stage).len(), 3);
+    let mut driver = opened("favorite-color", "wK▼▼►▲▲");
+    driver.assert_shows(&["Enter asks for a number"]);
+    assert_eq!(replica_names(&driver).len(), 3);
 
-    stage.keys("⏎5⏎");
-    let snapshot = stage.snapshot();
+    driver.keys("⏎5⏎");
+    let snapshot = driver.snapshot();
     assert_eq!(
-        replica_names(&stage),
+        replica_names(&driver),
         ["oslo", "lima", "tokyo", "rome", "cairo"]
     );
     assert_eq!(snapshot.view.settings.copies, 5);
     assert_eq!(snapshot.view.settings.write_level, ConsistencyLevel::Quorum);
     assert_eq!(snapshot.tally.writes, 0);
     assert!(snapshot.scenario.script.is_empty(), "it told of 3 cities");
-    assert!(stage.text(80, 24).contains("[5]"));
+    assert!(driver.text(80, 24).contains("[5]"));
 }
 
 #[test]
 fn two_arrows_make_five_full_replicas_with_and_without_a_primary() {
     for preset in ["favorite-color", "redis-failover", "postgres-price"] {
-        let mut stage = opened(preset, "w+K");
-        let percent = stage.snapshot().view.latency_percent;
-        stage.keys(&"►".repeat(5 - replica_names(&stage).len()));
-        let snapshot = stage.snapshot();
+        let mut driver = opened(preset, "w+K");
+        let percent = driver.snapshot().view.latency_percent;
+        driver.keys(&"►".repeat(5 - replica_names(&driver).len()));
+        let snapshot = driver.snapshot();
         let replicas = &snapshot.view.replicas;
-        assert_eq!(replicas.len(), 5, "{preset}: {}", stage.status());
+        assert_eq!(replicas.len(), 5, "{preset}: {}", driver.status());
         assert!(snapshot.view.transfer.is_none(), "{preset}");
         for replica in replicas {
             assert!(replica.owns[0], "{preset}");
@@ -129,7 +129,7 @@ fn two_arrows_make_five_full_replicas_with_and_without_a_primary() {
 
 #[test]
 fn undo_returns_to_the_run_before_a_restart_and_redo_repeats_the_restart() {
-    let mut stage = opened("favorite-color", "+wK►►⎋5w");
+    let mut driver = opened("favorite-color", "+wK►►⎋5w");
     for (key, replicas, writes) in [
         ("u", 5, 0),
         ("u", 3, 1),
@@ -138,18 +138,18 @@ fn undo_returns_to_the_run_before_a_restart_and_redo_repeats_the_restart() {
         (":redo⏎", 5, 0),
         (":redo⏎", 5, 1),
     ] {
-        stage.keys(key);
-        let text = stage.text(80, 24);
-        let found = (replica_names(&stage).len(), stage.snapshot().tally.writes);
+        driver.keys(key);
+        let text = driver.text(80, 24);
+        let found = (replica_names(&driver).len(), driver.snapshot().tally.writes);
         assert_eq!(found, (replicas, writes), "{text}");
-        assert_eq!(stage.snapshot().view.latency_percent, 150);
+        assert_eq!(driver.snapshot().view.latency_percent, 150);
     }
 }
 
 #[test]
 fn a_write_crosses_sixty_four_replicas_as_a_wave_and_the_saved_preset_is_short() {
-    let stage = opened("favorite-color", "K⏎64⏎⎋w");
-    let snapshot = stage.snapshot();
+    let driver = opened("favorite-color", "K⏎64⏎⎋w");
+    let snapshot = driver.snapshot();
     let network = snapshot.run.simulation().network();
     let from_corner = |to| network.typical(NodeId(0), NodeId(to));
     let expected = [500, 1_000, 500, 750, 3_500, 5_000].map(SimDuration::millis);
@@ -171,33 +171,33 @@ fn a_cluster_that_grows_and_shrinks_again_has_its_old_replicas_and_links() {
 
 #[test]
 fn replicas_that_a_preset_only_counts_keep_their_names_at_any_size() {
-    let stage = opened("two-waves", "K⏎3⏎►");
-    assert_eq!(replica_names(&stage), ["n1", "n2", "n3", "n4"]);
+    let driver = opened("two-waves", "K⏎3⏎►");
+    assert_eq!(replica_names(&driver), ["n1", "n2", "n3", "n4"]);
 }
 
 #[test]
 fn the_default_preset_runs_with_any_number_of_replicas() {
-    let mut stage = opened("favorite-color", "3K");
+    let mut driver = opened("favorite-color", "3K");
     for count in [2, 1, 12, 3] {
-        stage.keys(&format!("⏎{count}⏎"));
-        assert_eq!(replica_names(&stage).len(), count, "{}", stage.status());
-        stage.keys("w|||||| K");
-        assert_eq!(stage.snapshot().tally.writes, 1, "{}", stage.status());
-        assert!(stage.snapshot().convergence.converged());
+        driver.keys(&format!("⏎{count}⏎"));
+        assert_eq!(replica_names(&driver).len(), count, "{}", driver.status());
+        driver.keys("w|||||| K");
+        assert_eq!(driver.snapshot().tally.writes, 1, "{}", driver.status());
+        assert!(driver.snapshot().convergence.converged());
     }
-    stage.keys("⏎0⏎");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Prompt);
-    assert!(stage.status().contains("from 1 to"), "{}", stage.status());
+    driver.keys("⏎0⏎");
+    assert_eq!(driver.ui.layer(), KeymapLayer::Prompt);
+    assert!(driver.status().contains("from 1 to"), "{}", driver.status());
 }
 
 #[test]
 fn another_conflict_rule_keeps_both_writes() {
-    let mut stage = opened("favorite-color", ":conflict-rule⏎►⎋");
-    let rule = stage.snapshot().view.settings.conflicts;
+    let mut driver = opened("favorite-color", ":conflict-rule⏎►⎋");
+    let rule = driver.snapshot().view.settings.conflicts;
     assert_eq!(rule, ConflictResolution::Siblings);
-    stage.keys("w3iw||||||");
+    driver.keys("w3iw||||||");
     assert_eq!(
-        stage.snapshot().view.replicas[1].held[0].versions().len(),
+        driver.snapshot().view.replicas[1].held[0].versions().len(),
         2
     );
 }
@@ -205,9 +205,9 @@ fn another_conflict_rule_keeps_both_writes() {
 #[test]
 fn a_lesson_and_a_cluster_with_zones_refuse_a_new_run_with_other_replicas() {
     for (preset, why) in [("lesson-quorum", "script"), ("cassandra-multi-dc", "zone")] {
-        let stage = opened(preset, "K⏎");
-        assert!(stage.refusal().is_some(), "{preset}");
-        assert!(stage.status().contains(why), "{}", stage.status());
+        let driver = opened(preset, "K⏎");
+        assert!(driver.refusal().is_some(), "{preset}");
+        assert!(driver.status().contains(why), "{}", driver.status());
     }
 }
 
@@ -235,34 +235,34 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
 
 #[test]
 fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
-    let mut stage = Stage::built_in("favorite-color");
-    let rule = |stage: &Stage| stage.snapshot().view.settings.conflicts;
-    let before = rule(&stage);
-    stage.keys(":conflict-rule⏎►⎋");
-    assert!(rule(&stage).keeps_siblings());
-    stage.keys("u");
-    assert_eq!(rule(&stage), before);
+    let mut driver = Driver::built_in("favorite-color");
+    let rule = |driver: &Driver| driver.snapshot().view.settings.conflicts;
+    let before = rule(&driver);
+    driver.keys(":conflict-rule⏎►⎋");
+    assert!(rule(&driver).keeps_siblings());
+    driver.keys("u");
+    assert_eq!(rule(&driver), before);
 }
 
 #[test]
 fn a_selected_primary_keeps_its_role_on_a_narrow_card() {
-    let mut stage = Stage::built_in("redis-failover");
-    stage.keys("K►►⎋1");
-    stage.assert_shows(&["PRIM"]);
+    let mut driver = Driver::built_in("redis-failover");
+    driver.keys("K►►⎋1");
+    driver.assert_shows(&["PRIM"]);
 }
 
 #[test]
 fn the_first_write_in_a_large_grid_spreads_without_a_hold() {
-    let mut stage = Stage::launched("favorite-color");
-    stage.keys("K⏎64⏎⎋w||·");
-    let green = stage.values().iter().filter(|it| *it == "green").count();
+    let mut driver = Driver::launched("favorite-color");
+    driver.keys("K⏎64⏎⎋w||·");
+    let green = driver.values().iter().filter(|it| *it == "green").count();
     assert!((10..40).contains(&green), "{green}");
 }
 
 #[test]
 fn the_panel_shows_the_key_and_the_value_that_a_preset_needs() {
-    let mut stage = opened("favorite-color", ":compares⏎►");
-    stage.assert_shows(&[
+    let mut driver = opened("favorite-color", ":compares⏎►");
+    driver.assert_shows(&[
         "[vector]",
         "cluster.replication.leaderless.anti_entropy.digest: vector",
         "Replicas compare the IDs of writes",

@@ -11,11 +11,10 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     State, cache,
+    driver::{Driver, favourite_colour},
     members::on_ring,
     pictures::{crowded, states},
-    play_sample,
-    stage::{Stage, favourite_colour},
-    state,
+    play_sample, state,
 };
 use crate::tui::{
     frame::draw::present,
@@ -52,12 +51,12 @@ fn all_sizes() -> impl Iterator<Item = (u16, u16)> {
 }
 
 /// Draws the stage at a sample of `sizes`, and checks each frame.
-fn check_sizes(name: &str, stage: &mut Stage, sizes: impl Iterator<Item = (u16, u16)>) {
-    let snapshot = stage.snapshot();
+fn check_sizes(name: &str, driver: &mut Driver, sizes: impl Iterator<Item = (u16, u16)>) {
+    let snapshot = driver.snapshot();
     for (width, height) in sample(sizes, 13) {
         let place = format!("{name} at {width}x{height}");
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
-        let cursor = present(&mut stage.ui, &snapshot, &mut buffer);
+        let cursor = present(&mut driver.ui, &snapshot, &mut buffer);
         assert_eq!(
             buffer.content.len(),
             usize::from(width) * usize::from(height)
@@ -65,7 +64,7 @@ fn check_sizes(name: &str, stage: &mut Stage, sizes: impl Iterator<Item = (u16, 
 
         let is_inside = |at: Position| at.x < width && at.y < height;
         assert!(cursor.is_none_or(is_inside), "{place}: {cursor:?}");
-        for area in clickable_areas(&stage.ui.frame) {
+        for area in clickable_areas(&driver.ui.frame) {
             assert_eq!(buffer.area.union(area), buffer.area, "{place}: {area}");
         }
         check_cells(&buffer, &place);
@@ -118,23 +117,23 @@ fn hard_to_draw() -> Vec<State> {
     let mut all = states();
     all.retain(|state| state.name != "heat-map");
     all.extend([
-        state("long", || Stage::played(long, "w2pc3z4l5x|")),
-        state("one replica", || Stage::after(1, "w")),
-        state("moving", || Stage::after(3, "w|")),
-        state("choice", || Stage::after(12, "V")),
-        state("a long line", || Stage::after(3, "Wa value that is a little longer than the line that it is typed in")),
-        state("wide characters", || Stage::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3e")),
-        state("a wide line", || Stage::played(crowded(), "W千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
-        state("wide zones", || Stage::played(crowded(), "2pw4W千代田区の値⏎3r|")),
-        state("palette", || Stage::after(3, "w:")),
-        state("side by side, wide", || Stage::played(crowded(), "Vread level all⏎2pw4W千代田区の値千代田区の値⏎|3r|")),
-        state("marks", || Stage::after(3, "w|:mark⏎||:mark⏎ :branches⏎")),
-        state("the clock's line", || Stage::after(3, ":skew-clock⏎")),
-        state("the links' line", || Stage::after(3, ":link-faults⏎")),
-        state("a setting's line", || Stage::after(3, "K▼▼⏎")),
-        state("a filter", || Stage::after(3, "w2r/kind:")),
-        state("nothing matches", || Stage::after(3, "?xyzzy")),
-        state("a wide filter", || Stage::after(3, "?千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
+        state("long", || Driver::played(long, "w2pc3z4l5x|")),
+        state("one replica", || Driver::after(1, "w")),
+        state("moving", || Driver::after(3, "w|")),
+        state("choice", || Driver::after(12, "V")),
+        state("a long line", || Driver::after(3, "Wa value that is a little longer than the line that it is typed in")),
+        state("wide characters", || Driver::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3e")),
+        state("a wide line", || Driver::played(crowded(), "W千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
+        state("wide zones", || Driver::played(crowded(), "2pw4W千代田区の値⏎3r|")),
+        state("palette", || Driver::after(3, "w:")),
+        state("side by side, wide", || Driver::played(crowded(), "Vread level all⏎2pw4W千代田区の値千代田区の値⏎|3r|")),
+        state("marks", || Driver::after(3, "w|:mark⏎||:mark⏎ :branches⏎")),
+        state("the clock's line", || Driver::after(3, ":skew-clock⏎")),
+        state("the links' line", || Driver::after(3, ":link-faults⏎")),
+        state("a setting's line", || Driver::after(3, "K▼▼⏎")),
+        state("a filter", || Driver::after(3, "w2r/kind:")),
+        state("nothing matches", || Driver::after(3, "?xyzzy")),
+        state("a wide filter", || Driver::after(3, "?千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
     ]);
     all
 }
@@ -142,47 +141,47 @@ fn hard_to_draw() -> Vec<State> {
 #[test]
 #[ignore = "slow"]
 fn no_size_panics_and_nothing_is_drawn_outside() {
-    for (name, mut stage) in play_sample(hard_to_draw(), 7) {
-        check_sizes(name, &mut stage, sizes(1));
+    for (name, mut driver) in play_sample(hard_to_draw(), 7) {
+        check_sizes(name, &mut driver, sizes(1));
     }
 }
 
 #[test]
 #[ignore = "slow"]
 fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
-    let mut stages = [
-        Stage::after(6, "2pw3c|"),
-        Stage::comparable(3, "Vread level all⏎w|2r"),
+    let mut drivers = [
+        Driver::after(6, "2pw3c|"),
+        Driver::comparable(3, "Vread level all⏎w|2r"),
     ];
-    for stage in &mut stages {
+    for driver in &mut drivers {
         for &view in View::VARIANTS {
-            stage.ui.view = view;
-            check_sizes(view.name(), stage, all_sizes());
+            driver.ui.view = view;
+            check_sizes(view.name(), driver, all_sizes());
         }
     }
 }
 
 #[test]
 fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
-    for (name, mut stage) in play_sample(hard_to_draw(), 7) {
+    for (name, mut driver) in play_sample(hard_to_draw(), 7) {
         for &view in View::VARIANTS {
-            stage.ui.view = view;
-            check_sizes(name, &mut stage, sizes(11));
+            driver.ui.view = view;
+            check_sizes(name, &mut driver, sizes(11));
         }
     }
 }
 
 #[test]
 fn a_cluster_whose_members_change_is_drawn_at_every_size_in_every_view() {
-    let mut stages = [
+    let mut drivers = [
         on_ring("aa3:add-replica⏎w|"),
         on_ring(":add-empty-replica⏎:add-empty-replica⏎2:remove-replica⏎||||||||3pw|"),
-        Stage::after(40, "2c:remove-replica⏎w|"),
+        Driver::after(40, "2c:remove-replica⏎w|"),
     ];
-    for stage in &mut stages {
+    for driver in &mut drivers {
         for &view in View::VARIANTS {
-            stage.ui.view = view;
-            check_sizes("members", stage, sizes(5));
+            driver.ui.view = view;
+            check_sizes("members", driver, sizes(5));
         }
     }
 }
@@ -190,15 +189,15 @@ fn a_cluster_whose_members_change_is_drawn_at_every_size_in_every_view() {
 #[test]
 fn a_cache_is_drawn_at_every_size_in_every_view() {
     let many = cache::shop("cluster: {replicas: 9}", "ttl: 1min");
-    let mut stages = [
+    let mut drivers = [
         cache::slow_fill("fill: lease"),
         cache::lagging_standby(),
-        Stage::played(many, "2pW千代田区の値千代田区の値⏎|9r||"),
+        Driver::played(many, "2pW千代田区の値千代田区の値⏎|9r||"),
     ];
-    for stage in &mut stages {
+    for driver in &mut drivers {
         for &view in View::VARIANTS {
-            stage.ui.view = view;
-            check_sizes("cache", stage, sizes(5));
+            driver.ui.view = view;
+            check_sizes("cache", driver, sizes(5));
         }
     }
 }
@@ -206,23 +205,23 @@ fn a_cache_is_drawn_at_every_size_in_every_view() {
 #[test]
 fn one_or_a_thousand_replicas_are_drawn_at_every_size_in_every_view() {
     for (replicas, stride) in [(1, 2), (6, 3), (64, 5), (1_000, 11)] {
-        let mut stage = Stage::after(replicas, "w|");
+        let mut driver = Driver::after(replicas, "w|");
         for &view in View::VARIANTS {
-            stage.ui.view = view;
-            check_sizes("many", &mut stage, sizes(stride));
+            driver.ui.view = view;
+            check_sizes("many", &mut driver, sizes(stride));
         }
     }
 }
 
 #[test]
 fn a_picture_keeps_within_an_area_that_does_not_begin_at_the_corner() {
-    let mut stage = Stage::after(3, "w|");
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::after(3, "w|");
+    let snapshot = driver.snapshot();
     let mut buffer = Buffer::empty(Rect::new(5, 3, 80, 24));
     buffer.set_style(buffer.area, Style::new());
-    present(&mut stage.ui, &snapshot, &mut buffer);
+    present(&mut driver.ui, &snapshot, &mut buffer);
     assert!(
-        stage
+        driver
             .ui
             .frame
             .cards

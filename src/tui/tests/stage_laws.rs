@@ -17,7 +17,7 @@ use laggard_testkit::{
 };
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::cli::{Verbosity, run_text};
 
 const CONDITIONS: &[&str] = &[
@@ -126,7 +126,7 @@ prop_compose! {
 }
 
 /// Presses `n` until the screen shows how the stage has ended.
-fn go_to_ending(screen: &mut Stage) -> StageEnding {
+fn go_to_ending(screen: &mut Driver) -> StageEnding {
     for _ in 0..2 * screen.snapshot().script.steps + 3 {
         if let Some(ending) = &screen.snapshot().script.stage_ending {
             return ending.clone();
@@ -137,8 +137,8 @@ fn go_to_ending(screen: &mut Stage) -> StageEnding {
     panic!("the stage does not end:\n{}", screen.text(80, 24));
 }
 
-fn ended(stage: &Scenario) -> Stage {
-    let mut screen = Stage::for_newcomer(stage.clone());
+fn ended(stage: &Scenario) -> Driver {
+    let mut screen = Driver::for_newcomer(stage.clone());
     go_to_ending(&mut screen);
     screen
 }
@@ -177,7 +177,7 @@ fn check_culprit(failure: &StageFailure, run: &Timeline) {
 }
 
 /// Checks that the cards, `e` and the Timeline are all about `failure`.
-fn check_picture(failure: &StageFailure, screen: &mut Stage) {
+fn check_picture(failure: &StageFailure, screen: &mut Driver) {
     let snapshot = screen.snapshot();
     assert_eq!(snapshot.run.position(), failure.position);
     assert!(failure.key.is_none_or(|key| key == snapshot.focus));
@@ -229,7 +229,7 @@ fn the_screen_shows_the_result_of_the_run_without_a_screen() {
             passes += u32::from(all_hold);
 
             let judged = StageEnding::Judged(result.clone());
-            let mut screen = Stage::for_newcomer(Scenario::clone(&stage));
+            let mut screen = Driver::for_newcomer(Scenario::clone(&stage));
             prop_assert_eq!(&go_to_ending(&mut screen), &judged);
             screen.assert_shows(&[result.word()]);
             if let Some(failure) = result.failure() {
@@ -362,7 +362,7 @@ script:
   - write: {at: a, key: x, value: 1}
   - {until: converged, within: 20s}";
     let stage = with_program(scenario(preset), Template);
-    let mut screen = Stage::for_newcomer(Scenario::clone(&stage));
+    let mut screen = Driver::for_newcomer(Scenario::clone(&stage));
     screen.keys("n");
     screen.assert_shows(&["up to 20 s until all replicas agree.", "n skip the wait"]);
     screen.keys("n");
@@ -438,7 +438,7 @@ script:
 #[test]
 fn a_changed_run_does_not_count() {
     let stage = with_program(built_in("lab-1"), Gossip::default());
-    let mut screen = Stage::played(Scenario::clone(&stage), "np");
+    let mut screen = Driver::played(Scenario::clone(&stage), "np");
     assert!(matches!(go_to_ending(&mut screen), StageEnding::Changed(_)));
 }
 

@@ -11,7 +11,7 @@ use proptest::{collection::vec, prelude::*, sample::select, test_runner::TestCas
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    stage::{Stage, rows},
+    driver::{Driver, rows},
     traffic::MORE_TRAFFIC,
 };
 use crate::tui::state::View;
@@ -33,9 +33,9 @@ const EXTRAS: [&str; 6] = [
 ];
 const SIZES: [(u16, u16); 5] = [(80, 24), (80, 24), (120, 36), (60, 18), (40, 28)];
 
-fn open(replicas: usize, system: &str, extra: &str) -> Stage {
+fn open(replicas: usize, system: &str, extra: &str) -> Driver {
     let names: Vec<_> = (1..=replicas).map(|number| format!("r{number}")).collect();
-    Stage::new(scenario(&format!(
+    Driver::new(scenario(&format!(
         "title: Lanes
 cluster: {{replicas: [{}], replication: {{{system}}}}}
 network: {{latency: 1700ms}}
@@ -280,16 +280,16 @@ impl Frame {
 }
 
 fn check(
-    mut stage: Stage,
+    mut driver: Driver,
     (width, height): (u16, u16),
     phrases: &[impl AsRef<str>],
 ) -> TestCaseResult {
     for phrase in phrases {
-        stage.keys(phrase.as_ref());
-        stage.ui.view = View::Timeline;
-        let snapshot = stage.ui.picture_throttle.shown(&stage.snapshot()).clone();
-        let buffer = stage.buffer(width, height);
-        let layout = stage.ui.frame.ribbons.clone().expect("ribbons");
+        driver.keys(phrase.as_ref());
+        driver.ui.view = View::Timeline;
+        let snapshot = driver.ui.picture_throttle.shown(&driver.snapshot()).clone();
+        let buffer = driver.buffer(width, height);
+        let layout = driver.ui.frame.ribbons.clone().expect("ribbons");
         let frame = Frame {
             snapshot,
             buffer,

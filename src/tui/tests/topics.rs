@@ -12,7 +12,7 @@ use laggard_sim::{
 use laggard_testkit::{proptest_config, runs};
 use proptest::prelude::*;
 
-use super::stage::Stage;
+use super::driver::Driver;
 use crate::{
     presets::{builtin_presets, find},
     tui::{
@@ -21,15 +21,15 @@ use crate::{
     },
 };
 
-fn plain(keys: &str) -> Stage {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(keys);
-    stage
+fn plain(keys: &str) -> Driver {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(keys);
+    driver
 }
 
 /// Searches for a term in the open help, and selects its entry. An action with that name or key may come first.
-fn select_term(stage: &mut Stage, term: &GlossaryTerm) -> ListEntry {
-    let list = stage.ui.overlay.list_of(ListKind::Help).expect("help");
+fn select_term(driver: &mut Driver, term: &GlossaryTerm) -> ListEntry {
+    let list = driver.ui.overlay.list_of(ListKind::Help).expect("help");
     list.type_text(term.name);
     if list.filtered()[0].term.is_none()
         && (keys::named(term.name).is_some() || term.name.len() == 1)
@@ -66,9 +66,9 @@ fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
     for (ways, is_set_up) in topics {
         for keys in ways {
             assert!(keys.split(' ').count() <= 8, "{keys}");
-            let stage = plain(&keys.replace(' ', ""));
-            assert!(is_set_up(&stage.snapshot()), "{keys}: {}", stage.status());
-            assert_eq!(stage.ui.side_panel, SidePanel::Closed, "{keys}");
+            let driver = plain(&keys.replace(' ', ""));
+            assert!(is_set_up(&driver.snapshot()), "{keys}: {}", driver.status());
+            assert_eq!(driver.ui.side_panel, SidePanel::Closed, "{keys}");
         }
     }
 }
@@ -76,13 +76,13 @@ fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
 #[test]
 fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
     for preset in ["favorite-color", "redis-failover", "postgres-price"] {
-        let mut stage = Stage::built_in(preset);
+        let mut driver = Driver::built_in(preset);
         for opener in [":", "?"] {
-            stage.keys(opener);
-            let Overlay::Choice(_, mut list) = std::mem::take(&mut stage.ui.overlay) else {
+            driver.keys(opener);
+            let Overlay::Choice(_, mut list) = std::mem::take(&mut driver.ui.overlay) else {
                 panic!("{opener} opens a list");
             };
-            for row in SettingRow::all(&stage.snapshot()) {
+            for row in SettingRow::all(&driver.snapshot()) {
                 for word in row.synonyms().split_whitespace().chain([row.name()]) {
                     list.edit_by(keys::Action::EraseAll);
                     list.type_text(word);
@@ -94,11 +94,11 @@ fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
                 }
             }
         }
-        for row in SettingRow::all(&stage.snapshot()) {
-            stage.keys(&format!(":{}⏎", row.name()));
-            assert_eq!(stage.ui.settings.chosen, row, "{preset}");
-            assert_eq!(stage.ui.side_panel, SidePanel::Settings, "{row:?}");
-            stage.keys("⎋");
+        for row in SettingRow::all(&driver.snapshot()) {
+            driver.keys(&format!(":{}⏎", row.name()));
+            assert_eq!(driver.ui.settings.chosen, row, "{preset}");
+            assert_eq!(driver.ui.side_panel, SidePanel::Settings, "{row:?}");
+            driver.keys("⎋");
         }
     }
 }
@@ -106,18 +106,18 @@ fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
 #[test]
 fn each_term_says_what_enter_does_and_enter_does_it() {
     for preset in ["favorite-color", "postgres-price", "lesson-quorum"] {
-        let mut stage = Stage::built_in(preset);
+        let mut driver = Driver::built_in(preset);
         for term in TERMS.iter() {
-            stage.keys("?");
-            let entry = select_term(&mut stage, term);
+            driver.keys("?");
+            let entry = select_term(&mut driver, term);
             assert_eq!(entry.term, Some(term), "{preset}");
             assert!(entry.preview[0].starts_with("Enter "), "{}", term.name);
-            stage.keys("⏎");
-            assert_eq!(stage.refusal(), None, "{preset}: {}", term.name);
-            let snapshot = stage.snapshot();
+            driver.keys("⏎");
+            assert_eq!(driver.refusal(), None, "{preset}: {}", term.name);
+            let snapshot = driver.snapshot();
             match entry.choice {
                 ListChoice::Preset(name) => {
-                    let opened = stage.effects.pop();
+                    let opened = driver.effects.pop();
                     assert!(matches!(opened, Some(Effect::OpenPreset(other)) if other == name));
                     assert!(find(name).is_ok(), "{name}");
                 }
@@ -129,13 +129,13 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
                     );
                 }
                 ListChoice::Setting(row) => {
-                    assert_eq!(stage.ui.settings.chosen, row);
+                    assert_eq!(driver.ui.settings.chosen, row);
                     assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
                 }
                 ListChoice::Action(_) => {}
                 other => panic!("{}: {other:?}", term.name),
             }
-            stage.keys("⎋");
+            driver.keys("⎋");
         }
     }
 }
@@ -143,38 +143,38 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
 #[test]
 fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
     for preset in ["favorite-color", "redis-failover", "cassandra-multi-dc"] {
-        let mut stage = Stage::built_in(preset);
-        for row in SettingRow::all(&stage.snapshot()) {
-            let value = |stage: &Stage| super::setting_laws::shown_value(stage, row);
-            let before = value(&stage);
-            stage.ui.settings.chosen = row;
-            stage.keys("K⏎⎋⎋");
-            assert_eq!(value(&stage), before, "{preset}: {row:?}");
+        let mut driver = Driver::built_in(preset);
+        for row in SettingRow::all(&driver.snapshot()) {
+            let value = |driver: &Driver| super::setting_laws::shown_value(driver, row);
+            let before = value(&driver);
+            driver.ui.settings.chosen = row;
+            driver.keys("K⏎⎋⎋");
+            assert_eq!(value(&driver), before, "{preset}: {row:?}");
 
-            stage.keys("K►");
-            if value(&stage) == before {
-                stage.keys("◄");
+            driver.keys("K►");
+            if value(&driver) == before {
+                driver.keys("◄");
             }
-            assert_ne!(value(&stage), before, "{preset}: {}", stage.status());
-            stage.keys("u⎋");
+            assert_ne!(value(&driver), before, "{preset}: {}", driver.status());
+            driver.keys("u⎋");
         }
     }
 }
 
 #[test]
 fn a_new_run_names_the_settings_that_it_does_not_keep() {
-    let stage = plain(":siblings⏎▲▲▲▲▲►▲►");
+    let driver = plain(":siblings⏎▲▲▲▲▲►▲►");
     assert_eq!(
-        stage.status(),
+        driver.status(),
         "a new run with a primary, without the rule \"siblings\", write level QUORUM"
     );
 }
 
 #[test]
 fn a_chain_does_not_leave_its_timeout_behind() {
-    let stage = plain("K▼►►◄◄");
+    let driver = plain("K▼►►◄◄");
     assert_eq!(
-        stage.snapshot().view.settings,
+        driver.snapshot().view.settings,
         plain("").snapshot().view.settings
     );
 }
@@ -193,20 +193,20 @@ const ROWS: [SettingRow; 9] = [
 ];
 
 /// Presses an arrow key on each row. Each key must change its setting, or say why it does not.
-fn turn_rows(stage: &mut Stage, turns: &[(SettingRow, &str)]) -> Vec<String> {
+fn turn_rows(driver: &mut Driver, turns: &[(SettingRow, &str)]) -> Vec<String> {
     let mut refusals = Vec::new();
     for (row, key) in turns {
-        if row.check(&stage.snapshot()).is_err() {
+        if row.check(&driver.snapshot()).is_err() {
             continue;
         }
-        let before = super::setting_laws::shown_value(stage, *row);
-        stage.ui.settings.chosen = *row;
-        stage.keys(key);
-        if super::setting_laws::shown_value(stage, *row) == before {
-            assert!(!stage.status().is_empty(), "{row:?}");
-            refusals.push(stage.status());
+        let before = super::setting_laws::shown_value(driver, *row);
+        driver.ui.settings.chosen = *row;
+        driver.keys(key);
+        if super::setting_laws::shown_value(driver, *row) == before {
+            assert!(!driver.status().is_empty(), "{row:?}");
+            refusals.push(driver.status());
         }
-        stage.text(80, 24);
+        driver.text(80, 24);
     }
     refusals
 }
@@ -225,20 +225,20 @@ proptest! {
 
     #[test]
     fn any_combination_of_the_first_rows_takes_writes_and_can_be_saved(turns in turns()) {
-        let mut stage = plain("K");
-        for refusal in turn_rows(&mut stage, &turns) {
+        let mut driver = plain("K");
+        for refusal in turn_rows(&mut driver, &turns) {
             prop_assert!(is_clear(&refusal), "{refusal}");
         }
-        let before = stage.values();
-        stage.keys("⎋w");
+        let before = driver.values();
+        driver.keys("⎋w");
         for _ in 0..4 {
-            stage.wait(15_000);
-            stage.keys("r");
+            driver.wait(15_000);
+            driver.keys("r");
         }
-        let run = stage.snapshot();
+        let run = driver.snapshot();
         prop_assert_eq!(run.tally.refused + run.tally.timed_out, 0);
         prop_assert!(run.convergence.converged());
-        prop_assert_ne!(stage.values(), before);
+        prop_assert_ne!(driver.values(), before);
 
         let saved = encode_session(&run.scenario, run.seed, run.run.log(), run.view.position);
         let saved = saved.expect("a preset");
@@ -250,10 +250,10 @@ proptest! {
         preset in prop::sample::select(builtin_presets().map(|(name, _)| name).collect::<Vec<_>>()),
         turns in turns(),
     ) {
-        let mut stage = Stage::built_in(preset);
-        stage.keys("K");
-        turn_rows(&mut stage, &turns);
-        stage.keys("⎋w|r|");
-        stage.text(80, 24);
+        let mut driver = Driver::built_in(preset);
+        driver.keys("K");
+        turn_rows(&mut driver, &turns);
+        driver.keys("⎋w|r|");
+        driver.text(80, 24);
     }
 }

@@ -11,7 +11,7 @@ use laggard_run::{
 use laggard_sim::{SimDuration, action::TrafficLevel};
 use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 
-use super::{key_sequences, stage::Stage};
+use super::{driver::Driver, key_sequences};
 use crate::tui::keys::View;
 
 /// The keys that raise the traffic by one level.
@@ -31,21 +31,21 @@ const PRESETS: [&str; 8] = [
 ];
 
 /// Presses the keys of the README.
-pub(super) fn demonstrate_cap(stage: &mut Stage) {
-    stage.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲►►⇥⇥⇥");
-    stage.wait_secs(7).keys("p");
-    stage.wait_secs(14).keys("P");
-    stage.wait_secs(6).keys("K▲►▲►⎋");
-    stage.wait_secs(6).keys("p");
-    stage.wait_secs(14).keys("P");
-    stage.wait_secs(6).frame();
+pub(super) fn demonstrate_cap(driver: &mut Driver) {
+    driver.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲►►⇥⇥⇥");
+    driver.wait_secs(7).keys("p");
+    driver.wait_secs(14).keys("P");
+    driver.wait_secs(6).keys("K▲►▲►⎋");
+    driver.wait_secs(6).keys("p");
+    driver.wait_secs(14).keys("P");
+    driver.wait_secs(6).frame();
 }
 
 #[test]
 fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
-    let mut stage = Stage::launched("favorite-color");
-    demonstrate_cap(&mut stage);
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::launched("favorite-color");
+    demonstrate_cap(&mut driver);
+    let snapshot = driver.snapshot();
     let mut scores: Vec<_> = snapshot
         .run
         .ledger()
@@ -63,15 +63,20 @@ fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
     assert_eq!((cut_at_one.failed(), cut_at_quorum.stale_reads), (0, 0));
     assert!(cut_at_quorum.failed() > 0);
     insta::assert_snapshot!(
-        [stage.text(80, 24), stage.text(120, 36), stage.text(40, 28)].join("\n\n")
+        [
+            driver.text(80, 24),
+            driver.text(120, 36),
+            driver.text(40, 28)
+        ]
+        .join("\n\n")
     );
 }
 
 #[test]
 fn a_healthy_cluster_loses_no_write_and_each_client_stays_at_its_replica() {
-    let mut stage = Stage::launched("favorite-color");
-    stage.keys(HEAVY_TRAFFIC);
-    let snapshot = stage.wait_secs(30).snapshot();
+    let mut driver = Driver::launched("favorite-color");
+    driver.keys(HEAVY_TRAFFIC);
+    let snapshot = driver.wait_secs(30).snapshot();
     assert_eq!(
         (snapshot.score().lost_writes, snapshot.view.clients.len()),
         (0, 3)
@@ -86,50 +91,50 @@ fn a_healthy_cluster_loses_no_write_and_each_client_stays_at_its_replica() {
 
 #[test]
 fn traffic_does_not_repeat_the_value_that_the_user_has_written() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("w");
-    stage.keys(MORE_TRAFFIC);
-    assert_eq!(stage.wait_secs(6).values(), ["red"; 3]);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("w");
+    driver.keys(MORE_TRAFFIC);
+    assert_eq!(driver.wait_secs(6).values(), ["red"; 3]);
 }
 
 #[test]
 fn traffic_is_undone_as_one_action_and_survives_a_restart() {
-    let level = |stage: &Stage| Some(stage.snapshot().run.simulation().traffic()?.level);
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(MORE_TRAFFIC);
-    stage.keys("u");
+    let level = |driver: &Driver| Some(driver.snapshot().run.simulation().traffic()?.level);
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(MORE_TRAFFIC);
+    driver.keys("u");
     assert_eq!(
-        (level(&stage), stage.snapshot().view.clients.len()),
+        (level(&driver), driver.snapshot().view.clients.len()),
         (None, 2)
     );
-    stage.keys(MORE_TRAFFIC);
-    stage.keys(":primary⏎⎋");
-    assert_eq!(level(&stage), Some(TrafficLevel::Light));
+    driver.keys(MORE_TRAFFIC);
+    driver.keys(":primary⏎⎋");
+    assert_eq!(level(&driver), Some(TrafficLevel::Light));
 }
 
 #[test]
 fn the_screen_shows_the_key_of_a_workload_and_does_not_call_it_you() {
-    let mut stage = Stage::new(scenario(
+    let mut driver = Driver::new(scenario(
         "{title: Busy, data: {color: blue}, workload: {keys: 1}}",
     ));
-    let snapshot = stage.snapshot();
+    let snapshot = driver.snapshot();
     assert_eq!(snapshot.key_name(snapshot.focus), "k1");
     for keys in ["||| ", "⇥"] {
-        stage.keys(keys);
-        let text = stage.text(80, 24);
+        driver.keys(keys);
+        let text = driver.text(80, 24);
         assert!(text.contains("Client") && !text.contains("You"), "{text}");
     }
 }
 
 #[test]
 fn the_caption_and_the_explanation_stay_with_the_stale_read_of_the_user() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(HEAVY_TRAFFIC);
-    stage.wait_secs(1).keys("2r");
-    let paused = stage.snapshot();
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(HEAVY_TRAFFIC);
+    driver.wait_secs(1).keys("2r");
+    let paused = driver.snapshot();
     assert!(!paused.is_running() && paused.caption().kind.is_anomaly());
-    stage.keys(" ");
-    let later = stage.wait_secs(9).snapshot();
+    driver.keys(" ");
+    let later = driver.wait_secs(9).snapshot();
     assert_eq!(later.caption().lead, paused.caption().lead);
     let subject = |snapshot: &Snapshot| snapshot.shown_problem().expect("a stale read").subject;
     assert_eq!(subject(&later), subject(&paused));
@@ -137,10 +142,10 @@ fn the_caption_and_the_explanation_stay_with_the_stale_read_of_the_user() {
 
 #[test]
 fn the_failures_of_traffic_are_explained_although_the_sides_conflict() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲▲►▲►⎋p");
-    stage.keys(HEAVY_TRAFFIC);
-    let problem = stage
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲▲►▲►⎋p");
+    driver.keys(HEAVY_TRAFFIC);
+    let problem = driver
         .wait_secs(14)
         .snapshot()
         .shown_problem()
@@ -151,7 +156,7 @@ fn the_failures_of_traffic_are_explained_although_the_sides_conflict() {
 }
 
 /// Starts traffic in several presets, presses random `keys`, and calls `check` after each.
-fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut Stage)) {
+fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut Driver)) {
     let faults = [
         "1p",
         "2p",
@@ -176,11 +181,11 @@ fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut St
             runs(1, 8),
             &key_sequences(choices.clone(), length, index),
             |sequence| {
-                let mut stage = Stage::launched(preset);
-                stage.keys(HEAVY_TRAFFIC);
+                let mut driver = Driver::launched(preset);
+                driver.keys(HEAVY_TRAFFIC);
                 for keys in sequence {
-                    stage.keys(&keys);
-                    check(&mut stage);
+                    driver.keys(&keys);
+                    check(&mut driver);
                 }
                 Ok(())
             },
@@ -190,8 +195,8 @@ fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut St
 
 #[test]
 fn traffic_never_stops_the_clock_or_takes_the_caption() {
-    after_random_keys(&[], 30, |stage| {
-        let snapshot = stage.snapshot();
+    after_random_keys(&[], 30, |driver| {
+        let snapshot = driver.snapshot();
         assert!(snapshot.is_running());
         assert!(
             snapshot.run.simulation().traffic().is_none() || !snapshot.caption().kind.is_trouble()
@@ -229,33 +234,37 @@ fn numbers_beside(word: &str, screen: &str) -> Vec<u64> {
 #[test]
 fn the_totals_on_the_screen_are_those_of_the_saved_session() {
     let mut seen = [0; 3];
-    after_random_keys(&["w", "3w", "2r", ",", "u", "W1 key=x⏎⎋"], 20, |stage| {
-        stage.request(LaboratoryRequest::Pause);
-        let run = replay_saved(&stage.snapshot());
-        if run.simulation().has_had_workload() {
-            let tally = run.ledger().tally;
-            let trouble = [
-                tally.stale_reads,
-                run.ledger().lost_writes(run.simulation()),
-                tally.refused + tally.timed_out,
-            ];
-            stage.ui.view = View::Metrics;
-            let metrics = stage.text(80, 24);
-            let totals = ["stale reads ", "lost writes ", "failed "]
-                .map(|name| numbers_beside(name, &metrics));
-            assert_eq!(totals.concat(), trouble, "{metrics}");
-            stage.ui.view = View::Replicas;
-            let line = numbers_beside(" fresh    ", &stage.text(80, 24));
-            assert_eq!(
-                line,
-                [&[tally.reads - tally.stale_reads][..], &trouble].concat()
-            );
-            for (seen, count) in seen.iter_mut().zip(trouble) {
-                *seen += usize::from(count > 0);
+    after_random_keys(
+        &["w", "3w", "2r", ",", "u", "W1 key=x⏎⎋"],
+        20,
+        |driver| {
+            driver.request(LaboratoryRequest::Pause);
+            let run = replay_saved(&driver.snapshot());
+            if run.simulation().has_had_workload() {
+                let tally = run.ledger().tally;
+                let trouble = [
+                    tally.stale_reads,
+                    run.ledger().lost_writes(run.simulation()),
+                    tally.refused + tally.timed_out,
+                ];
+                driver.ui.view = View::Metrics;
+                let metrics = driver.text(80, 24);
+                let totals = ["stale reads ", "lost writes ", "failed "]
+                    .map(|name| numbers_beside(name, &metrics));
+                assert_eq!(totals.concat(), trouble, "{metrics}");
+                driver.ui.view = View::Replicas;
+                let line = numbers_beside(" fresh    ", &driver.text(80, 24));
+                assert_eq!(
+                    line,
+                    [&[tally.reads - tally.stale_reads][..], &trouble].concat()
+                );
+                for (seen, count) in seen.iter_mut().zip(trouble) {
+                    *seen += usize::from(count > 0);
+                }
             }
-        }
-        stage.keys(" ");
-    });
+            driver.keys(" ");
+        },
+    );
     for count in seen {
         expect_at_least(count, 5, "screens with each kind of trouble");
     }
@@ -263,8 +272,8 @@ fn the_totals_on_the_screen_are_those_of_the_saved_session() {
 
 #[test]
 fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
-    after_random_keys(&[], 20, |stage| {
-        let run = Arc::clone(&stage.snapshot().run);
+    after_random_keys(&[], 20, |driver| {
+        let run = Arc::clone(&driver.snapshot().run);
         let operations = &run.history().operations;
         if operations.forgotten() > 0 {
             return;

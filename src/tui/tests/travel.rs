@@ -6,74 +6,76 @@ use laggard_live::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::script::AwaitedEvent;
 use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
 
-use super::stage::{Stage, favourite_colour};
+use super::driver::{Driver, favourite_colour};
 use crate::tui::keys::{Action, KeymapLayer};
 
 #[test]
 fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
-    let mut stage = Stage::after(3, "w||:mark⏎||||:mark⏎ ");
-    let marks: Vec<SimTime> = stage
+    let mut driver = Driver::after(3, "w||:mark⏎||||:mark⏎ ");
+    let marks: Vec<SimTime> = driver
         .ui
         .marks
         .iter()
         .map(|mark| mark.position.time)
         .collect();
-    stage.keys(":branches⏎⏎|");
-    stage.keys("p");
-    stage.keys(":branches⏎a mark⏎");
-    assert_eq!(stage.snapshot().view.position.time, marks[0]);
-    stage.keys(":branches⏎not reached⏎");
+    driver.keys(":branches⏎⏎|");
+    driver.keys("p");
+    driver.keys(":branches⏎a mark⏎");
+    assert_eq!(driver.snapshot().view.position.time, marks[0]);
+    driver.keys(":branches⏎not reached⏎");
     assert!(
         matches!(
-            stage.refusal(),
+            driver.refusal(),
             Some(Refusal::MarkBeyondEnd { number: 2, .. })
         ),
         "{}",
-        stage.status()
+        driver.status()
     );
 }
 
 #[test]
 fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
-    let now = |stage: &Stage| stage.snapshot().view.position.time;
+    let now = |driver: &Driver| driver.snapshot().view.position.time;
     // The write reaches the second replica after 2 s.
-    let mut stage = Stage::after(3, "w");
-    stage.keys("2ggnewest ack⏎|||");
+    let mut driver = Driver::after(3, "w");
+    driver.keys("2ggnewest ack⏎|||");
     assert_eq!(
-        now(&stage),
+        now(&driver),
         SimTime(SimDuration::secs(2).0),
         "{}",
-        stage.status()
+        driver.status()
     );
-    assert!(!stage.snapshot().is_running() && stage.snapshot().convergence.staleness[1].is_none());
     assert!(
-        stage.status().starts_with("the wait is over: "),
+        !driver.snapshot().is_running() && driver.snapshot().convergence.staleness[1].is_none()
+    );
+    assert!(
+        driver.status().starts_with("the wait is over: "),
         "{}",
-        stage.status()
+        driver.status()
     );
     // The partition drops the messages that reach it.
-    let stage = Stage::after(3, "wggmessage is dropped⏎p||||||||");
-    let snapshot = stage.snapshot();
+    let driver = Driver::after(3, "wggmessage is dropped⏎p||||||||");
+    let snapshot = driver.snapshot();
     assert_eq!(
         snapshot.tally.partition + snapshot.tally.lost + snapshot.tally.down,
         1,
         "{}",
-        stage.status()
+        driver.status()
     );
     assert!(!snapshot.is_running());
-    let mut stage = Stage::after(3, "wggsettled⏎||||||");
+    let mut driver = Driver::after(3, "wggsettled⏎||||||");
     assert!(
-        stage.status().starts_with("the wait is over: settled"),
+        driver.status().starts_with("the wait is over: settled"),
         "{}",
-        stage.status()
+        driver.status()
     );
     // No replica is stale, and no operation that could fail is pending.
-    stage.keys(" wu");
-    stage.request(LaboratoryRequest::RunTo(AwaitedEvent::Failed));
+    driver.keys(" wu");
+    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::Failed));
     assert!(
-        stage.status().starts_with("the wait would never end: "),
+        driver.status().starts_with("the wait would never end: "),
         "{}",
-        stage.status()
+        driver.status()
     );
 }
 
@@ -88,15 +90,15 @@ fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
         skew: 0.0,
         stop_at: None,
     });
-    let mut stage = Stage::new(scenario);
+    let mut driver = Driver::new(scenario);
     let mut counts = Vec::new();
     for _ in 0..20 {
-        stage.keys("|");
-        if !stage.snapshot().is_running() {
+        driver.keys("|");
+        if !driver.snapshot().is_running() {
             // The first stale read stops the clock.
-            stage.keys(" ");
+            driver.keys(" ");
         }
-        let snapshot = stage.snapshot();
+        let snapshot = driver.snapshot();
         assert_eq!(
             snapshot.run.known_anomalies().iter().count() as u64,
             snapshot.anomaly_counts().total
@@ -109,52 +111,52 @@ fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
 
 #[test]
 fn stepping_back_ends_a_run_to_a_condition() {
-    let mut stage = Stage::after(3, "wg");
-    stage.wait(500);
-    assert!(stage.snapshot().run_until.is_some());
-    stage.keys(",");
-    assert!(stage.snapshot().run_until.is_none() && !stage.snapshot().is_running());
-    stage.keys(" |||||");
+    let mut driver = Driver::after(3, "wg");
+    driver.wait(500);
+    assert!(driver.snapshot().run_until.is_some());
+    driver.keys(",");
+    assert!(driver.snapshot().run_until.is_none() && !driver.snapshot().is_running());
+    driver.keys(" |||||");
     assert!(
-        stage.snapshot().convergence.converged() && stage.snapshot().is_running(),
+        driver.snapshot().convergence.converged() && driver.snapshot().is_running(),
         "{}",
-        stage.status()
+        driver.status()
     );
 }
 
 #[test]
 fn what_was_undone_is_no_longer_among_the_events() {
-    let mut stage = Stage::after(3, "w|2p|");
-    let count_events = |stage: &Stage, words: &str| {
-        stage
+    let mut driver = Driver::after(3, "w|2p|");
+    let count_events = |driver: &Driver, words: &str| {
+        driver
             .snapshot()
             .events
             .iter()
             .filter(|event| event.text.contains(words))
             .count()
     };
-    let partitions = count_events(&stage, "lon");
-    stage.keys("u");
+    let partitions = count_events(&driver, "lon");
+    driver.keys("u");
     assert!(
-        count_events(&stage, "lon") < partitions && count_events(&stage, "v2") > 0,
+        count_events(&driver, "lon") < partitions && count_events(&driver, "v2") > 0,
         "{:?}",
-        stage.snapshot().events
+        driver.snapshot().events
     );
-    stage.keys("u");
+    driver.keys("u");
     assert_eq!(
-        (count_events(&stage, "lon"), count_events(&stage, "v2")),
+        (count_events(&driver, "lon"), count_events(&driver, "v2")),
         (0, 0),
         "{:?}",
-        stage.snapshot().events
+        driver.snapshot().events
     );
 }
 
 #[test]
 fn after_another_command_what_was_undone_before_is_not_done_again() {
-    let mut stage = Stage::after(3, "wu2p");
-    stage.act(KeymapLayer::Main, Action::Redo);
-    assert!(stage.status().contains("nothing"), "{}", stage.status());
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::after(3, "wu2p");
+    driver.act(KeymapLayer::Main, Action::Redo);
+    assert!(driver.status().contains("nothing"), "{}", driver.status());
+    let snapshot = driver.snapshot();
     assert_eq!(
         (snapshot.tally.writes, snapshot.view.partitions.len()),
         (0, 1)
@@ -163,17 +165,17 @@ fn after_another_command_what_was_undone_before_is_not_done_again() {
 
 #[test]
 fn loading_a_smaller_cluster_selects_a_replica_that_exists() {
-    let mut stage = Stage::after(6, "6");
-    let seed = stage.snapshot().scenario.seed;
-    stage.request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed));
-    assert_eq!(stage.ui.selection.replica.index(), 2);
-    stage.assert_shows(&["► 3 nyc"]);
+    let mut driver = Driver::after(6, "6");
+    let seed = driver.snapshot().scenario.seed;
+    driver.request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed));
+    assert_eq!(driver.ui.selection.replica.index(), 2);
+    driver.assert_shows(&["► 3 nyc"]);
 }
 
 #[test]
 fn another_preset_begins_without_the_marks_of_the_last() {
-    let mut stage = Stage::after(3, "w||:mark⏎");
-    assert_eq!(stage.ui.marks.len(), 1);
-    stage.ui.reset();
-    assert!(stage.ui.marks.is_empty());
+    let mut driver = Driver::after(3, "w||:mark⏎");
+    assert_eq!(driver.ui.marks.len(), 1);
+    driver.ui.reset();
+    assert!(driver.ui.marks.is_empty());
 }

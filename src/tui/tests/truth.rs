@@ -5,7 +5,7 @@ use laggard_live::ReplicaFreshness;
 use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{buffer::Buffer, layout::Rect};
 
-use super::{pictures::monitored, stage::Stage};
+use super::{driver::Driver, pictures::monitored};
 
 /// Returns the text in an area of a buffer.
 pub(super) fn text_of(buffer: &Buffer, area: Rect) -> String {
@@ -24,11 +24,11 @@ pub(super) fn text_of(buffer: &Buffer, area: Rect) -> String {
 fn a_card_says_that_its_replica_is_behind_frozen_or_down_only_if_it_is() {
     let mut seen = [0; 3];
     for keys in ["w|", "2c1w|||", "3z1w|", "2p1w|||", "2pw1w|", "w|||||"] {
-        let mut stage = Stage::after(3, keys);
+        let mut driver = Driver::after(3, keys);
         for (width, height) in [(80, 24), (120, 36), (200, 55)] {
-            let buffer = stage.buffer(width, height);
-            let snapshot = stage.snapshot();
-            for (index, card) in stage.ui.frame.cards.iter().enumerate() {
+            let buffer = driver.buffer(width, height);
+            let snapshot = driver.snapshot();
+            for (index, card) in driver.ui.frame.cards.iter().enumerate() {
                 let node = NodeId::at(index);
                 let text = text_of(&buffer, *card);
                 let status = snapshot.replica(node).status;
@@ -58,19 +58,19 @@ fn a_card_says_that_its_replica_is_behind_frozen_or_down_only_if_it_is() {
 
 #[test]
 fn no_message_is_drawn_beyond_the_partition_that_will_stop_it() {
-    let mut stage = Stage::after(2, "2p1w");
+    let mut driver = Driver::after(2, "2p1w");
     for _ in 0..19 {
-        stage.wait(100);
-        stage.frame();
+        driver.wait(100);
+        driver.frame();
         for (width, height) in [(80, 24), (120, 36), (200, 55)] {
-            let buffer = stage.buffer(width, height);
-            let [ams, lon] = [0, 1].map(|index| stage.ui.frame.cards[index]);
+            let buffer = driver.buffer(width, height);
+            let [ams, lon] = [0, 1].map(|index| driver.ui.frame.cards[index]);
             let near = text_of(&buffer, Rect::new(0, ams.bottom(), lon.x, 4));
             let far = text_of(&buffer, Rect::new(lon.x, ams.bottom(), width - lon.x, 4));
             assert!(
                 near.contains("v2") && !far.contains("v2"),
                 "{}",
-                stage.text(width, height)
+                driver.text(width, height)
             );
         }
     }
@@ -78,11 +78,11 @@ fn no_message_is_drawn_beyond_the_partition_that_will_stop_it() {
 
 #[test]
 fn a_frozen_replica_keeps_its_connection_and_one_that_is_down_has_none() {
-    let mut stage = Stage::new(monitored());
-    stage.keys("2z3c|||2⏎");
-    let frozen = stage.text(120, 36);
-    stage.keys("3");
-    let down = stage.text(120, 36);
+    let mut driver = Driver::new(monitored());
+    driver.keys("2z3c|||2⏎");
+    let frozen = driver.text(120, 36);
+    driver.keys("3");
+    let down = driver.text(120, 36);
     assert!(
         frozen.contains("link      up") && down.contains("link      down"),
         "{frozen}\n{down}"

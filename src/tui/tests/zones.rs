@@ -2,7 +2,7 @@
 
 use laggard_testkit::scenario;
 
-use super::stage::Stage;
+use super::driver::Driver;
 
 const THREE_ZONES: &str = "
 title: Three regions
@@ -27,9 +27,9 @@ script:
 ";
 
 /// Returns three zones, of which the last is cut off and has answered a stale read.
-pub(super) fn three_zones() -> Stage {
+pub(super) fn three_zones() -> Driver {
     let scenario = scenario(THREE_ZONES);
-    Stage::played(scenario, "n||")
+    Driver::played(scenario, "n||")
 }
 
 #[test]

@@ -212,13 +212,13 @@ mod tests {
     use laggard_sim::net::{DeliveryOrder, LinkChange, LinkSelector};
 
     use super::*;
-    use crate::tui::tests::stage::{Stage, favourite_colour};
+    use crate::tui::tests::driver::{Driver, favourite_colour};
 
     #[test]
     fn the_advice_that_several_topics_share() {
         let mut scenario = favourite_colour(12);
         scenario.replicas[11].name = "rio".into();
-        let snapshot = Stage::played(scenario, "p").snapshot();
+        let snapshot = Driver::played(scenario, "p").snapshot();
         let [ams, lon, nyc, rio] = [0, 1, 2, 11].map(NodeId::at);
         let mend_links = Command::SetLink {
             scope: LinkSelector::All,

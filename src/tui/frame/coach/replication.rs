@@ -257,7 +257,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::tui::tests::{pictures::monitored, regions, stage::Stage};
+    use crate::tui::tests::{driver::Driver, pictures::monitored, regions};
 
     fn one_log(level: ReadConsistency) -> SingleWriteRegion {
         SingleWriteRegion {
@@ -272,7 +272,7 @@ mod tests {
 
     #[test]
     fn the_advice_while_a_failover_is_due() {
-        let snapshot = Stage::new(monitored()).snapshot();
+        let snapshot = Driver::new(monitored()).snapshot();
         let monitors = snapshot.view.settings.primary().expect("a primary").clone();
         let mut members = monitors.clone();
         members.failover = FailoverMode::Members {
@@ -288,12 +288,12 @@ mod tests {
 
     #[test]
     fn the_advice_in_a_write_region_that_is_cut_off() {
-        let mut stage = regions::stage("cosmos-levels");
-        stage.execute(Command::Partition {
+        let mut driver = regions::driver("cosmos-levels");
+        driver.execute(Command::Partition {
             name: None,
             shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
         });
-        let snapshot = stage.snapshot();
+        let snapshot = driver.snapshot();
         let policy = snapshot.view.settings.primary().expect("a primary");
         let advisor = RegionAdvisor {
             policy,

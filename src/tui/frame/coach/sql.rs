@@ -155,15 +155,15 @@ fn fails_to_follow(server: SqlStatus<'_>, primary: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::{about_missing_primary, about_sql};
-    use crate::tui::tests::regions::stage;
+    use crate::tui::tests::regions::driver;
 
     #[test]
     fn the_advice_for_patroni_and_for_a_replica_that_gave_up() {
-        let snapshot = stage("patroni-follows-nobody").snapshot();
+        let snapshot = driver("patroni-follows-nobody").snapshot();
         let policy = snapshot.view.settings.sql().expect("a SQL database");
         let patroni = about_missing_primary(policy, &snapshot).text(&snapshot);
 
-        let mut mysql = stage("mysql-replica-gives-up");
+        let mut mysql = driver("mysql-replica-gives-up");
         mysql.keys("1c");
         mysql.wait(12 * 60_000);
         mysql.keys("C||||||");

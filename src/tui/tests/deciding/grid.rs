@@ -5,7 +5,7 @@ use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
 use super::moment::{Moment, assert_rows, text};
-use crate::tui::tests::stage::Stage;
+use crate::tui::tests::driver::Driver;
 
 const WRITE: &str = "write: {key: news, value: new}";
 
@@ -171,8 +171,8 @@ fn no_size_panics() {
 }
 
 /// Returns the screen as text, with one blank between its words.
-fn words(stage: &mut Stage, width: u16, height: u16) -> String {
-    words_of(&stage.buffer(width, height))
+fn words(driver: &mut Driver, width: u16, height: u16) -> String {
+    words_of(&driver.buffer(width, height))
 }
 
 fn words_of(buffer: &Buffer) -> String {
@@ -231,23 +231,23 @@ fn a_grid_has_the_columns_of_the_square_that_decides_the_latencies() {
 
 #[test]
 fn exactly_the_members_of_the_quorums_are_marked() {
-    let mut stage = Stage::built_in("favorite-color");
-    stage.keys("K⏎9⏎▼▼⏎quorum⏎▼⏎quorum⏎⎋w||||||9r|||||");
-    let snapshot = stage.snapshot();
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("K⏎9⏎▼▼⏎quorum⏎▼⏎quorum⏎⎋w||||||9r|||||");
+    let snapshot = driver.snapshot();
     let mut operations = snapshot.operations.operations.iter();
     let write = operations.next().expect("a write");
     let read = operations.next().expect("a read");
     assert_eq!((write.answered.len(), read.answered.len()), (5, 5));
 
-    let buffer = stage.buffer(120, 36);
-    for (node, card) in snapshot.node_ids().zip(&stage.ui.frame.cards) {
+    let buffer = driver.buffer(120, 36);
+    for (node, card) in snapshot.node_ids().zip(&driver.ui.frame.cards) {
         let name_row = Rect { height: 1, ..*card };
         let name: String = name_row.positions().map(|at| buffer[at].symbol()).collect();
         let expected = [write, read].map(|operation| operation.answered.contains(&node));
         let marks = ['W', 'R'].map(|mark| name.contains(mark) || name.contains("IN BOTH"));
         assert_eq!(marks, expected, "{name}");
     }
-    stage.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);
+    driver.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);
 }
 
 #[test]
@@ -264,28 +264,28 @@ fn only_a_grid_of_few_cards_has_block_letters() {
 
 #[test]
 fn a_grid_names_its_primary() {
-    let mut stage = Stage::built_in("redis-failover");
-    stage.keys("K⏎25⏎⎋");
-    stage.assert_shows(&["PRIMARY redis1"]);
+    let mut driver = Driver::built_in("redis-failover");
+    driver.keys("K⏎25⏎⎋");
+    driver.assert_shows(&["PRIMARY redis1"]);
 }
 
 #[test]
 fn a_large_card_has_a_band_for_each_key_and_a_low_card_counts_those_that_differ() {
     for replicas in [3, 9] {
-        let mut stage = Stage::after(replicas, "");
-        stage.text(200, 55);
-        let cards = stage.ui.frame.cards.clone();
-        stage.keys("Wxl key=size⏎iWtea key=cart⏎a");
-        let text = words(&mut stage, 200, 55);
+        let mut driver = Driver::after(replicas, "");
+        driver.text(200, 55);
+        let cards = driver.ui.frame.cards.clone();
+        driver.keys("Wxl key=size⏎iWtea key=cart⏎a");
+        let text = words(&mut driver, 200, 55);
         assert!(
             text.contains("size = xl") && text.contains("size = nothing"),
             "{text}"
         );
-        assert_eq!(stage.ui.frame.cards, cards);
-        stage.keys("⇥⇥");
-        stage.assert_shows(&["2 other keys differ"]);
-        stage.keys("|||");
-        assert!(!stage.text(80, 24).contains("other key"));
+        assert_eq!(driver.ui.frame.cards, cards);
+        driver.keys("⇥⇥");
+        driver.assert_shows(&["2 other keys differ"]);
+        driver.keys("|||");
+        assert!(!driver.text(80, 24).contains("other key"));
     }
 }
 

@@ -9,7 +9,7 @@ use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::scenario;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
-use crate::tui::{state::Ui, tests::stage::rows};
+use crate::tui::{state::Ui, tests::driver::rows};
 
 pub(super) struct Moment {
     pub(super) snapshot: Snapshot,

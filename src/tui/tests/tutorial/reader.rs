@@ -10,7 +10,7 @@ use laggard_testkit::scenario;
 
 use crate::tui::{
     state::Effect,
-    tests::{own_replica::before_solving, stage::Stage},
+    tests::{driver::Driver, own_replica::before_solving},
 };
 
 /// The seconds for which the reader waits for a quoted text.
@@ -21,7 +21,7 @@ pub(super) fn follow(page: &str, delay: u64) -> usize {
     let mut reader = Reader {
         page,
         delay,
-        stage: None,
+        driver: None,
         quotes: 0,
     };
     for (text, is_block) in split_at_marks(page, "```") {
@@ -43,7 +43,7 @@ fn split_at_marks<'a>(text: &'a str, mark: &str) -> Vec<(&'a str, bool)> {
         .collect()
 }
 
-/// Returns the keys that `code` names, as [`Stage::keys`] takes them.
+/// Returns the keys that `code` names, as [`Driver::keys`] takes them.
 fn keys_of(code: &str) -> Option<&str> {
     match code {
         "Space" => Some(" "),
@@ -62,7 +62,7 @@ struct Reader<'a> {
     page: &'a str,
     delay: u64,
     /// The program, while it runs.
-    stage: Option<Stage>,
+    driver: Option<Driver>,
     quotes: usize,
 }
 
@@ -84,10 +84,10 @@ impl Reader<'_> {
     /// Starts the program if `command` opens the screen.
     fn start(&mut self, command: &str) {
         let words: Vec<&str> = command.split_whitespace().collect();
-        let mut stage = match words[..] {
-            ["laggard"] => Stage::launched("favorite-color"),
-            ["laggard", "lesson", name, ..] => Stage::built_in(&format!("lesson-{name}")),
-            ["laggard", stage, "--program", ..] => Stage::for_newcomer(before_solving(stage)),
+        let mut driver = match words[..] {
+            ["laggard"] => Driver::launched("favorite-color"),
+            ["laggard", "lesson", name, ..] => Driver::built_in(&format!("lesson-{name}")),
+            ["laggard", driver, "--program", ..] => Driver::for_newcomer(before_solving(driver)),
             ["laggard", file] => {
                 let marker = format!("<!-- file: {file} -->");
                 let Some((_, rest)) = self.page.split_once(&marker) else {
@@ -95,12 +95,12 @@ impl Reader<'_> {
                 };
                 let block = rest.split("```").nth(1).expect("a code block");
                 let preset = block.trim_start_matches("yaml");
-                Stage::for_newcomer(scenario(preset))
+                Driver::for_newcomer(scenario(preset))
             }
             _ => return,
         };
         if words.contains(&"--serve=lan") {
-            stage.ui.options.server = Some(Arc::new(ServerInfo {
+            driver.ui.options.server = Some(Arc::new(ServerInfo {
                 addresses: vec!["192.168.1.5:8080".to_owned()],
                 codes: Some(AccessCodes {
                     join: "K7QM".into(),
@@ -109,37 +109,37 @@ impl Reader<'_> {
                 clock: ClockMode::WallClock,
             }));
         }
-        self.stage = Some(stage);
+        self.driver = Some(driver);
     }
 
     fn press(&mut self, keys: &str) {
-        let stage = self.stage.as_mut().expect("a key needs a running program");
-        stage.keys_slowly(keys, self.delay);
+        let driver = self.driver.as_mut().expect("a key needs a running program");
+        driver.keys_slowly(keys, self.delay);
         match keys {
-            "n" => stage.wait_for_script(),
+            "n" => driver.wait_for_script(),
             "q" => {
-                assert!(matches!(stage.effects.last(), Some(Effect::Quit)));
-                self.stage = None;
+                assert!(matches!(driver.effects.last(), Some(Effect::Quit)));
+                self.driver = None;
             }
             _ => {}
         }
     }
 
     fn look_for(&mut self, quote: &str) {
-        let stage = self
-            .stage
+        let driver = self
+            .driver
             .as_mut()
             .expect("a quote needs a running program");
         for _ in 0..PATIENCE {
-            let screen = stage.text(80, 24);
+            let screen = driver.text(80, 24);
             let words: Vec<&str> = screen.split_whitespace().collect();
             if words.join(" ").contains(quote) {
                 self.quotes += 1;
                 return;
             }
-            stage.wait(1_000);
+            driver.wait(1_000);
         }
-        let screen = stage.text(80, 24);
+        let screen = driver.text(80, 24);
         panic!(
             "the screen never shows {quote:?} at {} s a key:\n{screen}",
             self.delay

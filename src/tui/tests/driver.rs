@@ -33,7 +33,7 @@ use crate::tui::{
 };
 
 /// A screen and its actor, on a paused Tokio clock.
-pub(crate) struct Stage {
+pub(crate) struct Driver {
     runtime: tokio::runtime::Runtime,
     pub(crate) handle: ActorHandle,
     pub(crate) ui: Ui,
@@ -66,17 +66,17 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
     scenario
 }
 
-impl Stage {
+impl Driver {
     pub(crate) fn new(scenario: Scenario) -> Self {
         Self::with(scenario, StaleReadAction::Pause, None)
     }
 
-    /// Returns a stage whose clock is held after the first write, as in the real program.
+    /// Returns a driver whose clock is held after the first write, as in the real program.
     pub(crate) fn for_newcomer(scenario: Scenario) -> Self {
         Self::with(scenario, StaleReadAction::Invite, None)
     }
 
-    /// Returns a stage that keeps journals in `folder`. Dropping it is like killing the program.
+    /// Returns a driver that keeps journals in `folder`. Dropping it is like killing the program.
     pub(crate) fn with_journals(scenario: Scenario, folder: &JournalFolder) -> Self {
         Self::with(scenario, StaleReadAction::Pause, Some(folder.clone()))
     }
@@ -101,15 +101,15 @@ impl Stage {
             runtime.block_on(async { spawn_with_journal(Arc::new(scenario), start, journal) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Size::new(80, 24));
-        let mut stage = Self {
+        let mut driver = Self {
             runtime,
             handle,
             ui,
             screen,
             effects: Vec::new(),
         };
-        stage.settle();
-        stage
+        driver.settle();
+        driver
     }
 
     /// Opens a built-in preset.
@@ -124,9 +124,9 @@ impl Stage {
 
     /// Opens `scenario`, and presses `keys`.
     pub(crate) fn played(scenario: Scenario, keys: &str) -> Self {
-        let mut stage = Self::new(scenario);
-        stage.keys(keys);
-        stage
+        let mut driver = Self::new(scenario);
+        driver.keys(keys);
+        driver
     }
 
     /// Opens [`favourite_colour`] with this many replicas, and presses `keys`.
