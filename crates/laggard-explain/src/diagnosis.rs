@@ -282,8 +282,9 @@ impl Diagnosis {
         }
     }
 
-    /// Records how an attempt ended. Success ends the search, unless it took a long wait. After a
-    /// long or unfinished wait, the search goes on with the commands that are not drastic.
+    /// Records how an attempt ended. Success ends the search, unless it took a long wait and the
+    /// goal is not convergence. After such a wait, or an unfinished one, the search goes on with
+    /// the commands that are not drastic.
     fn add_outcome(&mut self, commands: Vec<Command>, outcome: AttemptOutcome) {
         let is_wait = commands.is_empty();
         // A question about convergence is about whether it comes by itself, however late.

@@ -223,8 +223,8 @@ fn first_owner(timeline: &Timeline, key: KeyId) -> Option<NodeId> {
     timeline.simulation().owners(key).min()
 }
 
-/// Returns the operation that a fix for `anomaly` must help. The target is the whole run if the
-/// anomaly has no operation, as in a split brain, or if the workload submitted it.
+/// Returns the operation that a fix for `anomaly` must help. The target is the whole run for a
+/// split brain, which concerns the cluster, and if no command is known for that operation.
 fn target_of(timeline: &Timeline, anomaly: &Anomaly) -> FixTarget {
     let kind = anomaly.kind;
     let operation_origin = anomaly.op.and_then(|op| command_origin(timeline, op));
