@@ -71,7 +71,7 @@ impl SchemaValidator<'_, '_> {
                 let source = document.scalar_source(value);
                 for form in forms.iter() {
                     match form.accepts_scalar(scalar, source) {
-                        Ok(true) => return,
+                        Ok(true) => return self.check_maximum(scalar, *form, path),
                         Ok(false) => {}
                         Err(error) => unit_error = Some(error),
                     }
@@ -79,6 +79,24 @@ impl SchemaValidator<'_, '_> {
             }
         }
         self.add_mismatch(document.content(value), schema, &forms, unit_error, path);
+    }
+
+    /// Reports a whole number that does not fit the type into which it will be read.
+    fn check_maximum(&mut self, scalar: &Value, form: SchemaAlternative<'_>, path: PathRef) {
+        let Some(number) = scalar.as_u64() else {
+            return;
+        };
+        let maximum = match form.schema["format"].as_str() {
+            Some("uint8") => u64::from(u8::MAX),
+            Some("uint16") => u64::from(u16::MAX),
+            Some("uint32") => u64::from(u32::MAX),
+            _ => return,
+        };
+        if number > maximum {
+            let message = format!("{number} is too large");
+            self.report.add_at_value(path, message).help =
+                Some("write a smaller number".to_owned());
+        }
     }
 
     fn check_map(

@@ -27,6 +27,18 @@ fn check(yaml: &str) -> String {
 }
 
 #[test]
+fn a_number_that_is_too_large_for_its_type_is_reported_at_its_line() {
+    for step in [
+        "set: {min_replicas: 65536}",
+        "write: {key: x, value: 1, context: {a: 4294967296}}",
+    ] {
+        let errors = check(&format!("title: t\nscript:\n  - {step}\n"));
+        assert!(errors.contains("is too large"), "{errors}");
+        assert!(errors.contains("test.yaml:3:"), "{errors}");
+    }
+}
+
+#[test]
 fn a_preset_is_read_as_it_was_written() {
     let ParsedPreset { preset, document } = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
     assert_eq!(preset.title, "Split brain");
