@@ -69,17 +69,7 @@ pub static MECHANISM: Setting = Setting {
         Ok(Choices::list(
             [Token, Sticky, Quorum],
             now,
-            move |mechanism| {
-                let meaning = match mechanism {
-                    Token => "the client carries what a replica must have to serve it",
-                    Sticky => "one server stores the session, and loses it if it fails",
-                    Quorum => "the client uses a quorum unless it sets a level; nothing is checked",
-                };
-                let command = set_client(context, |change| change.mechanism = Some(mechanism));
-                let choice =
-                    Choice::of(mechanism, meaning).written(MECHANISM.key, mechanism.name());
-                with_guarantees(choice, context).by_command(command)
-            },
+            move |mechanism| mechanism_choice(mechanism, context),
         ))
     },
     ..CLIENT
@@ -243,6 +233,28 @@ fn guarantee_choices(
 fn with_guarantees(choice: Choice, context: Context<'_>) -> Choice {
     let guarantees = &context.simulation.client_policy(context.client).guarantees;
     choice.written(GUARANTEE.key, to_inline_yaml(guarantees))
+}
+
+/// A sticky session needs a route that stays with one server, so that choice may set the route too.
+fn mechanism_choice(mechanism: SessionMechanism, context: Context<'_>) -> Choice {
+    use SessionMechanism::{Quorum, Sticky, Token};
+    let meaning = match mechanism {
+        Token => "the client carries what a replica must have to serve it",
+        Sticky => "one server stores the session, and loses it if it fails",
+        Quorum => "the client uses a quorum unless it sets a level; nothing is checked",
+    };
+    let route = context.simulation.client_policy(context.client).route;
+    let changes_servers = !matches!(route, RoutingPolicy::Fixed | RoutingPolicy::Sticky);
+    let new_route = (mechanism == Sticky && changes_servers).then_some(RoutingPolicy::Sticky);
+
+    let mut choice = Choice::of(mechanism, meaning).written(MECHANISM.key, mechanism.name());
+    if let Some(route) = new_route {
+        choice = choice.written(ROUTING.key, to_inline_yaml(&route));
+    }
+    with_guarantees(choice, context).by_command(set_client(context, |change| {
+        change.mechanism = Some(mechanism);
+        change.route = new_route;
+    }))
 }
 
 fn retry_choice(handling: TimeoutHandling) -> Choice {
