@@ -263,7 +263,7 @@ pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
     for (index, replica) in snapshot.view.replicas.iter().enumerate() {
         let name_picks_it = match ReplCommand::parse(&replica.name, KeymapLayer::Main, snapshot) {
             ReplCommand::Pick(node) => node == NodeId::at(index),
-            ReplCommand::Act(Action::Pick(number), "") => usize::from(number) == index,
+            ReplCommand::Act(Action::Pick(number), "") => usize::from(number) == index + 1,
             _ => false,
         };
         if !name_picks_it {
