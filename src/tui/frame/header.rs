@@ -33,6 +33,8 @@ use rules::Rules;
 
 /// The columns between the left and the right part of a row.
 const GAP: u16 = 2;
+/// Separates the title from the subtitle, which gives the step and the key.
+const SUBTITLE_GAP: &str = "  ";
 /// The step and the key are shown only if they leave this many columns for the title.
 const MIN_TITLE_WIDTH: usize = 14;
 const MAX_KEY_WIDTH: usize = 16;
@@ -73,37 +75,40 @@ impl<'a> Header<'a> {
     fn title(&self, width: u16) -> Line<'static> {
         let width = usize::from(width);
         let title = &self.snapshot.scenario.title;
-        let positions = self.positions();
-        let fits = |title_width: usize, position: &str| title_width + 2 + position.width() <= width;
+        let subtitles = self.subtitles();
+        let fits = |title_width: usize, subtitle: &str| {
+            title_width + SUBTITLE_GAP.len() + subtitle.width() <= width
+        };
 
-        // Prefer the longest form of the position that fits beside the whole title. If none fits,
+        // Prefer the longest form of the subtitle that fits beside the whole title. If none fits,
         // take the shortest form and clip the title.
-        let mut position = positions
+        let mut subtitle = subtitles
             .iter()
-            .find(|position| fits(title.width(), position));
-        if position.is_none() {
-            position = positions
+            .find(|subtitle| fits(title.width(), subtitle));
+        if subtitle.is_none() {
+            subtitle = subtitles
                 .last()
-                .filter(|position| fits(MIN_TITLE_WIDTH, position));
+                .filter(|subtitle| fits(MIN_TITLE_WIDTH, subtitle));
         }
-        let position = position.map_or_else(String::new, |position| format!("  {position}"));
-        let title = clip(title, width - position.width(), "…");
+        let subtitle =
+            subtitle.map_or_else(String::new, |subtitle| format!("{SUBTITLE_GAP}{subtitle}"));
+        let title = clip(title, width - subtitle.width(), "…");
         Line::from(vec![
             self.span(title, ColourRole::Title),
-            self.span(position, ColourRole::Dim),
+            self.span(subtitle, ColourRole::Dim),
         ])
     }
 
     /// Returns the step of the script and the shown key, in ever shorter forms.
-    fn positions(&self) -> Vec<String> {
+    fn subtitles(&self) -> Vec<String> {
         let PlayheadCount {
             so_far: said,
             total: prompts,
         } = self.snapshot.script.prompt_counts;
         let step = (said > 0).then(|| format!("{said}/{prompts}"));
         let step = self.ui.exercise.position().or(step);
-        let keys = self.snapshot.view.keys.len();
-        if keys < 2 {
+        let key_count = self.snapshot.view.keys.len();
+        if key_count < 2 {
             return step.into_iter().collect();
         }
         let name = clip(
@@ -112,16 +117,16 @@ impl<'a> Header<'a> {
             "…",
         );
         let number = self.snapshot.focus.index() + 1;
-        let place = match self.drawn_keys.len() {
-            0 | 1 => format!("{name}, key {number} of {keys}"),
-            drawn if drawn == keys => format!("key: {name}"),
-            drawn => format!("key: {name} · {drawn} of {keys} keys shown"),
+        let long_form = match self.drawn_keys.len() {
+            0 | 1 => format!("{name}, key {number} of {key_count}"),
+            drawn if drawn == key_count => format!("key: {name}"),
+            drawn => format!("key: {name} · {drawn} of {key_count} keys shown"),
         };
         let mut forms = Vec::new();
         if let Some(note) = self.other_keys_note() {
-            forms.extend([format!("{place} · {note}"), format!("{name} · {note}")]);
+            forms.extend([format!("{long_form} · {note}"), format!("{name} · {note}")]);
         }
-        forms.extend([place, name]);
+        forms.extend([long_form, name]);
         match step {
             Some(step) => forms.iter().map(|key| format!("{step}  {key}")).collect(),
             None => forms,
@@ -219,40 +224,35 @@ impl<'a> Header<'a> {
             return area;
         };
         let layer = self.ui.base_layer();
-        let has_keys = !self.ui.is_export && keys::key_in(layer, Action::LessLatency).is_some();
-        let line = adjustable_value("latency", latency, has_keys, self.ui.styles());
-        let [rest, place] = split_right(area, &line);
-        line.render(place, buffer);
-        if has_keys && !self.ui.overlay.is_open() {
+        let is_adjustable =
+            !self.ui.is_export && keys::key_in(layer, Action::LessLatency).is_some();
+        let line = adjustable_value("latency", latency, is_adjustable, self.ui.styles());
+        let [rest, latency_area] = split_right(area, &line);
+        line.render(latency_area, buffer);
+        if is_adjustable && !self.ui.overlay.is_open() {
             let columns = [
                 Constraint::Length(cells("latency".len())),
                 Constraint::Length(cells(" - ".len())),
                 Constraint::Fill(1),
                 Constraint::Length(cells(" +".len())),
             ];
-            let [_, less, _, more] = Layout::horizontal(columns).areas(place);
+            let [_, less, _, more] = Layout::horizontal(columns).areas(latency_area);
             frame.hints.push((less, Action::LessLatency));
             frame.hints.push((more, Action::MoreLatency));
         }
         rest
     }
-}
 
-impl StatefulWidget for Header<'_> {
-    type State = LastFrame;
-
-    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let mut rows = area.rows();
-        let Some(first) = rows.next() else { return };
+    fn render_title_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let clock = self.clock(area.width);
-        let [mut left, right] = split_right(first, &clock);
+        let [mut left, right] = split_right(area, &clock);
         if let Some(current) = self.tab {
             left.width = left.width.min(area.width.saturating_sub(CLOCK_WIDTH));
-            let position = self
-                .positions()
+            let subtitle_width = self
+                .subtitles()
                 .last()
-                .map_or(0, |shortest| shortest.width() + 2);
-            let title_width = cells(self.snapshot.scenario.title.width() + position);
+                .map_or(0, |shortest| shortest.width() + SUBTITLE_GAP.len());
+            let title_width = cells(self.snapshot.scenario.title.width() + subtitle_width);
             let tabs = TabBar {
                 current,
                 styles: self.ui.styles(),
@@ -261,16 +261,16 @@ impl StatefulWidget for Header<'_> {
         }
         self.title(left.width).render(left, buffer);
         clock.render(right, buffer);
+    }
 
-        let Some(second) = rows.next() else { return };
+    fn render_rules_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let mut rules = Rules::of(self.snapshot, &self.ui.selection);
-        let mut rest = second;
-        match &self.snapshot.comparison {
-            Some(comparison) => {
-                rules.keep_common(self.snapshot, &comparison.other, &self.ui.selection);
-            }
-            None => rest = self.render_latency(second, buffer, frame),
-        }
+        let rest = if let Some(comparison) = &self.snapshot.comparison {
+            rules.keep_common(self.snapshot, &comparison.other, &self.ui.selection);
+            area
+        } else {
+            self.render_latency(area, buffer, frame)
+        };
         // A problem states its own settings, and may ask for one of them.
         if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
             return;
@@ -280,19 +280,33 @@ impl StatefulWidget for Header<'_> {
     }
 }
 
+impl StatefulWidget for Header<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let mut rows = area.rows();
+        if let Some(row) = rows.next() {
+            self.render_title_row(row, buffer, frame);
+        }
+        if let Some(row) = rows.next() {
+            self.render_rules_row(row, buffer, frame);
+        }
+    }
+}
+
 /// Returns a setting with its value, which stands between `-` and `+` if these keys change it.
 pub(crate) fn adjustable_value(
     name: &str,
     value: String,
-    has_keys: bool,
+    is_adjustable: bool,
     styles: Styles<'_>,
 ) -> Line<'static> {
     let mut line = Line::from(styles.span(format!("{name} "), ColourRole::Dim));
-    if has_keys {
+    if is_adjustable {
         line += styles.span("- ", ColourRole::Accent);
     }
     line += styles.span(value, ColourRole::Text);
-    if has_keys {
+    if is_adjustable {
         line += styles.span(" +", ColourRole::Accent);
     }
     line

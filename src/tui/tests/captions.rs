@@ -346,7 +346,10 @@ impl Judge<'_> {
         let wait = self.snapshot.wait_of(operation);
         // For a client that retries, the timeout ends only an attempt.
         let policy = &self.snapshot.view.clients[operation.client.index()].policy;
-        let Some(left) = wait.time_left.filter(|_| policy.on_timeout.gives_up()) else {
+        if !policy.on_timeout.gives_up() {
+            return true;
+        }
+        let Some(left) = wait.time_left else {
             return true;
         };
         let deadline = self.snapshot.view.position.time + left;

@@ -37,18 +37,18 @@ pub(super) struct Playback {
     latencies: LatencyRecorder,
     /// The submitted operations that have ended. The history of a busy run forgets them.
     answered: BTreeMap<OperationOrigin, RunOperation>,
-    refused_steps: u64,
+    refused_script_steps: u64,
 }
 
 #[derive(Debug)]
 enum PlaybackPhase {
     /// The playhead moves to the furthest position that the run has reached.
-    Recorded(RunPosition),
+    Seeking(RunPosition),
     /// The script and the end of the run are played.
-    Playing(Player),
+    PlayingScript(Player),
     /// The commands are repeated. The run then goes on until the time that corresponds to `end`,
     /// or stops at once if there is none.
-    Commands {
+    RepeatingCommands {
         commands: Arc<[TimedCommand]>,
         end: Option<SimTime>,
     },
@@ -114,7 +114,7 @@ impl Playback {
     /// Plays the script of `scenario`.
     pub(super) fn of_script(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let run = Timeline::new(scenario, seed);
-        let phase = PlaybackPhase::Playing(Player::of_script(&run));
+        let phase = PlaybackPhase::PlayingScript(Player::of_script(&run));
         Self::new(CommandReplay::unwatched(run), phase)
     }
 
@@ -140,7 +140,7 @@ impl Playback {
         let replay = CommandReplay::with_change(run, change);
         Self {
             latencies,
-            ..Self::new(replay, PlaybackPhase::Commands { commands, end })
+            ..Self::new(replay, PlaybackPhase::RepeatingCommands { commands, end })
         }
     }
 
@@ -150,7 +150,7 @@ impl Playback {
         run.set_quiet_time(QuietTime::PassAll);
         Self::new(
             CommandReplay::new(run),
-            PlaybackPhase::Recorded(timeline.end()),
+            PlaybackPhase::Seeking(timeline.end()),
         )
     }
 
@@ -161,7 +161,7 @@ impl Playback {
             replay,
             phase,
             answered: BTreeMap::new(),
-            refused_steps: 0,
+            refused_script_steps: 0,
         }
     }
 
@@ -175,7 +175,7 @@ impl Playback {
                 return PlaybackState::Unfinished;
             }
             let before = self.replay.run.simulation().performed_steps();
-            self.step();
+            self.advance_phase();
             let after = self.replay.run.simulation().performed_steps();
             *steps_left = steps_left.saturating_sub(after.saturating_sub(before).max(1));
             if self.replay.run.position().step >= self.observed + OBSERVATION_INTERVAL {
@@ -193,7 +193,7 @@ impl Playback {
             .repeated
             .iter()
             .filter(|command| command.failure().is_some());
-        let refused_steps = self.refused_steps + refused.count() as u64;
+        let refused_steps = self.refused_script_steps + refused.count() as u64;
         let run = self.replay.run;
         let mut operations = self.answered;
         for operation in run.history().operations.iter() {
@@ -229,35 +229,36 @@ impl Playback {
         self.observed = self.observed.max(run.position().step);
     }
 
-    fn step(&mut self) {
+    /// Does a little of the current phase, and begins the next one if that completes it.
+    fn advance_phase(&mut self) {
         let run = &mut self.replay.run;
         let mut steps = usize::try_from(OBSERVATION_INTERVAL).unwrap_or(usize::MAX);
         match &mut self.phase {
-            PlaybackPhase::Recorded(end) => {
+            PlaybackPhase::Seeking(end) => {
                 if run.seek_within(*end, &mut steps) {
-                    self.phase =
-                        PlaybackPhase::Playing(rest_of_script(run).unwrap_or_else(Player::ending));
+                    self.phase = PlaybackPhase::PlayingScript(
+                        rest_of_script(run).unwrap_or_else(Player::ending),
+                    );
                 }
             }
-            PlaybackPhase::Playing(player) => match player.make_move(run) {
-                Progress::StepDone(step) => {
-                    self.refused_steps += u64::from(is_refused(&step, run.simulation().scenario()));
+            PlaybackPhase::PlayingScript(player) => match player.make_move(run) {
+                Progress::StepDone(result) => {
+                    self.refused_script_steps +=
+                        u64::from(is_refused(&result, run.simulation().scenario()));
                 }
                 Progress::Ended => self.phase = PlaybackPhase::Ended,
                 Progress::Moved | Progress::ScriptEnded | Progress::OutOfSteps => {}
             },
-            PlaybackPhase::Commands { commands, end } => {
-                if let Some(timed) = commands.get(self.replay.repeated.len()) {
+            PlaybackPhase::RepeatingCommands { commands, end } => {
+                let next_index = self.replay.repeated.len();
+                if let Some(timed) = commands.get(next_index) {
                     // Without a time limit, this fails only if the steps run out. The next call
                     // resumes.
                     let _ = self.replay.repeat_changed(timed, SimTime::MAX, &mut steps);
-                } else if let Some(end) = *end {
-                    let last = self.replay.repeated.last();
-                    let end = last.map_or(end, |last| {
-                        last.done.time + end.since(last.timed.original.position.time)
-                    });
-                    let player = Player::ending().after(RunTarget::Time(end), &self.replay.run);
-                    self.phase = PlaybackPhase::Playing(player);
+                } else if let Some(original_end) = *end {
+                    let target = RunTarget::Time(shifted_end(&self.replay, original_end));
+                    let player = Player::ending().after(target, &self.replay.run);
+                    self.phase = PlaybackPhase::PlayingScript(player);
                 } else {
                     self.phase = PlaybackPhase::Ended;
                 }
@@ -265,6 +266,16 @@ impl Playback {
             PlaybackPhase::Ended => {}
         }
     }
+}
+
+/// Returns the time at which `replay` has gone on for as long after its last command as the
+/// original run did. The two ends differ if the change has delayed that command.
+fn shifted_end(replay: &CommandReplay, original_end: SimTime) -> SimTime {
+    let Some(last) = replay.repeated.last() else {
+        return original_end;
+    };
+    let tail = original_end.since(last.timed.original.position.time);
+    last.done.time + tail
 }
 
 /// Returns a player for the commands that the script of `run` has left. There are none if the user
@@ -298,11 +309,11 @@ fn rest_of_script(run: &Timeline) -> Option<Player> {
 
 /// Returns true if a step could not be performed. A script's own step may wait in vain, because it
 /// may wait for the very anomaly that a fix has removed. A step that the fix inserts may not.
-fn is_refused(step: &StepResult, scenario: &Scenario) -> bool {
-    match step.failed {
+fn is_refused(result: &StepResult, scenario: &Scenario) -> bool {
+    match result.failed {
         None => false,
         Some(StepFailure::ConditionNeverHeld { .. }) => {
-            !written_entries(scenario).contains(&scenario.script[step.step].entry)
+            !written_entries(scenario).contains(&scenario.script[result.step].entry)
         }
         Some(_) => true,
     }

@@ -19,7 +19,7 @@ use crate::{cause::CauseKind, subject::DiagnosisSubject};
 
 /// The most fixes that are recommended to the user, in [`FixReport::named`].
 const MAX_NAMED: usize = 3;
-/// A fix that names a replica is tried with at most this many.
+/// A fix that acts on one replica is tried with at most this many replicas.
 const MAX_CHOICES: usize = 3;
 /// A rare fix with more `--set` options than this is too complex to recommend beside another fix.
 const MAX_RARE_OPTIONS: usize = 3;
@@ -32,10 +32,10 @@ pub struct FixSearch {
     /// `None` once the unchanged run has ended, or if there is nothing to play.
     baseline_run: Option<Box<BaselineRun>>,
     baseline: Option<Box<Baseline>>,
-    /// The untried fixes that address the cause.
-    for_cause: VecDeque<Fix>,
-    /// The other untried fixes that the system has.
-    others: VecDeque<Fix>,
+    /// The fixes that address the cause.
+    untried_for_cause: VecDeque<Fix>,
+    /// The other fixes that the system has.
+    untried_others: VecDeque<Fix>,
     trial: Option<Box<Trial>>,
     /// The best result so far, while the trial repeats a fix with another replica.
     best_choice: Option<TestedFix>,
@@ -49,6 +49,38 @@ enum Scope {
     Named,
     Everything,
     EverythingWithFigures,
+}
+
+/// Orders the trials of one fix with different replicas. The least is the best.
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Flaws {
+    keeps_problem: bool,
+    new_failures: u64,
+}
+
+impl Flaws {
+    fn of(tested: &TestedFix) -> Self {
+        Self {
+            keeps_problem: !tested.outcome.removes_the_problem(),
+            new_failures: tested.rerun.new_failures(),
+        }
+    }
+}
+
+/// Orders different fixes that all remove the problem. The least is the best.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Weakness {
+    is_partial: bool,
+    gives_error_instead: bool,
+}
+
+impl Weakness {
+    fn of(tested: &TestedFix) -> Self {
+        Self {
+            is_partial: tested.is_partial,
+            gives_error_instead: tested.outcome == FixOutcome::ErrorInstead,
+        }
+    }
 }
 
 impl FixSearch {
@@ -73,8 +105,8 @@ impl FixSearch {
             },
             baseline_run,
             baseline: None,
-            for_cause: VecDeque::new(),
-            others: VecDeque::new(),
+            untried_for_cause: VecDeque::new(),
+            untried_others: VecDeque::new(),
             trial: None,
             best_choice: None,
             scope: Scope::Named,
@@ -111,7 +143,7 @@ impl FixSearch {
 
     /// Returns true if no work is left.
     pub fn is_over(&self) -> bool {
-        let has_more_to_try = self.scope > Scope::Named && !self.others.is_empty();
+        let has_more_to_try = self.scope > Scope::Named && !self.untried_others.is_empty();
         let has_more_to_measure = self.scope == Scope::EverythingWithFigures
             && self.baseline.is_some()
             && !self.figure_runs.as_ref().is_some_and(FigureRuns::is_over);
@@ -173,7 +205,7 @@ impl FixSearch {
     /// report that need no trial. The fixes for the most decisive cause come first.
     fn list_fixes(&mut self, baseline: Box<Baseline>) {
         let platform = Platform::of(&baseline.schedule.scenario);
-        let rank_among = |causes: &[CauseKind]| {
+        let cause_priority = |causes: &[CauseKind]| {
             baseline
                 .causes
                 .iter()
@@ -191,14 +223,15 @@ impl FixSearch {
         }
         fixes.sort_by_key(|fix| {
             (
-                rank_among(&fix.entry.causes).unwrap_or(baseline.causes.len()),
+                cause_priority(&fix.entry.causes).unwrap_or(baseline.causes.len()),
                 fix.entry.popularity,
             )
         });
-        (self.for_cause, self.others) = fixes.into_iter().partition(|fix| fix.addresses_cause);
+        (self.untried_for_cause, self.untried_others) =
+            fixes.into_iter().partition(|fix| fix.addresses_cause);
         self.report.not_simulated = FIX_TABLE.not_simulated.iter().find(|candidate| {
             [platform, Platform::Any].contains(&candidate.system)
-                && rank_among(&candidate.causes).is_some()
+                && cause_priority(&candidate.causes).is_some()
         });
 
         self.report.is_about_replica =
@@ -214,18 +247,23 @@ impl FixSearch {
                 self.report.state = SearchState::Searching(Some(fix.change.description.clone()));
                 return Some(fix);
             }
-            self.others.extend(self.for_cause.drain(..));
-            self.report.named.sort_by_key(TestedFix::order);
-            self.report.state = SearchState::Done;
+            self.finish_named_fixes();
         }
         if self.scope == Scope::Named {
             return None;
         }
-        self.others.pop_front()
+        self.untried_others.pop_front()
     }
 
-    /// Removes the next fix that could still be named from `for_cause`. Fixes whose family already
-    /// has a complete fix move to `others`, because only one of each family is named.
+    /// Makes the named fixes final. A search of a wider scope goes on with all the others.
+    fn finish_named_fixes(&mut self) {
+        self.untried_others.append(&mut self.untried_for_cause);
+        self.report.named.sort_by_key(TestedFix::order);
+        self.report.state = SearchState::Done;
+    }
+
+    /// Removes the next fix that could still be named from its queue. Only one fix of each family
+    /// is named, so those whose family already has a complete fix move to the other queue.
     fn take_next_candidate(&mut self) -> Option<Fix> {
         let complete_fixes = || {
             self.report
@@ -236,11 +274,11 @@ impl FixSearch {
         if complete_fixes().count() == MAX_NAMED {
             return None;
         }
-        while let Some(fix) = self.for_cause.pop_front() {
+        while let Some(fix) = self.untried_for_cause.pop_front() {
             if !complete_fixes().any(|named| named.fix.entry.is_related_to(fix.entry)) {
                 return Some(fix);
             }
-            self.others.push_back(fix);
+            self.untried_others.push_back(fix);
         }
         None
     }
@@ -248,26 +286,26 @@ impl FixSearch {
     /// Tries the same fix with the next replica if this one fails or makes other operations fail.
     /// Otherwise it records the best result.
     fn end_trial(&mut self, tested: Option<TestedFix>) {
-        let flaws = |it: &TestedFix| (!it.outcome.removes_the_problem(), it.rerun.new_failures());
-        if let (Some(tested), Some(baseline)) = (&tested, &self.baseline)
-            && (!tested.outcome.removes_the_problem() || tested.rerun.new_failures() > 0)
-            && tested.fix.choice + 1 < MAX_CHOICES
-        {
-            let Fix { rank, choice, .. } = tested.fix;
-            let next = Fix::new(rank, choice + 1, &baseline.context, &baseline.causes);
-            self.trial = next.and_then(|fix| Trial::new(fix, baseline)).map(Box::new);
-        }
-        let best = self
-            .best_choice
-            .take()
-            .into_iter()
-            .chain(tested)
-            .min_by_key(flaws);
-        if self.trial.is_some() {
+        let retry = tested.as_ref().and_then(|tested| self.retry_of(tested));
+        let results = self.best_choice.take().into_iter().chain(tested);
+        let best = results.min_by_key(Flaws::of);
+        if let Some(retry) = retry {
+            self.trial = Some(Box::new(retry));
             self.best_choice = best;
         } else if let Some(best) = best {
             self.add_result(best);
         }
+    }
+
+    /// Returns the trial of the same fix with the next replica, unless `tested` has no flaws.
+    fn retry_of(&self, tested: &TestedFix) -> Option<Trial> {
+        let Fix { rank, choice, .. } = tested.fix;
+        if Flaws::of(tested) == Flaws::default() || choice + 1 >= MAX_CHOICES {
+            return None;
+        }
+        let baseline = self.baseline.as_ref()?;
+        let next = Fix::new(rank, choice + 1, &baseline.context, &baseline.causes)?;
+        Trial::new(next, baseline)
     }
 
     /// Adds `tested` to the report. It can be named only if it addresses the cause and removes the
@@ -293,22 +331,19 @@ impl FixSearch {
     }
 
     /// Names `tested` unless it has a rival, which is the named fix of its family, or the weakest
-    /// one if the list is full. It replaces a rival only if that is weaker. A fix is weak if it is
-    /// partial, or merely turns the problem into an error.
+    /// one if the list is full. It replaces a rival only if that is weaker.
     fn add_candidate(&mut self, tested: TestedFix) {
         let named = &mut self.report.named;
         let is_related = |other: &TestedFix| other.fix.entry.is_related_to(tested.fix.entry);
-        let weakness =
-            |other: &TestedFix| (other.is_partial, other.outcome == FixOutcome::ErrorInstead);
         let rival = match named.iter().position(is_related) {
             None if named.len() == MAX_NAMED => {
-                (0..MAX_NAMED).max_by_key(|index| weakness(&named[*index]))
+                (0..MAX_NAMED).max_by_key(|index| Weakness::of(&named[*index]))
             }
             related => related,
         };
         match rival {
             None => named.push(tested),
-            Some(index) if weakness(&tested) >= weakness(&named[index]) => {
+            Some(index) if Weakness::of(&tested) >= Weakness::of(&named[index]) => {
                 self.report.others.push(tested);
             }
             Some(index) => {

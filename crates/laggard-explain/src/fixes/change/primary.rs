@@ -46,6 +46,7 @@ pub(crate) enum PrimaryChange {
 }
 
 impl PrimaryChange {
+    /// Returns the `--set` options of this change, or `None` if it does not apply to the run.
     pub(super) fn written_for(self, context: &FixContext) -> Option<WrittenChange> {
         let policy = context.settings.primary();
         let regions = context.settings.regions();
@@ -75,10 +76,10 @@ impl PrimaryChange {
                     .filter(|handover| handover.is_promotion || is_manual)?;
                 promote_holder(context, handover)
             }
-            Self::MajorityWrites => Some(acknowledgements(context, "majority", "majority")),
+            Self::MajorityWrites => Some(acknowledgements(context, WriteWait::Majority)),
             Self::AllReplicasAcknowledge => {
                 let others = context.scenario.replicas.len() - policy?.arbiters().len() - 1;
-                let change = acknowledgements(context, &others.to_string(), "all");
+                let change = acknowledgements(context, WriteWait::All { others });
                 (others > 0).then(|| change.waiting_for_lag(context))
             }
             Self::MajorityReads => Some(WrittenChange::of("levels=majority")),
@@ -112,6 +113,9 @@ impl PrimaryChange {
 /// of the account, so that level is raised too.
 fn strong_regions(context: &FixContext, regions: &RegionPolicy) -> Option<WrittenChange> {
     let level = regions.one_log.as_ref().map(|log| log.level);
+    if level.is_none() && regions.names.len() <= 1 {
+        return None;
+    }
     let change = context
         .setting("level=strong")
         .and_if(level.is_none(), context.in_section("between=one_log"))
@@ -120,7 +124,7 @@ fn strong_regions(context: &FixContext, regions: &RegionPolicy) -> Option<Writte
             context.in_section("bound=~"),
         )
         .and("levels=strong");
-    (level.is_some() || regions.names.len() > 1).then_some(change)
+    Some(change)
 }
 
 fn flush_commits(context: &FixContext) -> Option<WrittenChange> {
@@ -142,7 +146,7 @@ fn writes_without_replicas(context: &FixContext) -> Option<WrittenChange> {
     }
     let has_minimum = context.settings.primary()?.min_replicas > 0;
     Some(
-        acknowledgements(context, "0", "one")
+        acknowledgements(context, WriteWait::PrimaryOnly)
             .and_if(has_minimum, context.in_section("min_replicas=0")),
     )
 }
@@ -173,14 +177,30 @@ fn read_from_primary(context: &FixContext) -> WrittenChange {
         .and_if(has_fixed_reader, "every_client.route=sticky")
 }
 
-/// Sets `acks`, or else `level` for all writes if clients or steps have levels that override it.
-fn acknowledgements(context: &FixContext, acks: &str, level: &str) -> WrittenChange {
+/// The replicas that must have a write before it is acknowledged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum WriteWait {
+    PrimaryOnly,
+    Majority,
+    /// The primary and all of the `others` that hold data.
+    All {
+        others: usize,
+    },
+}
+
+/// Sets `acks`, or else the level of all writes if clients or steps have levels that override it.
+fn acknowledgements(context: &FixContext, wait: WriteWait) -> WrittenChange {
+    let (acks, level) = match wait {
+        WriteWait::PrimaryOnly => ("0".to_owned(), "one"),
+        WriteWait::Majority => ("majority".to_owned(), "majority"),
+        WriteWait::All { others } => (others.to_string(), "all"),
+    };
     let overrides_acks = |configured: Option<ConsistencyLevel>| {
         let is_majority = matches!(
             configured,
             Some(ConsistencyLevel::Quorum | ConsistencyLevel::Majority)
         );
-        configured.is_some() && !(is_majority && level == "majority")
+        configured.is_some() && !(is_majority && wait == WriteWait::Majority)
     };
     let has_override = context
         .scenario
