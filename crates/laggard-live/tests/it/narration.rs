@@ -202,7 +202,7 @@ fn changed_settings_are_narrated() {
         ),
         (
             Command::Set(SettingChange::LatencyPercent(150)),
-            "An operator set all latencies to 150% of their base values",
+            "An operator set the latency to 150% of its base value",
         ),
         (
             Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum)),
@@ -214,7 +214,7 @@ fn changed_settings_are_narrated() {
         ),
         (
             Command::Set(SettingChange::AntiEntropy(Some(gossip))),
-            "An operator set anti-entropy to run every 250 ms",
+            "An operator configured anti-entropy (every 250 ms, push, fan-out 1, digest full)",
         ),
         (
             Command::Set(SettingChange::AntiEntropy(None)),

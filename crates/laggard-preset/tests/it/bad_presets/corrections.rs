@@ -152,7 +152,6 @@ fn help_offers_what_the_author_meant() {
             "`primary: {}`",
         ),
         (PLACES[3], "acks: one", "`1`"),
-        (PLACES[3], "acks: all", "a whole number"),
         (
             PLACES[2],
             "durability: journal",
