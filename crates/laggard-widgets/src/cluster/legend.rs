@@ -389,8 +389,9 @@ impl<'a> Legend<'a> {
     /// Adds the band of one side. A column rather takes a second row than a shorter form.
     fn add_side(&self, name: &str, banner: &Banner, entries: &mut Entries, is_column: bool) {
         let width = usize::from(entries.width);
-        // In a column, a band keeps a blank at each end.
-        let padding = if is_column { 2 } else { 0 };
+        let is_filled = is_column || banner.tone == Tone::Alarm;
+        // A filled band keeps a blank at each end.
+        let padding = if is_filled { 2 } else { 0 };
         let fits = |text: &String| text.width() + padding <= width;
         let tried = if is_column { 1 } else { banner.forms.len() };
         let mut named = banner
@@ -406,7 +407,7 @@ impl<'a> Legend<'a> {
         };
         let style = banner.style(self.scene.styles);
         let row = |text: String| {
-            if is_column || banner.tone == Tone::Alarm {
+            if is_filled {
                 let margin = width.saturating_sub(text.width());
                 let blanks = |count| " ".repeat(count);
                 Line::from(Span::styled(
