@@ -156,6 +156,7 @@ impl WhyArgs {
     }
 
     /// Plays the preset, and returns its run at the moment of the question.
+    #[cfg(feature = "native")]
     pub(super) fn play(&self) -> CliResult<Timeline> {
         let (scenario, seed) = self.load()?;
         self.play_loaded(&scenario, seed)
