@@ -70,7 +70,7 @@ impl EventLog {
         match self.verbosity {
             Verbosity::Quiet => {}
             Verbosity::Normal if self.is_from_workload(&fact.kind) => {
-                self.record_workload(timeline, fact)
+                self.record_workload(timeline, fact);
             }
             Verbosity::Normal => {
                 if self.totals.is_some() && timeline.logged_at(fact.position.step).is_some() {
