@@ -78,6 +78,11 @@ fn a_step_is_shown_if_and_only_if_the_anomaly_is_gone_without_one() {
     let (mut with_step, mut without_step) = (0, 0);
     for_plans(Protocols::Any, runs(16, 2_000), 5..=24, |plan| {
         let run = plan.play();
+        // `recurs_without` recognises an anomaly by its operation in the final history. After long
+        // and heavy traffic, that history has forgotten its oldest operations.
+        if run.history().operations.forgotten() > 0 {
+            return Ok(());
+        }
         for anomaly in first_anomalies(&run) {
             let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
             let cause = Cause::find(&run, &subject, CauseDepth::Reruns).expect("a cause");
