@@ -248,8 +248,8 @@ fn mechanism_choice(mechanism: SessionMechanism, context: Context<'_>) -> Choice
     let new_route = (mechanism == Sticky && changes_servers).then_some(RoutingPolicy::Sticky);
 
     let mut choice = Choice::of(mechanism, meaning).written(MECHANISM.key, mechanism.name());
-    if let Some(route) = new_route {
-        choice = choice.written(ROUTING.key, to_inline_yaml(&route));
+    if mechanism == Sticky && route != RoutingPolicy::Fixed {
+        choice = choice.written(ROUTING.key, to_inline_yaml(&RoutingPolicy::Sticky));
     }
     with_guarantees(choice, context).by_command(set_client(context, |change| {
         change.mechanism = Some(mechanism);
