@@ -78,11 +78,6 @@ fn a_step_is_shown_if_and_only_if_the_anomaly_is_gone_without_one() {
     let (mut with_step, mut without_step) = (0, 0);
     for_plans(Protocols::Any, runs(16, 2_000), 5..=24, |plan| {
         let run = plan.play();
-        // `recurs_without` recognises an anomaly by its operation in the final history. After long
-        // and heavy traffic, that history has forgotten its oldest operations.
-        if run.history().operations.forgotten() > 0 {
-            return Ok(());
-        }
         for anomaly in first_anomalies(&run) {
             let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
             let cause = Cause::find(&run, &subject, CauseDepth::Reruns).expect("a cause");
@@ -297,14 +292,11 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
         Command::Workload(WorkloadSwitch::Stop),
         CommandSource::Program,
     );
-    other.advance_to(
-        run.end()
-            .time
-            .max(anomaly.position.time + SimDuration::secs(60)),
-    );
+    let deadline = anomaly.position.time + SimDuration::secs(60);
+    other.advance_to(run.end().time.max(deadline));
 
     let own = operation_of(run, anomaly);
-    let is_same = |candidate: &RunOperation| match own {
+    let is_same = |candidate: &RunOperation| match &own {
         Some(own) if own.by_workload => {
             candidate.by_workload
                 && (candidate.invoked.time(), candidate.client) == (own.invoked.time(), own.client)
@@ -313,9 +305,9 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
         None => false,
     };
     if anomaly.kind == AnomalyKind::Unavailable {
-        let mut all = other.history().operations.iter();
-        return !all
-            .any(|it| is_same(it) && it.answer.as_ref().is_some_and(OperationOutcome::is_ok));
+        let same = find_operation(&other, deadline, is_same);
+        let answer = same.and_then(|operation| operation.answer);
+        return !answer.as_ref().is_some_and(OperationOutcome::is_ok);
     }
     let mut alike = other
         .ledger()
@@ -325,7 +317,7 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
     alike.any(|found| {
         found.kind == AnomalyKind::SplitBrain
             || found.key == anomaly.key
-                && operation_of(&other, found).map_or(own.is_none(), is_same)
+                && operation_of(&other, found).map_or(own.is_none(), |it| is_same(&it))
     })
 }
 
@@ -342,15 +334,33 @@ fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {
 }
 
 /// Returns the operation that revealed an anomaly, or else the one that made its write.
-fn operation_of<'a>(run: &'a Timeline, anomaly: &Anomaly) -> Option<&'a RunOperation> {
-    run.history()
-        .operations
-        .iter()
-        .find(|operation| match anomaly.op {
-            Some(op) => operation.op == op,
-            None => operation
-                .all_accepted()
-                .iter()
-                .any(|attempt| Some(attempt.version.id) == anomaly.write),
-        })
+fn operation_of(run: &Timeline, anomaly: &Anomaly) -> Option<RunOperation> {
+    let is_meant = |operation: &RunOperation| match anomaly.op {
+        Some(op) => operation.op == op,
+        None => operation
+            .all_accepted()
+            .iter()
+            .any(|attempt| Some(attempt.version.id) == anomaly.write),
+    };
+    find_operation(run, anomaly.position.time, is_meant)
+}
+
+/// Searches the final history of `run`. After long and heavy traffic, that history has forgotten its
+/// oldest operations, so the history at `time` is searched too.
+fn find_operation(
+    run: &Timeline,
+    time: SimTime,
+    is_meant: impl Fn(&RunOperation) -> bool,
+) -> Option<RunOperation> {
+    let find = |run: &Timeline| {
+        let mut operations = run.history().operations.iter();
+        operations.find(|operation| is_meant(operation)).cloned()
+    };
+    let found = find(run);
+    if found.is_some() || run.history().operations.forgotten() == 0 {
+        return found;
+    }
+    let mut earlier = run.clone();
+    earlier.seek_time(time);
+    find(&earlier)
 }
