@@ -117,6 +117,7 @@ fn a_wrong_path_leads_to_a_setting_that_suits_the_preset() {
         ("quorum", "quorums=sloppy", Some("leaderless.sloppy")),
         ("quorum", "network.loss=x", None),
         ("quorum", "script.0.sya=Hi", None),
+        ("postgres-saved-profile", "quorums=sloppy", None),
     ] {
         assert_eq!(
             similar_path(&built_in(preset), change).as_deref(),

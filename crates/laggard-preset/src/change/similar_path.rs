@@ -22,8 +22,8 @@ const FORMS_WITH_NAME: [&str; 5] = ["before", "after", "set", "if_version", "pro
 const MAX_TRIALS: usize = 16;
 
 /// Returns the setting or short form that is most like the path of `change`. It prefers one that
-/// accepts the value in `preset`. Returns `None` if the path exists, leads into a list, or is like
-/// no other.
+/// accepts the value in `preset`. Returns `None` if the path exists, leads into a list, is like
+/// no other, or is the label of a setting that only another protocol has.
 pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
     let (written, value) = change.split_once('=')?;
     let written = written.strip_prefix(PROTOCOL_PREFIX).unwrap_or(written);
@@ -36,8 +36,13 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
         return None;
     }
 
-    if let Some(path) = path_of_label(written, preset) {
-        return Some(path);
+    let labelled = paths_of_label(written.rsplit('.').next()?);
+    if !labelled.is_empty() {
+        return labelled
+            .iter()
+            .map(|path| path.strip_prefix(PROTOCOL_PREFIX).unwrap_or(path))
+            .find(|path| !is_of_other_protocol(path, preset))
+            .map(str::to_owned);
     }
 
     let mut similar: Vec<(Likeness, &String)> = paths
@@ -64,16 +69,9 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
     accepted.or(closest).map(|(_, path)| (*path).clone())
 }
 
-/// Returns the path of the setting whose label in the panel is the last part of `written`. It prefers
-/// the protocol of `preset`.
-fn path_of_label(written: &str, preset: &Scenario) -> Option<String> {
-    let paths = paths_of_label(written.rsplit('.').next()?);
-    let mut paths = paths
-        .iter()
-        .map(|path| path.strip_prefix(PROTOCOL_PREFIX).unwrap_or(path));
-    let section = protocol_section(&preset.settings.protocol);
-    let own = paths.clone().find(|path| is_below(path, section));
-    own.or_else(|| paths.next()).map(str::to_owned)
+fn is_of_other_protocol(path: &str, preset: &Scenario) -> bool {
+    !is_below(path, protocol_section(&preset.settings.protocol))
+        && PROTOCOLS.iter().any(|protocol| is_below(path, protocol))
 }
 
 /// Returns the full paths of the settings that the panel calls `label`, and a preset otherwise.
