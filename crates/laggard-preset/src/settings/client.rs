@@ -146,9 +146,14 @@ pub static ROUTING: Setting = Setting {
     key: "route",
     values: |context| {
         use RoutingPolicy::{Fixed, Nearest, Random, RoundRobin, Sticky};
-        let now = selected_client(context)?.policy.route;
-        let routes = [Fixed, Sticky, Nearest, RoundRobin, Random];
-        Ok(Choices::list(routes, now, move |route| {
+        let policy = &selected_client(context)?.policy;
+        // A sticky session needs a route that stays with one server.
+        let routes = if policy.mechanism == SessionMechanism::Sticky {
+            vec![Sticky]
+        } else {
+            vec![Fixed, Sticky, Nearest, RoundRobin, Random]
+        };
+        Ok(Choices::list(routes, policy.route, move |route| {
             let meaning = match context.settings.sql() {
                 Some(_) => sql_route_meaning(route),
                 None => route_meaning(route),
