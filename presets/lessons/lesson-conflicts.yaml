@@ -17,7 +17,7 @@ lesson:
     reached: {lost_writes: {at_least: 1}}
     hints:
       - Two people must write before either has seen the other's write.
-      - While the clock is paused, write at home (1, w) and in the shop (2, w). Then let the clock run (Space).
+      - While the clock is paused, let Ann write at home (1, w) and Ben in the shop (i, 2, w). Then let the clock run (Space).
     solution: [write: {by: ann, key: list, value: milk}, write: {by: ben, key: list, value: eggs}]
 
 cluster:

@@ -18,7 +18,7 @@ lesson:
     reached: {lost_writes: {at_least: 1}}
     hints:
       - Gossip spreads both of two concurrent writes, but the last write still wins.
-      - While the clock is paused, write at n1 (1, w) and at n2 (2, w). Then let the clock run (Space).
+      - While the clock is paused, let Ann write at n1 (1, w) and Ben at n2 (i, 2, w). Then let the clock run (Space).
     solution: [write: {by: ann, key: news, value: rain}, write: {by: cleo, key: news, value: snow}, until: converged]
 
 key: news

@@ -8,7 +8,7 @@
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
 //! links        the picked link                    exercise   practice and homework
-//! search       help, palette and presets
+//! search       help, palette and presets          panel_pause  the clock behind a panel
 //! ```
 
 mod cluster;
@@ -19,6 +19,7 @@ mod explanation;
 mod lesson;
 mod links;
 mod mouse;
+mod panel_pause;
 mod search;
 mod settings;
 mod snapshot;
@@ -42,6 +43,7 @@ impl Ui {
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let mut effects = self.carry_out(action, snapshot);
         self.track_settings_visit(&mut effects, snapshot);
+        self.track_panel_pause(&mut effects, snapshot);
         // If no link is picked, the keys that cut a link pick one instead, and return no effects.
         let has_picked =
             matches!(action, Action::CutLink | Action::CutOneWay) && effects.is_empty();
@@ -177,7 +179,6 @@ impl Ui {
             Messages => self.open_messages(snapshot)?,
             WriteTyped => self.open_prompt(PromptKind::Write, ""),
             ReadTyped => self.open_prompt(PromptKind::Read, ""),
-            AddClient => self.add_client(snapshot),
             SkewClock => self.open_prompt(PromptKind::Clock, ""),
             LinkFaults => self.open_prompt(PromptKind::Links, "loss="),
             Pick(_) | Left | Right | Up | Down | Client | NextKey | PreviousKey => {

@@ -5,6 +5,7 @@
 //!
 //! ```text
 //! selection        replica, client and key that keys act on
+//! acting           who makes the next read or write
 //! status_area      answer to the last key, warnings
 //! watch_notice     mistakes of a watched preset
 //! last_frame       positions in the last frame, for the mouse and the arrow keys
@@ -12,7 +13,7 @@
 //! exercise         practice problems and homework
 //! explanation      the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
-//! network_plan     the same for sides and single links; side_clients gives each side a client
+//! network_plan     the same for sides and single links
 //! member_plan      the same for the members of the cluster
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
 //! list_contents    entries of the lists; also message_list, verdict_list, stop_list,
@@ -25,6 +26,7 @@
 //! effect           work that an action leaves to the event loop
 //! ```
 
+mod acting;
 mod admin_list;
 mod cache_messages;
 mod card_slide;
@@ -51,7 +53,6 @@ mod prompt_parser;
 mod question;
 mod selection;
 mod settings_state;
-mod side_clients;
 mod status_area;
 mod stop_list;
 mod timeline_mark;
@@ -65,6 +66,7 @@ mod watch_notice;
 use std::{mem, sync::Arc};
 
 pub use super::keys::View;
+pub(super) use acting::Requester;
 pub(super) use admin_list::admin_entries;
 pub(super) use cache_messages::cache_fault_entries;
 use card_slide::CardSlide;
@@ -78,8 +80,8 @@ pub(super) use filter_list::FilterList;
 pub(super) use footer_height::{FooterHeight, FooterSpace};
 use inactive_runs::{InactiveRun, InactiveRuns};
 use laggard_live::{
-    KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom,
-    sentences::Refusal,
+    ClockState, KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus,
+    class::participants::Classroom, sentences::Refusal,
 };
 use laggard_sim::{
     NodeId,
@@ -105,7 +107,6 @@ pub(super) use selection::{PickedLink, Selection};
 pub(super) use settings_state::{
     RowChange, RowChoice, SettingRow, SettingsState, client_context, staleness_prediction,
 };
-pub(super) use side_clients::new_client;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
@@ -135,6 +136,10 @@ pub struct Ui {
     /// The action of the last key, unless the mouse has been used since. Some keys mean something
     /// else directly after another one.
     pub(crate) previous_action: Option<Action>,
+    /// The replica that `p` has last moved across a wall, and the length of the log after that.
+    pub(crate) last_crossing: Option<(NodeId, usize)>,
+    /// The state to which the clock returns when the open panel or list closes.
+    pub(crate) clock_before_panel: Option<ClockState>,
     pub(crate) program: ProgramState,
     /// The replica on whose card the mouse button went down, until it is released.
     pub(crate) dragged_card: Option<NodeId>,
@@ -341,6 +346,21 @@ impl Ui {
         shown
     }
 
+    /// Returns what the explanation panel is about.
+    pub(crate) fn explained(&self, snapshot: &Snapshot) -> KeyAtReplica {
+        let view = &snapshot.view;
+        let exists = |place: &KeyAtReplica| {
+            place.node.index() < view.replicas.len() && place.key.index() < view.keys.len()
+        };
+        self.explanation
+            .subject
+            .filter(exists)
+            .unwrap_or(KeyAtReplica {
+                node: self.selection.replica,
+                key: snapshot.focus,
+            })
+    }
+
     /// Returns the request that makes the laboratory's explanation match the panel, or `None` if it
     /// matches already.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
@@ -348,10 +368,7 @@ impl Ui {
             let is_explaining = snapshot.explained.is_some();
             return is_explaining.then_some(LaboratoryRequest::Explain(None));
         }
-        let selected = KeyAtReplica {
-            node: self.selection.replica,
-            key: snapshot.focus,
-        };
+        let selected = self.explained(snapshot);
         let follows_latest = self.explanation.follows_latest;
         if snapshot.explained == Some(selected) && snapshot.explains_latest == follows_latest {
             None

@@ -1,5 +1,6 @@
 //! Tests of the whole screen with the real actor behind it. Time passes only when a test lets it.
 
+mod acting;
 mod advice;
 mod availability;
 mod budget;

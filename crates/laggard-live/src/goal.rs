@@ -11,7 +11,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     RunPosition, Seed,
-    action::Condition,
+    action::{Command, Condition},
     scenario::{Goal, Scenario},
 };
 use laggard_support::text::pluralize;
@@ -21,7 +21,7 @@ use laggard_support::text::pluralize;
 pub struct GoalAttempt {
     /// The condition to reach, and the number of actions allowed.
     pub goal: Arc<Goal>,
-    /// The number of commands up to the playhead.
+    /// The number of commands up to the playhead. A client joins for free.
     pub commands_given: usize,
     reached: Option<Success>,
     /// A success that is kept while the user rewinds to before it.
@@ -87,7 +87,7 @@ impl GoalAttempt {
     /// Returns false if the user has used all actions without reaching the goal. Once the goal is
     /// reached, every command is allowed.
     pub fn allows_command(&self, timeline: &Timeline) -> bool {
-        self.reached.is_some() || timeline.applied_commands() < self.goal.actions
+        self.reached.is_some() || actions_used(timeline) < self.goal.actions
     }
 
     /// Records the success and returns true if the last step has reached the goal for the first
@@ -97,7 +97,7 @@ impl GoalAttempt {
         if is_reached {
             self.reached = Some(Success {
                 position: timeline.position(),
-                commands: timeline.applied_commands(),
+                commands: actions_used(timeline),
             });
         }
         is_reached
@@ -107,7 +107,7 @@ impl GoalAttempt {
     /// command, the goal is no longer reached.
     pub(crate) fn update_to_playhead(&mut self, timeline: &Timeline) -> Self {
         let here = timeline.position();
-        let given = timeline.applied_commands();
+        let given = actions_used(timeline);
         let generation = timeline.generation();
         self.waiting_result = self.waiting_result.filter(|waiting_result| {
             waiting_result.generation == generation && given == self.commands_given
@@ -135,6 +135,14 @@ impl GoalAttempt {
         }
         self.clone()
     }
+}
+
+/// Counts the commands up to the playhead. A new client joins as a part of its first operation.
+fn actions_used(timeline: &Timeline) -> usize {
+    let applied = timeline.log()[..timeline.applied_commands()].iter();
+    applied
+        .filter(|logged| !matches!(logged.command, Command::Join(_)))
+        .count()
 }
 
 fn is_reached_by_waiting(goal: &Goal, timeline: &Timeline) -> bool {
@@ -177,7 +185,7 @@ fn solution_mistake(goal: &Goal, timeline: &mut Timeline) -> Option<String> {
         });
     }
 
-    let needed = timeline.applied_commands();
+    let needed = actions_used(timeline);
     if needed > goal.actions {
         let needed = pluralize(needed as u64, "action");
         return Some(format!(

@@ -1,7 +1,6 @@
 //! Operations of clients, and partitions, and faults of replicas and messages.
 
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
-use laggard_sim::client_name;
 use laggard_sim::{
     MessageId,
     action::{Command, KeyOperation, PromotionMethod},
@@ -11,21 +10,35 @@ use laggard_sim::{
 use crate::tui::{
     keys::Action,
     state::{
-        ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Ui,
-        admin_entries, cache_fault_entries, message_entries, message_fault_entries, new_client,
+        ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Requester,
+        Sides, Ui, admin_entries, cache_fault_entries, message_entries, message_fault_entries,
         request_from_key,
     },
 };
 
 impl Ui {
     pub(super) fn submit(
-        &self,
+        &mut self,
         action: Action,
         operation: KeyOperation,
         snapshot: &Snapshot,
     ) -> Vec<Effect> {
         let operation = self.selection.operation(operation, snapshot);
-        request_from_key(action, self.selection.submit_on_side(operation, snapshot))
+        let effects = request_from_key(action, self.selection.submit_on_side(operation, snapshot));
+        self.note_operation(&effects, snapshot);
+        effects
+    }
+
+    /// If `effects` submit an operation, names the client that stands in for it.
+    pub(super) fn note_operation(&mut self, effects: &[Effect], snapshot: &Snapshot) {
+        if let [Effect::Request(LaboratoryRequest::Execute(commands, _))] = effects
+            && let Some(Command::Submit(operation)) = commands.last()
+        {
+            self.selection.on_operation();
+            if let Some(text) = self.selection.stand_in_text_for(operation, snapshot) {
+                self.status.show_stand_in(snapshot, text);
+            }
+        }
     }
 
     /// Sends the commands of `plan`, and shows its confirmation once they are executed.
@@ -41,37 +54,49 @@ impl Ui {
 
     /// Cuts the selected replica off, or moves it to another side.
     pub(super) fn change_side(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let is_repeated = self.previous_action == Some(Action::Isolate);
-        let plan = CommandPlan::change_side(self.selection.replica, is_repeated, snapshot)?;
+        let node = self.selection.replica;
+        let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+        let is_repeated = self.last_crossing == Some((node, applied.len()))
+            && applied
+                .last()
+                .is_some_and(|logged| matches!(logged.command, Command::Partition { .. }));
+        let plan = CommandPlan::change_side(node, is_repeated, snapshot)?;
+        let was_alone = Sides::of(snapshot).side_of(node).len() == 1;
+        self.last_crossing = (!was_alone).then_some((node, applied.len() + plan.commands.len()));
         Ok(self.execute(Action::Isolate, plan, snapshot))
     }
 
-    /// Selects the next client. If there is only one, adds a second client that is connected to the
-    /// selected replica.
+    /// Chooses the next client. The settings panel needs one that is in the run.
     pub(super) fn next_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        if snapshot.view.active_clients().nth(1).is_some() || snapshot.scenario.has_no_clients() {
-            self.selection.next_client(snapshot);
-            let name = snapshot.client_name(self.selection.client);
-            return self.confirm(format!("{name} will make the next read or write"));
+        if self.shows_settings() {
+            let next = self.selection.next_existing_client(snapshot);
+            self.selection.choose_client(next);
+        } else {
+            self.selection.choose_next_client(snapshot);
         }
-        let client = new_client(self.selection.replica, snapshot);
-        let name = client_name(&client.name);
-        let confirmation =
-            format!("{name} joins as a second client; press i again to act as {name}");
-        let join = Command::Join(client);
-        self.execute(
-            Action::Client,
-            CommandPlan::new(join, confirmation),
-            snapshot,
-        )
+        self.confirm_client(snapshot)
     }
 
-    pub(super) fn add_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let client = new_client(self.selection.replica, snapshot);
-        let confirmation = format!("{} joins", client_name(&client.name));
-        self.selection.joining = Some(client.name.clone());
-        let plan = CommandPlan::new(Command::Join(client), confirmation);
-        self.execute(Action::AddClient, plan, snapshot)
+    /// Says who acts next.
+    pub(super) fn confirm_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        if let Some(text) = self.selection.stand_in_text(snapshot) {
+            return self.confirm(text);
+        }
+        let client = self.selection.client_at(self.selection.target(), snapshot);
+        let name = client.name(snapshot);
+        self.confirm(match client {
+            Requester::Existing(_) => format!("{name} will make the next read or write"),
+            Requester::New(_) => format!("{name}, a new client, will make the next read or write"),
+        })
+    }
+
+    /// Selects a replica for the next read or write, and names a client that stands in there.
+    pub(super) fn go_to_replica(&mut self, index: usize, snapshot: &Snapshot) -> Vec<Effect> {
+        let effects = self.select_replica(index);
+        if let Some(text) = self.selection.stand_in_text(snapshot) {
+            self.status.show(text);
+        }
+        effects
     }
 
     /// Adds a replica, removes or replaces the selected one, or cleans up after such a change.

@@ -35,7 +35,7 @@ impl Ui {
             });
         }
         if self.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty() {
-            let name = self.selection.replica_name(snapshot);
+            let name = snapshot.replica_name(self.explained(snapshot).node);
             return Some(Effect::Copy {
                 what: format!("the explanation of {name}"),
                 text: snapshot.explanation.lines.join("\n"),

@@ -1,6 +1,6 @@
 //! Keys in the explanation panel, which `e` opens, and in the details panel, which Enter opens.
 
-use laggard_live::{CompareWith, LaboratoryRequest, PauseKind, Snapshot};
+use laggard_live::{CompareWith, KeyAtReplica, LaboratoryRequest, PauseKind, Snapshot};
 use laggard_sim::protocol::program::NotForPrograms;
 
 use crate::tui::{
@@ -20,9 +20,10 @@ impl Ui {
         self.side_panel = SidePanel::Explanation;
         if let Some(failure) = snapshot.stage_failure() {
             self.explanation.follows_latest = true;
-            self.selection.replica = failure.node.unwrap_or(self.selection.replica);
-            self.selection
-                .choose_key(failure.key.unwrap_or(snapshot.focus), snapshot);
+            self.explanation.subject = Some(KeyAtReplica {
+                node: failure.node.unwrap_or(self.selection.replica),
+                key: failure.key.unwrap_or(snapshot.focus),
+            });
             return Vec::new();
         }
         let problem = snapshot.shown_problem();
@@ -30,10 +31,10 @@ impl Ui {
         self.explanation.follows_latest = problem.is_some() || snapshot.run_until.is_some();
         let mut effects = Vec::new();
         if let Some(problem) = problem {
-            self.selection.replica = problem.node;
-            // The next read or write still comes from the same client.
-            self.selection.keep_client(self.selection.client);
-            self.selection.choose_key(problem.key, snapshot);
+            self.explanation.subject = Some(KeyAtReplica {
+                node: problem.node,
+                key: problem.key,
+            });
             effects.push(Effect::Request(LaboratoryRequest::KeepProblem(problem)));
         }
         // The laboratory tries the possible fixes only while the clock is paused, and a hold must

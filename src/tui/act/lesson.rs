@@ -130,7 +130,7 @@ impl Ui {
             .client(goal.client)
             .map_or(0, |client| client.node.index());
         self.select_replica(home);
-        self.selection.keep_client(goal.client);
+        self.selection.choose_client(goal.client);
         vec![Effect::Request(LaboratoryRequest::Try)]
     }
 

@@ -47,6 +47,11 @@ impl Ui {
         if self.overlay.is_open() {
             return Vec::new();
         }
+        if let Some(client) = self.frame.client_at(at) {
+            self.status.clear();
+            self.selection.choose_client(client);
+            return self.confirm_client(snapshot);
+        }
         if self.shows_settings() {
             return self.click_settings(at, snapshot);
         }
@@ -66,12 +71,13 @@ impl Ui {
         self.selection.link = None;
         if let Some(index) = self.frame.cards.iter().position(|card| card.contains(at)) {
             self.dragged_card = Some(NodeId::at(index));
-            return Ok(self.select_replica(index));
+            return Ok(self.go_to_replica(index, snapshot));
         }
         let network = &self.frame.network;
         if let Some(message) = network.message_at(at) {
             let mut effects = self.open_message_faults(message, snapshot)?;
             effects.extend(pause_for_choice(snapshot));
+            self.track_panel_pause(&mut effects, snapshot);
             return Ok(effects);
         }
         if network.walls.iter().any(|wall| wall.contains(at)) {

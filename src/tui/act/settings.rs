@@ -37,7 +37,7 @@ impl Ui {
         use ActionGroup::{Data, Faults, Network, Time};
         let closes = match action {
             Action::Undo | Action::Redo | Action::PauseOrRun => false,
-            Action::AddClient | Action::Quit => true,
+            Action::Quit => true,
             _ => keys::entry(action)
                 .is_some_and(|entry| matches!(entry.group, Data | Faults | Network | Time)),
         };

@@ -93,7 +93,7 @@ impl Ui {
         self.step_focus.clone_from(focus);
         if let Some(Endpoints { client, node }) = focus.as_ref().and_then(|focus| focus.endpoints) {
             self.select_replica(node.index());
-            self.selection.keep_client(client);
+            self.selection.choose_client(client);
         }
     }
 }

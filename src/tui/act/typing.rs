@@ -79,13 +79,15 @@ impl Ui {
             Action::NextKey => 1,
             Action::PreviousKey => keys - 1,
             Action::Pick(number) => {
-                return Ok(self.select_replica(numbered_replica(number, snapshot)?.index()));
+                return Ok(
+                    self.go_to_replica(numbered_replica(number, snapshot)?.index(), snapshot)
+                );
             }
             arrow => {
                 let next = self
                     .frame
                     .neighbour(self.selection.replica.index(), count, arrow);
-                return Ok(self.select_replica(next));
+                return Ok(self.go_to_replica(next, snapshot));
             }
         };
         self.explanation.restart();
@@ -126,6 +128,7 @@ impl Ui {
             return self.change_setting(change.map_err(refusal)?.into(), snapshot);
         }
         let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
+        self.note_operation(&effects, snapshot);
         // Show the key that the user has typed, so that the operation is visible.
         if let Some(key) = prompt.typed_key(&self.selection, snapshot) {
             self.selection.choose_key(key, snapshot);

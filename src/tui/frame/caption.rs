@@ -106,7 +106,10 @@ impl<'a> Caption<'a> {
         if status.is_none() && !is_new_anomaly {
             status = wait_text(ui, snapshot);
         }
-        let status = status.or_else(|| coach::conclusion(ui, snapshot));
+        let mut status = status.or_else(|| coach::conclusion(ui, snapshot));
+        if status.is_none() && !latest.kind.is_trouble() {
+            status = coach::second_writer(ui, snapshot);
+        }
         let mut headline = fault_scores(ui, snapshot, latest.kind).unwrap_or_else(|| latest.into());
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);

@@ -17,8 +17,12 @@ mod sql;
 use laggard_explain::sentences::{mid_sentence, possessive};
 use laggard_explain::{EventCategory, diagnosis::RepairPlan, stage::is_stage};
 use laggard_live::{Snapshot, caption::CaptionKind};
-use laggard_run::{CommandSource, check::Loss};
-use laggard_sim::{NodeId, action::KeyOperation, client_name};
+use laggard_run::{CommandSource, LoggedCommand, check::Loss};
+use laggard_sim::{
+    NodeId,
+    action::{Command, KeyOperation},
+    client_name,
+};
 use laggard_support::text::{clip, pluralize};
 use laggard_widgets::{
     members::{present_replicas, waits_for_copy},
@@ -28,7 +32,7 @@ use laggard_widgets::{
 use self::advice::{Advice, AdviceKind, NAME_WIDTH, clip_name, name, repair, run_until_converged};
 use crate::tui::{
     keys::{Action, main_key},
-    state::{SidePanel, Ui, View, key_source, next_write},
+    state::{Requester, SidePanel, Ui, View, key_source, next_write},
 };
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Advisor = fn(&Ui, &Snapshot) -> Option<Advice>;
@@ -91,6 +95,44 @@ pub(crate) fn conclusion(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let [settings, presets] = [Action::Settings, Action::OpenPreset].map(main_key);
     Some(format!(
         "Next: {settings} changes the settings, and {presets} opens the presets and the course."
+    ))
+}
+
+/// Offers another client while the user's last two commands are writes of one client at two replicas,
+/// the second of which had not received the first. The user has probably expected a conflict.
+pub(crate) fn second_writer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let [.., earlier, later] = &snapshot.run.log()[..snapshot.run.applied_commands()] else {
+        return None;
+    };
+    let typed_write = |logged: &LoggedCommand| {
+        let keys = [Action::Write, Action::WriteTyped].map(key_source);
+        if !keys.contains(&logged.cause) || !matches!(logged.command, Command::Submit(_)) {
+            return None;
+        }
+        snapshot.operations.operation(logged.op)
+    };
+    let (first, second) = (typed_write(earlier)?, typed_write(later)?);
+    let node = *second.contacts.first()?;
+    let record = snapshot.run.ledger().record(second.key, first.write()?)?;
+    let had_first = record
+        .reflected(node)
+        .is_some_and(|since| since < second.invoked.time());
+    let settings = &snapshot.view.settings;
+    let could_conflict = settings.leaderless().is_some()
+        && !settings.is_crdt(second.key)
+        && first.contacts.first() != Some(&node)
+        && !had_first;
+    let is_one_client = [first.client, second.client] == [ui.selection.client; 2]
+        && !snapshot.run.simulation().is_keyboard(second.client);
+    let next = ui.selection.next_client(snapshot);
+    if !could_conflict || !is_one_client || snapshot.is_behind_wall(next.id(snapshot), node) {
+        return None;
+    }
+    Some(format!(
+        "Both writes are {}. Press {} to write as {}.",
+        possessive(&clip_name(&snapshot.client_name(second.client))),
+        main_key(Action::Client),
+        clip_name(&next.name(snapshot))
     ))
 }
 
@@ -191,15 +233,15 @@ fn awaits_success(snapshot: &Snapshot) -> bool {
     last.is_some_and(|operation| snapshot.time_until_success(operation.op).is_some())
 }
 
-/// Returns true if the advice asks the selected client for an operation, while that client still
+/// Returns true if the advice asks a client for an operation, while that client still
 /// waits for its last one.
 fn asks_waiting_client(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
-    let stays_on_side = advice
-        .select
-        .is_none_or(|node| snapshot.share_side(node, ui.selection.replica));
+    let node = advice.select.or(ui.selection.target());
+    let Requester::Existing(client) = ui.selection.client_at(node, snapshot) else {
+        return false;
+    };
     matches!(advice.action, Action::Write | Action::Read)
-        && stays_on_side
-        && snapshot.run.simulation().is_waiting(ui.selection.client)
+        && snapshot.run.simulation().is_waiting(client)
 }
 
 /// Suggests the explanation while a stale read is the newest event.

@@ -13,6 +13,7 @@
 //! and on the panel that the user has opened. A panel replaces the footer. If it needs more rows it
 //! shrinks the body, so that it never covers a card.
 
+mod client_areas;
 mod hidden_names;
 
 use laggard_live::{Snapshot, class::participants::NameVisibility};
@@ -339,6 +340,14 @@ impl Canvas<'_> {
             picture = picture.picked_link(link.from, link.to);
         }
         self.frame.network = picture.draw(area, self.buffer, &mut self.frame.cards);
+        self.find_clients(area);
+    }
+
+    fn find_clients(&mut self, area: Rect) {
+        if !self.ui.is_export {
+            let areas = client_areas::client_areas(area, self.buffer, self.snapshot);
+            self.frame.clients.extend(areas);
+        }
     }
 
     fn draw_events(&mut self, area: Rect) {
@@ -386,6 +395,7 @@ impl Canvas<'_> {
             ribbons = ribbons.with_causes();
         }
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+        self.find_clients(area);
     }
 
     fn bookmarks(&self) -> Vec<Bookmark> {

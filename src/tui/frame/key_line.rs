@@ -588,6 +588,9 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if has_several_keys {
         hints.add_usual(Action::NextKey, snapshot);
     }
+    if snapshot.goal_attempt.is_some() {
+        hints.add_usual(Action::Client, snapshot);
+    }
     if snapshot.view.replicas.len() > 1 {
         hints.add_all(&[Action::Isolate, Action::PickLink], snapshot);
     }

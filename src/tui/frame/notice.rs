@@ -83,6 +83,9 @@ fn response<'a>(ui: &'a Ui, snapshot: &Snapshot) -> Option<&'a StatusLine> {
         StatusLine::Done(_) | StatusLine::Executed(_) => {
             ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot)
         }
+        StatusLine::StandIn(_) => {
+            ui.status.is_outdated(snapshot) || snapshot.caption().kind.is_anomaly()
+        }
         StatusLine::Reported(message) => match message {
             StatusMessage::StaleRead
             | StatusMessage::StaleReadReached(_)

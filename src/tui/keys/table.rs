@@ -192,12 +192,9 @@ actions! {
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
         "Pick the replica to the right, move right, raise the chosen setting"
         ", or go to the next event in the Timeline.",
-    Client "client" Move Shown "client", Main: key('i') =>
-        "Pick the next client"
-        ", even one behind a partition"
-        ". If the preset names only one, add a second.",
-    AddClient "add-client" Move Hidden "add a client" also "new third another user" =>
-        "Add a client at the selected replica, and act as that client.",
+    Client "client" Move Shown "client" also "add-client add new third another user who", Main: key('i') =>
+        "Choose who reads and writes"
+        ": each other client in turn, and then a new one.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
         "Open the settings at the selected client's guarantees, retries and routing.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>

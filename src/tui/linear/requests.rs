@@ -10,7 +10,7 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
-use laggard_live::{KeyAtReplica, Laboratory, LaboratoryRequest, RequestResult, Snapshot};
+use laggard_live::{Laboratory, LaboratoryRequest, RequestResult, Snapshot};
 use laggard_preset::settings::Restart;
 use laggard_run::{CommandSource, check::Verdict};
 
@@ -110,10 +110,8 @@ impl Repl {
 
     /// Prints the whole explanation of the selected replica, and closes it.
     pub(super) fn explain(&mut self, say: LineOutput<'_>) {
-        let selected = KeyAtReplica {
-            node: self.ui.selection.replica,
-            key: self.snapshot().focus,
-        };
+        let snapshot = self.snapshot();
+        let selected = self.ui.explained(&snapshot);
         let request = if self.ui.explanation.follows_latest {
             LaboratoryRequest::ExplainLatest(selected)
         } else {

@@ -1,6 +1,6 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
-use laggard_sim::NodeId;
+use laggard_sim::{ClientId, NodeId};
 use laggard_widgets::{
     cluster::NetworkLayout,
     list_window::ListWindow,
@@ -24,6 +24,8 @@ pub struct LastFrame {
     pub(crate) cursor: Option<Position>,
     /// The card of each replica. The area is empty if the card was not drawn.
     pub(crate) cards: Vec<Rect>,
+    /// Each place at which the picture names a client.
+    pub(crate) clients: Vec<(Rect, ClientId)>,
     pub(crate) network: NetworkLayout,
     pub(crate) hints: Vec<(Rect, Action)>,
     /// The choices of an open question.
@@ -58,6 +60,11 @@ impl LastFrame {
             Action::Pick(_) | Action::Answer(_) => None,
             action => Some(*action),
         }
+    }
+
+    pub(crate) fn client_at(&self, at: Position) -> Option<ClientId> {
+        let (_, client) = self.clients.iter().find(|(area, _)| area.contains(at))?;
+        Some(*client)
     }
 
     pub(crate) fn view_at(&self, at: Position) -> Option<View> {

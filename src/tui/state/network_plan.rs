@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 use laggard_widgets::members::present_replicas;
 
-use super::{CommandPlan, PickedLink, command_plan::check_several_replicas, side_clients};
+use super::{CommandPlan, PickedLink, command_plan::check_several_replicas};
 use crate::tui::settings::TurnDirection;
 
 /// A slowed link takes at least this long, so that a message can be watched on it.
@@ -118,8 +118,7 @@ impl CommandPlan {
         Self::sides(&sides.with_side_changed(node, is_repeated), node, snapshot)
     }
 
-    /// Plans to replace all walls by one that makes `sides`. Cuts of single links stay. A side
-    /// without a client gets one, at `selected` if that replica is on it.
+    /// Plans to replace all walls by one that makes `sides`. Cuts of single links stay.
     pub(crate) fn sides(
         sides: &Sides,
         selected: NodeId,
@@ -147,9 +146,6 @@ impl CommandPlan {
         // A script may heal its own partition by name.
         let name = snapshot.walls().find_map(|wall| wall.name.clone());
         commands.push(Command::Partition { name, shape });
-        commands.extend(side_clients::clients_for_empty_sides(
-            &sides.0, selected, snapshot,
-        ));
         Ok(Self {
             commands,
             confirmation,

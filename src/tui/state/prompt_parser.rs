@@ -23,9 +23,7 @@ use laggard_sim::{
 };
 use thiserror::Error;
 
-use super::{
-    Effect, Prompt, PromptKind, Selection, request_from_key, side_clients::submit_from_home,
-};
+use super::{Effect, Prompt, PromptKind, Selection, acting::submit_from_home, request_from_key};
 use crate::tui::keys::Action;
 
 /// An error message names at most this many replicas.

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use laggard_explain::sentences::client_name;
 use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
@@ -13,26 +12,23 @@ use laggard_widgets::{
     members::{is_gone, present_replicas},
 };
 
-use super::side_clients::{
-    client_on_side_of, is_on_side_of, keeps_clients_on_sides, new_client, submit_from_home,
-};
+use super::acting::{Requester, clients_after};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Selection {
     pub(crate) replica: NodeId,
+    /// The chosen client. Until a chosen newcomer joins, it is the one that was chosen before.
     pub(crate) client: ClientId,
     /// True if reads and writes go to the replica that the client's routing policy chooses, rather
     /// than to the selected replica.
     pub(crate) is_routed: bool,
     /// The link that the keys change, while one is picked.
     pub(crate) link: Option<PickedLink>,
-    /// The replica that was selected when `client` was last chosen. Selecting another replica also
-    /// selects a client of that replica.
-    client_chosen_for: Option<NodeId>,
-    /// True if the user has chosen `client` although a wall separates it from the selected replica.
-    may_cross: bool,
-    /// The name of a client that the user has added, and that is selected once it has joined.
-    pub(crate) joining: Option<Arc<str>>,
+    /// The name of the chosen client, if it was not in the run when it was chosen. The choice
+    /// outlasts an undo of its first operation.
+    newcomer: Option<Arc<str>>,
+    /// The number of clients that `i` has passed since the last operation.
+    passed_clients: usize,
     chosen_key: Option<ChosenKey>,
 }
 
@@ -103,7 +99,7 @@ impl Selection {
     pub(crate) fn operation(&self, action: KeyOperation, snapshot: &Snapshot) -> ClientOperation {
         ClientOperation {
             client: self.client,
-            node: (!self.is_routed).then_some(self.replica),
+            node: self.target(),
             key: snapshot.focus,
             action,
             level: None,
@@ -111,98 +107,120 @@ impl Selection {
         }
     }
 
-    /// Returns the commands that submit `operation`. If its client would cross a wall unasked, a
-    /// client on the replica's side takes its place, and joins first if that side has none.
+    fn chosen_client(&self, snapshot: &Snapshot) -> Requester {
+        let Some(name) = &self.newcomer else {
+            return Requester::Existing(self.client);
+        };
+        let joined = snapshot.run.simulation().client_named(name);
+        joined.map_or_else(|| Requester::New(Arc::clone(name)), Requester::Existing)
+    }
+
+    /// Returns who acts at `node`. `None` leaves the replica to the route, which crosses no wall.
+    pub(crate) fn client_at(&self, node: Option<NodeId>, snapshot: &Snapshot) -> Requester {
+        let chosen = self.chosen_client(snapshot);
+        node.and_then(|node| chosen.stand_in(node, snapshot))
+            .unwrap_or(chosen)
+    }
+
+    /// Returns the replica that the next operation names, unless the route chooses it.
+    pub(crate) fn target(&self) -> Option<NodeId> {
+        (!self.is_routed).then_some(self.replica)
+    }
+
+    /// Returns the commands by which the chosen client, or its stand-in, submits `operation`.
     pub(crate) fn submit_on_side(
         &self,
-        mut operation: ClientOperation,
+        operation: ClientOperation,
         snapshot: &Snapshot,
     ) -> Vec<Command> {
-        let mut commands = Vec::new();
-        if let Some(node) = operation.node
-            && self.would_cross_by_accident(node, snapshot)
-        {
-            if let Some(client) = client_on_side_of(node, snapshot) {
-                operation.client = client;
-            } else {
-                commands.push(Command::Join(new_client(node, snapshot)));
-                operation.client = ClientId::at(snapshot.view.clients.len());
-            }
+        let home = operation.node.unwrap_or(self.replica);
+        self.client_at(operation.node, snapshot)
+            .submit(operation, home, snapshot)
+    }
+
+    /// Says who stands in at the selected replica, if anybody does.
+    pub(crate) fn stand_in_text(&self, snapshot: &Snapshot) -> Option<String> {
+        self.chosen_client(snapshot)
+            .stand_in_text(self.target()?, None, snapshot)
+    }
+
+    /// Says why `operation` does not come from the chosen client, if it comes from its stand-in.
+    pub(crate) fn stand_in_text_for(
+        &self,
+        operation: &ClientOperation,
+        snapshot: &Snapshot,
+    ) -> Option<String> {
+        if self.client_at(operation.node, snapshot).id(snapshot) != operation.client {
+            return None;
         }
-        commands.extend(submit_from_home(operation, snapshot));
-        commands
+        let verb = operation.action.verb_forms();
+        self.chosen_client(snapshot)
+            .stand_in_text(operation.node?, Some(verb), snapshot)
     }
 
     /// Returns the client that the next read or write will come from. Returns `None` in a preset
-    /// without clients, where it can only be the user.
+    /// without clients, as long as it can only be the user.
     pub(crate) fn acting_client(&self, snapshot: &Snapshot) -> Option<ActingClient> {
-        if snapshot.scenario.has_no_clients() && snapshot.view.active_clients().nth(1).is_none() {
+        let client = self.client_at(self.target(), snapshot);
+        let id = client.id(snapshot);
+        if snapshot.run.simulation().is_keyboard(id) && clients_after(id, snapshot).next().is_none()
+        {
             return None;
         }
-        let commands = self.submit_on_side(self.operation(KeyOperation::Read, snapshot), snapshot);
-        let Some(Command::Submit(read)) = commands.last() else {
-            return None;
-        };
-        let name = match &commands[0] {
-            Command::Join(new_client) => client_name(&new_client.name),
-            _ => snapshot.client_name(read.client),
-        };
+        let node = self.target().or_else(|| snapshot.replica_of_client(id));
         Some(ActingClient {
-            id: read.client,
-            name,
-            node: read
-                .node
-                .or_else(|| snapshot.replica_of_client(read.client))?,
+            id,
+            name: client.name(snapshot),
+            node: node.unwrap_or(self.replica),
         })
     }
 
-    fn would_cross_by_accident(&self, node: NodeId, snapshot: &Snapshot) -> bool {
-        let is_deliberate = self.may_cross && node == self.replica;
-        keeps_clients_on_sides(snapshot)
-            && !is_deliberate
-            && !is_on_side_of(self.client, node, snapshot)
-    }
-
-    /// Selects a client, and keeps it selected even if it is not connected to the selected replica.
-    pub(crate) fn keep_client(&mut self, client: ClientId) {
+    pub(crate) fn choose_client(&mut self, client: ClientId) {
         self.client = client;
-        self.client_chosen_for = Some(self.replica);
+        self.newcomer = None;
+        self.passed_clients = 0;
     }
 
-    /// Selects the next client that has not left, even if it is behind a wall.
-    pub(crate) fn next_client(&mut self, snapshot: &Snapshot) {
-        let clients = &snapshot.view.clients;
-        let mut others = (1..=clients.len()).map(|by| (self.client.index() + by) % clients.len());
-        self.client = others
-            .find(|next| !clients[*next].has_left)
-            .map_or(self.client, ClientId::at);
-        self.may_cross = !is_on_side_of(self.client, self.replica, snapshot);
+    /// Returns the client after the chosen one, among those that are in the run.
+    pub(crate) fn next_existing_client(&self, snapshot: &Snapshot) -> ClientId {
+        clients_after(self.client, snapshot)
+            .next()
+            .unwrap_or(self.client)
     }
 
-    /// Replaces a selected replica or client that no longer exists. If another replica has been
-    /// selected, also selects a client that is connected to it, or at least on its side.
+    /// Returns whom `i` chooses next. It goes through the other clients, then offers a new one, and
+    /// then returns to the one at which it began. Two clients therefore take turns by a single key.
+    pub(crate) fn next_client(&self, snapshot: &Snapshot) -> Requester {
+        let has_passed_all = self.passed_clients >= clients_after(self.client, snapshot).count();
+        match self.chosen_client(snapshot) {
+            Requester::Existing(_) if has_passed_all => Requester::newcomer(snapshot),
+            _ => Requester::Existing(self.next_existing_client(snapshot)),
+        }
+    }
+
+    pub(crate) fn choose_next_client(&mut self, snapshot: &Snapshot) {
+        match (self.chosen_client(snapshot), self.next_client(snapshot)) {
+            (_, Requester::New(name)) => self.newcomer = Some(name),
+            (Requester::New(_), Requester::Existing(first)) => self.choose_client(first),
+            (Requester::Existing(_), Requester::Existing(next)) => {
+                self.client = next;
+                self.newcomer = None;
+                self.passed_clients += 1;
+            }
+        }
+    }
+
+    /// Lets `i` begin its round at the chosen client.
+    pub(crate) fn on_operation(&mut self) {
+        self.passed_clients = 0;
+    }
+
+    /// Follows a chosen client that has joined, and replaces whatever no longer exists.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
+        if let Requester::Existing(client) = self.chosen_client(snapshot) {
+            self.client = client;
+        }
         self.replace_missing(snapshot);
-        if let Some(name) = &self.joining
-            && let Some(client) = snapshot.run.simulation().client_named(name)
-        {
-            self.joining = None;
-            self.keep_client(client);
-        }
-        let has_moved = self.client_chosen_for != Some(self.replica);
-        self.client_chosen_for = Some(self.replica);
-        if has_moved || is_on_side_of(self.client, self.replica, snapshot) {
-            self.may_cross = false;
-        }
-        if self.is_routed {
-            return;
-        }
-        if has_moved {
-            self.select_local_client(snapshot);
-        }
-        if self.would_cross_by_accident(self.replica, snapshot) {
-            self.client = client_on_side_of(self.replica, snapshot).unwrap_or(self.client);
-        }
     }
 
     /// Moves the selection away from a replica, a client or a link that the run no longer has.
@@ -226,20 +244,6 @@ impl Selection {
             if link.from != self.replica || end.is_none_or(is_gone) {
                 self.link = None;
             }
-        }
-    }
-
-    fn select_local_client(&mut self, snapshot: &Snapshot) {
-        let local: Vec<ClientId> = snapshot
-            .view
-            .active_clients()
-            .filter(|(_, client)| client.node == self.replica)
-            .map(|(id, _)| id)
-            .collect();
-        if !local.contains(&self.client)
-            && let Some(first) = local.first()
-        {
-            self.client = *first;
         }
     }
 }

@@ -6,7 +6,7 @@ use std::{
 };
 
 use laggard_live::{Notification, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal};
-use laggard_sim::{RunPosition, action::Command};
+use laggard_sim::{RunPosition, SimDuration, action::Command};
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum StatusLine {
@@ -14,6 +14,8 @@ pub(crate) enum StatusLine {
     Done(String),
     /// The confirmation of a command, which the caption of the run names too.
     Executed(String),
+    /// The reason why the last operation did not come from the chosen client.
+    StandIn(String),
     /// A message of the laboratory that is no error.
     Reported(StatusMessage),
     Refused(Refusal),
@@ -38,11 +40,13 @@ pub(crate) struct StatusArea {
 
 /// While the clock runs, the response to a key press stays on the screen for this much wall time.
 const ANSWER_TIME: Duration = Duration::from_secs(4);
+/// A stand-in is named for a shorter time, because the result of its operation needs the same row.
+const STAND_IN_TIME: Duration = Duration::from_secs(3);
 
 /// A confirmation that is shown once the network actor has executed a command.
 #[derive(Debug)]
 struct PendingStatus {
-    text: String,
+    line: StatusLine,
     /// [`Snapshot::commands`] before the command was sent.
     commands: PlayheadCount<usize>,
 }
@@ -60,7 +64,12 @@ impl StatusArea {
         let Some(shown_at) = self.shown_at else {
             return false;
         };
-        snapshot.run.position().time.since(shown_at.time) > snapshot.speed.virtual_span(ANSWER_TIME)
+        let age = snapshot.run.position().time.since(shown_at.time);
+        if matches!(self.line, Some(StatusLine::StandIn(_))) {
+            let has_come_to_rest = snapshot.is_idle && age > SimDuration::ZERO;
+            return has_come_to_rest || age >= snapshot.speed.virtual_span(STAND_IN_TIME);
+        }
+        age > snapshot.speed.virtual_span(ANSWER_TIME)
     }
 
     /// Returns true if something notable has happened since the last key. A busy run does not
@@ -93,7 +102,15 @@ impl StatusArea {
     /// Shows a text as soon as the network actor has executed the next command.
     pub(crate) fn show_when_done(&mut self, snapshot: &Snapshot, text: String) {
         self.pending = Some(PendingStatus {
-            text,
+            line: StatusLine::Executed(text),
+            commands: snapshot.commands,
+        });
+    }
+
+    /// Names a stand-in as soon as the network actor has executed its operation.
+    pub(crate) fn show_stand_in(&mut self, snapshot: &Snapshot, text: String) {
+        self.pending = Some(PendingStatus {
+            line: StatusLine::StandIn(text),
             commands: snapshot.commands,
         });
     }
@@ -134,7 +151,7 @@ impl StatusArea {
             .pending
             .take_if(|pending| pending.commands != snapshot.commands)
         {
-            self.line = Some(StatusLine::Executed(done.text));
+            self.line = Some(done.line);
             self.shown_at = None;
         }
         self.shown_at.get_or_insert(self.position);
@@ -144,7 +161,7 @@ impl StatusArea {
 impl Display for StatusLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Done(text) | Self::Executed(text) => f.write_str(text),
+            Self::Done(text) | Self::Executed(text) | Self::StandIn(text) => f.write_str(text),
             Self::Reported(message) => message.fmt(f),
             Self::Refused(why) => why.fmt(f),
         }

@@ -872,9 +872,9 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
 #[test]
 fn a_caption_counts_a_third_concurrent_write() {
     let mut driver = Driver::built_in("favorite-color");
-    driver.keys("1p2pp1w2w");
+    driver.keys("1p2pp1wi2w");
     driver.assert_shows(&["Neither write saw the other"]);
-    driver.keys("3w");
+    driver.keys("ii3w");
     driver.assert_shows(&["A third write conflicts too"]);
 }
 

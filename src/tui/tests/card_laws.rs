@@ -282,7 +282,7 @@ fn the_users_own_stale_read_stays_in_view_under_traffic() {
     for level in 1..=2 {
         let mut driver = Driver::launched("favorite-color");
         driver.keys(&MORE_TRAFFIC.repeat(level));
-        driver.keys("1w3r");
+        driver.keys("1wi3r");
         if !driver.snapshot().is_running() {
             driver.keys(" ");
         }

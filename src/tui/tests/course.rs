@@ -364,7 +364,7 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
     let goal =
         "actions: 2, reached: {all: [{write: last, by: ann, outcome: ok}, {stale_reads: 1}]}";
     let mut driver = attempt(with_goal("replicas", goal));
-    driver.keys("3w2r");
+    driver.keys("ii3w2r");
     assert_eq!(
         (driver.snapshot().tally.stale_reads, progress(&driver)),
         (1, GoalProgress::Missed),
@@ -384,7 +384,7 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
     );
     driver.keys("uu");
     assert_eq!(progress(&driver), GoalProgress::ActionsLeft(2));
-    driver.keys("1w2r");
+    driver.keys("i1w2r");
     assert_eq!(progress(&driver), GoalProgress::Reached(2));
     driver.keys("w");
     assert_eq!(

@@ -289,7 +289,7 @@ data: {{user123: blue}}
     fn select_client(&mut self, name: &str) {
         let snapshot = self.snapshot();
         let clients = &snapshot.view.clients;
-        for _ in 0..clients.len() {
+        for _ in 0..=clients.len() {
             if *clients[self.ui.selection.client.index()].name == *name {
                 return;
             }

@@ -15,11 +15,11 @@ use super::driver::{Driver, values};
 use crate::{link::RunLink, tui::frame::caption::Caption};
 
 /// The keys that give the first preset five replicas.
-const FIVE: &str = "K►►⎋";
+pub(super) const FIVE: &str = "K►►⎋";
 /// The keys that set both levels to QUORUM.
 const QUORUMS: &str = "K▼▼⏎quorum⏎▼⏎quorum⏎⎋";
 
-fn after(keys: &str) -> Driver {
+pub(super) fn after(keys: &str) -> Driver {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys(keys);
     driver
@@ -41,14 +41,14 @@ fn sides(driver: &Driver) -> String {
     sides.join("|")
 }
 
-fn caption(driver: &Driver) -> String {
+pub(super) fn caption(driver: &Driver) -> String {
     let lines = Caption::new(&driver.ui, &driver.snapshot()).lines(78);
     let lines: Vec<_> = lines.iter().map(ToString::to_string).collect();
     lines.join(" ")
 }
 
 /// Returns who made each operation, and where: `Ann 1`.
-fn operations(driver: &Driver) -> Vec<String> {
+pub(super) fn operations(driver: &Driver) -> Vec<String> {
     let snapshot = driver.snapshot();
     let operations = snapshot.operations.operations.iter();
     operations
@@ -115,7 +115,7 @@ fn any_link_among_five_replicas_is_slowed_or_cut_by_four_keys() {
 #[test]
 fn only_the_digit_after_l_names_the_other_end_and_other_keys_end_the_picking() {
     let driver = after("2l3+w3r");
-    assert_eq!(operations(&driver), ["Ann 2", "Ben 3"]);
+    assert_eq!(operations(&driver), ["Ann 2", "Ann 3"]);
     assert_eq!(driver.ui.selection.link, None);
 
     let driver = after("2l3+1r+");
@@ -154,30 +154,6 @@ fn the_caption_says_what_the_picked_link_is_now() {
             caption(&driver)
         );
     }
-}
-
-#[test]
-fn a_side_without_a_client_gets_one_and_a_write_on_it_can_be_lost() {
-    let mut driver = after("2p");
-    driver.assert_shows(&["Cleo"]);
-    driver.keys("w1w||||Pg||||||||||||");
-    assert_eq!(operations(&driver), ["Cleo 2", "Ann 1"]);
-    driver.assert_shows(&[
-        "LOST",
-        "Cleo saved green, and that acknowledged write is lost.",
-    ]);
-}
-
-#[test]
-fn a_client_stays_where_it_read_last_unless_the_user_asks() {
-    let driver = after("w2repw1w");
-    assert_eq!(operations(&driver), ["Ann 1", "Ann 2", "Ann 2", "Ben 1"]);
-    assert!(caption(&driver).starts_with("Ann wrote red at lima, and Ben wrote"));
-    assert!(caption(&after("w2repw")).starts_with("Ann saved red at lima."));
-
-    assert_eq!(operations(&after("2piw")), ["Ann 2"]);
-    assert_eq!(operations(&after("2pWred by=ben⏎")), ["Ben 2"]);
-    assert_eq!(operations(&after("2pWred at=tokyo⏎")), ["Ben 3"]);
 }
 
 #[test]
@@ -359,24 +335,13 @@ fn state(snapshot: &Snapshot) -> String {
     )
 }
 
-/// Presses a key that may give commands. Checks that one undo takes them all back, that one redo
-/// restores them, and that no client has crossed a wall.
+/// Presses a key that may give commands. Checks that one undo takes them all back, and that one
+/// redo restores them.
 fn press_and_check(driver: &mut Driver, key: char) -> Result<(), TestCaseError> {
     let before = driver.snapshot();
     driver.keys(&key.to_string());
     let after = driver.snapshot();
     let given = &after.run.log()[before.commands.total..];
-    for logged in given {
-        if let Command::Submit(operation) = &logged.command
-            && let Some(place) = before.replica_of_client(operation.client)
-        {
-            prop_assert!(
-                operation
-                    .node
-                    .is_some_and(|node| !before.has_wall(place, node))
-            );
-        }
-    }
     // Time passes between two writes, and an undo does not take that back.
     if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());

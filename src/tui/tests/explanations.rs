@@ -35,7 +35,7 @@ fn e_explains_the_stale_read_of_a_script_where_it_was() {
         let mut driver = after_the_stale_read(seed);
         driver.keys("e");
         let snapshot = driver.snapshot();
-        assert_eq!(driver.ui.selection.replica, NodeId(1));
+        assert_eq!(driver.ui.explained(&snapshot).node, NodeId(1));
         assert_eq!(
             snapshot.explanation.read,
             snapshot.operations.operations.last().map(|read| read.op)
@@ -117,7 +117,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
             assert_eq!(explanation.read, Some(read.op), "{name}: {explanation:?}");
             assert_eq!(
                 read.contacts.last(),
-                Some(&driver.ui.selection.replica),
+                Some(&driver.ui.explained(&snapshot).node),
                 "{name}"
             );
             let client = &snapshot.view.clients[read.client.index()].name;
@@ -203,8 +203,8 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
             "{keys}"
         );
         driver.assert_shows(&[
-            "so Cleo's write was lost.",
-            "Cleo wrote  green v2  at lima with timestamp",
+            "so Ann's write was lost.",
+            "Ann wrote  green v2  at lima with timestamp",
             "Ben wrote  red v3  at tokyo with timestamp",
             "Last-write-wins keeps the later timestamp",
             "Siblings",
@@ -277,7 +277,7 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
         .iter()
         .position(|tried| tried.fix.change.set == ["levels=quorum"]);
     let quorum = quorum.expect("QUORUM is named");
-    // Cleo is alone and times out, while Ben has a majority.
+    // Ann is alone and times out, while Ben has a majority.
     assert_eq!(fixes.named[quorum].rerun.new_failures(), 1);
 
     driver.keys(&format!("{}⏎", "▼".repeat(quorum)));

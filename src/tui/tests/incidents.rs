@@ -62,7 +62,7 @@ fn an_effect_before_its_cause_is_named_with_both_keys() {
     let mut driver = played(&[NO_GOSSIP, "1l3++++⎋1w1l3----⎋W1 key=x⏎||||"]);
     assert!(!driver.snapshot().is_running());
     assert_tells(&driver, "tokyo showed x=1 without the earlier color=green.");
-    driver.keys("3rar");
+    driver.keys("i3rar");
     assert_tells(
         &driver,
         "Ben read x=1 and then color=blue. This breaks \"consistent prefix\".",

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
-use laggard_run::check::run_history::RunOperation;
+use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
 use laggard_term::{
     platform::events::{MouseButton, MouseEventKind},
@@ -84,7 +84,7 @@ fn phrase() -> impl Strategy<Value = String> {
     let digit = || prop_oneof![4 => 1..=5_u8, 1 => 6..=9_u8];
     let one_of = |keys: &[&'static str]| prop::sample::select(keys.to_vec());
     prop_oneof![
-        6 => (digit(), one_of(&["w", "w", "r", "r", "p", "p", "pp"]))
+        6 => (digit(), one_of(&["w", "iw", "r", "ir", "p", "p", "pp"]))
             .prop_map(|(digit, keys)| format!("{digit}{keys}")),
         3 => (digit(), digit(), one_of(&["x", "o", "oo", "+", "x⎋", "o⎋", "++⎋"]))
             .prop_map(|(from, to, keys)| format!("{from}l{to}{keys}")),
@@ -469,7 +469,8 @@ fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
     copies < after.view.replicas.len() && keys(before) != keys(after)
 }
 
-/// Checks that the operation of the last key began on the side on which its client was.
+/// Checks that the operation of the last key began on the side on which its client has acted since
+/// the newest wall was set.
 fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
     let latest = |snapshot: &Snapshot| {
         snapshot
@@ -485,12 +486,16 @@ fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
     if !has_new_command || latest(before) >= latest(after) {
         return Ok(());
     }
-    let is_own = |earlier: &&RunOperation| earlier.client == operation.client;
+    let mut faults = before.operations.faults.iter();
+    let newest = faults.rfind(
+        |fault| matches!(&fault.kind, FaultKind::Partition { shape, .. } if shape.is_wall()),
+    );
+    let began = newest.map(|fault| fault.position);
+    let is_own = |earlier: &&RunOperation| {
+        earlier.client == operation.client && Some(earlier.invoked) > began
+    };
     let earlier = before.operations.operations.iter().rfind(is_own);
-    let home = before.view.clients.get(operation.client.index());
-    let place = earlier
-        .and_then(|operation| operation.contacts.last())
-        .or(home.map(|home| &home.node));
+    let place = earlier.and_then(|operation| operation.contacts.first());
     let sides = sides(after);
     let (Some(from), Some(to)) = (place, operation.contacts.first()) else {
         return Ok(());
@@ -546,7 +551,7 @@ fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
 fn the_laws_hold_around_a_fork_and_between_many_walls() {
     let [_, one, quorum, ..] = SYSTEMS;
     for (replicas, system, keys) in [
-        (3, one, "1w3w|·2p|·P||||||·"),
+        (3, one, "1wi3w|·2p|·P||||||·"),
         (4, quorum, "1w1w▼▼►w|·1p"),
         (6, quorum, "1p3pp2ppw"),
     ] {

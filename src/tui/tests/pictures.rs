@@ -142,7 +142,7 @@ pub(super) fn states() -> Vec<State> {
         state("past", || Driver::after(3, "w|2r,")),
         state("down-and-frozen", || Driver::after(6, "wc2z|5l6x⎋")),
         state("siblings", || {
-            Driver::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
+            Driver::played(crowded(), "2piiwi1wi4W千代田区の値⏎|||P|||||3")
         }),
         state("zones", || Driver::played(crowded(), "5pw|")),
         state("tiles", || Driver::after(64, "w||5")),

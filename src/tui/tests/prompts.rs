@@ -321,9 +321,12 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
                 .is_empty()
         );
         assert!(bar(&driver) > before && row(&driver) == scroll, "{keys}");
-        driver
-            .ui
-            .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);
+        // The way down may have skipped a heading, so the way back can take two steps.
+        for _ in 0..2 {
+            driver
+                .ui
+                .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);
+        }
         assert_eq!(bar(&driver), before, "{keys}");
     }
 }

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
+use laggard_sim::ClientId;
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::TestRng;
 use rand::{RngExt, SeedableRng};
@@ -119,7 +120,11 @@ impl<'a> RandomUser<'a> {
                 self.accept(&format!("1 key=x{number}"));
             }
             Feature::NewClient => {
-                self.run(Action::AddClient);
+                self.run(Action::Close);
+                self.driver.ui.selection.choose_client(ClientId(0));
+                for _ in self.driver.snapshot().view.active_clients() {
+                    self.run(Action::Client);
+                }
                 self.read_or_write();
             }
             Feature::NewMember => {

@@ -130,7 +130,7 @@ fn the_screen_shows_the_key_of_a_workload_and_does_not_call_it_you() {
 fn the_caption_and_the_explanation_stay_with_the_stale_read_of_the_user() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys(HEAVY_TRAFFIC);
-    driver.wait_secs(1).keys("2r");
+    driver.wait_secs(1).keys("ii2r");
     let paused = driver.snapshot();
     assert!(!paused.is_running() && paused.caption().kind.is_anomaly());
     driver.keys(" ");

@@ -159,13 +159,10 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
         driver.keys_slowly("P", pace);
         wait_for_pause(&mut driver, 10);
         assert_eq!(driver.values()[1..], ["red", "red"], "{pace} s");
-        driver.assert_shows(&["Cleo saved green, and that acknowledged write is lost."]);
+        driver.assert_shows(&["Ann saved green, and that acknowledged write is lost."]);
 
         driver.keys_slowly("e", pace);
-        driver.assert_shows(&[
-            "Why was Cleo's write of color = \"green\" lost?",
-            "Siblings",
-        ]);
+        driver.assert_shows(&["Why was Ann's write of color = \"green\" lost?", "Siblings"]);
         driver.keys_slowly("⏎", pace);
         driver.assert_shows(&["with siblings"]);
         assert_eq!(values(&other_run(&driver))[1], "green+red", "{pace} s");
@@ -194,7 +191,7 @@ fn at_quorum_only_the_larger_side_of_the_tutorial_gets_an_acknowledgement() {
         driver.assert_shows(&[
             "write waits for 2 · read asks 2",
             "Ben wrote  red  OK",
-            "but Cleo got no OK for green.",
+            "but Ann got no OK for green.",
         ]);
     }
 }

@@ -2,10 +2,13 @@
 
 use std::iter::once;
 
-use laggard_run::check::run_history::RunOperation;
+use laggard_run::{
+    LoggedCommand,
+    check::run_history::{FaultKind, RunOperation},
+};
 use laggard_sim::{
     ClientId, NodeId, SimDuration,
-    action::{Command, RoutingPolicy},
+    action::{Command, HealTarget, RoutingPolicy},
     net::{ClientMessage, ClientRoute, Partition, PartitionShape},
 };
 
@@ -97,15 +100,77 @@ impl Snapshot {
         self.run.simulation().network().typical(from, to)
     }
 
-    /// Returns true if one entry of `view.sides` contains both replicas, or if there is only one
-    /// side.
-    pub fn share_side(&self, one: NodeId, other: NodeId) -> bool {
-        match &self.view.sides[..] {
-            [_] => true,
-            sides => sides
-                .iter()
-                .any(|side| side.contains(&one) && side.contains(&other)),
+    /// Returns true if a [wall](Self::walls) stands between `node` and the side of `client`.
+    ///
+    /// A client has no side until it acts during the partition, unless the partition names it or the
+    /// traffic keeps it busy at its home.
+    pub fn is_behind_wall(&self, client: ClientId, node: NodeId) -> bool {
+        if self.walls().next().is_none() {
+            return false;
         }
+        let route = ClientRoute {
+            client,
+            place: self.place_during_partition(client),
+            node,
+        };
+        self.walls()
+            .any(|wall| wall.shape.blocks_client(route, ClientMessage::Request))
+    }
+
+    /// Returns the replica that gives `client` its side of the present partition.
+    fn place_during_partition(&self, client: ClientId) -> Option<NodeId> {
+        let simulation = self.run.simulation();
+        if simulation.is_keyboard(client) {
+            return None;
+        }
+        let home = self.view.clients.get(client.index())?.node;
+        if let Some(traffic) = simulation.traffic()
+            && (traffic.clients.is_empty() || traffic.clients.contains(&client))
+        {
+            return Some(home);
+        }
+        let mut commands = self.commands_during_partition().iter().rev();
+        commands.find_map(|logged| match &logged.command {
+            Command::Submit(operation) if operation.client == client => {
+                Some(operation.node.unwrap_or(home))
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the commands since the oldest wall was set. An action that moves a wall heals it and
+    /// sets another, which continues the same partition.
+    fn commands_during_partition(&self) -> &[LoggedCommand] {
+        let applied = &self.run.log()[..self.run.applied_commands()];
+        let mut oldest = self.walls().map(|wall| wall.id).min();
+        for fault in self.operations.faults.iter().rev() {
+            if !matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == oldest) {
+                continue;
+            }
+            let step = fault.position.position.step;
+            let end = applied.partition_point(|logged| logged.position.step < step);
+            let start = applied[..end]
+                .iter()
+                .rposition(|logged| !logged.continues_action);
+            let action = &applied[start.unwrap_or(end)..end];
+            let healed = action.iter().filter_map(|logged| match logged.command {
+                Command::Heal(HealTarget::One(id)) => Some(id),
+                _ => None,
+            });
+            oldest = healed.min();
+            if oldest.is_none() {
+                return &applied[end..];
+            }
+        }
+        applied
+    }
+
+    /// Returns the last operation of `client`, unless hundreds of others have followed it.
+    pub fn last_operation_by(&self, client: ClientId) -> Option<&RunOperation> {
+        let recent = self.operations.operations.iter().rev();
+        recent
+            .take(SEARCHED_OPERATIONS)
+            .find(|operation| operation.client == client)
     }
 
     /// Returns the replica beside which a client is shown. That is the one which it asked last, or
@@ -113,10 +178,7 @@ impl Snapshot {
     /// is one on the client's side.
     pub fn replica_of_client(&self, client: ClientId) -> Option<NodeId> {
         let view = self.view.clients.get(client.index())?;
-        let recent = self.operations.operations.iter().rev();
-        let last = recent
-            .take(SEARCHED_OPERATIONS)
-            .find(|operation| operation.client == client);
+        let last = self.last_operation_by(client);
         let contact = |operation: &RunOperation| operation.contacts.last().copied();
         let asked = last.and_then(contact).unwrap_or(view.node);
         if self.walls().next().is_none() {

@@ -9,7 +9,7 @@ mod relevance;
 mod words;
 
 use laggard_live::Snapshot;
-use laggard_sim::SharedSort;
+use laggard_sim::{ClientId, SharedSort};
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
 
@@ -74,9 +74,12 @@ pub(super) fn client_lines(
         if is_left_behind(snapshot, operation) {
             continue;
         }
-        let Some(line) = operation_line(view, operation, styles) else {
+        let Some(mut line) = operation_line(view, operation, styles) else {
             continue;
         };
+        if has_left_side(&line, acting, snapshot) {
+            line.put_into_past(styles);
+        }
         let can_share = operation.answer.is_none() && !nodes_with_shared_line.contains(&line.node);
         match lines.iter_mut().find(|newer| newer.node == line.node) {
             None => lines.push(line),
@@ -93,12 +96,14 @@ pub(super) fn client_lines(
     {
         busy_clients.push(acting.id);
     }
-    // Of several idle clients at one replica, one with a note gets the line.
+    // Of several idle clients at one replica, one with a note gets the line. A picture
+    // without an acting client is that of a script or a game, in which all clients are at home.
     let mut clients: Vec<_> = snapshot.view.active_clients().collect();
     clients.shared_sort_by_key(|(client, view)| ClientNote::of(*client, view, snapshot).is_none());
     for (client, view) in clients {
         if !busy_clients.contains(&client)
             && !is_balanced(view)
+            && (acting.is_none() || has_place(client, snapshot))
             && let Some(node) = snapshot.replica_of_client(client)
             && lines.iter().all(|line| line.node != node)
         {
@@ -108,6 +113,25 @@ pub(super) fn client_lines(
 
     add_notes(&mut lines, snapshot, styles);
     lines
+}
+
+/// Returns true if `client` has acted, or if a script or a workload lets it act from its home.
+fn has_place(client: ClientId, snapshot: &Snapshot) -> bool {
+    snapshot.script.next > 0
+        || snapshot.run.simulation().workload_running()
+        || snapshot.last_operation_by(client).is_some()
+}
+
+/// Returns true if a wall stands between `line` and the present place of its client.
+fn has_left_side(line: &ClientLine, acting: Option<&ActingClient>, snapshot: &Snapshot) -> bool {
+    if snapshot.walls().next().is_none() || snapshot.run.simulation().is_keyboard(line.client) {
+        return false;
+    }
+    let place = match acting {
+        Some(acting) if acting.id == line.client => Some(acting.node),
+        _ => snapshot.replica_of_client(line.client),
+    };
+    place.is_some_and(|place| snapshot.has_wall(line.node, place))
 }
 
 /// Marks the line of the acting client at its replica, or adds one there. Only the latest operation

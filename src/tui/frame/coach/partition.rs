@@ -41,10 +41,10 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return Some(Advice::new(Action::Write, purpose));
     }
 
-    let clients = view.active_clients();
-    let client_nodes = clients.filter_map(|(client, _)| snapshot.replica_of_client(client));
-    let mut candidates = client_nodes.chain(snapshot.node_ids());
-    if let Some(node) = candidates.find(|node| snapshot.is_up(*node) && !has_write(*node)) {
+    if let Some(node) = snapshot
+        .node_ids()
+        .find(|node| snapshot.is_up(*node) && !has_write(*node))
+    {
         return Some(Advice::new(Action::Write, "write on that side too").at(node));
     }
     Some(heal_after(&writes, snapshot))
@@ -72,11 +72,8 @@ fn heal_after(writes: &[&RunOperation], snapshot: &Snapshot) -> Advice {
 /// replaces its own write, so that write does not count.
 fn counts_for_side(write: &RunOperation, node: NodeId, snapshot: &Snapshot) -> bool {
     let is_on_side = |other: NodeId| !snapshot.has_wall(other, node);
-    let has_stayed = snapshot.run.simulation().is_keyboard(write.client)
-        || snapshot
-            .replica_of_client(write.client)
-            .is_some_and(is_on_side);
-    has_stayed && write.contacts.last().copied().is_some_and(is_on_side)
+    !snapshot.is_behind_wall(write.client, node)
+        && write.contacts.last().copied().is_some_and(is_on_side)
 }
 
 /// Returns the writes of the shown key since the newest wall was set, or else the newest link cut.

@@ -6,7 +6,7 @@
 /// busy machine. So a key that must come before some event is pressed while the clock is paused.
 pub(crate) const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-copies", "pw ||"),
-    ("lesson-conflicts", "w2w |"),
-    ("lesson-gossip", "w2w ||||||||"),
+    ("lesson-conflicts", "wi2w |"),
+    ("lesson-gossip", "wi2w ||||||||"),
     ("lesson-ring", "aa:add-replica⏎6z3w |||"),
 ];

@@ -10,7 +10,7 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" w", &["Ann wrote", "green"]),
-            lead("2w", &["Ann wrote", "red"]),
+            lead("i2w", &["Ben wrote", "red"]),
             // The step delivers green to lima, which keeps red. Oslo has not received red yet.
             lead(".", &["version 2", "1 behind", "version 3"]),
             lead("⇥", &["choose an event"]),

@@ -45,7 +45,6 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "client", "i", &["Ben will make the next"]),
             shows(Main, "session", ":session", &["Read your writes", "Ben"]),
             close("⎋", &["Read your writes", "Ben"]),
-            shows(Main, "add-client", ":add-client", &["w Cleo writes"]),
             shows(Main, "next-key", "a", &["key: drink"]),
             shows(
                 Main,

@@ -46,9 +46,8 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
     press_until(&mut program, ".", [2, 2, 1]);
     press_until(&mut program, ".", [2, 2, 2]);
 
-    // Another client is connected to the third replica.
     program.send("1pw3w");
-    program.assert_shows(&["Neither write saw the other."]);
+    program.assert_shows(&["Ann is behind the wall, so Ben writes."]);
     program.send("Pg");
     program.advance_until("that acknowledged write is lost");
     program.assert_shows(&["A concurrent write won", "LOST"]);

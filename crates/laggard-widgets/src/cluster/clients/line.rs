@@ -69,6 +69,20 @@ impl ClientLine {
         }
     }
 
+    /// Dims the words and says that they are over, because the client is now drawn elsewhere.
+    pub(super) fn put_into_past(&mut self, styles: Styles<'_>) {
+        let bright = [ColourRole::Title, ColourRole::Text].map(|role| styles.style(role));
+        for span in self.forms.iter_mut().flat_map(|form| &mut form.spans) {
+            if bright.contains(&span.style) {
+                span.style = styles.style(ColourRole::Dim);
+            }
+        }
+        for form in &mut self.forms[..=Detail::Brief as usize] {
+            form.spans
+                .insert(0, styles.span("earlier: ", ColourRole::Dim));
+        }
+    }
+
     /// Appends the line of the acting client, which stands at the same replica.
     pub(in crate::cluster) fn follow_by(&mut self, acting: &Self) {
         for (form, mark) in self.forms[..Detail::Least as usize]

@@ -1,0 +1,32 @@
+//! Some panels and lists stop the clock. If they are closed without a choice, it runs again.
+
+use laggard_live::{ClockState, LaboratoryRequest, PauseKind, Snapshot};
+
+use crate::tui::state::{Effect, SidePanel, Ui, View};
+
+impl Ui {
+    /// Notes whether `effects` stop the clock for a panel, and adds the request that starts it again
+    /// once that panel has closed. Any other request decides about the clock by itself.
+    pub(super) fn track_panel_pause(&mut self, effects: &mut Vec<Effect>, snapshot: &Snapshot) {
+        for effect in &*effects {
+            match effect {
+                Effect::Request(LaboratoryRequest::Interrupt) if snapshot.is_running() => {
+                    self.clock_before_panel = Some(ClockState::Running);
+                }
+                Effect::Request(LaboratoryRequest::KeepProblem(_)) => {}
+                Effect::Request(_) => self.clock_before_panel = None,
+                _ => {}
+            }
+        }
+        let has_open_panel = self.overlay.is_open()
+            || self.side_panel != SidePanel::Closed
+            || (self.view == View::Timeline && self.views.timeline.shows_causes);
+        if has_open_panel {
+            return;
+        }
+        let was_running = self.clock_before_panel.take() == Some(ClockState::Running);
+        if was_running && snapshot.pause() != Some(PauseKind::Chosen) {
+            effects.push(Effect::Request(LaboratoryRequest::Play));
+        }
+    }
+}
