@@ -206,7 +206,7 @@ impl Ui {
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),
             JoinPage => self.toggle_join_page(),
-            NextTheme => self.set_theme(self.theme.next()),
+            NextTheme => self.set_theme(self.theme.kind.next()),
             Names => self.toggle_names(),
             Help => self.open_search(ListKind::Help, snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),

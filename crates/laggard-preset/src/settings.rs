@@ -51,11 +51,10 @@ pub static TABLE: &[&Setting] = &[
     &network::LATENCY,
     &requests::TIMEOUT,
     &cluster::CONFLICTS,
+    &leaderless::ANTI_ENTROPY,
     &cluster::ZONES,
-    &cache::STRATEGY,
-    &cache::TTL,
     &network::LOSS,
-    &requests::COPIES,
+    &network::DUPLICATION,
     &client::READ_YOUR_WRITES,
     &client::MONOTONIC_READS,
     &client::MONOTONIC_WRITES,
@@ -63,11 +62,10 @@ pub static TABLE: &[&Setting] = &[
     &client::MECHANISM,
     &client::FALLBACK,
     &client::RETRIES,
-    &client::HOME,
-    &client::ROUTING,
+    &cache::STRATEGY,
+    &cache::TTL,
     &sql::APPLY,
     &sql::SYNCHRONOUS_COMMIT,
-    &leaderless::COORDINATOR,
     &primary::MIN_REPLICAS,
     &primary::MAX_LAG,
     &primary::READS_FROM,
@@ -75,22 +73,45 @@ pub static TABLE: &[&Setting] = &[
     &leaderless::READ_REPAIR,
     &leaderless::HINTS,
     &leaderless::HINT_HOLDER,
-    &leaderless::ANTI_ENTROPY,
-    &leaderless::STYLE,
-    &leaderless::FAN_OUT,
-    &leaderless::DIGEST,
-    &network::DUPLICATION,
-    &network::REORDERING,
     &leaderless::PROPAGATION,
     &leaderless::SLOPPY_QUORUMS,
     &leaderless::READ_TARGETS,
     &primary::FOLLOWER_WRITES,
+    &requests::COPIES,
     &cluster::DURABILITY,
-    &leaderless::RETRANSMISSION,
     &leaderless::TOMBSTONES,
-    &leaderless::FAILURE_DETECTOR,
     &cluster::CLOCKS,
+    &client::HOME,
+    &client::ROUTING,
+    &leaderless::COORDINATOR,
+    &leaderless::STYLE,
+    &leaderless::FAN_OUT,
+    &leaderless::DIGEST,
+    &leaderless::RETRANSMISSION,
+    &leaderless::FAILURE_DETECTOR,
+    &network::REORDERING,
 ];
+
+/// The headings of the panel, each with the row of [`TABLE`] at which its group begins.
+static HEADINGS: [(&str, &Setting); 6] = [
+    ("Basics", &cluster::REPLICAS),
+    ("Network", &cluster::ZONES),
+    ("Session", &client::READ_YOUR_WRITES),
+    ("Reads and writes", &cache::STRATEGY),
+    ("Storage", &requests::COPIES),
+    ("Advanced", &client::HOME),
+];
+
+impl Setting {
+    /// Returns the heading under which the panel lists the setting.
+    pub fn heading(&self) -> &'static str {
+        let mut rows_upwards = TABLE.iter().rev().skip_while(|row| **row != self);
+        let (heading, _) = rows_upwards
+            .find_map(|row| HEADINGS.iter().find(|(_, first)| first == row))
+            .expect("the first row of the table has a heading");
+        heading
+    }
+}
 
 /// Returns the settings whose label is `written`. Case does not matter, and underscores or hyphens
 /// may stand for spaces.

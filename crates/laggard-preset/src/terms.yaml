@@ -140,6 +140,7 @@
 - name: session
   meaning: The sequence of operations of one client.
   related: [session guarantees, session consistency, client-centric consistency, client-side consistency, Bayou, Terry]
+  settings: [read your writes]
   preset: lesson-sessions
 - name: load balancer
   meaning: A component that chooses a replica for each request.
@@ -520,7 +521,7 @@
 - name: push and pull
   meaning: In gossip, a replica sends its writes to a peer (push), asks for the peer's writes (pull), or does both.
   related: [push-pull, push, pull, rumour spreading, infection]
-  settings: [its style]
+  settings: [anti-entropy style]
   preset: sixty-four
 - name: rebalancing
   meaning: When a replica joins or leaves, some keys move to other owners, which must copy their data.

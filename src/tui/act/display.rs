@@ -3,7 +3,7 @@
 use std::mem;
 
 use laggard_sim::scenario::Drawing;
-use laggard_term::theme::Theme;
+use laggard_term::theme::{Theme, ThemeKind};
 use strum::VariantArray;
 
 use crate::tui::{
@@ -107,8 +107,8 @@ impl Ui {
         Vec::new()
     }
 
-    pub(super) fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
-        self.theme = theme;
-        self.confirm(format!("the theme is now {}", theme.kind.name()))
+    pub(super) fn set_theme(&mut self, kind: ThemeKind) -> Vec<Effect> {
+        self.theme = Theme::chosen(kind, self.theme.depth);
+        self.confirm(format!("the theme is now {}", kind.name()))
     }
 }

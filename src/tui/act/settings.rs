@@ -15,11 +15,10 @@ use crate::tui::{
     },
 };
 
-/// The number of rows by which the page keys move.
-const PAGE: isize = 7;
-
 impl Ui {
+    /// Opens the panel at its first row, or closes it.
     pub(super) fn toggle_settings(&mut self) -> Vec<Effect> {
+        self.settings.chosen = SettingRow::default();
         self.toggle_side_panel(SidePanel::Settings)
     }
 
@@ -96,10 +95,7 @@ impl Ui {
         };
         self.settings.chosen = row;
         let clicked = layout.choices.iter().find(|(area, _)| area.contains(at));
-        let mut choices = self
-            .settings
-            .choices(row, &self.selection, snapshot)
-            .into_iter();
+        let mut choices = self.setting_choices(row, snapshot).into_iter();
         let Some(change) =
             clicked.and_then(|(_, label)| choices.find(|choice| choice.label == *label)?.change)
         else {
@@ -118,11 +114,13 @@ impl Ui {
         action: Action,
         snapshot: &Snapshot,
     ) -> Option<ActionResult> {
+        // The next page begins with the last row of this one.
+        let page = (self.frame.settings.rows.len().cast_signed() - 1).max(1);
         let by = match action {
             Action::Up => -1,
             Action::Down => 1,
-            Action::PageUp => -PAGE,
-            Action::PageDown => PAGE,
+            Action::PageUp => -page,
+            Action::PageDown => page,
             Action::ToFirst => isize::MIN,
             Action::ToLast => isize::MAX,
             Action::Left | Action::Right | Action::Inspect => 0,
@@ -179,9 +177,9 @@ impl Ui {
             // Only the current value has no change, so this finds the value after it.
             changes.skip_while(Option::is_some).flatten().next()
         };
-        let accepted = next(self.settings.choices(row, &self.selection, snapshot));
+        let accepted = next(self.setting_choices(row, snapshot));
         // If the run accepts no further value, try one anyway, so that its refusal tells the user why.
-        match accepted.or_else(|| next(row.all_choices(&self.selection, snapshot))) {
+        match accepted.or_else(|| next(row.all_choices(self, snapshot))) {
             Some(change) => self.change_setting(change, snapshot),
             None => Err(refusal(format!("{}: this is its limit", row.name()))),
         }
@@ -198,6 +196,7 @@ impl Ui {
             }
             RowChange::Members(plan) => self.execute(Action::Settings, plan, snapshot),
             RowChange::Restart(restart) => self.restart(&restart, snapshot)?,
+            RowChange::Theme(kind) => self.set_theme(kind),
             RowChange::ToggleTarget => {
                 self.selection.is_routed = !self.selection.is_routed;
                 Vec::new()

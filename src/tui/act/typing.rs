@@ -4,7 +4,7 @@ use std::mem;
 
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{KeyId, action::Command};
-use laggard_term::{guard::MouseCapture, theme::Theme};
+use laggard_term::guard::MouseCapture;
 use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
@@ -198,7 +198,7 @@ impl Ui {
     fn set_option(&mut self, choice: &ListChoice) -> Vec<Effect> {
         match *choice {
             ListChoice::View(view) => self.show_view(view),
-            ListChoice::Theme(kind) => self.set_theme(Theme::chosen(kind, self.theme.depth)),
+            ListChoice::Theme(kind) => self.set_theme(kind),
             ListChoice::Picture(drawing) => self.show_picture(drawing),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;

@@ -205,7 +205,11 @@ impl Canvas<'_> {
             _ => self.status_height(area.width),
         };
         let panel_rows = self.panel_height(panel, area.width);
-        let wanted = panel_rows.saturating_add(self.blank() + status_rows);
+        let mut wanted = panel_rows.saturating_add(self.blank() + status_rows);
+        if panel == Panel::Settings {
+            // The settings could fill any screen, so the cards keep a fifth of it.
+            wanted = wanted.min(area.height - area.height / 5);
+        }
         let below = self.draw_body_above(area, wanted.max(footer_rows), Some(panel));
 
         let [_, rest, status] =
@@ -459,7 +463,7 @@ impl Canvas<'_> {
         match panel {
             Panel::Prompt => self.prompt_height(width),
             Panel::List => self.list_height(width),
-            Panel::Settings => panels::SettingsPanel::height(width),
+            Panel::Settings => panels::SettingsPanel::new(self.ui, self.snapshot).height(width),
             Panel::Explanation => {
                 panels::ExplanationPanel::new(self.ui, self.snapshot).height(width)
             }

@@ -215,7 +215,7 @@ pub(super) fn parse_setting_change(
         return Err(LineError::MissingSetting { setting, reason });
     }
 
-    let choices = ui.settings.choices(row, &ui.selection, snapshot);
+    let choices = ui.setting_choices(row, snapshot);
     let chosen = if value == "next" {
         let current = choices.iter().position(|choice| choice.change.is_none());
         current
@@ -384,7 +384,7 @@ fn describe_result(entry: &ListEntry, snapshot: &Snapshot) -> Option<String> {
             value.setting().label,
             value.find_choice(snapshot.setting_context())?.name
         ),
-        ListChoice::Setting(_) => "settings".to_owned(),
+        ListChoice::Setting(row) if *row != SettingRow::Theme => "settings".to_owned(),
         _ => return None,
     };
     Some(format!("{row} Type: {command}"))

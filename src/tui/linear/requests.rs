@@ -277,6 +277,7 @@ impl Repl {
             Ok(RowChange::Command(command)) => with_clients(&command, snapshot),
             Ok(RowChange::Members(plan)) => plan.commands,
             Ok(RowChange::Restart(restart)) => return self.restart(&restart, snapshot, say),
+            Ok(RowChange::Theme(_)) => return say("a theme works only on the screen"),
             Ok(RowChange::ToggleTarget) => {
                 self.ui.selection.is_routed = !self.ui.selection.is_routed;
                 return print_target(&self.ui, snapshot, say);

@@ -105,7 +105,7 @@ pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
 
 pub(super) fn print_target(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
     let row = SettingRow::Target;
-    let choices = ui.settings.choices(row, &ui.selection, snapshot);
+    let choices = ui.setting_choices(row, snapshot);
     if let Some(current) = choices.iter().find(|choice| choice.change.is_none()) {
         say(&format!("{}: {}", row.name(), current.label));
     }

@@ -1,6 +1,7 @@
-//! The settings panel. It shows eight settings at a time, and explains the chosen one.
+//! The settings panel. It shows as many settings as fit, and explains the chosen one.
 //!
 //! ```text
+//! Basics
 //!   Replicas            1   2  [3]  4   5   6   …                new run
 //! ► Write level (W)     one  [quorum]  all              waits for 2 of 3
 //!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
@@ -38,9 +39,7 @@ use unicode_width::UnicodeWidthStr;
 use super::parts::{MARK, titled_rule, wrapped};
 use crate::tui::state::{RowChoice, SettingRow, SettingsLayout, Ui, client_context};
 
-/// The number of settings that are shown at once.
-const VISIBLE_ROWS: u16 = 8;
-const NAME_WIDTH: usize = 20;
+const NAME_WIDTH: usize = 21;
 /// In a narrow table, the few longer names push their values to the right.
 const NARROW_NAME_WIDTH: usize = 16;
 /// The maximum width of the table. In a wider table, a note would be too far from its setting.
@@ -94,10 +93,10 @@ impl<'a> SettingsPanel<'a> {
         }
     }
 
-    /// Returns the number of rows that the panel needs. It does not depend on the chosen setting.
-    pub(crate) fn height(width: u16) -> u16 {
+    /// Returns the number of rows in which all settings fit. It does not depend on the chosen one.
+    pub(crate) fn height(&self, width: u16) -> u16 {
         // The two other rows are the title and the line that begins with "In a preset".
-        VISIBLE_ROWS + 2 + meaning_height(width)
+        cells(line_count(&SettingRow::all(self.snapshot))) + 2 + meaning_height(width)
     }
 
     /// Lays out a row within `table`. The chosen row wraps its values if they all fit. Otherwise a
@@ -125,10 +124,7 @@ impl<'a> SettingsPanel<'a> {
 
         let choices = match row {
             SettingRow::Run(setting) if *setting == LATENCY => Vec::new(),
-            _ => self
-                .ui
-                .settings
-                .choices(row, &self.ui.selection, self.snapshot),
+            _ => self.ui.setting_choices(row, self.snapshot),
         };
         let mut lines = wrap_choices(&choices, width);
         if focus == Focus::Other || choices.len() > MAX_CHOICES || lines.len() > table.height.into()
@@ -302,19 +298,25 @@ impl<'a> SettingsPanel<'a> {
         let [area] = Layout::horizontal([Length(MAX_TABLE_WIDTH)]).areas(area);
         let chosen = self.ui.settings.index_in(rows);
         let extra_lines = self.parts(rows[chosen], Focus::Chosen, area).lines.len() - 1;
-        let height = usize::from(area.height).saturating_sub(extra_lines).max(1);
-        let mut first = self.ui.frame.settings.first;
-        // After a jump, the rows that follow the chosen one come into view.
-        if chosen > first + usize::from(area.height) {
-            first = chosen;
-        }
-        first = first
-            .clamp((chosen + 1).saturating_sub(height), chosen)
-            .min(rows.len().saturating_sub(height));
+        let height = usize::from(area.height).saturating_sub(extra_lines);
+        let visible = visible_rows(rows, chosen, self.ui.frame.settings.first, height);
+        let first = visible.start;
         layout.first = first;
 
         let mut y = area.y;
-        for (index, row) in rows.iter().enumerate().skip(first).take(height) {
+        for (index, row) in rows.iter().enumerate().take(visible.end).skip(first) {
+            let begins_group = index == first || rows[index - 1].heading() != row.heading();
+            if begins_group && height > 1 {
+                let place = Rect {
+                    y,
+                    height: 1,
+                    ..area
+                };
+                self.styles
+                    .span(row.heading(), ColourRole::Accent)
+                    .render(place.intersection(area), buffer);
+                y += 1;
+            }
             let focus = if index == chosen {
                 Focus::Chosen
             } else {
@@ -329,7 +331,7 @@ impl<'a> SettingsPanel<'a> {
             self.render_row(&parts, place.intersection(area), buffer, layout);
             y = place.bottom();
         }
-        match rows.len().saturating_sub(first + height) {
+        match rows.len() - visible.end {
             0 if first == 0 => String::new(),
             0 => format!("{first} more above"),
             below => format!("{below} more below"),
@@ -376,6 +378,34 @@ impl<'a> SettingsPanel<'a> {
         }
         Paragraph::new(lines).render(area, buffer);
     }
+}
+
+/// Returns the number of lines that `rows` take with their headings.
+fn line_count(rows: &[SettingRow]) -> usize {
+    rows.len()
+        + rows
+            .chunk_by(|one, next| one.heading() == next.heading())
+            .count()
+}
+
+/// Returns the rows that fill `height` lines. They include `chosen`, and begin as near to `first`
+/// as they can.
+fn visible_rows(rows: &[SettingRow], chosen: usize, first: usize, height: usize) -> Range<usize> {
+    let fits = |range: Range<usize>| line_count(&rows[range]) <= height;
+    // After a jump, the rows that follow the chosen one come into view.
+    let is_jump = chosen < first || chosen > first + height;
+    let mut start = if is_jump { chosen } else { first };
+    let mut end = chosen + 1;
+    while start < chosen && !fits(start..end) {
+        start += 1;
+    }
+    while end < rows.len() && fits(start..end + 1) {
+        end += 1;
+    }
+    while start > 0 && fits(start - 1..rows.len()) {
+        start -= 1;
+    }
+    start..end
 }
 
 /// Returns the sign between two choices. Spaces alone would not keep whole phrases apart.
@@ -462,12 +492,13 @@ fn row_name(row: SettingRow) -> String {
     let name = capitalize(row.name());
     match row {
         SettingRow::Run(Setting {
-            parent: Some(_), ..
-        }) => format!("  {}", row.name()),
+            parent: Some(parent),
+            ..
+        }) if parent.heading() == row.heading() => format!("  {}", row.name()),
         SettingRow::Run(Setting {
             symbol: Some(symbol),
             ..
         }) => format!("{name} ({symbol})"),
-        SettingRow::Run(_) | SettingRow::Target => name,
+        SettingRow::Run(_) | SettingRow::Target | SettingRow::Theme => name,
     }
 }

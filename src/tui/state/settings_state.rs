@@ -7,13 +7,17 @@ use std::{
 
 use laggard_live::Snapshot;
 use laggard_preset::settings::{
-    Change, Context, MissingSetting, Restart, Section, Setting, TABLE, cluster::REPLICAS,
+    Change, Context, MissingSetting, Restart, Section, Setting, TABLE,
+    client::{HOME, ROUTING},
+    cluster::REPLICAS,
     network::LATENCY,
 };
 use laggard_sim::{ClientId, SimDuration, action::Command, scenario::Scenario};
+use laggard_term::theme::ThemeKind;
 use laggard_widgets::{members::staying_replicas, scale::format_per_mille};
+use strum::VariantArray;
 
-use super::{CommandPlan, Selection};
+use super::{CommandPlan, Selection, Ui};
 use crate::tui::{keys::Action, settings::fewest_replicas};
 
 /// A row of the settings panel.
@@ -24,6 +28,8 @@ pub(crate) enum SettingRow {
     /// Whether `w` and `r` go to the selected replica, or follow the route of their client. This
     /// belongs to the screen, so no preset has it.
     Target,
+    /// The colours of the screen.
+    Theme,
 }
 
 /// A value that a row offers.
@@ -41,6 +47,7 @@ pub(crate) enum RowChange {
     Members(CommandPlan),
     Restart(Restart),
     ToggleTarget,
+    Theme(ThemeKind),
 }
 
 const TARGETS: [&str; 2] = ["the selected replica", "the client's route"];
@@ -63,9 +70,17 @@ impl Default for SettingRow {
 impl SettingRow {
     /// Returns the settings of all kinds of cluster, in the order of the panel.
     pub(crate) fn every() -> impl Iterator<Item = Self> {
-        let mut rows: Vec<Self> = TABLE.iter().copied().map(Self::Run).collect();
-        let last_of_session = rows.iter().rposition(|row| row.is_of_session());
-        rows.insert(last_of_session.map_or(0, |index| index + 1), Self::Target);
+        let mut rows = Vec::new();
+        for &setting in TABLE {
+            // The advanced settings, which begin with the home, stay last.
+            if *setting == HOME {
+                rows.push(Self::Theme);
+            }
+            rows.push(Self::Run(setting));
+            if *setting == ROUTING {
+                rows.push(Self::Target);
+            }
+        }
         rows.into_iter()
     }
 
@@ -105,12 +120,13 @@ impl SettingRow {
             Self::Run(setting) => {
                 Some(setting.current(client_context(client, snapshot)).ok()?.name)
             }
-            Self::Target => None,
+            Self::Target | Self::Theme => None,
         }
     }
 
     /// Returns the values from left to right, including those that the run would refuse now.
-    pub(crate) fn all_choices(self, selection: &Selection, snapshot: &Snapshot) -> Vec<RowChoice> {
+    pub(crate) fn all_choices(self, ui: &Ui, snapshot: &Snapshot) -> Vec<RowChoice> {
+        let selection = &ui.selection;
         match self {
             _ if self.changes_members(snapshot) => member_choices(selection, snapshot),
             Self::Run(setting) => {
@@ -123,14 +139,30 @@ impl SettingRow {
                 };
                 vec![choice(false), choice(true)]
             }
+            Self::Theme => {
+                let choice = |&kind: &ThemeKind| RowChoice {
+                    label: kind.name().into(),
+                    change: (kind != ui.theme.kind).then_some(RowChange::Theme(kind)),
+                };
+                ThemeKind::VARIANTS.iter().map(choice).collect()
+            }
         }
     }
 
-    /// Returns true for the rows that `:session` leads to.
+    pub(crate) fn heading(self) -> &'static str {
+        match self {
+            Self::Run(setting) => setting.heading(),
+            Self::Target => ROUTING.heading(),
+            Self::Theme => "Screen",
+        }
+    }
+
+    /// Returns true if the row concerns the selected client.
     pub(crate) fn is_of_session(self) -> bool {
         match self {
             Self::Run(setting) => setting.section == Section::Client,
             Self::Target => true,
+            Self::Theme => false,
         }
     }
 
@@ -138,6 +170,7 @@ impl SettingRow {
         match self {
             Self::Run(setting) => setting.label,
             Self::Target => "requests go to",
+            Self::Theme => "theme",
         }
     }
 
@@ -146,6 +179,7 @@ impl SettingRow {
         match self {
             Self::Run(setting) => setting.synonyms,
             Self::Target => "",
+            Self::Theme => "colours projector beamer next-theme",
         }
     }
 
@@ -153,7 +187,7 @@ impl SettingRow {
     pub(crate) fn key(self) -> Option<&'static str> {
         match self {
             Self::Run(setting) => setting.key.rsplit('.').next(),
-            Self::Target => None,
+            Self::Target | Self::Theme => None,
         }
     }
 
@@ -235,14 +269,16 @@ impl SettingsState {
         }
     }
 
+    /// Returns the index of the chosen row, or 0 if it no longer applies.
+    pub(crate) fn index_in(&self, rows: &[SettingRow]) -> usize {
+        rows.iter().position(|row| *row == self.chosen).unwrap_or(0)
+    }
+}
+
+impl Ui {
     /// Returns the values that a row accepts now, from left to right.
-    pub(crate) fn choices(
-        &self,
-        row: SettingRow,
-        selection: &Selection,
-        snapshot: &Snapshot,
-    ) -> Vec<RowChoice> {
-        let mut choices = row.all_choices(selection, snapshot);
+    pub(crate) fn setting_choices(&self, row: SettingRow, snapshot: &Snapshot) -> Vec<RowChoice> {
+        let mut choices = row.all_choices(self, snapshot);
         let accepts = |commands: &[Command]| snapshot.run.simulation().check_call(commands).is_ok();
         choices.retain(|choice| match &choice.change {
             Some(RowChange::Command(command)) => {
@@ -251,15 +287,14 @@ impl SettingsState {
                 matches!(command, Command::Traffic(_)) || accepts(slice::from_ref(command))
             }
             Some(RowChange::Members(plan)) => accepts(&plan.commands),
-            Some(RowChange::Restart(Restart::Replicas(count))) => *count >= self.fewest_replicas,
-            Some(RowChange::Restart(_) | RowChange::ToggleTarget) | None => true,
+            Some(RowChange::Restart(Restart::Replicas(count))) => {
+                *count >= self.settings.fewest_replicas
+            }
+            Some(RowChange::Restart(_) | RowChange::ToggleTarget | RowChange::Theme(_)) | None => {
+                true
+            }
         });
         choices
-    }
-
-    /// Returns the index of the chosen row, or 0 if it no longer applies.
-    pub(crate) fn index_in(&self, rows: &[SettingRow]) -> usize {
-        rows.iter().position(|row| *row == self.chosen).unwrap_or(0)
     }
 }
 

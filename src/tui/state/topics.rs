@@ -160,6 +160,8 @@ fn setting_entry(row: SettingRow, snapshot: &Snapshot) -> Option<ListEntry> {
     row.check(snapshot).ok()?;
     let text = if row.is_of_session() {
         "setting of the selected client".to_owned()
+    } else if row == SettingRow::Theme {
+        "setting of the screen".to_owned()
     } else {
         format!("setting, now {}", row.value_for(ClientId(0), snapshot)?)
     };

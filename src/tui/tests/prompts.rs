@@ -285,7 +285,6 @@ fn the_guarantees_and_the_retries_are_in_view_together_on_the_projector() {
         "redirect",
         "Retries",
         "retry_with_key",
-        "Home replica",
     ] {
         assert!(text.contains(rule), "{rule}\n{text}");
     }

@@ -30,10 +30,7 @@ const CLUSTERS: [(&str, &str); 17] = [
 ];
 
 pub(super) fn shown_value(driver: &Driver, row: SettingRow) -> Option<String> {
-    let choices = driver
-        .ui
-        .settings
-        .choices(row, &driver.ui.selection, &driver.snapshot());
+    let choices = driver.ui.setting_choices(row, &driver.snapshot());
     let current = choices.into_iter().find(|choice| choice.change.is_none())?;
     Some(current.label)
 }
@@ -84,10 +81,9 @@ fn every_row_accepts_each_choice_that_it_shows_and_then_shows_it() {
                         driver.status()
                     ));
                 }
-                driver.keys(if row == SettingRow::Target {
-                    "◄"
-                } else {
-                    "u"
+                driver.keys(match row {
+                    SettingRow::Run(_) => "u",
+                    SettingRow::Target | SettingRow::Theme => "◄◄◄",
                 });
                 assert_eq!(
                     shown_value(&driver, row),
@@ -134,4 +130,30 @@ fn turning_the_pages_shows_every_row() {
         driver.code(KeyCode::PageDown);
     }
     assert_eq!(unseen, []);
+}
+
+#[test]
+fn the_panel_opens_at_its_first_row_wherever_it_was_closed() {
+    for (preset, keys) in sample(CLUSTERS, 6) {
+        let mut driver = Driver::built_in(preset);
+        driver.keys(&format!("{keys}K"));
+        let rows = SettingRow::all(&driver.snapshot());
+        for &row in sample(&rows, 8) {
+            drawn_choices(&mut driver, row);
+            driver.keys("⎋K");
+            driver.buffer(80, 24);
+            assert_eq!(driver.ui.settings.index_in(&rows), 0, "{preset} {row:?}");
+            assert_eq!(driver.ui.frame.settings.first, 0, "{preset} {row:?}");
+        }
+    }
+}
+
+#[test]
+fn a_tall_screen_shows_every_row_under_its_heading() {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("K");
+    let screen = driver.text(120, 70);
+    let drawn = driver.ui.frame.settings.rows.iter().map(|(_, row)| *row);
+    assert!(drawn.eq(SettingRow::all(&driver.snapshot())), "{screen}");
+    insta::assert_snapshot!(screen);
 }

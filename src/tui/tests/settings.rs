@@ -42,6 +42,7 @@ fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
             "Latency",
             "Timeout",
             "Conflict rule",
+            "Anti-entropy",
         ] {
             let Some((_, after)) = rest.split_once(word) else {
                 panic!("{word} is missing or out of order:\n{text}");
@@ -261,7 +262,7 @@ fn the_first_write_in_a_large_grid_spreads_without_a_hold() {
 
 #[test]
 fn the_panel_shows_the_key_and_the_value_that_a_preset_needs() {
-    let mut driver = opened("favorite-color", ":compares⏎►");
+    let mut driver = opened("favorite-color", ":anti-entropy digest⏎►");
     driver.assert_shows(&[
         "[vector]",
         "cluster.replication.leaderless.anti_entropy.digest: vector",

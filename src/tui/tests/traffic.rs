@@ -35,7 +35,7 @@ pub(super) fn demonstrate_cap(driver: &mut Driver) {
     driver.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲►►⇥⇥⇥");
     driver.wait_secs(7).keys("p");
     driver.wait_secs(14).keys("P");
-    driver.wait_secs(6).keys("K▲►▲►⎋");
+    driver.wait_secs(6).keys("K▼▼►▼►⎋");
     driver.wait_secs(6).keys("p");
     driver.wait_secs(14).keys("P");
     driver.wait_secs(6).frame();

@@ -104,7 +104,7 @@ pub static FAILOVER: Setting = Setting {
 /// What becomes of concurrent writes to the preset's first key.
 pub static CONFLICTS: Setting = Setting {
     label: "conflict rule",
-    synonyms: "conflicts resolution merge lww siblings crdts counter set",
+    synonyms: "conflicts resolution merge lww crdts counter set",
     key: "cluster.conflicts",
     values: |context| {
         let settings = context.settings;

@@ -152,7 +152,7 @@ pub static ANTI_ENTROPY: Setting = Setting {
 
 /// The direction in which anti-entropy sends data.
 pub static STYLE: Setting = Setting {
-    label: "its style",
+    label: "anti-entropy style",
     noun: Some("the style of anti-entropy"),
     synonyms: "anti-entropy gossip push pull",
     key: "anti_entropy.style",
@@ -179,7 +179,7 @@ pub static STYLE: Setting = Setting {
 
 /// The number of peers in each round of anti-entropy.
 pub static FAN_OUT: Setting = Setting {
-    label: "its fan-out",
+    label: "anti-entropy fan-out",
     noun: Some("the fan-out of anti-entropy"),
     synonyms: "anti-entropy gossip push pull",
     key: "anti_entropy.fan_out",
@@ -200,9 +200,9 @@ pub static FAN_OUT: Setting = Setting {
 
 /// What replicas compare in anti-entropy.
 pub static DIGEST: Setting = Setting {
-    label: "compares",
+    label: "anti-entropy digest",
     noun: Some("the digest of anti-entropy"),
-    synonyms: "anti-entropy digest merkle tree",
+    synonyms: "anti-entropy compares merkle tree",
     key: "anti_entropy.digest",
     parent: Some(&ANTI_ENTROPY),
     values: |context| {

@@ -22,8 +22,10 @@ use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, stalenes
 
 /// Returns the sentences about a row, the most important first.
 pub(super) fn sentences(row: SettingRow, ui: &Ui, snapshot: &Snapshot) -> Vec<String> {
-    let SettingRow::Run(setting) = row else {
-        return vec![target_sentence(ui).to_owned()];
+    let setting = match row {
+        SettingRow::Run(setting) => setting,
+        SettingRow::Target => return vec![target_sentence(ui).to_owned()],
+        SettingRow::Theme => return vec!["The theme sets the colours of the screen.".to_owned()],
     };
     if row.changes_members(snapshot) {
         let keys = "→ adds one to this run, and ← removes the newest.";
