@@ -35,6 +35,7 @@ ROWS = [
     ("`1` `p` `2` `p`", "PARTITION"),
     ("`3` `l` `5` `+` `Esc`", "slow: "),
     ("`1` `w` `3` `w` `P`", "LOST"),
+    ("`R`", "the same settings"),
     ("`:primary` `Enter` `Esc`", "PRIMARY"),
 ]
 

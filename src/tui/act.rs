@@ -184,9 +184,10 @@ impl Ui {
             Pick(_) | Left | Right | Up | Down | Client | NextKey | PreviousKey => {
                 self.navigate(action, snapshot)?
             }
-            PauseOrRun | StepForward | StepBack | Slower | Faster | ToStart | ToLatest | Undo
-            | Redo | NextStep | NextSentence | PreviousSentence | NextAnomaly | PreviousAnomaly
+            PauseOrRun | StepForward | StepBack | Slower | Faster | ToLatest | Undo | Redo
+            | NextStep | NextSentence | PreviousSentence | NextAnomaly | PreviousAnomaly
             | RunUntilConverged => self.control_time(action, snapshot)?,
+            StartOver => self.start_over(snapshot)?,
             Forward => self.forward(snapshot)?,
             Backward if snapshot.script.next > 0 => {
                 self.control_time(PreviousSentence, snapshot)?

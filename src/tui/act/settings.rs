@@ -2,7 +2,7 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_live::{LaboratoryRequest, Snapshot};
+use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_preset::settings::Restart;
 use ratatui::layout::Position;
 
@@ -208,6 +208,36 @@ impl Ui {
     pub(super) fn restart(&mut self, restart: &Restart, snapshot: &Snapshot) -> ActionResult {
         let source = key_source(Action::Settings);
         let plan = RestartPlan::new(restart, snapshot, source).map_err(refusal)?;
+        let request = self.begin_run(plan, snapshot);
+        self.show_setting(SettingRow::Run(restart.setting()));
+        Ok(vec![Effect::Request(request)])
+    }
+
+    /// Begins a new run with the same settings, in the same view and at the same speed.
+    pub(super) fn start_over(&mut self, snapshot: &Snapshot) -> ActionResult {
+        self.check_start_over(snapshot)?;
+        let plan = RestartPlan::with_same_settings(snapshot, key_source(Action::Settings));
+        let view = self.view;
+        let requests = [
+            self.begin_run(plan, snapshot),
+            // The next change of a setting is an action of its own.
+            LaboratoryRequest::LeaveSettings { back_to: None },
+            LaboratoryRequest::SetSpeed(snapshot.speed),
+        ];
+        self.view = view;
+        Ok(requests.map(Effect::Request).into())
+    }
+
+    pub(super) fn check_start_over(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
+        let scenario = &snapshot.scenario;
+        if scenario.lesson.is_some() || scenario.goal.is_some() || self.exercise.is_active() {
+            return Err(Refusal::LessonKeepsRun);
+        }
+        Ok(())
+    }
+
+    /// Prepares the screen for a new run. Returns the request that begins it.
+    fn begin_run(&mut self, plan: RestartPlan, snapshot: &Snapshot) -> LaboratoryRequest {
         self.remember_run(snapshot);
         let settings = mem::take(&mut self.settings);
         let layout = mem::take(&mut self.frame.settings);
@@ -217,8 +247,7 @@ impl Ui {
         self.settings = settings;
         self.frame.settings = layout;
         self.selection.is_routed = is_routed;
-        self.show_setting(SettingRow::Run(restart.setting()));
         self.status.show(plan.confirmation);
-        Ok(vec![Effect::Request(LaboratoryRequest::Restart(plan.run))])
+        LaboratoryRequest::Restart(plan.run)
     }
 }

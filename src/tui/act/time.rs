@@ -2,7 +2,7 @@
 
 use laggard_explain::stage::is_stage;
 use laggard_live::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
-use laggard_sim::{RunPosition, SharedSort, action::Condition};
+use laggard_sim::{SharedSort, action::Condition};
 
 use crate::tui::{
     frame::coach,
@@ -36,7 +36,6 @@ impl Ui {
             Action::StepBack => LaboratoryRequest::StepBack,
             Action::Slower => self.set_speed(snapshot.speed.slower()),
             Action::Faster => self.set_speed(snapshot.speed.faster()),
-            Action::ToStart => LaboratoryRequest::Seek(RunPosition::default()),
             Action::ToLatest => LaboratoryRequest::ToEnd,
             Action::Undo => LaboratoryRequest::Undo,
             Action::Redo => LaboratoryRequest::Redo,

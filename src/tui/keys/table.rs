@@ -31,6 +31,8 @@ pub struct ActionEntry {
     pub label: &'static str,
     /// Other words for the action, which searches find.
     pub also: &'static str,
+    /// Other names of the action, including those of the actions that it has replaced.
+    pub aliases: &'static str,
     pub hint: HintVisibility,
     /// The description in help and in the palette.
     pub doc: &'static str,
@@ -115,8 +117,8 @@ impl ActionEntry {
 
 /// Defines [`Action`] and its table from rows of this form:
 ///
-/// `Variant(type = sample) "name" Group Hint "label" also "search words", Layers: keys; Layers:
-/// keys => "description" ", further clause",`
+/// `Variant(type = sample) "name" Group Hint "label" also "search words" aliases "other-names",
+/// Layers: keys; Layers: keys => "description" ", further clause",`
 ///
 /// The description is written in clauses, and a narrow list leaves out the last ones. Each further
 /// clause begins with the punctuation that joins it to the one before.
@@ -124,7 +126,7 @@ impl ActionEntry {
 /// An action without layers has no key. The palette runs it by its name.
 macro_rules! actions {
     ($(
-        $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)?
+        $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)? $(aliases $aliases:literal)?
         $(, $($($layer:ident)+ : $($chord:expr),+);+)? => $($clause:literal)+,
     )*) => {
         /// What a key, a click or a command name asks for.
@@ -142,6 +144,7 @@ macro_rules! actions {
             keys: &[$($((&[$(KeymapLayer::$layer),+], &[$($chord),+])),+)?],
             label: $label,
             also: concat!($($also)?),
+            aliases: concat!($($aliases)?),
             hint: HintVisibility::$hint,
             doc: concat!($($clause),+),
             clauses: &[$($clause),+],
@@ -296,8 +299,10 @@ actions! {
         "Slow the simulation down.",
     Faster "faster" Time Hidden "faster" =>
         "Speed the simulation up.",
-    ToStart "to-start" Time Hidden "start" =>
-        "Go to the start of the session.",
+    StartOver "start-over" Time Hidden "start over" aliases "reset afresh start-again new-run to-start", Main: key('R') =>
+        "Start over with the same settings"
+        ": the initial data, and no faults"
+        ". Undo returns to the old run.",
     ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
         "Go to the latest moment of the session.",
     Undo "undo" Time Shown "undo", Main: key('u') =>

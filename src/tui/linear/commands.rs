@@ -176,7 +176,13 @@ fn unknown_word(word: &str) -> LineError {
         .iter()
         .filter(|entry| why_unavailable(entry.action, KeymapLayer::Main).is_none());
     let names = commands.chain(usable.map(|entry| entry.name));
-    match nearest(word, names) {
+    let aliased = TABLE
+        .iter()
+        .find(|entry| entry.aliases.split_whitespace().any(|alias| alias == word));
+    match aliased
+        .map(|entry| entry.name)
+        .or_else(|| nearest(word, names))
+    {
         Some(nearest) => LineError::MisspelledWord {
             word: word.into(),
             nearest: nearest.into(),

@@ -53,8 +53,10 @@ run until fresh
 run until ams holds green
 run until nyc holds puce
 back
-to-start
 to-latest
+to-start
+start-over
+undo
 messages
 settings
 set loss 5%
@@ -107,7 +109,7 @@ fn a_story_is_told_and_its_question_answered() {
 fn lists_are_chosen_from_by_words_and_numbers_and_one_after_the_other() {
     let output = transcript(
         favourite_colour(3),
-        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nset monotonic reads on\nsession\n\
+        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nset monotonic reads on\nsettings\n\
          open-preset sloppy\nopen-preset quorum\nstatus\n",
     );
     insta::assert_snapshot!(output);
@@ -266,5 +268,30 @@ fn help_with_words_searches_the_index_and_names_a_line_that_leads_there() {
     assert!(
         output.contains("Type: open-preset dynamodb-global"),
         "{output}"
+    );
+}
+
+#[test]
+fn time_runs_until_a_replica_holds_the_value_that_was_typed() {
+    for (condition, answer) in [
+        ("lon holds green", "It is 2"),
+        ("oslo holds green", "no replica oslo"),
+        ("lon still holds green", "holds or lacks"),
+        ("lon holds key=user123", "for example: lon holds green"),
+        ("lon holds green key=cart", "no key cart"),
+    ] {
+        let text = transcript(favourite_colour(3), &format!("w\nrun until {condition}"));
+        assert!(text.contains(answer), "{text}");
+    }
+}
+
+#[test]
+fn the_verdicts_are_listed_and_lead_to_their_evidence() {
+    let lines = "w\nwait 1s\nlon\nr\nwait 5s\nverdicts\nverdicts 1";
+    let text = transcript(favourite_colour(3), lines);
+    let (list, answer) = text.split_once("> verdicts 1").expect("the last line");
+    assert!(
+        list.contains("broken read your writes") && answer.contains("It is 1"),
+        "{text}"
     );
 }

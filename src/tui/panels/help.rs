@@ -94,7 +94,7 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
         keys(&[Action::PauseOrRun], "pause, run", "pause, run"),
         keys(&[Action::RunUntilConverged], "until all agree", "until agreed"),
         keys(&[Action::StepBack, Action::StepForward], "one event back, on", "back, on"),
-        keys(&[Action::Undo], "undo", "undo"),
+        keys(&[Action::Undo, Action::StartOver], "undo, start over", "undo, reset"),
     ]),
     ("Understand", [
         keys(&[Action::Explain], "why?", "why?"),

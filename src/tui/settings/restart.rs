@@ -8,6 +8,7 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     Simulation,
     action::{ClientChange, Command, ReplicationFactor, SettingChange, WritePropagation},
+    net::LinkSelector,
     scenario::Scenario,
 };
 use laggard_support::distinct;
@@ -42,7 +43,7 @@ impl RestartPlan {
         source: CommandSource,
     ) -> Result<Self, RefusedRestart> {
         let NewScenario {
-            mut scenario,
+            scenario,
             description,
             dropped,
         } = restart
@@ -51,8 +52,7 @@ impl RestartPlan {
                 description: restart.describe(),
                 cause,
             })?;
-        scenario.seed = snapshot.run.seed();
-        let scenario = Arc::new(scenario);
+
         let mut lost: Vec<String> = dropped.iter().map(Restart::describe).collect();
         let level = snapshot.view.settings.write_level;
         if uses_gossip(&scenario) && level != scenario.settings.write_level {
@@ -62,12 +62,53 @@ impl RestartPlan {
             ));
         }
 
+        let (changes, meaningless): (Vec<_>, Vec<_>) = changed_settings(snapshot, &scenario)
+            .into_iter()
+            .partition(|command| keeps_its_meaning(command, restart, &scenario));
+        lost.extend(
+            meaningless
+                .iter()
+                .map(|command| change_label(command, snapshot)),
+        );
+        if snapshot.script.next > 0 {
+            lost.push("the script".to_owned());
+        }
+        Ok(Self::carrying_over(
+            scenario,
+            description,
+            changes,
+            lost,
+            snapshot,
+            source,
+        ))
+    }
+
+    /// Returns a new run of the present preset. The change of a single link counts as a fault, so
+    /// the new run does not have it.
+    pub(crate) fn with_same_settings(snapshot: &Snapshot, source: CommandSource) -> Self {
+        let scenario = Scenario::clone(&snapshot.scenario);
+        let mut changes = changed_settings(snapshot, &scenario);
+        changes.retain(|change| !matches!(change, Command::SetLink { scope, .. } if *scope != LinkSelector::All));
+        let description = "the same settings".to_owned();
+        Self::carrying_over(scenario, description, changes, Vec::new(), snapshot, source)
+    }
+
+    /// Returns a run of `scenario` with the `changes` that it accepts, and with the present seed,
+    /// traffic and sessions. `lost` names what the caller has already left out.
+    fn carrying_over(
+        mut scenario: Scenario,
+        description: String,
+        changes: Vec<Command>,
+        mut lost: Vec<String>,
+        snapshot: &Snapshot,
+        source: CommandSource,
+    ) -> Self {
+        scenario.seed = snapshot.run.seed();
+        let scenario = Arc::new(scenario);
         let mut trial = Simulation::new(Arc::clone(&scenario), scenario.seed);
         let mut commands = Vec::new();
-        for command in changed_settings(snapshot, &scenario) {
-            if keeps_its_meaning(&command, restart, &scenario)
-                && trial.apply(&command, &mut Vec::new()).is_ok()
-            {
+        for command in changes {
+            if trial.apply(&command, &mut Vec::new()).is_ok() {
                 commands.push(command);
             } else {
                 lost.push(change_label(&command, snapshot));
@@ -77,9 +118,6 @@ impl RestartPlan {
             if trial.apply(&command, &mut Vec::new()).is_ok() {
                 commands.push(command);
             }
-        }
-        if snapshot.script.next > 0 {
-            lost.push("the script".to_owned());
         }
         let (sessions, lost_sessions) = carry_over_clients(snapshot, &trial);
         commands.extend(sessions);
@@ -99,7 +137,7 @@ impl RestartPlan {
             source,
             change: description,
         };
-        Ok(Self { run, confirmation })
+        Self { run, confirmation }
     }
 }
 

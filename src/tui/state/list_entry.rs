@@ -42,7 +42,7 @@ pub(crate) struct ListEntry {
 pub(crate) enum ListChoice {
     Action(Action),
     /// An action that does not apply now. Help still lists its key. A search finds it only by its
-    /// exact name, and shows the reason, so that Enter does not run another action instead.
+    /// name or an alias, and shows the reason, so that Enter does not run another action instead.
     Unavailable(Action),
     Branch(usize),
     /// An entry that cannot be used. Choosing it shows the reason, and the list stays open.
@@ -165,6 +165,11 @@ impl ListEntry {
         };
         let ranks = match (&self.choice, &self.words) {
             (ListChoice::Heading, _) => return None,
+            (ListChoice::Unavailable(_), Some(words))
+                if words.rank(query) == Some(MatchRank::Synonym) =>
+            {
+                return Some(MatchRank::Synonym);
+            }
             (ListChoice::Unavailable(_), _) => {
                 let is_named = self.label.eq_ignore_ascii_case(query.text());
                 return is_named.then_some(MatchRank::Literal);

@@ -144,6 +144,7 @@ fn action_entry(entry: &ActionEntry) -> ListEntry {
         .unwrap_or_default();
     let names = keys.iter().map(String::as_str).chain([entry.name]);
     let words = SearchWords::new(names, entry.doc)
+        .with_synonyms(entry.aliases.split_whitespace())
         .with_keywords(entry.also.split_whitespace().chain([entry.label]));
     let text = format!("{prefix}{}", entry.doc);
     ListEntry {

@@ -94,7 +94,7 @@ fn every_pause_that_the_user_did_not_ask_for_ends_with_a_write_or_a_fault() {
         ("a lost write, which ends g", "wi3wg||||"),
         ("a sentence of the script", "n"),
         ("an earlier sentence", "nn|N"),
-        ("a jump", "w|:to-start⏎"),
+        ("a jump", "w|⏮"),
     ];
     for (pause, keys) in pauses {
         for command in ["w", "p"] {

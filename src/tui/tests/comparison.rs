@@ -69,7 +69,7 @@ fn the_other_side_goes_back_and_forth_with_the_playhead() {
     };
     assert_eq!(distinct_values(&driver), 1);
     driver.keys(" ");
-    driver.act(KeymapLayer::Main, Action::ToStart);
+    driver.rewind();
     driver.keys(".");
     assert_eq!(distinct_values(&driver), 2);
 }
@@ -270,7 +270,7 @@ script:
 
 #[test]
 fn a_branch_that_numbers_its_keys_differently_shows_the_same_key() {
-    let mut driver = Driver::after(3, "W1 key=x⏎W1 key=y⏎:to-start⏎W2 key=y⏎Vbranch⏎..");
+    let mut driver = Driver::after(3, "W1 key=x⏎W1 key=y⏎⏮W2 key=y⏎Vbranch⏎..");
     let snapshot = driver.snapshot();
     let other = &snapshot.comparison.as_ref().expect("a comparison").other;
     assert_ne!(other.focus, snapshot.focus);

@@ -8,7 +8,7 @@ use laggard_live::{
 };
 use laggard_run::CommandSource;
 use laggard_sim::{
-    KeyId, ReplicaView, SimDuration,
+    KeyId, ReplicaView, RunPosition, SimDuration,
     action::{AntiEntropy, AntiEntropyMode, Command, DigestKind},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
@@ -192,6 +192,12 @@ data: {{user123: blue}}
         self.request(LaboratoryRequest::Frame);
     }
 
+    /// Goes to the start of the run, as a click at the left end of the row of time does.
+    pub(crate) fn rewind(&mut self) {
+        self.ui.status.clear();
+        self.request(LaboratoryRequest::Seek(RunPosition::default()));
+    }
+
     pub(crate) fn request(&mut self, request: LaboratoryRequest) {
         self.obey(vec![Effect::Request(request)]);
     }
@@ -236,12 +242,13 @@ data: {{user123: blue}}
     }
 
     /// Presses one key for each character. `⏎` is Enter, `⎋` is Esc, `⇥` is Tab, and `◄►▲▼` are the
-    /// arrow keys. A `|` lets one second pass, and `·` calls [`Self::frame`].
+    /// arrow keys. A `|` lets one second pass, `·` calls [`Self::frame`], and `⏮` [`Self::rewind`].
     pub(crate) fn keys(&mut self, keys: &str) {
         for character in keys.chars() {
             match character {
                 '|' => self.wait(1_000),
                 '·' => self.frame(),
+                '⏮' => self.rewind(),
                 '⏎' => self.code(KeyCode::Enter),
                 '⎋' => self.code(KeyCode::Esc),
                 '⇥' => self.code(KeyCode::Tab),

@@ -305,7 +305,7 @@ fn every_view_survives_a_join_a_departure_and_the_way_back_through_both() {
             assert_eq!(memberships(&snapshot)[count], Membership::Left, "{name}");
             draw_everything(&mut driver);
 
-            driver.run("to-start");
+            driver.rewind();
             assert_eq!(driver.snapshot().view.replicas.len(), count, "{name}");
             draw_everything(&mut driver);
             driver.keys("⇥");

@@ -42,7 +42,7 @@ fn a_card_shows_the_printed_line() {
 fn the_printed_line_rewinds_with_the_run() {
     let mut driver = running(Gossip::default(), "|w|");
     driver.assert_shows(&["> writing green"]);
-    driver.run("to-start");
+    driver.rewind();
     assert!(!driver.text(80, 24).contains("> writing"));
 }
 

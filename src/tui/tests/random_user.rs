@@ -179,7 +179,12 @@ impl<'a> RandomUser<'a> {
                 self.run(Action::Inspect);
             }
             1 => {
-                self.run_one_of(&[Action::StepBack, Action::ToStart]);
+                if self.below(2) == 0 {
+                    self.run(Action::StepBack);
+                } else {
+                    self.transcript.inputs.push("(rewind)".into());
+                    self.driver.rewind();
+                }
                 self.run(Action::Write);
                 self.run(Action::Compare);
                 self.press(KeyCode::End);

@@ -395,7 +395,7 @@ fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
     assert!(driver.ui.frame.time_row.is_none());
     let cards = driver.ui.frame.cards.clone();
     let end = driver.snapshot().end;
-    driver.act(KeymapLayer::Main, Action::ToStart);
+    driver.rewind();
     driver.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "End "]);
     assert_eq!(driver.ui.frame.cards, cards);
 

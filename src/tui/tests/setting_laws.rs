@@ -1,11 +1,13 @@
 //! Every row of the settings panel accepts each value that it shows.
 
+use laggard_preset::settings::client::HOME;
+use laggard_sim::{ClientId, action::Command, net::LinkSelector};
 use laggard_term::platform::events::{KeyCode, MouseButton, MouseEventKind};
-use laggard_testkit::{rng, sample};
-use rand::seq::SliceRandom;
+use laggard_testkit::{rng, runs, sample};
+use rand::seq::{IndexedRandom, SliceRandom};
 use ratatui::layout::Rect;
 
-use super::driver::Driver;
+use super::driver::{Driver, values};
 use crate::tui::state::SettingRow;
 
 /// A preset for each kind of replication and each system, and the keys that prepare it.
@@ -156,4 +158,60 @@ fn a_tall_screen_shows_every_row_under_its_heading() {
     let drawn = driver.ui.frame.settings.rows.iter().map(|(_, row)| *row);
     assert!(drawn.eq(SettingRow::all(&driver.snapshot())), "{screen}");
     insta::assert_snapshot!(screen);
+}
+
+#[test]
+fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
+    let mut rng = rng();
+    let actions = ["w", "2w", "r", "3p", "2c", "z", "lx⎋", "l+⎋", "+", "|"];
+    for _ in 0..runs(8, 150) {
+        let (preset, start) = CLUSTERS.choose(&mut rng).expect("not empty");
+        let mut driver = Driver::built_in(preset);
+        driver.keys(start);
+        let mut rows = SettingRow::all(&driver.snapshot());
+        // A new run puts each client at its first home, and says so.
+        rows.retain(|row| *row != SettingRow::Run(&HOME));
+        let mut input = format!("{preset} {start}");
+        for _ in 0..3 {
+            let row = *rows.choose(&mut rng).expect("not empty");
+            driver.keys("K");
+            if row.check(&driver.snapshot()).is_ok() {
+                driver.ui.settings.chosen = row;
+                driver.keys("►");
+                input.extend([":", row.name(), "⏎►⎋"]);
+            }
+            driver.keys("⎋");
+        }
+        for keys in actions.sample(&mut rng, 5) {
+            driver.keys(keys);
+            input += keys;
+        }
+
+        let old = driver.snapshot();
+        driver.keys("R");
+        if old.scenario.lesson.is_some() {
+            assert!(driver.refusal().is_some(), "{input}");
+            continue;
+        }
+        let new = driver.snapshot();
+        for row in rows {
+            let [before, after] = [&old, &new].map(|run| row.value_for(ClientId(0), run));
+            assert_eq!(after, before, "{input}: {row:?}");
+        }
+        for logged in new.run.log() {
+            let is_setting = match &logged.command {
+                Command::SetLink { scope, .. } => *scope == LinkSelector::All,
+                Command::Set(_)
+                | Command::SetClient { .. }
+                | Command::Join(_)
+                | Command::Traffic(_) => true,
+                _ => false,
+            };
+            assert!(is_setting, "{input}: {:?}", logged.command);
+        }
+        driver.keys("u");
+        let restored = driver.snapshot();
+        assert_eq!(restored.run.log(), old.run.log(), "{input}");
+        assert_eq!(values(&restored), values(&old), "{input}");
+    }
 }

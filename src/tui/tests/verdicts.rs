@@ -21,7 +21,7 @@ fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future()
     let mut driver = stale_read();
     let broken = driver.snapshot().anomaly_counts().so_far;
     assert!(broken >= 1);
-    driver.act(KeymapLayer::Main, Action::ToStart);
+    driver.rewind();
     assert_eq!(
         driver.snapshot().anomaly_counts(),
         PlayheadCount {
@@ -68,7 +68,7 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
 fn what_would_have_prevented_it_is_tried() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys("w|2r");
-    driver.act(KeymapLayer::Main, Action::ToStart);
+    driver.rewind();
     driver.act(KeymapLayer::Main, Action::NextAnomaly);
     driver.keys("e");
     let snapshot = driver.snapshot();

@@ -65,6 +65,8 @@ pub enum Refusal {
     NoHint,
     #[error("this preset has no script")]
     NoScript,
+    #[error("a lesson needs its own run; N goes back, and u undoes your last action")]
+    LessonKeepsRun,
     #[error("running until {0}; . pauses")]
     Running(String),
     #[error("no branches yet: step back (,) and give a command to start one; :mark marks a moment")]

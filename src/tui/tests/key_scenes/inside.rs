@@ -18,8 +18,6 @@ pub(super) const SCENES: &[Scene] = &[
             hides(Main, "to-latest", "End", &[" past "]),
             shows(Main, "left", "Left", &[" past "]),
             hides(Main, "right", "Right", &[" past "]),
-            shows(Main, "to-start", ":to-start", &[" past  PAUSED  0 s"]),
-            close("⇲", &[" past "]),
             shows(Main, "down", "Down", &["read at tokyo"]),
             hides(Main, "up", "Up", &["read at tokyo"]),
             shows(Main, "inspect", "Enter", &["what may have caused"]),

@@ -136,20 +136,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "step", ".", &["version 2", "version 2"]),
             shows(Main, "step-back", ",", &["key 1 of 2", " past "]),
             hides(Main, "to-latest", "End", &["key 1 of 2", " past "]),
-            shows(Main, "to-start", ":to-start", &[" past  PAUSED  0 s"]),
-            shows(
-                Main,
-                "next-anomaly",
-                ":next-anomaly",
-                &["Ann read", "STALE"],
-            ),
-            lead("⇲", &["version 2", "version 2"]),
-            shows(
-                Main,
-                "previous-anomaly",
-                ":previous-anomaly",
-                &["Ann read", "STALE"],
-            ),
+            lead(",", &[" past "]),
             shows(Main, "undo", "u", &["Undone, and the old future kept"]),
             shows(Main, "redo", ":redo", &["Redone:"]),
             shows(
@@ -158,6 +145,7 @@ pub(super) const SCENES: &[Scene] = &[
                 "g",
                 &["The replicas have converged"],
             ),
+            shows(Main, "start-over", "R", &["new run with the same settings"]),
         ],
     },
     Scene {
