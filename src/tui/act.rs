@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! cluster      writes, reads, faults, messages    lesson     summary page, hints, questions
-//! time         clock, script, branches, marks     display    views, theme
+//! time         clock, script, branches            display    views, theme
 //! typing       prompts and lists                  copy       clipboard
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
@@ -63,11 +63,7 @@ impl Ui {
         // The join page would cover the next sentence or question.
         if matches!(
             action,
-            Action::NextSentence
-                | Action::PreviousSentence
-                | Action::NextStep
-                | Action::Forward
-                | Action::Backward
+            Action::NextSentence | Action::PreviousSentence | Action::Forward | Action::Backward
         ) {
             self.views.join.is_open = false;
         }
@@ -154,7 +150,7 @@ impl Ui {
             Delete => self.submit(action, next_removal(snapshot, selection.replica)?, snapshot),
             Isolate => self.change_side(snapshot)?,
             Heal => self.execute(action, CommandPlan::heal(snapshot)?, snapshot),
-            Crash | Stop | Restart | Destroy | Freeze | Thaw => self.execute(
+            Crash | Stop | Restart | Destroy | Freeze => self.execute(
                 action,
                 CommandPlan::node_fault(action, selection, snapshot)?,
                 snapshot,
@@ -170,23 +166,18 @@ impl Ui {
             LessLatency | MoreLatency => {
                 self.execute(action, CommandPlan::latency(action, snapshot)?, snapshot)
             }
-            WriteLevel | ReadLevel => self.execute(
-                action,
-                CommandPlan::level(action, selection, snapshot)?,
-                snapshot,
-            ),
             PickLink | CutLink | CutOneWay => self.pick_next_link(snapshot)?,
             Messages => self.open_messages(snapshot)?,
             WriteTyped => self.open_prompt(PromptKind::Write, ""),
             ReadTyped => self.open_prompt(PromptKind::Read, ""),
             SkewClock => self.open_prompt(PromptKind::Clock, ""),
-            LinkFaults => self.open_prompt(PromptKind::Links, "loss="),
-            Pick(_) | Left | Right | Up | Down | Client | NextKey | PreviousKey => {
+            Pick(_) | Left | Right | Up | Down | Client | NextKey => {
                 self.navigate(action, snapshot)?
             }
             PauseOrRun | StepForward | StepBack | Slower | Faster | ToLatest | Undo | Redo
-            | NextStep | NextSentence | PreviousSentence | NextAnomaly | PreviousAnomaly
-            | RunUntilConverged => self.control_time(action, snapshot)?,
+            | NextSentence | PreviousSentence | RunUntilConverged => {
+                self.control_time(action, snapshot)?
+            }
             StartOver => self.start_over(snapshot)?,
             Forward => self.forward(snapshot)?,
             Backward if snapshot.script.next > 0 => {
@@ -195,7 +186,6 @@ impl Ui {
             Backward => self.control_time(StepBack, snapshot)?,
             RemotePause => self.control_time(PauseOrRun, snapshot)?,
             Branches => self.open_branches(snapshot)?,
-            MarkMoment => self.toggle_mark(snapshot)?,
             Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | ShowVotes | Reveal => {
                 self.on_question_action(action, snapshot)?
             }
@@ -207,11 +197,9 @@ impl Ui {
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),
             JoinPage => self.toggle_join_page(),
-            NextTheme => self.set_theme(self.theme.kind.next()),
             Names => self.toggle_names(),
             Help => self.open_search(ListKind::Help, snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
-            Session => self.show_session(snapshot),
             Palette => self.open_search(ListKind::Palette, snapshot),
             OpenPreset => self.open_search(ListKind::Preset, snapshot),
             Close => self.close(),

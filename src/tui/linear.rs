@@ -108,10 +108,6 @@ impl Repl {
                 state::print_settings(&snapshot, say);
                 state::print_session(&self.ui, &snapshot, say);
             }
-            ReplCommand::Act(Action::Session, _) if !self.is_asking() => {
-                self.ui.selection.on_snapshot(&snapshot);
-                state::print_session(&self.ui, &snapshot, say);
-            }
             ReplCommand::Wait(span) => self.handle_request(LaboratoryRequest::Wait(span), say),
             ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
             ReplCommand::Set(setting) => {

@@ -20,7 +20,7 @@
 //!                  admin_list, cache_messages
 //! topics           the index that help, the palette and the presets search
 //! settings_state   rows of the settings panel
-//! inactive_runs    names and marks of the runs that undo returns to
+//! inactive_runs    names of the runs that undo returns to
 //! view_states      state of each view and page
 //! options          options of the screen, which stay when another preset opens
 //! effect           work that an action leaves to the event loop
@@ -55,7 +55,6 @@ mod selection;
 mod settings_state;
 mod status_area;
 mod stop_list;
-mod timeline_mark;
 mod topics;
 mod value_colours;
 mod verdict_list;
@@ -109,7 +108,6 @@ pub(super) use settings_state::{
 };
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
-pub(super) use timeline_mark::TimelineMark;
 pub(super) use topics::{ACTION_ENTRIES, SearchIndex};
 pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::{describe_tally, verdict_entries};
@@ -146,7 +144,6 @@ pub struct Ui {
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationState,
-    pub(crate) marks: Vec<TimelineMark>,
     pub(crate) inactive_runs: InactiveRuns,
     pub(crate) question: QuestionState,
     /// The votes on all presets since the program started.
@@ -233,7 +230,6 @@ impl Ui {
         self.inactive_runs.add(InactiveRun {
             scenario: Arc::downgrade(&snapshot.scenario),
             preset: self.preset.clone(),
-            marks: self.marks.clone(),
         });
     }
 
@@ -292,10 +288,6 @@ impl Ui {
         self.views.events = ViewStates::default().events;
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
-        }
-        // From now on the marks are found only by their times.
-        for mark in &mut self.marks {
-            mark.generation = None;
         }
     }
 

@@ -162,7 +162,7 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
 #[test]
 fn an_explanation_ends_with_its_key() {
     let output = laggard(["sessions", "--linear"])
-        .write_stdin("write x key=zz\nprevious-key\nwhy 2\ntell-back\n")
+        .write_stdin("write x key=zz\nnext-key\nwhy 2\ntell-back\n")
         .finish();
     assert!(
         output.status.success(),
@@ -173,7 +173,7 @@ fn an_explanation_ends_with_its_key() {
 
 #[test]
 fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
-    let lines = "set loss 1\nlink-faults 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
+    let lines = "set loss 1\nset loss 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
     let printed =
         String::from_utf8(laggard(["--linear"]).write_stdin(lines).finish().stdout).expect("UTF-8");
     for (words, times) in [

@@ -256,8 +256,6 @@ impl Laboratory {
             Request::RunTo(awaited) => self.run_to(awaited),
             Request::SeekAnomaly(position) => self.seek_anomaly(position),
             Request::SearchAnomaly(kind) => self.search_anomaly(kind),
-            Request::NextAnomaly => self.next_anomaly(),
-            Request::PreviousAnomaly => self.previous_anomaly(),
             Request::SetBreakpoint(kind) => self.set_breakpoint(kind),
             Request::ClearBreakpoint => self.clear_breakpoint(),
             Request::NextStep => self.advance_script(ScriptAdvance::Step),

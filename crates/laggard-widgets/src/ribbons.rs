@@ -60,7 +60,6 @@ use clocks::ClockLabels;
 use grid::{Content, Grid};
 use lag::LagBars;
 use rows::{Lane, Rows};
-pub use ruler::Bookmark;
 pub use scene::RibbonsLayout;
 use scene::{Scene, shown_failure};
 use stems::Stem;
@@ -84,7 +83,6 @@ pub struct Ribbons<'a> {
     snapshot: &'a Snapshot,
     styles: Styles<'a>,
     selected: Option<NodeId>,
-    bookmarks: Vec<Bookmark>,
     shows_causes: bool,
     has_lanes: bool,
     acting: Option<ClientId>,
@@ -105,13 +103,12 @@ struct Causes {
 }
 
 impl<'a> Ribbons<'a> {
-    /// Creates the ribbons of `snapshot`, with no selection and no bookmarks.
+    /// Creates the ribbons of `snapshot`, with no selection.
     pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
         Self {
             snapshot,
             styles,
             selected: None,
-            bookmarks: Vec::new(),
             shows_causes: false,
             has_lanes: false,
             acting: None,
@@ -131,13 +128,6 @@ impl<'a> Ribbons<'a> {
         self.has_lanes = !self.snapshot.drawing().has_clocks();
         // A client that joins only with its first operation has no lane yet.
         self.acting = acting.filter(|client| client.index() < self.snapshot.view.clients.len());
-        self
-    }
-
-    /// Shows the number of each bookmark on the time axis.
-    #[must_use]
-    pub fn bookmarks(mut self, bookmarks: Vec<Bookmark>) -> Self {
-        self.bookmarks = bookmarks;
         self
     }
 
@@ -531,7 +521,7 @@ impl StatefulWidget for Ribbons<'_> {
         }
         self.draw_names(&layout.rows, names, buffer);
         self.draw_plot(scene, &keys, clients.as_ref(), buffer);
-        ruler::draw(scene, &instants, &self.bookmarks, buffer);
+        ruler::draw(scene, &instants, buffer);
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);

@@ -88,7 +88,6 @@ impl Ui {
         let mut copy = Self {
             selection: self.selection.clone(),
             preset: self.preset.clone(),
-            marks: self.marks.clone(),
             ..Self::default()
         };
         for effect in copy.dispatch(action, snapshot)? {
@@ -109,13 +108,8 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
         script,
         ..
     } = snapshot;
-    let step = timeline.position().step;
     match request {
-        Request::Execute(..)
-        | Request::Play
-        | Request::Step
-        | Request::RunThrough(_)
-        | Request::NextAnomaly
+        Request::Execute(..) | Request::Play | Request::Step | Request::RunThrough(_)
             if snapshot.program_failure().is_some() =>
         {
             Err(refusal("the program has failed"))
@@ -134,19 +128,7 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
             timeline.position() != timeline.beginning(),
             "this is the beginning",
         ),
-        Request::Seek(position) => timeline.check_reachable(*position).map_err(refusal),
-        Request::NextAnomaly => require(
-            timeline.known_anomalies().after(step).is_some()
-                || !(timeline.is_in_past() || is_quiescent(timeline)),
-            "no later anomaly is known",
-        ),
-        Request::PreviousAnomaly => require(
-            timeline.ledger().anomalies().before(step).is_some(),
-            "nothing went wrong before this moment",
-        ),
-        Request::NextStep | Request::NextSentence => {
-            require(script.next < script.steps, "the script is over")
-        }
+        Request::NextSentence => require(script.next < script.steps, "the script is over"),
         Request::RunThrough(condition) if !snapshot.runs_program() => require(
             why_never(condition, timeline).is_none(),
             "waiting will not make the replicas agree",

@@ -22,15 +22,6 @@ impl Ui {
         self.toggle_side_panel(SidePanel::Settings)
     }
 
-    /// Opens the panel at the settings of the selected client.
-    pub(super) fn show_session(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let first = SettingRow::all(snapshot)
-            .into_iter()
-            .find(|row| row.is_of_session());
-        self.show_setting(first.unwrap_or_default());
-        Vec::new()
-    }
-
     /// Closes the panel before an action on the run, so that nothing happens behind it.
     pub(super) fn close_settings_before(&mut self, action: Action) {
         use ActionGroup::{Data, Faults, Network, Time};

@@ -10,7 +10,6 @@ impl Ui {
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
         if let Some(resumed) = self.inactive_runs.follow(&snapshot.scenario) {
             self.preset = resumed.preset;
-            self.marks = resumed.marks;
         }
         if self.side_panel == SidePanel::Settings {
             self.settings.on_snapshot(snapshot);

@@ -73,29 +73,25 @@ impl Ui {
 
         let keys = snapshot.view.keys.len();
         let count = snapshot.view.replicas.len();
-        let key_offset = match action {
-            Action::Client => return Ok(self.next_client(snapshot)),
-            Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),
-            Action::NextKey => 1,
-            Action::PreviousKey => keys - 1,
+        match action {
+            Action::Client => Ok(self.next_client(snapshot)),
+            Action::NextKey if keys < 2 => Err(Refusal::SingleKey),
+            Action::NextKey => {
+                self.explanation.restart();
+                let next = KeyId::at((snapshot.focus.index() + 1) % keys);
+                self.selection.choose_key(next, snapshot);
+                Ok(Vec::new())
+            }
             Action::Pick(number) => {
-                return Ok(
-                    self.go_to_replica(numbered_replica(number, snapshot)?.index(), snapshot)
-                );
+                Ok(self.go_to_replica(numbered_replica(number, snapshot)?.index(), snapshot))
             }
             arrow => {
                 let next = self
                     .frame
                     .neighbour(self.selection.replica.index(), count, arrow);
-                return Ok(self.go_to_replica(next, snapshot));
+                Ok(self.go_to_replica(next, snapshot))
             }
-        };
-        self.explanation.restart();
-        self.selection.choose_key(
-            KeyId::at((snapshot.focus.index() + key_offset) % keys),
-            snapshot,
-        );
-        Ok(Vec::new())
+        }
     }
 
     /// Closes the prompt or list and carries out the user's input. If the input is refused, the
@@ -152,16 +148,11 @@ impl Ui {
                 vec![Effect::Action(action)]
             }
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
-            ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
             ListChoice::Moment(at, node) => {
                 self.selection.replica = node;
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
             ListChoice::Until(condition) => request(stop_request(condition)),
-            ListChoice::UntilTyped => self.open_prompt(
-                PromptKind::Until,
-                format!("{} holds ", self.selection.replica_name(snapshot)),
-            ),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::CacheMessage(message) => self.open_cache_faults(&message, snapshot)?,
             ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),

@@ -23,7 +23,7 @@ use laggard_widgets::{
     drawings::ScriptDrawing,
     events::EventTable,
     metrics::{Metrics, score_line},
-    ribbons::{Bookmark, Ribbons, TimeRow},
+    ribbons::{Ribbons, TimeRow},
     spacing::row_if,
 };
 use ratatui::{
@@ -376,7 +376,7 @@ impl Canvas<'_> {
 
     /// Draws the ribbons beside the cards, without the lanes of the clients.
     fn draw_ribbons(&mut self, area: Rect) {
-        let ribbons = Ribbons::new(self.snapshot, self.ui.styles()).bookmarks(self.bookmarks());
+        let ribbons = Ribbons::new(self.snapshot, self.ui.styles());
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
     }
 
@@ -389,9 +389,8 @@ impl Canvas<'_> {
                 .acting_client(self.snapshot)
                 .map(|client| client.id)
         };
-        let mut ribbons = Ribbons::new(ui.picture_throttle.shown(self.snapshot), ui.styles())
-            .with_lanes(acting)
-            .bookmarks(self.bookmarks());
+        let mut ribbons =
+            Ribbons::new(ui.picture_throttle.shown(self.snapshot), ui.styles()).with_lanes(acting);
         if !ui.is_export || ui.views.timeline.shows_causes {
             ribbons = ribbons.selected(ui.selection.replica);
         }
@@ -400,19 +399,6 @@ impl Canvas<'_> {
         }
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
         self.find_clients(area);
-    }
-
-    fn bookmarks(&self) -> Vec<Bookmark> {
-        if self.ui.is_export {
-            return Vec::new();
-        }
-        let marks = self.ui.marks.iter();
-        marks
-            .map(|mark| Bookmark {
-                number: mark.number,
-                time: mark.position.time,
-            })
-            .collect()
     }
 
     /// Returns the rows of the notice below a panel or a page. Only a warning gets more than one.

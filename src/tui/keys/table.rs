@@ -169,8 +169,7 @@ actions! {
     Heal "heal" Faults Shown "heal", Main: key('P') =>
         "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
-        "Run until all replicas agree"
-        "; press it again to choose another stopping condition.",
+        "Run until all replicas agree.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
         "Explain the latest anomaly"
         ", or else the selected replica, and list the changes that would have helped.",
@@ -195,15 +194,11 @@ actions! {
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
         "Pick the replica to the right, move right, raise the chosen setting"
         ", or go to the next event in the Timeline.",
-    Client "client" Move Shown "client" also "add-client add new third another user who", Main: key('i') =>
+    Client "client" Move Shown "client" also "add new third another user who" aliases "add-client", Main: key('i') =>
         "Choose who reads and writes"
         ": each other client in turn, and then a new one.",
-    Session "session" Move Hidden "session" also "consistency guarantees" =>
-        "Open the settings at the selected client's guarantees, retries and routing.",
-    NextKey "next-key" Move Hidden "next key", Main: key('a') =>
+    NextKey "next-key" Move Hidden "next key" aliases "previous-key", Main: key('a') =>
         "Show the next key of the data.",
-    PreviousKey "previous-key" Move Hidden "previous key" =>
-        "Show the previous key of the data.",
     Inspect "inspect" Move Secondary "explain", Main: Key(Enter) =>
         "Show the details of the selected replica"
         ". In a panel, a tab or the join page, act on the selected item.",
@@ -219,20 +214,15 @@ actions! {
     Delete "delete" Data Hidden "delete" =>
         "Delete the current key at the selected replica"
         "; on the join page, remove the selected participant from the class.",
-    WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
-        "Raise the write level"
-        ". After the highest level it returns to one.",
-    ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
-        "Raise the read level"
-        ". After the highest level it returns to one.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
         "Crash the selected replica"
         ": anything held only in memory is lost.",
     Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
         "Shut the selected replica down cleanly"
         ": it saves its data and, if the protocol allows, notifies its peers.",
-    Restart "restart" Faults Hidden "restart", Main: key('C') =>
-        "Restart the selected replica.",
+    Restart "restart" Faults Hidden "restart" aliases "thaw revive", Main: key('C') =>
+        "Restart the selected replica"
+        ", or thaw it if it is frozen.",
     Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
         "Destroy the selected replica"
         ": its disk is gone too"
@@ -241,8 +231,6 @@ actions! {
     Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
         "Freeze the selected replica"
         ": it keeps its data but does not respond.",
-    Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
-        "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
         "Repair now"
         ": the selected replica exchanges its keys with their other replicas, both ways"
@@ -288,11 +276,9 @@ actions! {
         "Stop the clock and list the messages in flight"
         ": deliver one, drop, duplicate, delay or hold it"
         "; or lose a client's next request or answer.",
-    LinkFaults "link-faults" Network Hidden "loss" =>
-        "Set loss, duplication and reordering.",
     StepForward "step" Time Shown "step", Main: key('.') =>
         "Step to the next event.",
-    StepBack "step-back" Time Hidden "step back" also "rewind", Main: key(',') =>
+    StepBack "step-back" Time Hidden "step back" also "rewind" aliases "mark", Main: key(',') =>
         "Step back one event"
         "; a command given there starts a branch.",
     Slower "slower" Time Hidden "slower" =>
@@ -311,25 +297,15 @@ actions! {
     Redo "redo" Time Hidden "redo" =>
         "Redo the action that was undone last.",
     Branches "branches" Time Hidden "branches" =>
-        "List the branches and marks of the session"
+        "List the branches of the session"
         "; Enter goes there.",
-    MarkMoment "mark" Time Hidden "mark" =>
-        "Mark this moment, on the time axis and in the list of branches"
-        "; at an existing mark, remove it.",
-    NextAnomaly "next-anomaly" Time Secondary "next violation" =>
-        "Go to the next thing that goes wrong"
-        ": a stale read, a broken guarantee, a lost write.",
-    PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
-        "Go back to the last thing that went wrong.",
-    NextSentence "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
+    NextSentence "tell-on" Time Shown "go on" also "next story" aliases "next-step", Main: key('n') =>
         "Run the preset's script up to its next sentence or question"
         ". Press it again to skip the wait.",
     PreviousSentence "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the previous sentence or question.",
     Practice "practice" Time Hidden "practice" also "problems exercise" =>
         "Solve the practice problems of this lesson, with new cases each time.",
-    NextStep "next-step" Time Hidden "next step" =>
-        "Run only the next step of the preset.",
     Verdicts "verdicts" Views Secondary "verdicts" =>
         "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
@@ -346,9 +322,6 @@ actions! {
         ": the same seed under another setting from the beginning"
         ", or an abandoned future"
         "; pressed again, end.",
-    NextTheme "next-theme" Views Hidden "theme" also "colours colors projector beamer" =>
-        "Change the theme"
-        ": dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
         "Replace the names of participants with numbers everywhere on the screen"
         ", or show the names again.",

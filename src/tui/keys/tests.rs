@@ -235,7 +235,6 @@ fn keys_are_shown_as_people_write_them() {
     assert_eq!(shown(Action::Help), "?");
     assert_eq!(shown(Action::Pick(3)), "1-9");
     assert_eq!(shown(Action::PauseOrRun), "Space");
-    assert_eq!(shown(Action::NextTheme), ":next-theme");
     assert_eq!(shown(Action::Up), "Up");
     assert_eq!(shown(Action::Close), "Esc");
     assert_eq!(shown(Action::PageDown), "PageDown");
@@ -276,7 +275,10 @@ fn the_first_hints_are_the_first_minute() {
 }
 
 fn key_of_fault(fault: NodeFault) -> String {
-    let action = named(fault.info().name).expect("an action");
+    let action = match fault {
+        NodeFault::Thaw => Action::Restart,
+        _ => named(fault.info().name).expect("an action"),
+    };
     key_in(KeymapLayer::Main, action).expect("a key or a command")
 }
 
@@ -284,7 +286,7 @@ fn key_of_fault(fault: NodeFault) -> String {
 fn every_fault_of_a_replica_has_a_key() {
     assert_eq!(
         NodeFault::ALL.map(key_of_fault),
-        ["c", ":stop", "C", ":destroy", "z", "Z"]
+        ["c", ":stop", "C", ":destroy", "z", "C"]
     );
 }
 

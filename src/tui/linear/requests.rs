@@ -151,10 +151,7 @@ impl Repl {
 
     /// Handles a request and runs until everything that it waits for has happened.
     fn run_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
-        let has_events = matches!(
-            request,
-            LaboratoryRequest::Execute(..) | LaboratoryRequest::NextStep
-        );
+        let has_events = matches!(request, LaboratoryRequest::Execute(..));
         let plays_script = match request {
             LaboratoryRequest::NextSentence => true,
             LaboratoryRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
@@ -260,8 +257,7 @@ impl Repl {
             return self.accept(PromptKind::Until, condition, snapshot, say);
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
-        // Keep only the entries with a stop condition. This drops the entry that opens a prompt,
-        // and the entry that only keeps anomalies from stopping the clock.
+        // The entry that keeps anomalies from stopping the clock is no condition.
         entries.retain(|entry| matches!(entry.choice, ListChoice::Until(Some(_))));
         let list = FilterList::new(entries);
         if let Some(index) = find_entry(&list, condition, "run until", say)

@@ -371,7 +371,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Verdicts => {
             &format!("Verdicts, {so_far} of {total} anomalies so far: Enter goes there")
         }
-        ListKind::RunUntil => "Run until …",
         ListKind::Messages => "Messages in flight: Enter picks one",
         ListKind::Promotion => "How should it become the primary?",
         ListKind::Admin => &format!("Administer {server}: Enter does it"),

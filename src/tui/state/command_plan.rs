@@ -2,13 +2,7 @@
 
 use laggard_explain::sentences::ratio;
 use laggard_live::{Snapshot, next_value, sentences::Refusal};
-use laggard_preset::settings::{
-    Setting,
-    network::LATENCY,
-    primary::ACKS,
-    requests::{READ_LEVEL, WRITE_LEVEL, overlap_text},
-    sql::{SEMI_SYNC, STANDBY_NAMES},
-};
+use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{
     NodeId,
     action::{
@@ -58,9 +52,13 @@ impl CommandPlan {
     ) -> PlanResult {
         let fault = keys::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
         let fault = fault.ok_or_else(|| refusal("this key does not cause a fault"))?;
+        let status = snapshot.replica(selection.replica).status;
+        let fault = match (fault, status) {
+            (NodeFault::Restart, NodeStatus::Frozen) => NodeFault::Thaw,
+            _ => fault,
+        };
         let info = fault.info();
         let name = selection.replica_name(snapshot);
-        let status = snapshot.replica(selection.replica).status;
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
                 NodeStatus::Up => Refusal::Unavailable {
@@ -160,50 +158,6 @@ impl CommandPlan {
             text,
         ))
     }
-
-    /// Plans the step to the next write level or read level. After the highest comes the lowest.
-    pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
-        // A primary or a SQL server has one of these settings in place of a write level.
-        if action == Action::WriteLevel
-            && let Some(command) = [&ACKS, &STANDBY_NAMES, &SEMI_SYNC]
-                .into_iter()
-                .find_map(|setting| cycle_command(setting, snapshot))
-        {
-            return Ok(Self::new(
-                command,
-                "changed what a write waits for".to_owned(),
-            ));
-        }
-        // This copy gets the new level, so that the confirmation can describe the new overlap.
-        let mut settings = snapshot.view.settings.clone();
-        let has_regions = settings.regions().is_some();
-        match settings.protocol.leader_role() {
-            Some(_) if has_regions && action == Action::WriteLevel => {
-                return Err(Refusal::MajorityWrites);
-            }
-            Some(leader) if !has_regions => return Err(Refusal::NoLevels(leader)),
-            _ => {}
-        }
-
-        let (setting, operation, level) = match action {
-            Action::WriteLevel => (&WRITE_LEVEL, "write", &mut settings.write_level),
-            _ => (&READ_LEVEL, "read", &mut settings.read_level),
-        };
-        let command = cycle_command(setting, snapshot);
-        let command = command.ok_or(Refusal::SingleLevel(operation))?;
-        if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) =
-            &command
-        {
-            *level = *next;
-        }
-
-        let mut text = format!("{operation} level {level}");
-        if !has_regions {
-            text += ". ";
-            text += &overlap_text(&settings, snapshot.zone_of(selection.replica));
-        }
-        Ok(Self::new(command, text))
-    }
 }
 
 pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal> {
@@ -223,12 +177,6 @@ fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
             status,
         }),
     }
-}
-
-/// Returns the command that gives a setting its next value, or `None` if it has no other here.
-fn cycle_command(setting: &'static Setting, snapshot: &Snapshot) -> Option<Command> {
-    let choices = setting.choices(snapshot.setting_context()).ok()?;
-    choices.cycled()?.command().cloned()
 }
 
 /// Returns the operation for `w`: a write of a value that is not on the screen yet, an increment of

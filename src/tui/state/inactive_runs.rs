@@ -7,8 +7,6 @@ use std::{
 
 use laggard_sim::scenario::Scenario;
 
-use super::TimelineMark;
-
 #[derive(Debug, Default)]
 pub(crate) struct InactiveRuns {
     runs: Vec<InactiveRun>,
@@ -20,7 +18,6 @@ pub(crate) struct InactiveRun {
     /// Identifies the run. It expires when the laboratory forgets the run.
     pub(crate) scenario: Weak<Scenario>,
     pub(crate) preset: Option<String>,
-    pub(crate) marks: Vec<TimelineMark>,
 }
 
 impl InactiveRuns {

@@ -53,10 +53,6 @@ pub(crate) enum ListChoice {
     Moment(RunPosition, NodeId),
     /// The condition that stops the clock. `None` removes the stop at anomalies.
     Until(Option<StopCondition>),
-    /// Opens a prompt for a value. The clock stops once a replica holds that value.
-    UntilTyped,
-    /// The number of a marked moment.
-    Mark(u8),
     /// A lesson that the user has left before the end of its script.
     ResumeLesson {
         lesson: String,

@@ -20,7 +20,6 @@ pub(crate) enum ListKind {
     Course,
     Branch,
     Verdicts,
-    RunUntil,
     Messages,
     MessageFault,
     Promotion,

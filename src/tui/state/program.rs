@@ -23,7 +23,6 @@ pub(crate) fn program_obstacle(action: Action, snapshot: &Snapshot) -> Option<No
     }
     Some(match action {
         Action::Delete => NotForPrograms::Deletes,
-        Action::WriteLevel | Action::ReadLevel => NotForPrograms::Levels,
         Action::RepairNow => NotForPrograms::Fixes,
         Action::Promote => NotForPrograms::Orders,
         Action::AddReplica

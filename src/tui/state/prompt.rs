@@ -1,7 +1,5 @@
 //! A prompt: the line that the user types, with editing and completion.
 
-use std::collections::BTreeSet;
-
 use laggard_live::Snapshot;
 use laggard_preset::settings::Setting;
 use laggard_support::text::is_unsafe_to_show;
@@ -14,11 +12,10 @@ pub(crate) enum PromptKind {
     Write,
     Read,
     Clock,
-    Links,
     Setting(&'static Setting),
     /// The filter of the Events tab.
     Filter,
-    /// The value that a replica must hold for the clock to stop.
+    /// The value that a replica must hold for the clock to stop. Only line mode asks for it.
     Until,
 }
 
@@ -40,7 +37,6 @@ impl PromptKind {
             Self::Write => "write",
             Self::Read => "read",
             Self::Clock => "clock",
-            Self::Links => "links",
             Self::Setting(setting) => setting.label,
             Self::Filter => "filter",
             Self::Until => "run until",
@@ -51,7 +47,6 @@ impl PromptKind {
     pub(crate) fn settings(self) -> &'static [&'static str] {
         match self {
             Self::Write | Self::Read => &["key", "level", "by", "at"],
-            Self::Links => &["latency", "loss", "duplicate", "order", "link"],
             Self::Until => &["key"],
             Self::Clock | Self::Setting(_) | Self::Filter => &[],
         }
@@ -63,14 +58,11 @@ impl PromptKind {
             Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
             Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
             Self::Clock => "how far ahead: +2s, -300ms, 0",
-            Self::Links => "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
             Self::Setting(setting) => setting.parser.map_or("", |parser| parser.usage),
             Self::Filter => {
                 "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it"
             }
-            Self::Until => {
-                "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K; Tab goes through known values"
-            }
+            Self::Until => "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K",
         }
     }
 }
@@ -124,7 +116,7 @@ impl Prompt {
             word,
             after,
         } = self.split_at_cursor();
-        let candidates = self.completions(before, word, snapshot);
+        let candidates = self.completions(word, snapshot);
 
         let longer = candidates
             .iter()
@@ -139,8 +131,8 @@ impl Prompt {
         self.input = Input::new(format!("{before}{completed}{after}")).with_cursor(cursor);
     }
 
-    /// Returns every word that may take the place of `word`, which follows the text `before`.
-    fn completions(&self, before: &str, word: &str, snapshot: &Snapshot) -> Vec<String> {
+    /// Returns every word that may take the place of `word`.
+    fn completions(&self, word: &str, snapshot: &Snapshot) -> Vec<String> {
         if let Some((name, _)) = word.split_once('=') {
             let values = argument_values(name, snapshot);
             return values
@@ -149,12 +141,6 @@ impl Prompt {
                 .collect();
         }
         match self.kind {
-            PromptKind::Until => match before.split_whitespace().count() {
-                0 => replica_names(snapshot),
-                1 => vec!["holds".into(), "lacks".into()],
-                2 => known_values(snapshot),
-                _ => vec!["key=".into()],
-            },
             PromptKind::Filter => PromptKind::FIELDS.map(str::to_owned).to_vec(),
             kind => kind
                 .settings()
@@ -208,14 +194,4 @@ fn replica_names(snapshot: &Snapshot) -> Vec<String> {
         .iter()
         .map(|replica| replica.name.to_string())
         .collect()
-}
-
-/// Returns the values of the focused key that any replica holds, in alphabetical order.
-fn known_values(snapshot: &Snapshot) -> Vec<String> {
-    let mut values = BTreeSet::new();
-    for replica in &snapshot.view.replicas {
-        let versions = replica.held[snapshot.focus.index()].versions();
-        values.extend(versions.iter().map(|version| version.value.to_string()));
-    }
-    values.into_iter().collect()
 }

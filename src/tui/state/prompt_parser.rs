@@ -5,20 +5,16 @@
 //! write: +2 key=likes         to a counter;  -pen key=cart, to take an element out of a set
 //! read:  key=user123 level=all
 //! clock: -2s
-//! links: loss=5% duplicate=1% order=fifo link=ams-nyc
 //! ```
 
 use std::sync::Arc;
 
 use laggard_live::{LaboratoryRequest, Snapshot};
-use laggard_preset::settings::{
-    ValueError, parse_duration, parse_probability, requests::parse_level,
-};
+use laggard_preset::settings::{ValueError, requests::parse_level};
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
     data::Value,
-    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     units,
 };
 use thiserror::Error;
@@ -53,14 +49,6 @@ pub(crate) enum PromptError {
     UnknownVerb { verb: String },
     #[error("{replica} keeps no copy of {key}")]
     NoCopy { replica: String, key: String },
-    #[error("{}: for example loss=5%", PromptKind::Links.usage())]
-    MalformedLinkChanges,
-    #[error("which setting? For example loss=5%")]
-    MissingLinkChange,
-    #[error("a link is two replicas: link=ams-nyc")]
-    MalformedLink,
-    #[error("order is fifo or any")]
-    UnknownOrder,
     #[error("no client {name}; there are {}", .clients.join(", "))]
     UnknownClient { name: String, clients: Vec<String> },
     #[error("no replica {name}; there are {}", .replicas.join(", "))]
@@ -97,9 +85,6 @@ impl Prompt {
                 Action::SkewClock,
                 vec![parse_skew(text, selection.replica)?],
             ),
-            PromptKind::Links => {
-                request_from_key(Action::LinkFaults, parse_link_changes(text, snapshot)?)
-            }
         })
     }
 
@@ -241,45 +226,6 @@ fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptE
         node,
         key,
         expected,
-    })
-}
-
-fn parse_link_changes(text: &str, snapshot: &Snapshot) -> Result<Vec<Command>, PromptError> {
-    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Links);
-    if !words.is_empty() || pairs.is_empty() {
-        return Err(PromptError::MalformedLinkChanges);
-    }
-
-    let mut scope = LinkSelector::All;
-    let mut changes = Vec::new();
-    for (name, value) in pairs {
-        if name == "link" {
-            let (from, to) = value.split_once('-').ok_or(PromptError::MalformedLink)?;
-            scope = LinkSelector::Between(node_named(snapshot, from)?, node_named(snapshot, to)?);
-        } else {
-            changes.push(parse_link_change(name, value)?);
-        }
-    }
-    if changes.is_empty() {
-        return Err(PromptError::MissingLinkChange);
-    }
-    Ok(changes
-        .into_iter()
-        .map(|change| Command::SetLink { scope, change })
-        .collect())
-}
-
-fn parse_link_change(name: &str, value: &str) -> Result<LinkChange, PromptError> {
-    Ok(match (name, value) {
-        ("latency", _) => {
-            let delay = parse_duration(value, "latency=80ms")?;
-            LinkChange::Delay(LatencyDistribution::Fixed(delay))
-        }
-        ("order", "fifo") => LinkChange::Order(DeliveryOrder::Fifo),
-        ("order", "any") => LinkChange::Order(DeliveryOrder::Unordered),
-        ("order", _) => return Err(PromptError::UnknownOrder),
-        ("loss", _) => LinkChange::Loss(parse_probability(value)?),
-        _ => LinkChange::Duplicate(parse_probability(value)?),
     })
 }
 

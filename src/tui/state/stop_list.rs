@@ -24,10 +24,10 @@ pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryReques
     }
 }
 
+/// Returns the conditions that `run until` takes in line mode.
 pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<ListEntry> {
     let name = selection.replica_name(snapshot);
     let is_fresh = Event(AwaitedEvent::Fresh(selection.replica, snapshot.focus));
-    let holds = format!("{name}, or another replica, holds a value that you type");
     let mut entries = vec![
         entry(
             State(Condition::Converged { within: None }),
@@ -44,7 +44,6 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
             "fresh",
             format!("{name} has the newest acknowledged write"),
         ),
-        ListEntry::new(ListChoice::UntilTyped, "holds", holds),
     ];
     let events = [
         AwaitedEvent::Acknowledged,

@@ -759,7 +759,7 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         "c",
         "C",
         "z",
-        "Z",
+        "C",
         "|",
         "|||",
         "||||||",

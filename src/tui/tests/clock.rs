@@ -116,7 +116,7 @@ fn every_kind_of_fault_and_its_end_starts_the_clock_again() {
         ("", ":skew-clock⏎+2s⏎"),
         ("3p", "P"),
         ("3c", "3C"),
-        ("3z", "3Z"),
+        ("3z", "3C"),
     ];
     for (before, keys) in faults {
         let mut driver = played(&format!("{before}1w2r"));

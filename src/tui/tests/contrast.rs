@@ -162,8 +162,8 @@ fn a_theme_that_is_chosen_by_hand_can_be_read_on_a_dark_and_on_a_light_terminal(
     for ((name, mut driver), depth) in play_sample(states(), 9).zip(depths) {
         driver.theme(ThemeKind::Dark, depth);
         driver.keys("⎋⎋");
-        for _ in ThemeKind::VARIANTS {
-            driver.run("next-theme");
+        for kind in ThemeKind::VARIANTS {
+            driver.keys(&format!(":theme {}⏎", kind.name()));
             assert!(driver.ui.theme.is_chosen, "{name}");
             for keys in ["", "⇥", "⇥", "⇥", "⇥K", "⎋?"] {
                 driver.keys(keys);

@@ -399,7 +399,7 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
         (driver.ui.selection.client, driver.ui.selection.replica),
         (ClientId(1), NodeId(2))
     );
-    driver.keys(":write-level⏎pw");
+    driver.keys(":write level⏎►⎋pw");
     assert_eq!(progress(&driver), GoalProgress::NeedsTime);
 }
 

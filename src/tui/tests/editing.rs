@@ -375,7 +375,7 @@ proptest! {
         (preset, first) in select(vec![
             ("favorite-color", ""),
             ("favorite-color", FIVE),
-            ("favorite-color", "K►►►►►►⎋:write-level⏎"),
+            ("favorite-color", "K►►►►►►⎋:write level⏎►⎋"),
             ("redis-failover", ""),
             ("postgres-saved-profile", ""),
         ]),

@@ -61,7 +61,7 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
         "{text}"
     );
     let mut driver = Driver::new(favourite_colour(3));
-    driver.keys(":write-level⏎:write-level⏎2c3c1w⇥⇥");
+    driver.keys(":write level⏎►►⎋2c3c1w⇥⇥");
     let text = driver.text(120, 36);
     assert!(text.contains("refused: UNAVAILABLE "), "{text}");
 }
@@ -71,7 +71,7 @@ fn a_pending_operation_differs_from_one_with_an_unknown_outcome() {
     let mut scenario = hinting();
     scenario.settings.timeout = laggard_sim::SimDuration::secs(2);
     let mut driver = Driver::new(scenario);
-    driver.keys(":write-level⏎:write-level⏎1pw⇥⇥");
+    driver.keys(":write level⏎►►⎋1pw⇥⇥");
     driver.assert_shows(&["waiting"]);
     driver.keys("|||");
     driver.assert_shows(&["unknown: TIMEOUT 1/3"]);
@@ -163,7 +163,7 @@ fn a_filter_applies_while_it_is_typed_and_dropped_by_escape() {
 
 #[test]
 fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_among_them() {
-    let mut driver = Driver::after(3, ":write-level⏎:write-level⏎w|2p3c|||⇥⇥");
+    let mut driver = Driver::after(3, ":write level⏎►►⎋w|2p3c|||⇥⇥");
     assert!(!driver.text(107, 36).contains("├"), "no room");
     let text = driver.text(110, 36);
     let begin = text

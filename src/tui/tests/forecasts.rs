@@ -1,4 +1,4 @@
-//! Measured and predicted staleness, and running until a replica holds a chosen value.
+//! Measured and predicted staleness.
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{
@@ -8,10 +8,6 @@ use laggard_sim::{
 };
 
 use super::driver::{Driver, favourite_colour};
-use crate::tui::{
-    keys::{Action, KeymapLayer},
-    state::{Overlay, PromptKind},
-};
 
 #[test]
 fn the_metrics_count_only_writes_that_every_replica_has_and_say_so() {
@@ -114,55 +110,6 @@ fn where_the_model_does_not_apply_nothing_is_predicted() {
     driver.keys("K▼▼");
     assert!(driver.snapshot().forecast().is_err());
     assert!(!driver.text(200, 55).contains("Predicted"));
-}
-
-#[test]
-fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
-    let mut driver = Driver::after(3, "w2 gg");
-    driver.keys("or another⏎");
-    assert!(
-        matches!(&driver.ui.overlay, Overlay::Prompt(prompt) if prompt.kind == PromptKind::Until
-            && prompt.text().starts_with("lon holds ")),
-        "{:?}",
-        driver.ui.overlay
-    );
-    // Tab cycles through the values that the replicas hold.
-    driver.keys("⇥⇥");
-    assert!(
-        matches!(&driver.ui.overlay, Overlay::Prompt(prompt) if prompt.text() == "lon holds green")
-    );
-    driver.keys("⏎");
-    assert!(driver.snapshot().is_running(), "{}", driver.status());
-    driver.wait_secs(4);
-    let snapshot = driver.snapshot();
-    assert!(!snapshot.is_running());
-    assert_eq!(
-        snapshot.view.position.time.as_nanos(),
-        2_000_000_000,
-        "where the write comes to lon"
-    );
-    assert!(
-        driver.status().contains("lon holds green"),
-        "{}",
-        driver.status()
-    );
-    for (typed, says) in [
-        ("green", "for example: lon holds green"),
-        ("oslo holds green", "no replica oslo"),
-        ("lon keeps green", "holds or lacks"),
-        ("lon holds green key=cart", "no key cart"),
-    ] {
-        let mut driver = Driver::after(3, "w2 gg");
-        driver.keys("or another⏎");
-        driver.act(KeymapLayer::Prompt, Action::EraseAll);
-        driver.keys(typed);
-        driver.keys("⏎");
-        assert!(
-            driver.status().contains(says),
-            "{typed}: {}",
-            driver.status()
-        );
-    }
 }
 
 #[test]

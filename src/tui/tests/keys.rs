@@ -345,19 +345,6 @@ fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
 }
 
 #[test]
-fn a_marked_moment_is_gone_back_to_and_its_mark_taken_away() {
-    let mut driver = Driver::after(3, "w|| :mark⏎");
-    let marked = driver.snapshot().view.position;
-    driver.keys(" ||| :mark⏎:branches⏎⏎");
-    assert_eq!(
-        (driver.snapshot().view.position, driver.ui.layer()),
-        (marked, KeymapLayer::Main)
-    );
-    driver.keys(":mark⏎");
-    assert_eq!(driver.ui.marks.len(), 1);
-}
-
-#[test]
 fn copy_takes_what_is_selected() {
     for (keys, what, text) in [
         ("2:copy⏎", "the line of lon", "2 lon"),
@@ -403,7 +390,6 @@ fn a_key_that_does_nothing_here_says_why() {
     for (keys, why) in [
         ("P", Refusal::NoPartition),
         ("C", not_in_status("ams", NodeStatus::Crashed)),
-        ("Z", not_in_status("ams", NodeStatus::Frozen)),
         ("cz", unavailable("ams", NodeStatus::Crashed)),
         ("l1", Refusal::LinkToItself),
         (":promote⏎", Refusal::NoPrimary),
@@ -417,7 +403,6 @@ fn a_key_that_does_nothing_here_says_why() {
             },
         ),
         (":branches⏎", Refusal::NoBranches),
-        (":mark⏎:mark⏎:branches⏎", Refusal::NoBranches),
         ("l++++++++", Refusal::LinkLatencyLimit("128 s".into())),
     ] {
         assert_eq!(Driver::after(3, keys).refusal(), Some(&why), "{keys:?}");
@@ -427,7 +412,6 @@ fn a_key_that_does_nothing_here_says_why() {
     for (keys, why) in [
         (":promote⏎", Refusal::AlreadyPrimary("ams".into())),
         ("f", Refusal::NoRepair("primary")),
-        (":read-level⏎", Refusal::NoLevels("primary")),
         ("2c:promote⏎", unavailable("lon", NodeStatus::Crashed)),
         ("Cz:promote⏎", unavailable("lon", NodeStatus::Frozen)),
     ] {

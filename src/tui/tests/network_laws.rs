@@ -88,7 +88,7 @@ fn phrase() -> impl Strategy<Value = String> {
             .prop_map(|(digit, keys)| format!("{digit}{keys}")),
         3 => (digit(), digit(), one_of(&["x", "o", "oo", "+", "x⎋", "o⎋", "++⎋"]))
             .prop_map(|(from, to, keys)| format!("{from}l{to}{keys}")),
-        2 => one_of(&["w", "r", "P", "P", "c", "C", "z", "Z", "u", "▼▼►w", "▼►►r", " ", ".", ","])
+        2 => one_of(&["w", "r", "P", "P", "c", "C", "z", "C", "u", "▼▼►w", "▼►►r", " ", ".", ","])
             .prop_map(str::to_owned),
         2 => (digit(), one_of(&["┃", "┃", "⇨", "┴x", "┴+⎋", "●⎋"]))
             .prop_map(|(digit, keys)| format!("{digit}{keys}")),

@@ -169,7 +169,7 @@ pub(super) fn states() -> Vec<State> {
         }),
         state("operations", || Driver::after(3, "w|2r3r1p2w|1w|⇥⇥")),
         state("events", || {
-            Driver::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
+            Driver::after(3, "w|2r3p|P►:write level⏎►►⎋1w⇥⇥")
         }),
         state("details", || Driver::played(crowded(), "2pw1w|3⏎")),
         state("operation", || Driver::after(3, "w|2r⇥⇥⏎")),
@@ -188,10 +188,7 @@ pub(super) fn states() -> Vec<State> {
         state("palette", || Driver::after(3, "w|:partition")),
         state("messages", || Driver::after(6, "2pw|d")),
         state("surgery", || Driver::after(3, "w|d⏎")),
-        state("branches", || {
-            Driver::after(3, "w|:mark⏎||| ,,,2w|:mark⏎|:branches⏎")
-        }),
-        state("run-until", || Driver::after(3, "wgg")),
+        state("branches", || Driver::after(3, "w|||| ,,,2w||:branches⏎")),
         state("versus", || Driver::after(3, "w|V")),
     ];
     all.extend(class::states());

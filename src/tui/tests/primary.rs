@@ -22,7 +22,7 @@ fn each_kind_of_primary_can_wait_for_a_follower() {
         "postgres-saved-profile",
         "mariadb-zero-lag",
     ] {
-        for (keys, acknowledged) in [("", 1), (":write-level⏎", 0)] {
+        for (keys, acknowledged) in [("", 1), (":write level⏎►⎋", 0)] {
             let mut driver = Driver::built_in(preset);
             driver.keys(&format!("{keys}|1pw|"));
             assert_eq!(

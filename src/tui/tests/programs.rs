@@ -93,7 +93,6 @@ fn an_action_that_does_not_apply_gives_its_reason() {
     for (keys, why) in [
         ("f", NotForPrograms::Fixes),
         (":delete⏎", NotForPrograms::Deletes),
-        (":write-level⏎", NotForPrograms::Levels),
         (":promote⏎", NotForPrograms::Orders),
         (":add-replica⏎", NotForPrograms::Members),
     ] {

@@ -114,11 +114,9 @@ fn an_invalid_line_says_what_to_try_and_stays() {
         ),
         (":read-typed⏎green⏎", "not green"),
         (":skew-clock⏎soon⏎", "for example +2s"),
-        (":link-faults⏎x⏎", "such as `5%`"),
-        (":link-faults⏎1⏎", "write `100%` or `1%`"),
-        (":link-faults⏎5% latency=soon⏎", "for example latency=80ms"),
-        (":link-faults⏎5% order=some⏎", "order is fifo or any"),
-        (":link-faults⏎5% link=ams⏎", "link=ams-nyc"),
+        (":loss⏎⏎x⏎", "such as `5%`"),
+        (":loss⏎⏎1⏎", "write `100%` or `1%`"),
+        (":latency⏎⏎soon⏎", "for example 80ms"),
     ] {
         let mut driver = Driver::after(3, keys);
         assert!(

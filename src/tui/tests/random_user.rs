@@ -304,14 +304,6 @@ impl<'a> RandomUser<'a> {
             PromptKind::Write => format!("{number} key={key} at={replica} {level}"),
             PromptKind::Read => format!("key={key} by={client} {level}"),
             PromptKind::Clock => format!("{}{number}s", self.pick(&["+", "-"])),
-            PromptKind::Links => self
-                .pick(&[
-                    "loss=30%",
-                    "duplicate=50%",
-                    "latency=3s link=1-2",
-                    "order=fifo",
-                ])
-                .to_owned(),
             // Each setting takes one of these units, and a refused line is typed again.
             PromptKind::Setting(_) => format!("{number}{}", self.pick(&["", "s", "%"])),
             PromptKind::Filter => self.pick(&[format!("key:{key}"), format!("client:{client}")]),

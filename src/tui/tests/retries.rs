@@ -55,7 +55,7 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
 fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
     let scenario = scenario(PRESET);
     let mut driver = Driver::new(scenario);
-    driver.run("session");
+    driver.keys(":session⏎");
     driver.keys("▼▼▼▼▼▼►");
     assert_shows(&mut driver, &["may be applied twice"]);
     driver.keys("⎋pw");

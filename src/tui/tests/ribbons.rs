@@ -20,10 +20,7 @@ use ratatui::{
 };
 
 use super::driver::{Driver, rows};
-use crate::tui::{
-    keys::{Action, KeymapLayer},
-    state::{Ui, View},
-};
+use crate::tui::state::{Ui, View};
 
 fn layout(driver: &Driver) -> RibbonsLayout {
     driver.ui.frame.ribbons.clone().expect("ribbons")
@@ -193,7 +190,7 @@ fn many_replicas_are_grouped_and_no_size_panics() {
 
 #[test]
 fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
-    let mut driver = Driver::after(3, "||w|2r |p||:mark⏎ ⇥");
+    let mut driver = Driver::after(3, "||w|2r |p|| ⇥");
     let anomaly = driver
         .snapshot()
         .run
@@ -202,7 +199,7 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
         .next()
         .expect("one");
     let end = driver.snapshot().end;
-    driver.assert_shows(&["─1"]);
+    driver.buffer(80, 24);
     let ribbons = layout(&driver);
     let row = ribbons.rows.lanes[0].rows.start;
     let left = MouseButton::Left;

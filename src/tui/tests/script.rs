@@ -12,7 +12,8 @@ use crate::tui::keys::Action;
 
 /// Plays the next step of the script to its end.
 fn play_step(driver: &mut Driver) {
-    driver.keys("⎋:next-step⏎");
+    driver.keys("⎋");
+    driver.request(laggard_live::LaboratoryRequest::NextStep);
     while driver.snapshot().run_until.is_some() {
         driver.wait(1_000);
     }

@@ -54,7 +54,7 @@ fn phrase() -> impl Strategy<Value = String> {
         "c",
         "C",
         "z",
-        "Z",
+        "C",
         "u",
         ",",
         " ",

@@ -1,44 +1,26 @@
-//! Tests of marks, of undo, and of running until a condition holds.
+//! Tests of undo, and of running until a condition holds.
 
 use std::sync::Arc;
 
-use laggard_live::{LaboratoryRequest, sentences::Refusal};
+use laggard_live::LaboratoryRequest;
 use laggard_run::script::AwaitedEvent;
-use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
+use laggard_sim::{
+    KeyId, NodeId, Probability, SimDuration, SimTime, action::Condition, scenario::WorkloadSpec,
+};
 
 use super::driver::{Driver, favourite_colour};
 use crate::tui::keys::{Action, KeymapLayer};
-
-#[test]
-fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
-    let mut driver = Driver::after(3, "w||:mark⏎||||:mark⏎ ");
-    let marks: Vec<SimTime> = driver
-        .ui
-        .marks
-        .iter()
-        .map(|mark| mark.position.time)
-        .collect();
-    driver.keys(":branches⏎⏎|");
-    driver.keys("p");
-    driver.keys(":branches⏎a mark⏎");
-    assert_eq!(driver.snapshot().view.position.time, marks[0]);
-    driver.keys(":branches⏎not reached⏎");
-    assert!(
-        matches!(
-            driver.refusal(),
-            Some(Refusal::MarkBeyondEnd { number: 2, .. })
-        ),
-        "{}",
-        driver.status()
-    );
-}
 
 #[test]
 fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     let now = |driver: &Driver| driver.snapshot().view.position.time;
     // The write reaches the second replica after 2 s.
     let mut driver = Driver::after(3, "w");
-    driver.keys("2ggnewest ack⏎|||");
+    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::Fresh(
+        NodeId(1),
+        KeyId(0),
+    )));
+    driver.keys("|||");
     assert_eq!(
         now(&driver),
         SimTime(SimDuration::secs(2).0),
@@ -54,7 +36,9 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
         driver.status()
     );
     // The partition drops the messages that reach it.
-    let driver = Driver::after(3, "wggmessage is dropped⏎p||||||||");
+    let mut driver = Driver::after(3, "w");
+    driver.request(LaboratoryRequest::RunTo(AwaitedEvent::MessageDropped));
+    driver.keys("p||||||||");
     let snapshot = driver.snapshot();
     assert_eq!(
         snapshot.tally.partition + snapshot.tally.lost + snapshot.tally.down,
@@ -63,7 +47,9 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
         driver.status()
     );
     assert!(!snapshot.is_running());
-    let mut driver = Driver::after(3, "wggsettled⏎||||||");
+    let mut driver = Driver::after(3, "w");
+    driver.request(LaboratoryRequest::RunThrough(Condition::Settled));
+    driver.keys("||||||");
     assert!(
         driver.status().starts_with("the wait is over: settled"),
         "{}",
@@ -170,12 +156,4 @@ fn loading_a_smaller_cluster_selects_a_replica_that_exists() {
     driver.request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed));
     assert_eq!(driver.ui.selection.replica.index(), 2);
     driver.assert_shows(&["► 3 nyc"]);
-}
-
-#[test]
-fn another_preset_begins_without_the_marks_of_the_last() {
-    let mut driver = Driver::after(3, "w||:mark⏎");
-    assert_eq!(driver.ui.marks.len(), 1);
-    driver.ui.reset();
-    assert!(driver.ui.marks.is_empty());
 }

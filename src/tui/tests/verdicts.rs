@@ -6,10 +6,6 @@ use laggard_live::PlayheadCount;
 use laggard_term::theme::ASCII;
 
 use super::driver::Driver;
-use crate::tui::{
-    keys::{Action, KeymapLayer},
-    state::{ListKind, Overlay},
-};
 
 /// Writes green at ams and reads blue at lon, which is stale and breaks read-your-writes.
 fn stale_read() -> Driver {
@@ -69,7 +65,7 @@ fn what_would_have_prevented_it_is_tried() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys("w|2r");
     driver.rewind();
-    driver.act(KeymapLayer::Main, Action::NextAnomaly);
+    driver.keys(":verdicts⏎stale read ahead⏎");
     driver.keys("e");
     let snapshot = driver.snapshot();
     let explanation = snapshot.explanation.lines.join("\n");
@@ -132,15 +128,9 @@ fn the_details_say_what_held_what_broke_and_what_nobody_tested() {
 }
 
 #[test]
-fn g_pressed_again_offers_what_to_run_until() {
-    let mut driver = Driver::after(3, "pwg");
-    assert!(driver.snapshot().run_until.is_none(), "it never comes");
-    driver = Driver::after(3, "wgg");
-    assert!(matches!(
-        driver.ui.overlay,
-        Overlay::Choice(ListKind::RunUntil, _)
-    ));
-    driver.keys("your writes⏎");
+fn the_list_of_verdicts_stops_the_clock_at_an_anomaly() {
+    let mut driver = Driver::after(3, "w:verdicts⏎");
+    driver.keys("until your writes⏎");
     assert!(driver.snapshot().breakpoint.is_some());
     driver.keys("2r|");
     let snapshot = driver.snapshot();

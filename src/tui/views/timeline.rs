@@ -1,7 +1,7 @@
 //! The keys of the Timeline tab, and moving the playhead with the mouse.
 
 use laggard_live::{LaboratoryRequest, Snapshot, chart::ChartEvent};
-use laggard_sim::{RunPosition, SimTime};
+use laggard_sim::RunPosition;
 use ratatui::layout::Position;
 
 use crate::tui::{
@@ -109,7 +109,7 @@ impl Ui {
     }
 
     /// Moves the playhead into the period of the column under the mouse. It prefers an anomaly,
-    /// then an event, then a bookmark, then the start of the period.
+    /// then an event, then the start of the period.
     pub(crate) fn drag_playhead(&self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
         let layout = match &self.views.timeline.dragged {
             Some(DraggedAxis::Ribbons(layout)) => layout,
@@ -131,13 +131,9 @@ impl Ui {
             .iter()
             .map(|event| event.position)
             .rfind(is_inside);
-        let mut bookmarks = self.marks.iter().map(|mark| mark.position.time);
-        let time: SimTime = bookmarks
-            .find(|at| period.contains(at))
-            .unwrap_or(period.start);
         let request = match anomaly.or(event) {
             Some(position) => LaboratoryRequest::Seek(position),
-            None if period.end <= snapshot.end.time => LaboratoryRequest::SeekTime(time),
+            None if period.end <= snapshot.end.time => LaboratoryRequest::SeekTime(period.start),
             None => LaboratoryRequest::ToEnd,
         };
         vec![Effect::Request(request)]

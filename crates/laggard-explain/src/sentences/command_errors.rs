@@ -6,7 +6,7 @@ use laggard_sim::CommandError;
 pub fn command_error_text(error: &CommandError) -> String {
     match error {
         CommandError::TooManyJoined => format!("{error}: open the preset anew (Ctrl-O)"),
-        CommandError::FifoLink => format!("{error} (:link-faults)"),
+        CommandError::FifoLink => format!("{error} (:reordering)"),
         CommandError::AlreadyHeld => format!("{error} (d)"),
         _ => error.to_string(),
     }

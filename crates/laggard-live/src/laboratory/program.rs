@@ -43,7 +43,6 @@ impl Laboratory {
             | Request::RunThrough(_)
             | Request::RunTo(_)
             | Request::SearchAnomaly(_)
-            | Request::NextAnomaly
             | Request::SetBreakpoint(_) => true,
             Request::SeekTime(time) => *time > self.timeline.position().time,
             // A script that has not begun starts a run of its own.

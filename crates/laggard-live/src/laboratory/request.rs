@@ -56,12 +56,8 @@ pub enum LaboratoryRequest {
     /// Runs as fast as possible until the next anomaly of this kind, or of any kind. It gives up
     /// after a limited span of virtual time.
     SearchAnomaly(Option<AnomalyKind>),
-    /// Goes to the next known anomaly, or searches for one if none is known.
-    NextAnomaly,
     /// Goes to an anomaly and describes it.
     SeekAnomaly(RunPosition),
-    /// Goes back to the previous anomaly.
-    PreviousAnomaly,
     /// Plays, and stops the clock at the next anomaly of this kind, or of any.
     SetBreakpoint(Option<AnomalyKind>),
     /// Removes the breakpoint.

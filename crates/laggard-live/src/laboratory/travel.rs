@@ -93,25 +93,6 @@ impl Laboratory {
         self.fast_forward_to = (time > end).then_some(time);
     }
 
-    pub(super) fn next_anomaly(&mut self) {
-        let here = self.timeline.position().step;
-        if let Some(next) = self.timeline.known_anomalies().after(here) {
-            let position = next.position;
-            return self.seek_anomaly(position);
-        }
-        self.seek(self.timeline.end());
-        if is_quiescent(&self.timeline) {
-            let any = self.timeline.ledger().anomalies().count() > 0;
-            self.notify(if any {
-                StatusMessage::NoLaterAnomaly
-            } else {
-                StatusMessage::NoAnomaly
-            });
-        } else {
-            self.search_anomaly(None);
-        }
-    }
-
     /// Runs as fast as possible until the next anomaly of this kind, or of any.
     pub(super) fn search_anomaly(&mut self, kind: Option<AnomalyKind>) {
         self.stop();
@@ -129,20 +110,6 @@ impl Laboratory {
             clock_after: ClockState::Stopped,
         });
         self.fast_forward_to = Some(deadline);
-    }
-
-    pub(super) fn previous_anomaly(&mut self) {
-        let here = self.timeline.position().step;
-        match self
-            .timeline
-            .ledger()
-            .anomalies()
-            .before(here)
-            .map(|anomaly| anomaly.position)
-        {
-            Some(position) => self.seek_anomaly(position),
-            None => self.notify(StatusMessage::NoEarlierAnomaly),
-        }
     }
 
     pub(super) fn seek_anomaly(&mut self, position: RunPosition) {

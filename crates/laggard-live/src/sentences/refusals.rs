@@ -31,12 +31,6 @@ pub enum Refusal {
     AlreadyPrimary(String),
     #[error("latency ×{0} is the limit")]
     LatencyLimit(String),
-    #[error("every write waits for a majority of its region; :read-level sets what reads promise")]
-    MajorityWrites,
-    #[error("levels do not apply: one {0} takes the writes; K shows the settings")]
-    NoLevels(&'static str),
-    #[error("there is no other {0} level here")]
-    SingleLevel(&'static str),
     #[error("this counter only grows")]
     GrowOnlyCounter,
     #[error("the set is empty here")]
@@ -69,12 +63,8 @@ pub enum Refusal {
     LessonKeepsRun,
     #[error("running until {0}; . pauses")]
     Running(String),
-    #[error("no branches yet: step back (,) and give a command to start one; :mark marks a moment")]
+    #[error("no branches yet: step back (,) and give a command to start one")]
     NoBranches,
-    #[error("there are nine marks; :mark at one of them removes it (:branches lists them)")]
-    TooManyMarks,
-    #[error("this branch ends at {end}, before mark {number}")]
-    MarkBeyondEnd { number: u8, end: String },
     #[error("nothing is selected to copy")]
     NothingToCopy,
     #[error("no link leads to this moment: {0}")]
@@ -110,6 +100,6 @@ fn recovery_text(status: NodeStatus) -> &'static str {
     match status {
         NodeStatus::Up => "",
         NodeStatus::Crashed => "; C restarts it",
-        NodeStatus::Frozen => "; Z thaws it",
+        NodeStatus::Frozen => "; C thaws it",
     }
 }

@@ -103,12 +103,6 @@ pub enum StatusMessage {
     Flooded(SimTime),
     #[error("this replica keeps no copy of the key")]
     NoCopy,
-    #[error("nothing has gone wrong yet, and nothing more happens by itself")]
-    NoAnomaly,
-    #[error("that was the last one, and nothing more happens by itself")]
-    NoLaterAnomaly,
-    #[error("nothing had gone wrong before this")]
-    NoEarlierAnomaly,
     #[error("nothing went wrong within {ANOMALY_SEARCH_LIMIT}")]
     NoAnomalyInTime,
     #[error("the clock does not stop at anomalies")]

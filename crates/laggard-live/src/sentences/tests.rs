@@ -171,9 +171,6 @@ fn status_messages() -> Vec<StatusMessage> {
         },
         S::Flooded(SimTime(0)),
         S::NoCopy,
-        S::NoAnomaly,
-        S::NoLaterAnomaly,
-        S::NoEarlierAnomaly,
         S::NoAnomalyInTime,
         S::NoBreakpoint,
         S::StepFailed {

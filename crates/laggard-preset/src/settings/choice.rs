@@ -251,11 +251,6 @@ impl<'a> Choices<'a> {
         (self.current + 1..self.count).next().map(&self.describe)
     }
 
-    /// Returns the value after the present one. After the last comes the first.
-    pub fn cycled(&self) -> Option<Choice> {
-        (!self.is_fixed()).then(|| (self.describe)((self.current + 1) % self.count))
-    }
-
     /// Returns the values that are worth a comparison: the two neighbours on a scale, or else all
     /// others.
     pub(super) fn alternatives(&self) -> Vec<Choice> {

@@ -51,7 +51,7 @@ pub static LATENCY: Setting = Setting {
 /// The share of messages that never arrive.
 pub static LOSS: Setting = Setting {
     label: "message loss",
-    synonyms: "packet loss lossy lose lost messages dropped unreliable",
+    synonyms: "packet loss lossy lose lost messages dropped unreliable link-faults",
     key: "network.loss",
     values: |context| {
         check_links(context)?;

@@ -28,7 +28,7 @@ pub(super) const WRITE_WAITS_FOR: Setting = Setting {
 
 /// How many followers a write waits for.
 pub static ACKS: Setting = Setting {
-    synonyms: "sync synchronous asynchronous write concern followers",
+    synonyms: "sync synchronous asynchronous write concern followers write-level",
     key: "acks",
     values: |context| {
         use ConsistencyLevel::{All, Exactly, Majority, One, Quorum};

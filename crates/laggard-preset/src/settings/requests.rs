@@ -245,7 +245,7 @@ pub fn parse_level(
 }
 
 /// Says whether the read and write quorums overlap, for coordinators in the zone `local`.
-pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String {
+fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String {
     let copies = settings.copies;
     let write = settings.block_for(settings.write_level, local);
     let read = settings.block_for(settings.read_level, local);

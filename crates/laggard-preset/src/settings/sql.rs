@@ -23,7 +23,7 @@ use super::{
 /// The standbys for which a commit of PostgreSQL waits.
 pub static STANDBY_NAMES: Setting = Setting {
     noun: Some("synchronous_standby_names"),
-    synonyms: "sync standbys synchronous asynchronous acks write concern followers",
+    synonyms: "sync standbys synchronous asynchronous acks write concern followers write-level",
     key: "synchronous_standby_names",
     values: |context| {
         if context.sql()?.patroni.is_some() {
@@ -42,7 +42,7 @@ pub static STANDBY_NAMES: Setting = Setting {
 /// Whether a commit of MariaDB or MySQL waits for a replica.
 pub static SEMI_SYNC: Setting = Setting {
     noun: Some("semi-synchronous replication"),
-    synonyms: "semi-sync semisynchronous sync synchronous asynchronous acks write concern followers",
+    synonyms: "semi-sync semisynchronous sync synchronous asynchronous acks write concern followers write-level",
     key: "semi_sync",
     values: |context| {
         use SemiSyncMode::{AfterCommit, AfterSync, Off};

@@ -31,12 +31,6 @@ impl ThemeKind {
         self.into()
     }
 
-    /// Returns the next theme. The first follows the last.
-    #[must_use]
-    pub fn next(self) -> Self {
-        Self::VARIANTS[(self as usize + 1) % Self::VARIANTS.len()]
-    }
-
     /// Detects the theme from `COLORFGBG`, which some terminals set to `foreground;background`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let colours = variable("COLORFGBG")?;
@@ -156,12 +150,6 @@ impl Theme {
             depth,
             is_chosen: true,
         }
-    }
-
-    /// Chooses the next theme, at the same depth.
-    #[must_use]
-    pub fn next(self) -> Self {
-        Self::chosen(self.kind.next(), self.depth)
     }
 
     /// Replaces the terminal's own colours in a finished frame, if the user has chosen this theme.

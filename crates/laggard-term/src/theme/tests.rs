@@ -283,18 +283,6 @@ fn windows_gets_unicode_and_true_colour_unless_the_user_declines() {
 }
 
 #[test]
-fn the_key_goes_through_all_themes() {
-    let mut kind = ThemeKind::Dark;
-    let seen: BTreeSet<ThemeKind> = std::iter::repeat_with(|| {
-        kind = kind.next();
-        kind
-    })
-    .take(4)
-    .collect();
-    assert_eq!(seen.len(), 4);
-}
-
-#[test]
 fn a_light_terminal_that_says_so_gets_the_light_theme() {
     assert_eq!(
         ThemeKind::detect(variables(&[("COLORFGBG", "0;15")])),

@@ -1,4 +1,4 @@
-//! Draws the two rows of the time axis, with the playhead, marked moments and forks of branches.
+//! Draws the two rows of the time axis, with the playhead and forks of branches.
 
 use std::ops::Range;
 
@@ -19,22 +19,8 @@ pub(super) const HEIGHT: u16 = 2;
 /// An instant that is stretched over this many columns gets a bracket.
 const MIN_BRACKET: usize = 3;
 
-/// A moment that the user has marked.
-#[derive(Debug, Clone, Copy)]
-pub struct Bookmark {
-    /// The number that is drawn on the axis.
-    pub number: u8,
-    /// The simulated time of the moment.
-    pub time: SimTime,
-}
-
 /// Draws the ruler. `instants` has the columns of each instant at which bars begin or end.
-pub(super) fn draw(
-    scene: Scene<'_>,
-    instants: &[(SimTime, Range<usize>)],
-    bookmarks: &[Bookmark],
-    buffer: &mut Buffer,
-) {
+pub(super) fn draw(scene: Scene<'_>, instants: &[(SimTime, Range<usize>)], buffer: &mut Buffer) {
     let layout = scene.layout;
     let y = layout.rows.all.end;
     let mut put = |x: u16, symbol: &str, role| {
@@ -105,13 +91,6 @@ pub(super) fn draw(
         if fork <= scene.end.time {
             put(layout.x(fork), "╲", ColourRole::Title);
         }
-    }
-    for bookmark in bookmarks
-        .iter()
-        .filter(|bookmark| bookmark.time <= scene.end.time)
-    {
-        let number = bookmark.number.to_string();
-        put(layout.x(bookmark.time), &number, ColourRole::Accent);
     }
 
     let present = draw_playhead(scene, buffer);

@@ -156,9 +156,7 @@ pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
         Command::Message { .. } => {
             Advice::new(Action::Messages, "deliver the message you are holding")
         }
-        Command::SetLink { .. } => {
-            Advice::new(Action::LinkFaults, "stop the links from losing messages")
-        }
+        Command::SetLink { .. } => Advice::new(Action::Settings, "set the message loss to 0%"),
         _ => heal(snapshot),
     };
     advice.remedy()
@@ -185,10 +183,9 @@ fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Advice {
     let action = match fault {
         NodeFault::Crash => Action::Crash,
         NodeFault::Stop => Action::Stop,
-        NodeFault::Restart => Action::Restart,
+        NodeFault::Restart | NodeFault::Thaw => Action::Restart,
         NodeFault::Destroy => Action::Destroy,
         NodeFault::Freeze => Action::Freeze,
-        NodeFault::Thaw => Action::Thaw,
     };
     let purpose = format!("{} {}{outlook}", fault.info().name, name(snapshot, node));
     Advice::new(action, purpose).at(node)
@@ -242,10 +239,10 @@ mod tests {
         Press 2, then type :promote to fail over; ams will not know.
         Press 1, then w to write at ams; nyc will miss it.
         Press 2, then w to write at lon, then wait for a failover.
-        Press 3, then Z to thaw nyc.
+        Press 3, then C to thaw nyc.
         At rio, press f to repair rio, which will not catch up by itself.
         Press 3, then type :replace-replica to give nyc a new machine.
-        Type :link-faults to stop the links from losing messages.
+        Press K to set the message loss to 0%.
         ");
     }
 }

@@ -72,7 +72,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Help, "down", "Down", &["► i "]),
             shows(Help, "up", "Up", &["► 1-9 "]),
             hides(Help, "page-down", "PageDown", &["► 1-9 "]),
-            shows(Help, "page-up", "PageUp", &["► 1-9 "]),
+            hides(Help, "page-up", "PageUp", &["► p "]),
             shows(Help, "to-last", "End", &["►", "A network that may"]),
             shows(Help, "to-first", "Home", &["► 1-9 "]),
             lead("crash", &["/ crash"]),

@@ -34,7 +34,6 @@ pub(super) const SCENES: &[Scene] = &[
             close("⎋", &["Replication"]),
             shows(Main, "compare", "V", &["Side by side, on one clock"]),
             close("⎋", &["Side by side, on one clock"]),
-            shows(Main, "next-theme", ":next-theme", &["theme is now light"]),
             shows(Main, "filter", "/", &["filter:"]),
             close("⎋", &["filter:"]),
             close("⎋", &["/ filter"]),
