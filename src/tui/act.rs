@@ -33,7 +33,7 @@ use super::{
     keys::Action,
     state::{
         ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
-        WatchNotice, next_removal, next_write, program_obstacle, refusal, verdict_entries,
+        WatchNotice, next_removal, next_write, program_obstacle, refusal,
     },
     views,
 };
@@ -189,7 +189,8 @@ impl Ui {
             Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | ShowVotes | Reveal => {
                 self.on_question_action(action, snapshot)?
             }
-            Explain => self.toggle_explanation(snapshot),
+            Explain => self.explain(snapshot),
+            Inspect if self.shows_details(snapshot) => self.close(),
             Inspect => self.toggle_side_panel(SidePanel::Details),
             Filter => self.open_filter(),
             Compare => self.compare(snapshot),
@@ -199,7 +200,6 @@ impl Ui {
             JoinPage => self.toggle_join_page(),
             Names => self.toggle_names(),
             Help => self.open_search(ListKind::Help, snapshot),
-            Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
             Palette => self.open_search(ListKind::Palette, snapshot),
             OpenPreset => self.open_search(ListKind::Preset, snapshot),
             Close => self.close(),

@@ -108,6 +108,7 @@ impl Repl {
                 state::print_settings(&snapshot, say);
                 state::print_session(&self.ui, &snapshot, say);
             }
+            ReplCommand::Verdicts(words) => self.choose_verdict(words, &snapshot, say),
             ReplCommand::Wait(span) => self.handle_request(LaboratoryRequest::Wait(span), say),
             ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
             ReplCommand::Set(setting) => {

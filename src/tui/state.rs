@@ -78,6 +78,7 @@ use explanation::ExplanationState;
 pub(super) use filter_list::FilterList;
 pub(super) use footer_height::{FooterHeight, FooterSpace};
 use inactive_runs::{InactiveRun, InactiveRuns};
+use laggard_explain::diagnosis::DiagnosisSubject;
 use laggard_live::{
     ClockState, KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus,
     class::participants::Classroom, sentences::Refusal,
@@ -368,6 +369,22 @@ impl Ui {
             Some(LaboratoryRequest::ExplainLatest(selected))
         } else {
             Some(LaboratoryRequest::Explain(Some(selected)))
+        }
+    }
+
+    /// Returns true if the panel shows the details of the selected replica. They also take the
+    /// place of an explanation if nothing is wrong with that replica.
+    pub(crate) fn shows_details(&self, snapshot: &Snapshot) -> bool {
+        let explanation = &snapshot.explanation;
+        match self.side_panel {
+            SidePanel::Details => true,
+            SidePanel::Explanation => {
+                matches!(explanation.subject, Some(DiagnosisSubject::Replica(..)))
+                    && explanation.cause.is_none()
+                    && explanation.read.is_none()
+                    && explanation.choice_count() == 0
+            }
+            SidePanel::Closed | SidePanel::Settings => false,
         }
     }
 

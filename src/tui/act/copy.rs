@@ -34,7 +34,10 @@ impl Ui {
                 text: line.trim().to_owned(),
             });
         }
-        if self.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty() {
+        if self.side_panel == SidePanel::Explanation
+            && !self.shows_details(snapshot)
+            && !snapshot.explanation.lines.is_empty()
+        {
             let name = snapshot.replica_name(self.explained(snapshot).node);
             return Some(Effect::Copy {
                 what: format!("the explanation of {name}"),

@@ -5,17 +5,17 @@ use laggard_sim::protocol::program::NotForPrograms;
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
-    state::{Effect, SidePanel, Ui, refusal},
+    state::{Effect, ListKind, SidePanel, Ui, refusal, verdict_entries},
 };
 
 impl Ui {
     /// Opens the explanation of the problem that the picture shows, or of the selected replica if
-    /// there is none. If the explanation is already open, closes it.
-    pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+    /// there is none. If the explanation is already open, lists the verdicts.
+    pub(super) fn explain(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         self.explanation.restart();
         if self.side_panel == SidePanel::Explanation {
             self.side_panel = SidePanel::Closed;
-            return Vec::new();
+            return self.open_verdicts(snapshot);
         }
         self.side_panel = SidePanel::Explanation;
         if let Some(failure) = snapshot.stage_failure() {
@@ -43,6 +43,10 @@ impl Ui {
             effects.push(Effect::Request(LaboratoryRequest::Interrupt));
         }
         effects
+    }
+
+    pub(crate) fn open_verdicts(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot))
     }
 
     /// Closes the open panel if it would hide the caption, which reports the result of `action`.
@@ -92,11 +96,13 @@ impl Ui {
     pub(super) fn move_in_panel(&mut self, by: isize, snapshot: &Snapshot) -> bool {
         let (position, last) = match self.side_panel {
             SidePanel::Closed | SidePanel::Settings => return false,
-            SidePanel::Explanation => (
+            SidePanel::Explanation if !self.shows_details(snapshot) => (
                 &mut self.explanation.chosen,
                 snapshot.explanation.choice_count().saturating_sub(1),
             ),
-            SidePanel::Details => (&mut self.explanation.scroll, self.frame.hidden_detail_rows),
+            SidePanel::Explanation | SidePanel::Details => {
+                (&mut self.explanation.scroll, self.frame.hidden_detail_rows)
+            }
         };
         *position = (*position).min(last).saturating_add_signed(by).min(last);
         last > 0
@@ -110,7 +116,7 @@ impl Ui {
         }
         let named = &snapshot.explanation.fixes.named;
         let Some(tested) = named.get(self.explanation.chosen) else {
-            return self.open_fixes(snapshot);
+            return self.open_changes(snapshot);
         };
         self.compare_with(CompareWith::Change(tested.fix.change.clone()))
     }

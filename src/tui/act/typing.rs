@@ -152,6 +152,7 @@ impl Ui {
                 self.selection.replica = node;
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
+            ListChoice::Verdicts => self.open_verdicts(snapshot),
             ListChoice::Until(condition) => request(stop_request(condition)),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::CacheMessage(message) => self.open_cache_faults(&message, snapshot)?,

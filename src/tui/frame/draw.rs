@@ -437,8 +437,10 @@ impl Canvas<'_> {
         match self.ui.side_panel {
             _ if matches!(self.ui.overlay, Overlay::Question) => None,
             SidePanel::Settings => Some(Panel::Settings),
-            SidePanel::Explanation => Some(Panel::Explanation),
-            SidePanel::Details => Some(Panel::Details),
+            SidePanel::Explanation if !self.ui.shows_details(self.snapshot) => {
+                Some(Panel::Explanation)
+            }
+            SidePanel::Explanation | SidePanel::Details => Some(Panel::Details),
             SidePanel::Closed => None,
         }
     }
@@ -513,7 +515,7 @@ impl Canvas<'_> {
         let Overlay::Choice(kind, list) = &self.ui.overlay else {
             return;
         };
-        if *kind == ListKind::Fixes
+        if *kind == ListKind::Compare
             && let Some(figures) = &self.snapshot.explanation.fixes.figures
         {
             let page = panels::FixesPage {

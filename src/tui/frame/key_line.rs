@@ -33,7 +33,6 @@ const NARROW_WIDTH: u16 = 58;
 const MAX_NAME_WIDTH: usize = 8;
 /// On a narrower screen, only the first of the keys that write and read names the client.
 const MIN_WIDTH_FOR_BOTH_NAMES: u16 = 100;
-const COMPARE: &str = "compare side by side";
 const VIEWS: &str = "views";
 
 /// A key and what it does now.
@@ -192,7 +191,6 @@ impl<'a> KeyLine<'a> {
     fn line(&self, hint: &KeyHint, screen_width: u16) -> Line<'static> {
         let key = self.styles.span(&hint.key, ColourRole::Accent);
         let label = match hint.label {
-            COMPARE if screen_width < NARROW_WIDTH => "compare",
             VIEWS if screen_width < NARROW_WIDTH => "",
             label => label,
         };
@@ -421,11 +419,12 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add_group("↑↓", "choose");
     }
     if ui.explanation.chosen < explanation.fixes.named.len() {
-        hints.add(Action::Inspect, COMPARE);
+        hints.add(Action::Inspect, "compare");
     } else if explanation.choice_count() > 0 {
         hints.add(Action::Inspect, "list them");
     }
     hints.add(Action::Close, "close");
+    hints.add(Action::Explain, "verdicts");
     hints.add_group("←→", "a replica");
 }
 

@@ -172,7 +172,8 @@ actions! {
         "Run until all replicas agree.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
         "Explain the latest anomaly"
-        ", or else the selected replica, and list the changes that would have helped.",
+        ", or else the selected replica, and list the changes that would have helped"
+        ". Press it again for the verdicts on the whole run.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause"
         ", or run again"
@@ -306,8 +307,6 @@ actions! {
         "Go back to the previous sentence or question.",
     Practice "practice" Time Hidden "practice" also "problems exercise" =>
         "Solve the practice problems of this lesson, with new cases each time.",
-    Verdicts "verdicts" Views Secondary "verdicts" =>
-        "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
         "Show the next view.",
     PreviousView "previous-view" Views Hidden "previous view", Main: Key(BackTab) =>

@@ -24,6 +24,8 @@ pub(super) enum ReplCommand<'a> {
     Wait(SimDuration),
     RunUntil(&'a str),
     Set(&'a str),
+    /// Lists the verdicts, or chooses the one that these words name.
+    Verdicts(&'a str),
     Pick(NodeId),
     /// Explains a replica. `None` stands for the selected one.
     Why(Option<NodeId>),
@@ -77,7 +79,7 @@ pub(super) enum LineError {
 const MAX_RESULTS: usize = 5;
 
 /// The usage and the description of each command that is not an action of the key table.
-const COMMANDS: [(&str, &str); 9] = [
+const COMMANDS: [(&str, &str); 10] = [
     (
         "status",
         "the state of every replica, what it holds, whether it is stale",
@@ -97,6 +99,10 @@ const COMMANDS: [(&str, &str); 9] = [
         "pick a replica by its name or number; the name or number alone also works, unless it is \
          a key or a command",
     ),
+    (
+        "verdicts",
+        "every verdict and anomaly with its evidence; verdicts NUMBER goes there",
+    ),
     ("settings", "every setting and its value"),
     (
         "set SETTING VALUE",
@@ -113,7 +119,12 @@ impl<'a> ReplCommand<'a> {
     pub(super) fn parse(line: &'a str, layer: KeymapLayer, snapshot: &Snapshot) -> Self {
         match Self::parse_any(line, layer, snapshot).unwrap_or_else(Self::Invalid) {
             // A question asks what happens next, so the run must not change before it is answered.
-            Self::Wait(_) | Self::RunUntil(_) | Self::Set(_) | Self::Pick(_) | Self::Why(_)
+            Self::Wait(_)
+            | Self::RunUntil(_)
+            | Self::Set(_)
+            | Self::Pick(_)
+            | Self::Why(_)
+            | Self::Verdicts(_)
                 if is_question(layer) =>
             {
                 Self::Invalid(LineError::QuestionPending)
@@ -135,6 +146,7 @@ impl<'a> ReplCommand<'a> {
             ("help" | "?", text) => Self::Search(text),
             ("settings" | "K", "") => Self::Settings,
             ("quit" | "exit" | "q", "") => Self::Quit,
+            ("verdicts" | ":verdicts", words) => Self::Verdicts(words),
             ("set", setting) => Self::Set(setting),
             ("wait", "") => return Err(LineError::MissingTime),
             ("wait", time) => Self::Wait(parse_duration(time, "wait 3s")?),
@@ -306,7 +318,7 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Line
     }
 
     match action {
-        Action::Explain | Action::Verdicts => None,
+        Action::Explain => None,
         Action::PauseOrRun | Action::Slower | Action::Faster => {
             Some(LineError::NeedsClock { action: entry.name })
         }
@@ -383,6 +395,7 @@ fn describe_result(entry: &ListEntry, snapshot: &Snapshot) -> Option<String> {
         ListChoice::Action(action) if why_unavailable(*action, KeymapLayer::Main).is_none() => {
             keys::entry(*action)?.name.to_owned()
         }
+        ListChoice::Verdicts => "verdicts".to_owned(),
         ListChoice::Unavailable(_) => return Some(row),
         ListChoice::Preset(name) => format!("open-preset {name}"),
         ListChoice::Restart(value) => format!(

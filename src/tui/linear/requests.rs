@@ -248,6 +248,19 @@ impl Repl {
         effects
     }
 
+    /// Goes to the verdict or the anomaly that `words` name, or else lists them all.
+    pub(super) fn choose_verdict(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+        self.ui.on_snapshot(snapshot);
+        self.ui.status.clear();
+        self.ui.open_verdicts(snapshot);
+        let effects = self.choose("verdicts", words, snapshot, say);
+        self.ui.overlay = Overlay::None;
+        if let Some(refusal) = self.ui.status.line.take() {
+            say(&refusal.to_string());
+        }
+        self.run_effects(effects, say);
+    }
+
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         // A condition such as `lima holds green` is in no list, so the prompt parses it.
         if [" holds ", " lacks "]

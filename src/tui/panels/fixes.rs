@@ -1,5 +1,5 @@
-//! The page of all changes: a row of figures for each, and below them the settings of the chosen
-//! one.
+//! The page of all changes: a row of figures for each tested one, and below them the settings of
+//! the chosen one.
 
 use laggard_explain::{
     fixes::{FixFigures, TestedFix},
@@ -54,7 +54,7 @@ impl FixesPage<'_> {
         )
     }
 
-    /// Returns the change of an entry after the index of its row of figures, or `None` for a heading.
+    /// Returns the change of an entry after the index of its row of figures, if it has been tested.
     /// Row 0 belongs to the unchanged run.
     fn change_of(&self, entry: &ListEntry) -> Option<(usize, &TestedFix)> {
         let ListChoice::Compare(CompareWith::Change(change)) = &entry.choice else {
@@ -89,7 +89,12 @@ impl FixesPage<'_> {
     /// Returns the width of the names, given that the figures take `table_width` of `width`
     /// columns.
     fn name_width(&self, width: usize, table_width: usize) -> usize {
-        let names = self.list.entries.iter().map(|entry| entry.text.width());
+        let names = self
+            .list
+            .entries
+            .iter()
+            .filter(|entry| self.change_of(entry).is_some())
+            .map(|entry| entry.text.width());
         let widest = names.max().unwrap_or(0);
         width
             .saturating_sub(table_width + 1)
@@ -164,7 +169,12 @@ impl StatefulWidget for FixesPage<'_> {
             };
             match self.change_of(entry) {
                 Some((index, _)) => row(&entry.text, &table.rows[index], role),
-                None => Line::from(styles.span(entry.label.as_str(), ColourRole::Title)),
+                None if entry.is_heading() => {
+                    Line::from(styles.span(entry.label.as_str(), ColourRole::Title))
+                }
+                None => {
+                    Line::from(styles.span(clip(&format!(" {}", entry.text), width, "…"), role))
+                }
             }
         });
         self.render_list(items.collect(), list_area, buffer);

@@ -376,7 +376,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Admin => &format!("Administer {server}: Enter does it"),
         ListKind::MessageFault => "What should happen to the message?",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
-        ListKind::Fixes => "Changes tried so far: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Actions and settings: type a name",
     };

@@ -23,7 +23,7 @@ use laggard_widgets::{
     sql_status::SqlStatus,
 };
 
-use crate::tui::state::{Effect, SidePanel, Ui, describe_tally};
+use crate::tui::state::{Effect, Ui, describe_tally};
 
 #[derive(Debug)]
 pub(crate) struct Field {
@@ -638,7 +638,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
 pub(crate) fn copy_selected_replica(ui: &Ui, snapshot: &Snapshot) -> Effect {
     let node = ui.selection.replica;
     let name = snapshot.replica_name(node);
-    if ui.side_panel == SidePanel::Details {
+    if ui.shows_details(snapshot) {
         let mut lines = vec![format!("replica   {name}")];
         for field in replica_fields(ui, snapshot) {
             let text = match field.value {

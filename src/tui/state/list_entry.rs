@@ -65,6 +65,8 @@ pub(crate) enum ListChoice {
     Promotion(PromotionMethod),
     Admin(AdminOrder),
     View(View),
+    /// The list of verdicts and anomalies.
+    Verdicts,
     Picture(Drawing),
     Theme(ThemeKind),
     Motion(Motion),

@@ -26,9 +26,8 @@ pub(crate) enum ListKind {
     /// The tasks of an administrator on the selected SQL server.
     Admin,
     Palette,
+    /// The runs to compare with, beginning with the fixes that an explanation has tested.
     Compare,
-    /// The fixes that an explanation offers, with their costs.
-    Fixes,
     /// The command line or the link of the run.
     Copy,
 }
@@ -36,7 +35,10 @@ pub(crate) enum ListKind {
 impl ListKind {
     /// Returns true if the list takes the whole screen. The others are drawn below the cards.
     pub(crate) fn is_page(self) -> bool {
-        matches!(self, Self::Help | Self::Preset | Self::Course | Self::Fixes)
+        matches!(
+            self,
+            Self::Help | Self::Preset | Self::Course | Self::Compare
+        )
     }
 }
 

@@ -18,16 +18,16 @@ use super::{ListChoice, ListEntry, SettingRow, pictures::picture_entries};
 use crate::{
     presets::LESSON_PREFIX,
     tui::{
-        keys::{self, ActionEntry, TABLE},
+        keys::{self, Action, ActionEntry, TABLE},
         preset_index::{PRESETS, SearchablePreset},
         word_search::SearchWords,
     },
 };
 
-/// An entry for each action that a list may show.
+/// An entry for each action that a list may show, and one for the verdicts.
 pub(crate) static ACTION_ENTRIES: LazyLock<Vec<ListEntry>> = LazyLock::new(|| {
     let listed = TABLE.iter().filter(|entry| entry.is_listed());
-    listed.map(action_entry).collect()
+    listed.map(action_entry).chain([verdicts_entry()]).collect()
 });
 
 /// The words of each term, in the order of the glossary.
@@ -129,6 +129,7 @@ fn announce(choice: &ListChoice) -> Option<String> {
             format!("Enter opens the {} \"{title}\".", kind_of(name))
         }
         ListChoice::Action(action) => format!("Enter runs :{}.", keys::entry(*action)?.name),
+        ListChoice::Verdicts => "Enter lists the verdicts on this run.".to_owned(),
         _ => return None,
     })
 }
@@ -154,6 +155,21 @@ fn action_entry(entry: &ActionEntry) -> ListEntry {
             .collect(),
         words: Some(Arc::new(words)),
         ..ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
+    }
+}
+
+fn verdicts_entry() -> ListEntry {
+    let key = keys::main_key(Action::Explain);
+    let doc = "List every verdict and anomaly with its evidence.";
+    let words =
+        SearchWords::new(["verdicts"], doc).with_synonyms(["next-anomaly", "previous-anomaly"]);
+    ListEntry {
+        words: Some(Arc::new(words)),
+        ..ListEntry::new(
+            ListChoice::Verdicts,
+            "verdicts",
+            format!("({key} {key}) {doc}"),
+        )
     }
 }
 

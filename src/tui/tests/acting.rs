@@ -26,7 +26,7 @@ const CLUSTERS: &[(&str, &str)] = &[
 const LOOKS: &[&str] = &[
     "e⎋",
     "e⎋",
-    "ee",
+    "ee⎋",
     "⏎⎋",
     "K▼⎋",
     "?⎋",

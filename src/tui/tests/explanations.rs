@@ -110,7 +110,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
                 // An explanation may be about a lost write if that loss caused the read's answer,
                 // so both must concern the same key.
                 assert_eq!(anomaly.key, read.key, "{name}");
-                driver.keys("e");
+                driver.keys("⎋");
                 answers += 1;
                 continue;
             }
@@ -125,7 +125,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
                 explanation.lines[0].to_lowercase().contains(&**client),
                 "{name}: {explanation:?}"
             );
-            driver.keys("e");
+            driver.keys("⎋");
             answers += 1;
         }
     }
@@ -224,7 +224,7 @@ fn without_an_anomaly_the_selected_replica_is_explained() {
         "Why do the replicas disagree?",
         "Last-write-wins keeps the later timestamp.",
     ]);
-    favorite_color(" 2e").assert_shows(&["lima is fresh"]);
+    favorite_color(" 2e").assert_shows(&["Details of lima", "fresh"]);
 }
 
 #[test]

@@ -258,7 +258,12 @@ impl<'a> RandomUser<'a> {
                 self.run(Action::WriteTyped);
                 self.type_text("red key=");
             }
-            KeymapLayer::Choice => self.run(Action::Verdicts),
+            KeymapLayer::Choice => {
+                self.run(Action::Explain);
+                if !self.driver.ui.overlay.is_open() {
+                    self.run(Action::Explain);
+                }
+            }
             KeymapLayer::Help => self.run(Action::Help),
             KeymapLayer::Table => self.run_one_of(&[Action::Show(View::Events), Action::Settings]),
             KeymapLayer::Question | KeymapLayer::RemoteQuestion => self.run(Action::NextSentence),

@@ -12,9 +12,11 @@ use super::{driver::Driver, programs::running};
 use crate::{
     presets::find_in_place_of,
     tui::{
-        keys,
         preset_index::{PRESETS, SearchablePreset},
-        state::{Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay, SettingRow, search},
+        state::{
+            ACTION_ENTRIES, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
+            SettingRow, search,
+        },
     },
 };
 
@@ -215,7 +217,9 @@ fn the_glossary_names_only_presets_settings_and_actions_that_exist() {
         let has_preset = term.preset.and_then(SearchablePreset::named).is_some();
         assert_ne!(
             has_preset,
-            term.action.and_then(keys::named).is_some(),
+            ACTION_ENTRIES
+                .iter()
+                .any(|entry| term.action == Some(&entry.label)),
             "{}",
             term.name
         );

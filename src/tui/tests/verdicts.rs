@@ -1,11 +1,14 @@
 //! Anomalies on the screen: their marks and badges, the list of verdicts, and stopping the clock at
 //! one.
 
+use std::collections::BTreeSet;
+
 use laggard_explain::EventCategory;
 use laggard_live::PlayheadCount;
 use laggard_term::theme::ASCII;
 
-use super::driver::Driver;
+use super::driver::{Driver, rows};
+use crate::tui::state::ListKind;
 
 /// Writes green at ams and reads blue at lon, which is stale and breaks read-your-writes.
 fn stale_read() -> Driver {
@@ -150,4 +153,34 @@ fn the_list_of_verdicts_stops_the_clock_at_an_anomaly() {
         last.position, snapshot.view.position,
         "the clock stands right after it"
     );
+}
+
+#[test]
+fn with_nothing_to_explain_e_shows_the_same_panel_as_enter() {
+    let [explained, inspected] = [" 2e", " 2⏎"].map(|keys| {
+        let mut screen = rows(&Driver::after(3, keys).buffer(80, 24));
+        // The last row has the key hints.
+        screen.pop();
+        screen
+    });
+    assert_eq!(explained, inspected);
+}
+
+#[test]
+fn the_last_entry_of_an_explanation_opens_the_same_list_as_v() {
+    let [from_entry, from_key] = ["▼▼▼⏎", "V"].map(|keys| {
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(&format!("w|2re{keys}"));
+        let list = driver
+            .ui
+            .overlay
+            .list_of(ListKind::Compare)
+            .expect("the list");
+        list.entries
+            .iter()
+            .map(|entry| entry.text.clone())
+            .collect::<BTreeSet<_>>()
+    });
+    assert_eq!(from_entry, from_key);
+    assert!(from_key.contains("a session token") && from_key.contains("siblings"));
 }

@@ -3,13 +3,11 @@
 mod candidates;
 mod picture;
 
-use laggard_explain::fixes::TestedFix;
 use laggard_live::{CompareWith, LaboratoryRequest, Snapshot};
 pub(crate) use picture::ComparisonPicture;
 
 use crate::tui::state::{
-    Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
-    with_heading,
+    Effect, ListChoice, ListEntry, ListKind, SidePanel, Ui, View, branch_entries, with_heading,
 };
 
 impl Ui {
@@ -22,28 +20,34 @@ impl Ui {
                 self.view = View::Replicas;
                 Vec::new()
             }
-            (None, _) => self.open_list(ListKind::Compare, comparison_entries(snapshot)),
+            (None, _) => self.open_changes(snapshot),
         }
     }
 
-    /// Lists the changes that the explanation found, and asks the laboratory to measure their
-    /// costs.
-    pub(crate) fn open_fixes(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        self.overlay = Overlay::list(ListKind::Fixes, fix_entries(snapshot));
-        vec![Effect::Request(LaboratoryRequest::TryFixes)]
+    /// Lists the runs to compare with. If an explanation has found fixes, asks the laboratory to
+    /// measure their costs.
+    pub(crate) fn open_changes(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let mut effects = self.open_list(ListKind::Compare, comparison_entries(snapshot));
+        if self.offers_fixes(snapshot) {
+            effects.push(Effect::Request(LaboratoryRequest::TryFixes));
+        }
+        effects
     }
 
     /// Updates the list of fixes, whose order may change as more seeds are run. If the user has
     /// moved the selection, it stays on the same fix.
     pub(crate) fn refresh_fixes(&mut self, snapshot: &Snapshot) {
-        let Some(list) = self.overlay.list_of(ListKind::Fixes) else {
+        let Some(list) = self.overlay.list_of(ListKind::Compare) else {
             return;
         };
+        if candidates::begins_with_fixes(&list.entries, snapshot) {
+            return;
+        }
         let first = list.filtered().iter().position(|entry| !entry.is_heading());
         let chosen = list.selected_choice();
         let has_moved = chosen != ListChoice::Heading && first != Some(list.selected);
 
-        list.entries = fix_entries(snapshot);
+        list.entries = comparison_entries(snapshot);
         list.selected = if has_moved {
             list.filtered()
                 .iter()
@@ -78,22 +82,6 @@ fn comparison_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         ..branch
     });
     entries.extend(with_heading("An abandoned future", branches.collect()));
-    entries
-}
-
-fn fix_entry(tested: &TestedFix) -> ListEntry {
-    let change = &tested.fix.change;
-    let choice = ListChoice::Compare(CompareWith::Change(change.clone()));
-    ListEntry::new(choice, "", change.description.clone())
-}
-
-/// Returns the changes that have been tried so far, grouped by their results.
-fn fix_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut entries = Vec::new();
-    for group in snapshot.explanation.fixes.groups() {
-        entries.push(ListEntry::heading(group.heading));
-        entries.extend(group.fixes.into_iter().map(fix_entry));
-    }
     entries
 }
 

@@ -13,7 +13,7 @@ fn a_stale_read_is_explained_and_then_the_replicas_converge() {
     });
     pty.send("e");
     pty.wait_text("from lima, which did not have");
-    pty.send("eg");
+    pty.send("g");
     pty.wait_text("The replicas have converged");
     quit(&mut pty);
 }

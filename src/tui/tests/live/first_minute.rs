@@ -40,7 +40,8 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
         "lima will store",
         "Reads and writes at QUORUM",
     ]);
-    program.send("e");
+    program.send("\x1b");
+    program.advance_until("Tab views");
 
     // The write reaches Lima first, because Lima is nearer than Tokyo.
     press_until(&mut program, ".", [2, 2, 1]);

@@ -60,14 +60,32 @@ impl Candidate {
     }
 }
 
-/// Returns the changes that prevent the anomaly of this run, and then all others.
+/// Returns true if `entries` begin with the tested fixes, in their present groups and order. This
+/// is much faster than [`change_entries`].
+pub(super) fn begins_with_fixes(entries: &[ListEntry], snapshot: &Snapshot) -> bool {
+    let mut rest = entries.iter();
+    let groups = snapshot.explanation.fixes.groups();
+    groups.into_iter().all(|group| {
+        rest.next()
+            .is_some_and(|entry| entry.label == group.heading)
+            && group.fixes.iter().all(|tested| {
+                rest.next()
+                    .is_some_and(|entry| entry.text == tested.fix.change.description)
+            })
+    })
+}
+
+/// Returns the changes that an explanation has tested, grouped by their results, and then all others.
 pub(super) fn change_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let original = &*snapshot.scenario;
-    let fixes = snapshot.explanation.fixes.named.iter();
-    let mut listed: Vec<Candidate> = fixes
-        .filter_map(|tested| Candidate::new(tested.fix.change.clone(), original))
-        .collect();
-    let fix_count = listed.len();
+    let mut listed: Vec<Candidate> = Vec::new();
+    let mut group_sizes = Vec::new();
+    for group in snapshot.explanation.fixes.groups() {
+        let before = listed.len();
+        let changes = group.fixes.iter().map(|tested| tested.fix.change.clone());
+        listed.extend(changes.filter_map(|change| Candidate::new(change, original)));
+        group_sizes.push((group.heading, listed.len() - before));
+    }
 
     for candidate in cluster_wide_candidates(snapshot)
         .into_iter()
@@ -82,10 +100,12 @@ pub(super) fn change_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         }
     }
 
-    let mut fixes: Vec<ListEntry> = listed.into_iter().map(Candidate::into_entry).collect();
-    let others = fixes.split_off(fix_count);
-    let mut entries = with_heading("What would have prevented it", fixes);
-    entries.extend(with_heading("This run again, with", others));
+    let mut rest = listed.into_iter().map(Candidate::into_entry);
+    let mut entries = Vec::new();
+    for (heading, size) in group_sizes {
+        entries.extend(with_heading(heading, rest.by_ref().take(size).collect()));
+    }
+    entries.extend(with_heading("This run again, with", rest.collect()));
     entries
 }
 
