@@ -69,6 +69,17 @@ pub(crate) enum MatchRank {
     MisspeltWords,
 }
 
+impl MatchRank {
+    /// Returns the worst rank of the same kind. A search matches a whole name or keyword, a part
+    /// of one, the text, or only loosely.
+    pub(crate) fn worst_of_its_kind(self) -> Self {
+        [Self::Keyword, Self::PartOfSynonym, Self::Words]
+            .into_iter()
+            .find(|worst| self <= *worst)
+            .unwrap_or(Self::MisspeltWords)
+    }
+}
+
 #[derive(Debug, Clone)]
 struct Word {
     spelling: String,

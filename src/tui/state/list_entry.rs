@@ -203,7 +203,28 @@ pub(crate) fn search(entries: &[ListEntry], text: &str) -> Vec<usize> {
         let is_same = |term: &&ListEntry| term.label == entry.label && term.choice == entry.choice;
         entry.term.is_some() || !terms.iter().any(is_same)
     });
+    prefer_present_run(&mut found, entries, &Query::new(text));
     found
+}
+
+/// Moves the best result that opens no preset to the front, if it matches about as well as the first.
+fn prefer_present_run(found: &mut [usize], entries: &[ListEntry], query: &Query) {
+    let kind = |at: usize| {
+        entries[at]
+            .match_rank(query)
+            .map(MatchRank::worst_of_its_kind)
+    };
+    let stays = |at: &usize| {
+        !matches!(
+            entries[*at].choice,
+            ListChoice::Preset(_) | ListChoice::Lesson(_) | ListChoice::ResumeLesson { .. }
+        )
+    };
+    if let Some(place) = found.iter().position(stays)
+        && kind(found[place]) == kind(found[0])
+    {
+        found[..=place].rotate_right(1);
+    }
 }
 
 /// A condition at which the clock stops.

@@ -12,6 +12,7 @@ use super::{driver::Driver, programs::running};
 use crate::{
     presets::find_in_place_of,
     tui::{
+        keys,
         preset_index::{PRESETS, SearchablePreset},
         state::{
             ACTION_ENTRIES, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
@@ -311,5 +312,52 @@ fn every_preset_has_a_picture() {
             });
             assert!(painted.count() > 0, "{}", driver.text(width, height));
         }
+    }
+}
+
+#[test]
+fn no_word_of_a_setting_or_an_action_of_this_run_opens_a_preset() {
+    for (preset, keys) in sample(REPLICATIONS, 8) {
+        let index = index(&after(preset, keys));
+        for entry in sample(&index, 4) {
+            let words = match entry.choice {
+                ListChoice::Setting(row) => row.synonyms().to_owned(),
+                ListChoice::Action(action) => {
+                    let action = keys::entry(action).expect("in the table");
+                    format!("{} {}", action.also, action.aliases)
+                }
+                _ => continue,
+            };
+            for word in words.split_whitespace().chain([&*entry.label]) {
+                let first = &index[search(&index, word)[0]];
+                assert!(
+                    first.preset().is_none(),
+                    "{preset} {keys}: {word} finds {}",
+                    first.label
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn the_name_of_a_former_action_finds_what_has_replaced_it() {
+    let index = index(&after("favorite-color", ""));
+    let choice_of = |text| &index[search(&index, text)[0]].choice;
+    for (former, present) in [
+        ("write-level", "write level"),
+        ("read-level", "read level"),
+        ("session", "read your writes"),
+        ("link-faults", "message loss"),
+        ("next-theme", "theme"),
+        ("mark", "step-back"),
+        ("next-anomaly", "verdicts"),
+        ("previous-anomaly", "verdicts"),
+        ("next-step", "tell-on"),
+        ("to-start", "start-over"),
+        ("previous-key", "next-key"),
+        ("thaw", "restart"),
+    ] {
+        assert_eq!(choice_of(former), choice_of(present), "{former}");
     }
 }

@@ -27,15 +27,17 @@ fn plain(keys: &str) -> Driver {
     driver
 }
 
-/// Searches for a term in the open help, and selects its entry. An action with that name or key may come first.
+/// Searches for a term in the open help, and selects its entry. A result that stays in the run
+/// may come first.
 fn select_term(driver: &mut Driver, term: &GlossaryTerm) -> ListEntry {
     let list = driver.ui.overlay.list_of(ListKind::Help).expect("help");
     list.type_text(term.name);
-    if list.filtered()[0].term.is_none()
-        && (keys::named(term.name).is_some() || term.name.len() == 1)
-    {
-        list.move_selection(1);
-    }
+    let place = list
+        .filtered()
+        .iter()
+        .take(2)
+        .position(|entry| entry.term == Some(term));
+    list.selected = place.unwrap_or_else(|| panic!("{} is not among the first two", term.name));
     list.filtered()[list.selected].clone()
 }
 
@@ -132,7 +134,7 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
                     assert_eq!(driver.ui.settings.chosen, row);
                     assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
                 }
-                ListChoice::Action(_) => {}
+                ListChoice::Action(_) | ListChoice::Verdicts => {}
                 other => panic!("{}: {other:?}", term.name),
             }
             driver.keys("⎋");
@@ -147,11 +149,14 @@ fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
         for row in SettingRow::all(&driver.snapshot()) {
             let value = |driver: &Driver| super::setting_laws::shown_value(driver, row);
             let before = value(&driver);
+            driver.keys("K");
             driver.ui.settings.chosen = row;
-            driver.keys("K⏎⎋⎋");
+            driver.keys("⏎⎋⎋");
             assert_eq!(value(&driver), before, "{preset}: {row:?}");
 
-            driver.keys("K►");
+            driver.keys("K");
+            driver.ui.settings.chosen = row;
+            driver.keys("►");
             if value(&driver) == before {
                 driver.keys("◄");
             }
