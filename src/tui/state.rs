@@ -89,7 +89,7 @@ use laggard_sim::{
 };
 use laggard_term::theme::{Glyphs, Styles, Theme};
 pub use last_frame::LastFrame;
-pub(super) use last_frame::SettingsLayout;
+pub(super) use last_frame::{SettingsLayout, item_at};
 pub(super) use list_contents::{
     branch_entries, help_entries, option_entries, palette_entries, preset_entries, with_heading,
 };
@@ -380,6 +380,7 @@ impl Ui {
             SidePanel::Details => true,
             SidePanel::Explanation => {
                 matches!(explanation.subject, Some(DiagnosisSubject::Replica(..)))
+                    && self.explained(snapshot).node == self.selection.replica
                     && explanation.cause.is_none()
                     && explanation.read.is_none()
                     && explanation.choice_count() == 0

@@ -71,6 +71,7 @@ mod travel;
 mod truth;
 mod tutorial;
 mod verdicts;
+mod wishes;
 mod zones;
 
 use proptest::{collection::vec, sample::select, strategy::Strategy};

@@ -1,6 +1,7 @@
 //! Clicks select a card, mark an answer or press a key hint. They also edit the network: a click
 //! picks a link or a message, sets or removes a wall, and a drag moves a card to another side. A
-//! click or a drag on the ribbons or the row of time travels in time. The wheel scrolls.
+//! click or a drag on the ribbons or the row of time travels in time. An item of the header opens
+//! its setting. The wheel scrolls.
 
 use laggard_live::Snapshot;
 use laggard_sim::NodeId;
@@ -10,7 +11,7 @@ use ratatui::layout::Position;
 use super::cluster::pause_for_choice;
 use crate::tui::{
     keys::Action,
-    state::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
+    state::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui, item_at},
     views,
 };
 
@@ -25,6 +26,9 @@ impl Ui {
                 self.views.timeline.dragged = None;
                 self.dragged_card = None;
                 self.on_click(at, snapshot)
+            }
+            MouseEventKind::Drag(MouseButton::Left) if self.shows_settings() => {
+                self.drag_slider(at, snapshot)
             }
             MouseEventKind::Drag(MouseButton::Left) => self.drag_playhead(at, snapshot),
             MouseEventKind::Up(MouseButton::Left) => self.drop_card(at, snapshot),
@@ -45,7 +49,13 @@ impl Ui {
             }
         }
         if self.overlay.is_open() {
-            return Vec::new();
+            return self.click_list(at, snapshot);
+        }
+        if let Some(setting) = item_at(&self.frame.stated_settings, at) {
+            return self.open_stated_setting(setting, snapshot);
+        }
+        if let Some(index) = item_at(&self.frame.fix_rows, at) {
+            return self.click_fix(index, snapshot);
         }
         if let Some(client) = self.frame.client_at(at) {
             self.status.clear();
@@ -63,6 +73,30 @@ impl Ui {
         }
         self.click_picture(at, snapshot)
             .unwrap_or_else(|why| self.refuse_action(why))
+    }
+
+    /// Selects the entry under the pointer, or accepts it if it is selected already.
+    fn click_list(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        if let Overlay::Choice(_, list) = &mut self.overlay
+            && let Some(index) = item_at(&self.frame.list_rows, at)
+        {
+            if list.selected == index {
+                return self.on_action(Action::Accept, snapshot);
+            }
+            list.selected = index;
+            // A heading passes the selection on to its first entry.
+            list.move_selection(0);
+        }
+        Vec::new()
+    }
+
+    /// Selects a fix, or accepts it if it is selected already.
+    fn click_fix(&mut self, index: usize, snapshot: &Snapshot) -> Vec<Effect> {
+        if self.explanation.chosen == index {
+            return self.on_action(Action::Inspect, snapshot);
+        }
+        self.explanation.chosen = index;
+        Vec::new()
     }
 
     fn click_picture(&mut self, at: Position, snapshot: &Snapshot) -> ActionResult {

@@ -3,14 +3,19 @@
 use std::{mem, sync::Arc};
 
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
-use laggard_preset::settings::Restart;
+use laggard_preset::settings::{Restart, Setting, network::LATENCY};
+use laggard_sim::{
+    SimDuration,
+    action::{Command, SettingChange},
+};
+use laggard_widgets::latency_range::LatencyRange;
 use ratatui::layout::Position;
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
     settings::{RestartPlan, TurnDirection, with_clients},
     state::{
-        ActionResult, Effect, PromptKind, RowChange, RowChoice, SettingRow, SidePanel, Ui,
+        ActionResult, Effect, PromptKind, RowChange, RowChoice, SettingRow, SidePanel, Ui, item_at,
         key_source, refusal, request_from_key,
     },
 };
@@ -81,15 +86,21 @@ impl Ui {
             return self.select_replica(index);
         }
         let layout = &self.frame.settings;
-        let Some(&(_, row)) = layout.rows.iter().find(|(area, _)| area.contains(at)) else {
+        let Some(row) = item_at(&layout.rows, at) else {
             return Vec::new();
         };
         self.settings.chosen = row;
         let clicked = layout.choices.iter().find(|(area, _)| area.contains(at));
         let mut choices = self.setting_choices(row, snapshot).into_iter();
-        let Some(change) =
-            clicked.and_then(|(_, label)| choices.find(|choice| choice.label == *label)?.change)
-        else {
+        let choice = match item_at(&layout.slider, at) {
+            Some(delay) => choices.min_by_key(|choice| {
+                slowest_delay(choice, snapshot)
+                    .as_nanos()
+                    .abs_diff(delay.as_nanos())
+            }),
+            None => clicked.and_then(|(_, label)| choices.find(|choice| choice.label == *label)),
+        };
+        let Some(change) = choice.and_then(|choice| choice.change) else {
             return Vec::new();
         };
         let mut effects = self
@@ -97,6 +108,36 @@ impl Ui {
             .unwrap_or_else(|why| self.refuse_action(why));
         self.track_settings_visit(&mut effects, snapshot);
         effects
+    }
+
+    /// Lets the latency's slider follow the pointer, once a click has chosen its row.
+    pub(super) fn drag_slider(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        if self.settings.chosen == SettingRow::Run(&LATENCY)
+            && item_at(&self.frame.settings.slider, at).is_some()
+        {
+            return self.click_settings(at, snapshot);
+        }
+        Vec::new()
+    }
+
+    /// Opens the panel at a setting that the header states, or says why this run cannot change it.
+    pub(super) fn open_stated_setting(
+        &mut self,
+        setting: &'static Setting,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
+        self.status.clear();
+        self.selection.link = None;
+        // Each kind of primary has its own row for what a write waits for, under the same label.
+        let row = SettingRow::all(snapshot)
+            .into_iter()
+            .find(|row| row.name() == setting.label)
+            .unwrap_or(SettingRow::Run(setting));
+        if let Err(why) = row.check(snapshot) {
+            return self.refuse_action(format!("this cannot change: {why}"));
+        }
+        self.show_setting(row);
+        Vec::new()
     }
 
     /// Handles the keys of the settings panel. Returns `None` for any other action.
@@ -241,4 +282,13 @@ impl Ui {
         self.status.show(plan.confirmation);
         LaboratoryRequest::Restart(plan.run)
     }
+}
+
+/// Returns the delay of the slowest link under a choice of the latency.
+fn slowest_delay(choice: &RowChoice, snapshot: &Snapshot) -> SimDuration {
+    let percent = match choice.change {
+        Some(RowChange::Command(Command::Set(SettingChange::LatencyPercent(percent)))) => percent,
+        _ => snapshot.view.latency_percent,
+    };
+    LatencyRange::at_percent(percent, snapshot).slowest
 }

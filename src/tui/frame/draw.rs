@@ -37,6 +37,7 @@ use ratatui::{
 
 use super::{footer::Footer, header::Header, key_line::KeyLine, notice::Notice};
 use crate::tui::{
+    keys::Action,
     panels,
     state::{
         FooterHeight, LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View,
@@ -207,8 +208,8 @@ impl Canvas<'_> {
         let panel_rows = self.panel_height(panel, area.width);
         let mut wanted = panel_rows.saturating_add(self.blank() + status_rows);
         if panel == Panel::Settings {
-            // The settings could fill any screen, so the cards keep a fifth of it.
-            wanted = wanted.min(area.height - area.height / 5);
+            // The settings could fill any screen, so the cards keep a sixth of it.
+            wanted = wanted.min(area.height - area.height / 6);
         }
         let below = self.draw_body_above(area, wanted.max(footer_rows), Some(panel));
 
@@ -319,6 +320,9 @@ impl Canvas<'_> {
         }
         let [rest, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
         score_line(&snapshot.score(), row.width, self.ui.styles()).render(row, self.buffer);
+        if !self.ui.overlay.is_open() {
+            self.frame.hints.push((row, Action::Show(View::Metrics)));
+        }
         rest
     }
 
@@ -491,7 +495,11 @@ impl Canvas<'_> {
     }
 
     fn draw_explanation(&mut self, area: Rect) {
-        panels::ExplanationPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+        panels::ExplanationPanel::new(self.ui, self.snapshot).render(
+            area,
+            self.buffer,
+            &mut self.frame,
+        );
     }
 
     fn draw_details(&mut self, area: Rect) {

@@ -9,6 +9,7 @@ mod rules;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{PauseKind, PlayheadCount, Snapshot, Speed};
+use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{KeyId, SimDuration};
 use laggard_support::text::clip;
 use laggard_term::{
@@ -162,9 +163,7 @@ impl<'a> Header<'a> {
         }
 
         let mut line = Line::default();
-        if let Some(address) = self.address()
-            && width >= MIN_WIDTH_FOR_ADDRESS
-        {
+        if let Some(address) = self.address(width) {
             line += self.span(format!("{address}  "), ColourRole::Text);
         }
         if self.ui.options.remote == Toggle::On {
@@ -210,8 +209,11 @@ impl<'a> Header<'a> {
         ]
     }
 
-    /// Returns the address at which the cluster is served.
-    fn address(&self) -> Option<&str> {
+    /// Returns the address at which the cluster is served, if a row of `width` has room for it.
+    fn address(&self, width: u16) -> Option<&str> {
+        if width < MIN_WIDTH_FOR_ADDRESS {
+            return None;
+        }
         let addresses = &self.ui.options.server.as_ref()?.addresses;
         let index = self.ui.views.join.address.checked_rem(addresses.len())?;
         Some(&addresses[index])
@@ -229,6 +231,7 @@ impl<'a> Header<'a> {
         let line = adjustable_value("latency", latency, is_adjustable, self.ui.styles());
         let [rest, latency_area] = split_right(area, &line);
         line.render(latency_area, buffer);
+        frame.stated_settings.push((latency_area, &LATENCY));
         if is_adjustable && !self.ui.overlay.is_open() {
             let columns = [
                 Constraint::Length(cells("latency".len())),
@@ -259,8 +262,37 @@ impl<'a> Header<'a> {
             };
             left = tabs.draw(left, title_width, area.x + area.width / 2, buffer, frame);
         }
-        self.title(left.width).render(left, buffer);
+        let title = self.title(left.width);
+        if !self.ui.overlay.is_open() {
+            frame
+                .hints
+                .extend(self.title_row_actions(&title, left, right));
+        }
+        title.render(left, buffer);
         clock.render(right, buffer);
+    }
+
+    /// Returns what a click does on the title, the key, the address and the clock.
+    fn title_row_actions(&self, title: &Line<'_>, left: Rect, right: Rect) -> Vec<(Rect, Action)> {
+        let widths = title.iter().map(|span| cells(span.width()));
+        let [name, subtitle] = Layout::horizontal(widths).areas(left);
+        let address_width = self
+            .address(left.union(right).width)
+            .map_or(0, UnicodeWidthStr::width);
+        let [address, clock] = Layout::horizontal([
+            Constraint::Length(cells(address_width)),
+            Constraint::Fill(1),
+        ])
+        .areas(right);
+        let mut actions = vec![
+            (name, Action::OpenPreset),
+            (address, Action::JoinPage),
+            (clock, Action::PauseOrRun),
+        ];
+        if self.snapshot.view.keys.len() > 1 {
+            actions.push((subtitle, Action::NextKey));
+        }
+        actions
     }
 
     fn render_rules_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
@@ -275,8 +307,7 @@ impl<'a> Header<'a> {
         if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
             return;
         }
-        self.span(rules.text(rest.width.into()), ColourRole::Dim)
-            .render(rest, buffer);
+        rules.draw(rest, self.ui.styles(), buffer, frame);
     }
 }
 

@@ -15,12 +15,12 @@ use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Layout, Rect},
     text::{Line, Span},
-    widgets::{Paragraph, Widget},
+    widgets::{Paragraph, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::{fix_list::FixList, parts::plain_rule};
-use crate::tui::state::Ui;
+use crate::tui::state::{LastFrame, Ui};
 
 /// Below this width the margins of the steps are narrower.
 const MIN_ROOMY_WIDTH: u16 = 58;
@@ -161,8 +161,10 @@ impl<'a> ExplanationPanel<'a> {
     }
 }
 
-impl Widget for &ExplanationPanel<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
+impl StatefulWidget for &ExplanationPanel<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let block = plain_rule(self.question, self.styles);
         let inner = block.inner(area);
         block.render(area, buffer);
@@ -186,6 +188,7 @@ impl Widget for &ExplanationPanel<'_> {
         Paragraph::new(cause).render(cause_area, buffer);
         let list = self.fixes.entry_lines(area.width, list_area.height.into());
         Paragraph::new(list).render(list_area, buffer);
+        frame.fix_rows = self.fixes.entry_rows(list_area);
         Paragraph::new(notes).render(notes_area, buffer);
     }
 }

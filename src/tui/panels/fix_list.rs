@@ -6,7 +6,10 @@ use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_widgets::flow::flow;
-use ratatui::text::{Line, Span};
+use ratatui::{
+    layout::Rect,
+    text::{Line, Span},
+};
 use unicode_width::UnicodeWidthStr as _;
 
 const ALL_CHANGES: &str = "Costs, limits and all other changes …";
@@ -46,6 +49,20 @@ impl FixList<'_> {
                 .skip((self.chosen + 1).saturating_sub(room)),
         );
         lines
+    }
+
+    /// Returns the row of each entry that [`Self::entry_lines`] shows in `area`, with its index.
+    pub(super) fn entry_rows(&self, area: Rect) -> Vec<(Rect, usize)> {
+        let height = usize::from(area.height);
+        let room = height
+            .saturating_sub(self.heading_lines(area.width).len())
+            .max(1);
+        let indices =
+            (self.chosen + 1).saturating_sub(room)..self.snapshot.explanation.choice_count();
+        area.rows()
+            .skip(height.saturating_sub(room))
+            .zip(indices)
+            .collect()
     }
 
     /// Returns the heading of the fixes, or the notes of the search if it has found none.

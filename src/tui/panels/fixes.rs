@@ -66,11 +66,18 @@ impl FixesPage<'_> {
     }
 
     /// Draws the rows that match the filter, or says that there are none.
-    fn render_list(&self, items: Vec<Line<'_>>, area: Rect, buffer: &mut Buffer) {
-        let is_empty = items.is_empty();
+    fn render_list(
+        &self,
+        items: Vec<Line<'_>>,
+        area: Rect,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) {
+        let count = items.len();
         let mut state = ListState::default().with_selected(Some(self.list.selected));
         StatefulWidget::render(List::new(items).scroll_padding(1), area, buffer, &mut state);
-        if is_empty && !self.list.filter().is_empty() {
+        frame.list_rows = area.rows().zip(state.offset()..count).collect();
+        if count == 0 && !self.list.filter().is_empty() {
             let notice = self
                 .styles
                 .span(" nothing matches; Ctrl-U erases", ColourRole::Dim);
@@ -177,7 +184,7 @@ impl StatefulWidget for FixesPage<'_> {
                 }
             }
         });
-        self.render_list(items.collect(), list_area, buffer);
+        self.render_list(items.collect(), list_area, buffer, frame);
         if let Some((_, tested)) = shown
             .get(self.list.selected)
             .and_then(|entry| self.change_of(entry))

@@ -179,6 +179,7 @@ impl<'a> ListPanel<'a> {
         shown: &[&ListEntry],
         area: Rect,
         buffer: &mut Buffer,
+        frame: &mut LastFrame,
     ) -> &'static str {
         if shown.is_empty() {
             let text = if self.list.is_filtered() {
@@ -203,6 +204,7 @@ impl<'a> ListPanel<'a> {
         let first = selected
             .saturating_sub(height / 2)
             .min(rows.len().saturating_sub(height));
+        frame.list_rows = area.rows().zip(rows[first..].iter().copied()).collect();
 
         let label_width = self.label_width(area.width);
         let text_width = self.text_width(area.width);
@@ -340,7 +342,7 @@ impl StatefulWidget for ListPanel<'_> {
         let preview_height = (self.preview_height(area.width) + picture_height).min(spare);
         let [entries, preview] = Layout::vertical([Fill(1), Length(preview_height)]).areas(rest);
 
-        let note = self.render_entries(&shown, entries, buffer);
+        let note = self.render_entries(&shown, entries, buffer, frame);
         if self.has_search_line() || !self.list.is_filtered() {
             titled_rule(&self.title, note, area.width, self.styles).render(rule, buffer);
             frame.cursor = self.render_filter(filter, buffer);

@@ -54,6 +54,7 @@ const MAX_CHOICES: usize = 12;
 const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
 const NANOS_PER_MICRO: u64 = 1_000;
 const TRACK_DECADES: u32 = 4;
+const TRACK_END: SimDuration = SimDuration::secs(10);
 
 /// The panel that `K` opens.
 pub(crate) struct SettingsPanel<'a> {
@@ -176,7 +177,9 @@ impl<'a> SettingsPanel<'a> {
             } else {
                 values.width
             };
-            return self.latency(parts.focus, width).render(values, buffer);
+            return self
+                .latency(parts.focus, Rect { width, ..values }, layout)
+                .render(values, buffer);
         }
         for (range, area) in parts.lines.iter().zip(values.rows()) {
             self.choice_line(parts, range, area, layout)
@@ -258,9 +261,9 @@ impl<'a> SettingsPanel<'a> {
         line
     }
 
-    /// Returns a slider with a dot at the latency of the slowest link. If `width` is too small,
-    /// returns the latency as text.
-    fn latency(&self, focus: Focus, width: u16) -> Line<'static> {
+    /// Returns a slider with a dot at the latency of the slowest link, and notes where its cells
+    /// are. If `area` is too narrow, returns the latency as text.
+    fn latency(&self, focus: Focus, area: Rect, layout: &mut SettingsLayout) -> Line<'static> {
         let range = LatencyRange::of(self.snapshot);
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
             .flat_map(|decade| {
@@ -273,9 +276,11 @@ impl<'a> SettingsPanel<'a> {
             Focus::Chosen => ColourRole::Accent,
             Focus::Other => ColourRole::Title,
         };
-        if usize::from(width) < low.len() + stops.len() + 1 + high.len() {
+        if usize::from(area.width) < low.len() + stops.len() + 1 + high.len() {
             return self.styles.span(format!(" {range}"), role).into();
         }
+        let delays = stops.iter().copied().chain([TRACK_END]);
+        layout.slider = area.columns().skip(low.len()).zip(delays).collect();
         let filled = stops.iter().filter(|stop| **stop < range.slowest).count();
         Line::from(vec![
             self.styles.span(low, ColourRole::Dim),
@@ -299,7 +304,7 @@ impl<'a> SettingsPanel<'a> {
         let chosen = self.ui.settings.index_in(rows);
         let extra_lines = self.parts(rows[chosen], Focus::Chosen, area).lines.len() - 1;
         let height = usize::from(area.height).saturating_sub(extra_lines);
-        let visible = visible_rows(rows, chosen, self.ui.frame.settings.first, height);
+        let visible = visible_rows(rows, chosen, &self.ui.frame.settings, height);
         let first = visible.start;
         layout.first = first;
 
@@ -388,12 +393,19 @@ fn line_count(rows: &[SettingRow]) -> usize {
             .count()
 }
 
-/// Returns the rows that fill `height` lines. They include `chosen`, and begin as near to `first`
-/// as they can.
-fn visible_rows(rows: &[SettingRow], chosen: usize, first: usize, height: usize) -> Range<usize> {
+/// Returns the rows that fill `height` lines. They include `chosen`, and otherwise stay as
+/// they were in the `previous` frame.
+fn visible_rows(
+    rows: &[SettingRow],
+    chosen: usize,
+    previous: &SettingsLayout,
+    height: usize,
+) -> Range<usize> {
     let fits = |range: Range<usize>| line_count(&rows[range]) <= height;
+    let first = previous.first;
     // After a jump, the rows that follow the chosen one come into view.
-    let is_jump = chosen < first || chosen > first + height;
+    let is_jump =
+        chosen < first || (chosen > first + previous.rows.len() && !fits(first..chosen + 1));
     let mut start = if is_jump { chosen } else { first };
     let mut end = chosen + 1;
     while start < chosen && !fits(start..end) {

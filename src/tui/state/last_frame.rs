@@ -1,6 +1,7 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
-use laggard_sim::{ClientId, NodeId};
+use laggard_preset::settings::Setting;
+use laggard_sim::{ClientId, NodeId, SimDuration};
 use laggard_widgets::{
     cluster::NetworkLayout,
     list_window::ListWindow,
@@ -28,6 +29,12 @@ pub struct LastFrame {
     pub(crate) clients: Vec<(Rect, ClientId)>,
     pub(crate) network: NetworkLayout,
     pub(crate) hints: Vec<(Rect, Action)>,
+    /// The items of the header, each with the setting that it states.
+    pub(crate) stated_settings: Vec<(Rect, &'static Setting)>,
+    /// The rows of the open list, each with its index among the filtered entries.
+    pub(crate) list_rows: Vec<(Rect, usize)>,
+    /// The rows of the fixes in the explanation, each with its index.
+    pub(crate) fix_rows: Vec<(Rect, usize)>,
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,
     pub(crate) footer: Option<FooterHeight>,
@@ -49,6 +56,14 @@ pub(crate) struct SettingsLayout {
     pub(crate) rows: Vec<(Rect, SettingRow)>,
     /// The visible values, with their labels.
     pub(crate) choices: Vec<(Rect, String)>,
+    /// The cells of the latency's slider, each with the delay that it stands for.
+    pub(crate) slider: Vec<(Rect, SimDuration)>,
+}
+
+/// Returns the item whose area contains `at`.
+pub(crate) fn item_at<T: Copy>(items: &[(Rect, T)], at: Position) -> Option<T> {
+    let (_, item) = items.iter().find(|(area, _)| area.contains(at))?;
+    Some(*item)
 }
 
 impl LastFrame {
@@ -68,10 +83,7 @@ impl LastFrame {
     }
 
     pub(crate) fn view_at(&self, at: Position) -> Option<View> {
-        self.views
-            .iter()
-            .find(|(area, _)| area.contains(at))
-            .map(|(_, view)| *view)
+        item_at(&self.views, at)
     }
 
     /// Returns the replicas whose cards are nearest to the left and to the right of `at`, if it lies

@@ -2,6 +2,15 @@
 
 use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
 use laggard_live::Snapshot;
+use laggard_preset::settings::{
+    Setting,
+    cache::{STRATEGY, TTL},
+    cluster::{CONFLICTS, REPLICAS, REPLICATION},
+    leaderless::PROPAGATION,
+    network::LOSS,
+    primary::{ACKS, READS_FROM},
+    requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
+};
 use laggard_sim::{
     NodeId, ZoneId,
     action::{
@@ -18,10 +27,15 @@ use laggard_sim::{
     scenario::DatabaseSystem,
 };
 use laggard_support::text::{clip, join, pluralize};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use laggard_widgets::members::is_future_owner;
+use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::state::Selection;
+use crate::tui::state::{LastFrame, Selection};
 
 /// With more zones than this, only the total of their copies is shown.
 const MAX_LISTED_ZONES: usize = 4;
@@ -38,6 +52,8 @@ struct Rule {
     long: String,
     /// The form for a narrow row. It is empty if the rule is left out there.
     short: String,
+    /// The setting that a click on the statement opens.
+    setting: Option<&'static Setting>,
 }
 
 /// The consistency level of the next read or write.
@@ -62,11 +78,11 @@ impl Rules {
             }
         }
         if let Some(system) = snapshot.scenario.system {
-            rules.add(system_name(system), "");
+            rules.add(&REPLICATION, system_name(system), "");
         }
         match settings.kind(snapshot.focus) {
-            ValueKind::GrowCounter | ValueKind::Counter => rules.add("a counter", ""),
-            ValueKind::Set => rules.add("a set", ""),
+            ValueKind::GrowCounter | ValueKind::Counter => rules.add(&CONFLICTS, "a counter", ""),
+            ValueKind::Set => rules.add(&CONFLICTS, "a set", ""),
             ValueKind::Value | ValueKind::Register(_) => {}
         }
 
@@ -79,7 +95,7 @@ impl Rules {
                     1 => format!("1 replica runs {program}"),
                     count => format!("{count} replicas run {program}"),
                 };
-                rules.add(long, program);
+                rules.add(&REPLICAS, long, program);
             }
             Protocol::Sql(sql) => rules.add_sql(sql, settings),
             Protocol::Primary(primary) => {
@@ -89,9 +105,9 @@ impl Rules {
                 rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
             }
             Protocol::Chain(_) => {
-                rules.add("a chain", "a chain");
-                rules.add("writes enter at the head", "");
-                rules.add("the tail answers", "");
+                rules.add(&REPLICATION, "a chain", "a chain");
+                rules.add(&REPLICATION, "writes enter at the head", "");
+                rules.add(&REPLICATION, "the tail answers", "");
             }
         }
         rules.add_loss(snapshot);
@@ -121,35 +137,76 @@ impl Rules {
             Rule {
                 long: "two runs on one clock".into(),
                 short: "two runs".into(),
+                setting: None,
             },
         );
     }
 
-    /// Returns the fullest form that fits `width` columns.
-    pub(super) fn text(&self, width: usize) -> String {
-        let mut shown: Vec<&Rule> = self.0.iter().collect();
-        loop {
-            let text = join(shown.iter().map(|rule| &rule.long), SEPARATOR);
-            if text.width() <= width {
-                return text;
+    /// Draws the statements, and notes where each setting is stated.
+    pub(super) fn draw(
+        &self,
+        area: Rect,
+        styles: Styles<'_>,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) {
+        let width = usize::from(area.width);
+        let shown = self.fitting(width);
+        let text = join(shown.iter().map(|(_, text)| text), SEPARATOR);
+        styles
+            .span(clip(&text, width, "…"), ColourRole::Dim)
+            .render(area, buffer);
+        let mut x = area.x;
+        for (rule, text) in shown {
+            let place = Rect {
+                x,
+                width: cells(text.width()),
+                ..area
+            };
+            if let Some(setting) = rule.setting {
+                frame
+                    .stated_settings
+                    .push((place.intersection(area), setting));
             }
-            match shown.iter().rposition(|rule| rule.short.is_empty()) {
+            x = place.right().saturating_add(cells(SEPARATOR.width()));
+        }
+    }
+
+    /// Returns the statements that fit `width` columns, each with the fullest form that does.
+    fn fitting(&self, width: usize) -> Vec<(&Rule, &str)> {
+        let fits = |shown: &[(&Rule, &str)]| {
+            join(shown.iter().map(|(_, text)| text), SEPARATOR).width() <= width
+        };
+        let mut shown: Vec<_> = self.0.iter().map(|rule| (rule, &*rule.long)).collect();
+        loop {
+            if fits(&shown) {
+                return shown;
+            }
+            match shown.iter().rposition(|(rule, _)| rule.short.is_empty()) {
                 Some(optional) => shown.remove(optional),
                 None => break,
             };
         }
 
-        let mut parts: Vec<&str> = shown.iter().map(|rule| rule.short.as_str()).collect();
-        while parts.len() > 1 && parts.join(SEPARATOR).width() > width {
-            parts.pop();
+        for (rule, text) in &mut shown {
+            *text = &rule.short;
         }
-        clip(&parts.join(SEPARATOR), width, "…")
+        while shown.len() > 1 && !fits(&shown) {
+            shown.pop();
+        }
+        shown
     }
 
-    fn add(&mut self, long: impl Into<String>, short: impl Into<String>) {
+    fn add(
+        &mut self,
+        setting: &'static Setting,
+        long: impl Into<String>,
+        short: impl Into<String>,
+    ) {
         self.0.push(Rule {
             long: long.into(),
             short: short.into(),
+            setting: Some(setting),
         });
     }
 
@@ -160,41 +217,53 @@ impl Rules {
             WriteRule::Set => ("commit, then set", "set on write"),
             WriteRule::Nothing => ("writes leave the cache alone", "no invalidation"),
         };
-        self.add(long, short);
+        self.add(&STRATEGY, long, short);
         match cache.fill {
             FillRule::Always => {}
-            FillRule::IfAbsent => self.add("fill if absent", "NX"),
-            FillRule::Lease => self.add("lease", "lease"),
-            FillRule::IfNewer => self.add("only newer versions", "versioned"),
+            FillRule::IfAbsent => self.add(&STRATEGY, "fill if absent", "NX"),
+            FillRule::Lease => self.add(&STRATEGY, "lease", "lease"),
+            FillRule::IfNewer => self.add(&STRATEGY, "only newer versions", "versioned"),
         }
         let ttl = cache.ttl.map_or("no TTL".to_owned(), |ttl| {
             format!("TTL {}", short_duration(ttl))
         });
-        self.add(&ttl, &ttl);
+        self.add(&TTL, &ttl, &ttl);
         if let Some(after) = cache.delete_again_after {
             let after = short_duration(after);
-            self.add(format!("delete again after {after}"), "delete twice");
+            self.add(
+                &STRATEGY,
+                format!("delete again after {after}"),
+                "delete twice",
+            );
         }
         if cache.single_flight {
-            self.add("single flight", "single flight");
+            self.add(&STRATEGY, "single flight", "single flight");
         }
         if !cache.keep_not_found {
-            self.add("\"not found\" is not kept", "only values");
+            self.add(&STRATEGY, "\"not found\" is not kept", "only values");
         }
         if let Some(node) = cache.watch {
             let name = snapshot.replica_name(node);
-            self.add(format!("a watcher of {name}"), "watcher");
+            self.add(&STRATEGY, format!("a watcher of {name}"), "watcher");
         }
         if let Some(window) = cache.primary_after_write {
             let window = short_duration(window);
-            self.add(format!("the primary for {window} after a write"), "");
+            self.add(
+                &STRATEGY,
+                format!("the primary for {window} after a write"),
+                "",
+            );
         }
         let source = match cache.load_from {
             LoadSource::Route => return,
             LoadSource::Primary => "the primary",
             LoadSource::Replica(node) => snapshot.replica_name(node),
         };
-        self.add(format!("loads from {source}"), format!("from {source}"));
+        self.add(
+            &STRATEGY,
+            format!("loads from {source}"),
+            format!("from {source}"),
+        );
     }
 
     /// Adds the number of copies of each key, by zone if a few zones share them.
@@ -218,7 +287,7 @@ impl Rules {
             ),
             _ => total,
         };
-        self.add(copies, format!("N {}", settings.copies));
+        self.add(&COPIES, copies, format!("N {}", settings.copies));
     }
 
     fn add_leaderless(
@@ -236,13 +305,18 @@ impl Rules {
             && let Some(gossip) = settings.anti_entropy
         {
             let every = short_duration(gossip.every);
-            self.add(format!("writes spread by gossip, every {every}"), "gossip");
+            self.add(
+                &PROPAGATION,
+                format!("writes spread by gossip, every {every}"),
+                "gossip",
+            );
             if read.level == ConsistencyLevel::One {
                 return;
             }
         } else if extra > 0 {
             let count = settings.block_for(write.level, zone).count;
             self.add(
+                &WRITE_LEVEL,
                 format!("{} waits for {count} + {extra}", write.subject),
                 format!("W {count} + {extra}"),
             );
@@ -251,14 +325,16 @@ impl Rules {
             && write.is_cluster_default
             && read.is_cluster_default
         {
-            let Rule { long, short } = counted_replicas(settings, write.level, zone);
+            let Rule { long, short, .. } = counted_replicas(settings, write.level, zone);
             return self.add(
+                &WRITE_LEVEL,
                 format!("write and read wait for {long}"),
                 format!("W, R {short}"),
             );
         } else {
-            let Rule { long, short } = counted_replicas(settings, write.level, zone);
+            let Rule { long, short, .. } = counted_replicas(settings, write.level, zone);
             self.add(
+                &WRITE_LEVEL,
                 format!("{} waits for {long}", write.subject),
                 format!("W {short}"),
             );
@@ -277,8 +353,9 @@ impl Rules {
         let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
             && settings.protocol.has_read_repair();
         let verb = if asks_more { "waits for" } else { "asks" };
-        let Rule { long, short } = counted_replicas(settings, read.level, zone);
+        let Rule { long, short, .. } = counted_replicas(settings, read.level, zone);
         self.add(
+            &READ_LEVEL,
             format!("{} {verb} {long}", read.subject),
             format!("R {short}"),
         );
@@ -293,9 +370,13 @@ impl Rules {
         selection: &Selection,
     ) {
         if let Some(freshness) = read.level.freshness() {
-            self.add("write waits for a majority", "W majority");
+            self.add(&ACKS, "write waits for a majority", "W majority");
             let name = freshness.to_string().replace('_', " ");
-            self.add(format!("{}: {name}", read.subject), format!("R {name}"));
+            self.add(
+                &READ_LEVEL,
+                format!("{}: {name}", read.subject),
+                format!("R {name}"),
+            );
             return;
         }
 
@@ -312,6 +393,7 @@ impl Rules {
             count => format!("the primary + {}", count - 1),
         };
         self.add(
+            &ACKS,
             format!("{} waits for {awaited}", write.subject),
             format!("W {count}"),
         );
@@ -319,15 +401,15 @@ impl Rules {
             return;
         }
         match policy.reads_from {
-            ReadPreference::Primary => self.add("the primary answers reads", ""),
-            ReadPreference::Any => self.add("any replica answers reads", ""),
+            ReadPreference::Primary => self.add(&READS_FROM, "the primary answers reads", ""),
+            ReadPreference::Any => self.add(&READS_FROM, "any replica answers reads", ""),
         }
     }
 
     fn add_sql(&mut self, policy: &SqlPolicy, settings: &ClusterSettings) {
         let follower = policy.follower_name();
         match policy.synchronous_standbys() {
-            0 => self.add("asynchronous", "asynchronous"),
+            0 => self.add(&ACKS, "asynchronous", "asynchronous"),
             count => {
                 let followers = pluralize(count.into(), follower);
                 let until = match policy.synchronous_commit {
@@ -335,6 +417,7 @@ impl Rules {
                     _ => "",
                 };
                 self.add(
+                    &ACKS,
                     format!("commit waits for {followers}{until}"),
                     "synchronous",
                 );
@@ -344,16 +427,18 @@ impl Rules {
             return;
         }
         match policy.reads_from {
-            ReadPreference::Primary => self.add("the primary answers reads", ""),
-            ReadPreference::Any => self.add(format!("reads may go to a {follower}"), ""),
+            ReadPreference::Primary => self.add(&READS_FROM, "the primary answers reads", ""),
+            ReadPreference::Any => {
+                self.add(&READS_FROM, format!("reads may go to a {follower}"), "")
+            }
         }
     }
 
     fn add_loss(&mut self, snapshot: &Snapshot) {
         match snapshot.view.links.loss {
             Some(loss) if loss.is_never() => {}
-            Some(loss) => self.add(format!("loss {loss}"), format!("loss {loss}")),
-            None if snapshot.view.replicas.len() > 1 => self.add("lossy links", "loss"),
+            Some(loss) => self.add(&LOSS, format!("loss {loss}"), format!("loss {loss}")),
+            None if snapshot.view.replicas.len() > 1 => self.add(&LOSS, "lossy links", "loss"),
             None => {}
         }
     }
@@ -445,7 +530,11 @@ fn counted_replicas(
         CountedReplicas::EachZone => ("a quorum in each zone".into(), level.to_string()),
         CountedReplicas::AllAndHints => ("1 or a hint".into(), level.to_string()),
     };
-    Rule { long, short }
+    Rule {
+        long,
+        short,
+        setting: None,
+    }
 }
 
 /// Returns the number of future owners of the shown key that a write at this level also waits for.

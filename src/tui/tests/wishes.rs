@@ -1,0 +1,207 @@
+//! What a lecturer does in every lecture takes at most three keys, a search finds it by the usual
+//! words, and what is drawn can be clicked.
+
+use laggard_live::Snapshot;
+use laggard_preset::settings::{
+    Setting,
+    leaderless::ANTI_ENTROPY,
+    network::{LATENCY, LOSS},
+    primary::ACKS,
+    requests::{TRAFFIC, WRITE_LEVEL},
+};
+use laggard_sim::{NodeId, action::ConsistencyLevel};
+use laggard_term::{
+    paint::cells,
+    platform::events::{MouseButton, MouseEventKind},
+};
+use laggard_testkit::{built_in, sample};
+use ratatui::layout::Position;
+use unicode_width::UnicodeWidthStr;
+
+use super::driver::{Driver, rows};
+use crate::{
+    presets::builtin_presets,
+    tui::state::{ListKind, Overlay, SettingRow, Ui, View, item_at},
+};
+
+const MAX_KEYS: usize = 3;
+
+/// Returns true if the user has got what they wanted.
+type Outcome = fn(&Ui, &Snapshot) -> bool;
+
+/// The keys before a wish, the keys that fulfil it, the searches that do the same, and the outcome.
+const WISHES: &[(&str, &str, &[&str], Outcome)] = &[
+    ("", "w", &["write"], |_, shown| shown.tally.writes == 1),
+    ("w2", "r", &["read"], |_, shown| {
+        shown.anomaly_counts().so_far > 0
+    }),
+    ("", "p", &["partition"], |_, shown| {
+        !shown.view.partitions.is_empty()
+    }),
+    ("p", "P", &["heal"], |_, shown| {
+        shown.view.partitions.is_empty()
+    }),
+    ("", "lx", &[], |_, shown| !shown.view.partitions.is_empty()),
+    ("", "c", &["crash"], |_, shown| !shown.is_up(NodeId(0))),
+    ("c", "C", &["restart", "revive"], |_, shown| {
+        shown.is_up(NodeId(0))
+    }),
+    ("z", "C", &["thaw", "revive"], |_, shown| {
+        shown.is_up(NodeId(0))
+    }),
+    ("", "+", &["more latency"], |_, shown| {
+        shown.view.latency_percent > 100
+    }),
+    ("", " ", &["pause"], |_, shown| !shown.is_running()),
+    ("w", "u", &["undo"], |_, shown| shown.tally.writes == 0),
+    ("w|||", ",", &["rewind", "step back"], |_, shown| {
+        shown.is_in_past()
+    }),
+    (
+        "K▼▼►⎋pw",
+        "R",
+        &["reset", "start over", "start again"],
+        |_, shown| {
+            shown.view.partitions.is_empty()
+                && shown.view.settings.write_level == ConsistencyLevel::Quorum
+        },
+    ),
+    ("wR", "u", &["undo"], |_, shown| shown.tally.writes == 1),
+    (":primary⏎⎋", "K►►", &[], |_, shown| {
+        shown.view.replicas.len() == 5
+    }),
+    ("", "K▼►", &["primary", "single-leader"], |_, shown| {
+        shown.view.settings.primary().is_some()
+    }),
+    ("", "K▼▼", &["write level"], |ui, _| {
+        is_at(ui, &WRITE_LEVEL)
+    }),
+    (
+        "w2rp||P||",
+        ":gossip⏎",
+        &["anti-entropy", "epidemic"],
+        |ui, _| is_at(ui, &ANTI_ENTROPY),
+    ),
+    ("", ":loss⏎", &["packet loss"], |ui, _| is_at(ui, &LOSS)),
+    ("", ":traffic⏎", &["workload"], |ui, _| {
+        is_at(ui, &TRAFFIC)
+    }),
+    ("w2r", "e", &["why", "explain"], |_, shown| {
+        shown.explanation.cause.is_some()
+    }),
+    ("w2r", "e⏎", &[], |_, shown| shown.comparison.is_some()),
+    ("w2r", "ee", &["verdicts"], |ui, _| {
+        matches!(ui.overlay, Overlay::Choice(ListKind::Verdicts, _))
+    }),
+    ("w", "⇥", &["timeline"], |ui, _| ui.view == View::Timeline),
+];
+
+/// The keys before a click, the text whose first character is clicked, and the outcome.
+const CLICKS: &[(&str, &str, Outcome)] = &[
+    ("", "write waits for 1", |ui, _| is_at(ui, &WRITE_LEVEL)),
+    ("", "2–3 s", |ui, _| is_at(ui, &LATENCY)),
+    (":primary⏎⎋", "write waits for", |ui, _| {
+        is_at(ui, &ACKS)
+    }),
+    (" ", "PAUSED", |_, shown| shown.is_running()),
+    ("K", "━", |_, shown| shown.view.latency_percent == 1),
+    ("K", "─ 10 s", |_, shown| {
+        shown.view.latency_percent == 300
+    }),
+    ("w2re", "A session token", |ui, _| {
+        ui.explanation.chosen == 2
+    }),
+    ("w2re", "Reads and writes at QUORUM", |_, shown| {
+        shown.comparison.is_some()
+    }),
+    ("V", "reads and writes at QUORUM", |_, shown| {
+        shown.comparison.is_some()
+    }),
+    (
+        "V",
+        "reads and writes at ALL",
+        |ui, _| matches!(&ui.overlay, Overlay::Choice(_, list) if list.selected == 2),
+    ),
+    (":traffic⏎►►⎋||", "fresh", |ui, _| {
+        ui.view == View::Metrics
+    }),
+];
+
+fn is_at(ui: &Ui, setting: &'static Setting) -> bool {
+    ui.shows_settings() && ui.settings.chosen == SettingRow::Run(setting)
+}
+
+/// Counts the keys. The word of a search counts as one, as do the colon and Enter.
+fn key_count(keys: &str) -> usize {
+    match keys.strip_prefix(':').and_then(|rest| rest.split_once('⏎')) {
+        Some((_, after)) => 3 + key_count(after),
+        None => keys.chars().count(),
+    }
+}
+
+/// Returns true if `input` brings about `outcome` after the keys `before`, and opens no preset.
+fn brings_about(before: &str, outcome: Outcome, input: impl FnOnce(&mut Driver)) -> bool {
+    let mut driver = Driver::played(built_in("favorite-color"), before);
+    assert!(
+        !outcome(&driver.ui, &driver.snapshot()),
+        "{before} is enough"
+    );
+    input(&mut driver);
+    outcome(&driver.ui, &driver.snapshot()) && driver.effects.is_empty()
+}
+
+#[test]
+fn each_wish_takes_at_most_three_keys_and_is_found_by_its_words() {
+    let mut failures = Vec::new();
+    for &(before, keys, searches, outcome) in WISHES {
+        assert!(key_count(keys) <= MAX_KEYS, "{keys}");
+        let searches = searches.iter().map(|words| format!(":{words}⏎"));
+        for keys in searches.chain([keys.to_owned()]) {
+            if !brings_about(before, outcome, |driver| driver.keys(&keys)) {
+                failures.push((before, keys));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:?}");
+}
+
+#[test]
+fn a_click_acts_on_what_is_drawn_there() {
+    for &(before, text, outcome) in CLICKS {
+        let click = |driver: &mut Driver| {
+            let screen = rows(&driver.buffer(80, 24));
+            let (left, y) = screen
+                .iter()
+                .zip(0..)
+                .find_map(|(row, y)| Some((&row[..row.find(text)?], y)))
+                .unwrap_or_else(|| panic!("no {text} in {screen:#?}"));
+            driver.mouse(
+                MouseEventKind::Down(MouseButton::Left),
+                cells(left.width()),
+                y,
+            );
+        };
+        assert!(brings_about(before, outcome, click), "{before} {text}");
+    }
+}
+
+#[test]
+fn every_word_of_the_header_can_be_clicked() {
+    for (name, _) in sample(builtin_presets(), 8) {
+        let mut driver = Driver::built_in(name);
+        for (width, height) in [(40, 28), (80, 24), (120, 36)] {
+            let buffer = driver.buffer(width, height);
+            let frame = &driver.ui.frame;
+            let has_target = |at: Position| {
+                frame.action_at(at).is_some() || item_at(&frame.stated_settings, at).is_some()
+            };
+            for at in buffer.area.positions().take_while(|at| at.y < 2) {
+                let is_letter = buffer[at].symbol().chars().all(char::is_alphabetic);
+                assert!(
+                    !is_letter || has_target(at),
+                    "{name} at {width}x{height}: {at}"
+                );
+            }
+        }
+    }
+}
