@@ -42,7 +42,7 @@ ROWS = [
 COLUMNS, LINES = 80, 24
 # Only a check that fails waits this long.
 PATIENCE_SECONDS = 60
-# Without a pause, a terminal would read Esc and the next key as one sequence.
+# The keys come at the pace of a person.
 SECONDS_BETWEEN_KEYS = 0.4
 
 

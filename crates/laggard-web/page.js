@@ -96,7 +96,7 @@ function openTerminal(send) {
   fitScreen();
   addEventListener("resize", fitScreen);
 
-  // A bare escape byte and a quickly typed next key would be read as that key with Alt.
+  // A bare escape byte and a quickly typed [ or O would be read as the start of a sequence.
   terminal.onData((text) => send(encode(text === "\x1b" ? ESCAPE_KEY : text)));
   terminal.onResize(({ cols, rows }) => send(encode(`\x1b[8;${rows};${cols}t`)));
   terminal.parser.registerOscHandler(52, (text) => {

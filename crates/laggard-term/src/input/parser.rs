@@ -7,10 +7,14 @@
 //!
 //! ```text
 //! ESC [ A                     Up
-//! ESC [ < w                   Alt-[, <, w: no w belongs to what the mouse sends
+//! ESC w                       Esc, w
+//! ESC [ < w                   Esc, [, <, w: no w belongs to what the mouse sends
 //! ESC [ 200~ red ESC [ 201~   a paste
 //! ESC [ 200~ red              a paste too, as soon as nothing more comes
 //! ```
+//!
+//! A terminal sends the same bytes for Alt-w as for Esc and w, which arrive together over a slow
+//! connection. No action has a key with Alt, so these bytes always mean two keys.
 //!
 //! The caller measures time: it asks for the [timeout](InputParser::timeout) and calls [`InputParser::on_timeout`].
 
@@ -18,9 +22,9 @@ use std::{collections::VecDeque, mem, str, time::Duration};
 
 use super::{
     InputEvent,
-    sequence::{self, ESC, ParseStatus, char_event, key_event},
+    sequence::{self, ESC, ParseStatus, char_event},
 };
-use crate::platform::events::{KeyCode, KeyModifiers};
+use crate::platform::events::KeyModifiers;
 
 const PASTE: &[u8] = b"\x1b[200~";
 const PASTE_END: &[u8] = b"\x1b[201~";
@@ -67,7 +71,7 @@ impl InputParser {
             _ if self.paste.is_some() => Some(LONG_SEQUENCE_TIMEOUT),
             [] => None,
             // The bytes of one key arrive together, so an Esc by itself is the Esc key.
-            [ESC] | [ESC, ESC] if self.query == QueryState::None => Some(Duration::ZERO),
+            [ESC] if self.query == QueryState::None => Some(Duration::ZERO),
             [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {
                 Some(LONG_SEQUENCE_TIMEOUT)
             }
@@ -85,18 +89,10 @@ impl InputParser {
         }
         let pending = mem::take(&mut self.pending);
         match pending[..] {
-            [ESC] | [ESC, ESC] => {
-                for _ in &pending {
-                    self.events
-                        .push_back(key_event(KeyCode::Esc, KeyModifiers::NONE));
-                }
-            }
             [ESC, b'[', ref rest @ ..] if rest.iter().any(u8::is_ascii_digit) => {}
             [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {}
-            [ESC, first, ref rest @ ..] if first.is_ascii() => {
-                self.events
-                    .push_back(char_event(first.into(), KeyModifiers::ALT));
-                let keys = rest
+            [ESC, ..] => {
+                let keys = pending
                     .iter()
                     .map(|byte| char_event(char::from(*byte), KeyModifiers::NONE));
                 self.events.extend(keys);
@@ -137,13 +133,8 @@ impl InputParser {
             ParseStatus::Invalid => {
                 self.pending.pop();
                 let mut next = vec![byte];
-                // A trailing Esc is kept as the start of a new sequence only if the next byte can
-                // continue one. For example, Esc, Esc and w are three keys, even if they were typed
-                // while the program was busy.
-                if self.pending.len() > 1
-                    && self.pending.ends_with(&[ESC])
-                    && b"\x1b[]O".contains(&byte)
-                {
+                // An Esc at the end of a truncated sequence is a key, or begins the next sequence.
+                if self.pending.len() > 1 && self.pending.ends_with(&[ESC]) {
                     next.insert(0, ESC);
                     self.pending.pop();
                 }
@@ -159,20 +150,23 @@ impl InputParser {
 
 fn parse(bytes: &[u8]) -> ParseStatus {
     match bytes {
-        [ESC] | [ESC, ESC] => ParseStatus::Incomplete,
-        [ESC, ESC, ..] => ParseStatus::Invalid,
+        [ESC] => ParseStatus::Incomplete,
         [ESC, b'[', rest @ ..] => sequence::parse_csi(rest),
         [ESC, b'O', rest @ ..] => sequence::parse_ss3(rest),
         [ESC, b']', rest @ ..] => sequence::parse_osc(rest),
-        [ESC, rest @ ..] => parse_char(rest, KeyModifiers::ALT),
-        bytes => parse_char(bytes, KeyModifiers::NONE),
+        [ESC, ..] => ParseStatus::Invalid,
+        bytes => parse_char(bytes),
     }
 }
 
 /// Parses one UTF-8 character.
-fn parse_char(bytes: &[u8], modifiers: KeyModifiers) -> ParseStatus {
+fn parse_char(bytes: &[u8]) -> ParseStatus {
     match str::from_utf8(bytes) {
-        Ok(text) => ParseStatus::Complete(text.chars().next().map(|c| char_event(c, modifiers))),
+        Ok(text) => ParseStatus::Complete(
+            text.chars()
+                .next()
+                .map(|c| char_event(c, KeyModifiers::NONE)),
+        ),
         Err(error) if error.error_len().is_none() => ParseStatus::Incomplete,
         Err(_) => ParseStatus::Invalid,
     }

@@ -122,3 +122,10 @@ fn keys_typed_ahead_act_on_what_the_keys_before_them_did() {
     program.send("  ====1w2w");
     program.assert_shows(&["PAUSED", "10–15 s", "version 2", "red", "version 3"]);
 }
+
+#[test]
+fn esc_and_the_next_key_both_count_if_they_arrive_together() {
+    let mut program = open_paused();
+    program.send("Wred\x1bw");
+    program.assert_shows(&["Ann saved green"]);
+}

@@ -1,10 +1,13 @@
 //! Tests of the input parser. In the input, `…` stands for a pause.
 
-use crossterm::event::{Event, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{Event, KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
 use rand::RngExt as _;
 use ratatui::layout::Size;
 
-use crate::{input::parser::*, platform::xterm_events::encode_event};
+use crate::{
+    input::{parser::*, sequence::key_event},
+    platform::xterm_events::encode_event,
+};
 
 /// Parses `bytes` and describes the events. Checks that the result is the same if the bytes arrive
 /// one by one.
@@ -69,8 +72,10 @@ fn key_sequences_are_parsed() {
             "Control-z",
             "Control-4",
             "Control-Space",
-            "Alt-x",
-            "Alt-Enter",
+            "Esc",
+            "x",
+            "Esc",
+            "Enter",
         ],
     );
     check(
@@ -121,20 +126,41 @@ fn both_mouse_formats_are_parsed_and_coordinate_zero_is_dropped() {
 
 #[test]
 fn a_false_start_of_a_sequence_is_parsed_as_keys() {
-    check("\x1b[<wr", &["Alt-[", "<", "w", "r"]);
-    check("\x1b[?wr", &["Alt-[", "?", "w", "r"]);
-    check("\x1b[…wr", &["Alt-[", "w", "r"]);
-    check("\x1b[<…2", &["Alt-[", "<", "2"]);
-    check("\x1bO…w\x1bOw", &["Shift+Alt-O", "w", "Shift+Alt-O", "w"]);
+    check("\x1b[<wr", &["Esc", "[", "<", "w", "r"]);
+    check("\x1b[?wr", &["Esc", "[", "?", "w", "r"]);
+    check("\x1b[…wr", &["Esc", "[", "w", "r"]);
+    check("\x1b[<…2", &["Esc", "[", "<", "2"]);
+    check(
+        "\x1bO…w\x1bOw",
+        &["Esc", "Shift-O", "w", "Esc", "Shift-O", "w"],
+    );
     check(
         "\x1b]w\x1b]11w\x1b]12;",
-        &["Alt-]", "w", "Alt-]", "1", "1", "w", "Alt-]", "1", "2", ";"],
+        &[
+            "Esc", "]", "w", "Esc", "]", "1", "1", "w", "Esc", "]", "1", "2", ";",
+        ],
     );
     check("\x1b\x1b[A\x1b\x1b…w", &["Esc", "Up", "Esc", "Esc", "w"]);
     check(
         "\x1b\x1bw\x1b\x1b\x1bé",
         &["Esc", "Esc", "w", "Esc", "Esc", "Esc", "é"],
     );
+}
+
+#[test]
+fn esc_and_any_next_key_are_the_same_two_keys_with_and_without_a_pause() {
+    let characters = ('\0'..='\x7f').chain(['é', '界']).map(String::from);
+    let sequences = ["\x1b[A", "\x1bOB", "\x1b[5~", "\x1b[Z", "\x1b[<0;12;7M"];
+    for key in characters.chain(sequences.map(String::from)) {
+        // The Windows console and the web page send the longer form.
+        for esc in ["\x1b", "\x1b[27;1u"] {
+            for query in [QueryState::Open, QueryState::None] {
+                let apart = parse_events(&format!("{esc}…{key}…"), query);
+                assert_eq!(apart.len(), 2, "{key:?}");
+                assert_eq!(parse_events(&format!("{esc}{key}…"), query), apart);
+            }
+        }
+    }
 }
 
 #[test]
@@ -223,7 +249,7 @@ fn an_answer_that_cannot_be_read_answers_the_question_too() {
 #[test]
 fn an_esc_of_a_person_right_before_the_answer_is_a_key() {
     check("\x1b\x1b]11;rgb:0/0/0\x07", &["Esc", DARK]);
-    check("\x1b]1\x1b]11;rgb:0/0/0\x1b\\", &["Alt-]", "1", DARK]);
+    check("\x1b]1\x1b]11;rgb:0/0/0\x1b\\", &["Esc", "]", "1", DARK]);
 }
 
 #[test]
