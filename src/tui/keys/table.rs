@@ -209,7 +209,7 @@ actions! {
     Close "close" Move Secondary "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close the open panel.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
-        "Write with a value, key, level and client of your own.",
+        "Write with your own value, key, level, client or condition.",
     ReadTyped "read-typed" Data Hidden "read …" =>
         "Read with a key, level and client of your own.",
     Delete "delete" Data Hidden "delete" =>

@@ -46,8 +46,9 @@ impl PromptKind {
     /// Returns the names that may be typed before an `=`.
     pub(crate) fn settings(self) -> &'static [&'static str] {
         match self {
-            Self::Write | Self::Read => &["key", "level", "by", "at"],
-            Self::Until => &["key"],
+            Self::Write => &["key", "level", "by", "at", "if", "value"],
+            Self::Read => &["key", "level", "by", "at"],
+            Self::Until => &["key", "value"],
             Self::Clock | Self::Setting(_) | Self::Filter => &[],
         }
     }
@@ -55,7 +56,9 @@ impl PromptKind {
     /// Returns the help text that is shown with the prompt.
     pub(crate) fn usage(self) -> &'static str {
         match self {
-            Self::Write => "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
+            Self::Write => {
+                "VALUE  key=K level=quorum by=CLIENT at=REPLICA if=OLD_VALUE|last|absent"
+            }
             Self::Read => "key=K level=quorum by=CLIENT at=REPLICA",
             Self::Clock => "how far ahead: +2s, -300ms, 0",
             Self::Setting(setting) => setting.parser.map_or("", |parser| parser.usage),
@@ -179,6 +182,7 @@ fn argument_values(name: &str, snapshot: &Snapshot) -> Vec<String> {
             .active_clients()
             .map(|(_, client)| client.name.to_string())
             .collect(),
+        "if" => vec!["last".into(), "absent".into()],
         "key" => view.keys.iter().map(ToString::to_string).collect(),
         "level" => ["one", "two", "three", "quorum", "all"]
             .map(str::to_owned)

@@ -3,6 +3,7 @@
 //! ```text
 //! write: green key=user123 level=quorum by=bob at=nyc
 //! write: +2 key=likes         to a counter;  -pen key=cart, to take an element out of a set
+//! write: green if=blue        only if the key still holds blue;  also if=last and if=absent
 //! read:  key=user123 level=all
 //! clock: -2s
 //! ```
@@ -12,9 +13,13 @@ use std::sync::Arc;
 use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_preset::settings::{ValueError, requests::parse_level};
 use laggard_sim::{
-    ClientId, KeyId, NodeId,
-    action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
+    ClientId, KeyId, NodeId, WriteId,
+    action::{
+        CausalContext, Command, Condition, KeyOperation, OperationKind, ReplicaCondition,
+        WritePrecondition,
+    },
     data::Value,
+    protocol::ReplicaRole,
     units,
 };
 use thiserror::Error;
@@ -30,6 +35,21 @@ const MAX_LISTED_REPLICAS: usize = 6;
 pub(crate) enum PromptError {
     #[error(transparent)]
     Value(#[from] ValueError),
+    #[error("no field {name}=; the fields are {}=", .fields.join("=, "))]
+    UnknownField {
+        name: String,
+        fields: &'static [&'static str],
+    },
+    #[error("{name}= is given twice; leave one out")]
+    RepeatedField { name: String },
+    #[error("if= needs a leader to check it; :primary begins a run that has one")]
+    NoConditionalWrites,
+    #[error("an update of a counter or a set takes no condition; leave out if=")]
+    ConditionalUpdate,
+    #[error(
+        "if={value}: no such value of this key is known; use one that it has held, last or absent"
+    )]
+    UnknownOldValue { value: String },
     #[error("which key? For example key=user123")]
     MissingKey,
     #[error("no key {key} yet; W writes one: VALUE key={key}")]
@@ -112,11 +132,12 @@ impl Prompt {
         } else {
             OperationKind::Read
         };
-        let Arguments { words, pairs } = Arguments::split(self.text(), self.kind);
+        let Arguments { words, pairs } = Arguments::split(self.text(), self.kind)?;
 
         let mut operation = selection.operation(KeyOperation::Read, snapshot);
         let names_client = pairs.iter().any(|(name, _)| *name == "by");
         let mut commands = Vec::new();
+        let mut precondition = None;
         for (name, value) in pairs {
             match name {
                 "key" => match key_named(snapshot, value) {
@@ -132,12 +153,13 @@ impl Prompt {
                     operation.level = Some(parse_level(value, kind, &snapshot.view.settings)?);
                 }
                 "by" => operation.client = client_named(snapshot, value)?,
+                "if" => precondition = Some(value),
                 _ => operation.node = Some(node_named(snapshot, value)?),
             }
         }
 
         if is_write {
-            operation.action = parse_write(&words, operation.key, snapshot)?;
+            operation.action = parse_write(&words, precondition, operation.key, snapshot)?;
         } else if !words.is_empty() {
             return Err(PromptError::ReadWithValue { words });
         }
@@ -150,14 +172,65 @@ impl Prompt {
     }
 }
 
-fn parse_write(value: &str, key: KeyId, snapshot: &Snapshot) -> Result<KeyOperation, PromptError> {
+fn parse_write(
+    value: &str,
+    precondition: Option<&str>,
+    key: KeyId,
+    snapshot: &Snapshot,
+) -> Result<KeyOperation, PromptError> {
     if value.is_empty() {
         return Err(PromptError::MissingValue);
     }
     let kind = snapshot.view.settings.kind(key);
-    KeyOperation::parse(kind, value).map_err(|error| PromptError::UnsuitableValue {
-        reason: error.to_string(),
-    })
+    let mut write =
+        KeyOperation::parse(kind, value).map_err(|error| PromptError::UnsuitableValue {
+            reason: error.to_string(),
+        })?;
+    if let Some(text) = precondition {
+        let KeyOperation::Write { context, .. } = &mut write else {
+            return Err(PromptError::ConditionalUpdate);
+        };
+        *context = CausalContext::Conditional(parse_precondition(text, key, snapshot)?);
+    }
+    Ok(write)
+}
+
+/// Parses the text after `if=`.
+fn parse_precondition(
+    text: &str,
+    key: KeyId,
+    snapshot: &Snapshot,
+) -> Result<WritePrecondition, PromptError> {
+    if !snapshot.view.settings.has_conditional_writes(key) {
+        return Err(PromptError::NoConditionalWrites);
+    }
+    match text {
+        "absent" => Ok(WritePrecondition::Absent),
+        "last" => Ok(WritePrecondition::LastRead),
+        _ => version_with(&Value::parse(text), key, snapshot)
+            .map(WritePrecondition::Version)
+            .ok_or_else(|| PromptError::UnknownOldValue { value: text.into() }),
+    }
+}
+
+/// Returns the version that `value` stands for, because the stores compare versions. It is the one
+/// that a leader holds, or else the newest with that value.
+fn version_with(value: &Value, key: KeyId, snapshot: &Snapshot) -> Option<WriteId> {
+    let mut versions = Vec::new();
+    for replica in &snapshot.view.replicas {
+        let is_at_leader = replica.role.is_some_and(ReplicaRole::is_leader);
+        let held = replica.held.get(key.index())?.versions();
+        versions.extend(held.iter().map(|version| (is_at_leader, &**version)));
+    }
+    let operations = snapshot.operations.operations.iter();
+    let written = operations.filter_map(|operation| Some(&*operation.accepted.as_ref()?.version));
+    let earlier = written.chain(snapshot.run.ledger().initial_version(key));
+    versions.extend(earlier.map(|version| (false, version)));
+    versions
+        .into_iter()
+        .filter(|(_, version)| version.key == key && version.value == *value)
+        .max_by_key(|(is_at_leader, version)| (*is_at_leader, version.id))
+        .map(|(_, version)| version.id)
 }
 
 fn parse_skew(text: &str, node: NodeId) -> Result<Command, ValueError> {
@@ -176,26 +249,44 @@ struct Arguments<'a> {
 }
 
 impl<'a> Arguments<'a> {
-    /// Divides `text`. Only the names that `kind` knows count as named arguments.
-    fn split(text: &'a str, kind: PromptKind) -> Self {
+    /// Divides `text`, and refuses a field that `kind` does not know. The text after `value=` counts
+    /// as a word, so that a value can itself look like a field.
+    fn split(text: &'a str, kind: PromptKind) -> Result<Self, PromptError> {
+        let fields = kind.settings();
         let mut words = Vec::new();
         let mut pairs = Vec::new();
         for word in text.split_whitespace() {
-            match word.split_once('=') {
-                Some((name, value)) if kind.settings().contains(&name) => pairs.push((name, value)),
-                _ => words.push(word),
+            match word.split_once('=').filter(|(name, _)| is_field_name(name)) {
+                None => words.push(word),
+                Some((name, _)) if !fields.contains(&name) => {
+                    let name = name.into();
+                    return Err(PromptError::UnknownField { name, fields });
+                }
+                Some(("value", value)) => words.push(value),
+                Some((name, _)) if pairs.iter().any(|(earlier, _)| *earlier == name) => {
+                    return Err(PromptError::RepeatedField { name: name.into() });
+                }
+                Some(pair) => pairs.push(pair),
             }
         }
-        Self {
+        Ok(Self {
             words: words.join(" "),
             pairs,
-        }
+        })
     }
+}
+
+/// Returns true if the text before an `=` is a name, and not the beginning of a URL or of JSON.
+fn is_field_name(text: &str) -> bool {
+    text.starts_with(char::is_alphabetic)
+        && text
+            .chars()
+            .all(|c| c.is_alphanumeric() || "_-".contains(c))
 }
 
 /// Parses a condition such as `lon holds green` or `2 lacks blue key=cart`.
 fn parse_condition(text: &str, snapshot: &Snapshot) -> Result<Condition, PromptError> {
-    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Until);
+    let Arguments { words, pairs } = Arguments::split(text, PromptKind::Until)?;
     let mut key = snapshot.focus;
     for (_, name) in pairs {
         key = key_named(snapshot, name)

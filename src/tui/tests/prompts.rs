@@ -2,6 +2,7 @@
 
 use laggard_live::sentences::Refusal;
 use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use rand::{RngExt as _, seq::IndexedRandom as _};
 
 use super::{
     driver::{Driver, favourite_colour},
@@ -9,7 +10,7 @@ use super::{
 };
 use crate::tui::{
     keys::{Action, KeymapLayer},
-    state::{ListChoice, ListKind, Overlay, View},
+    state::{ListChoice, ListKind, Overlay, Prompt, PromptKind, View},
 };
 
 /// Returns the text of the open prompt and the position of its cursor, as `text|position`.
@@ -377,4 +378,63 @@ fn the_list_of_presets_says_why_it_has_opened() {
     driver.ui = std::mem::take(&mut driver.ui).with_preset_list("no preset is called `nonsense`");
     driver.settle();
     driver.assert_shows(&["Presets: Enter opens", "× no preset is called `nonsense`"]);
+}
+
+#[test]
+fn every_prompt_refuses_an_unknown_or_repeated_field_wherever_it_stands() {
+    let driver = Driver::after(3, "");
+    let snapshot = driver.snapshot();
+    let mut rng = laggard_testkit::rng();
+    for (kind, line) in [
+        (PromptKind::Write, "dark green at=lon"),
+        (PromptKind::Read, "at=lon"),
+        (PromptKind::Until, "lon holds green key=user123"),
+    ] {
+        let accepts = |line: String| {
+            Prompt::new(kind, line)
+                .effects(&driver.ui.selection, &snapshot)
+                .is_ok()
+        };
+        assert!(accepts(line.into()), "{line}");
+        let (_, last) = line.rsplit_once(' ').unwrap_or(("", line));
+        assert!(!accepts(format!("{line} {last}")), "{line}");
+        for _ in 0..50 {
+            let name: String = (0..rng.random_range(1..6))
+                .map(|_| rng.random_range('a'..='z'))
+                .collect();
+            let field = format!("{name}=blue");
+            let mut words: Vec<&str> = line.split(' ').collect();
+            words.insert(rng.random_range(0..=words.len()), &field);
+            assert!(
+                kind.settings().contains(&&*name) || !accepts(words.join(" ")),
+                "{words:?}"
+            );
+        }
+    }
+    assert_eq!(Driver::after(1, "Wvalue=a=b⏎").values(), ["a=b"]);
+}
+
+#[test]
+fn a_conditional_write_takes_effect_exactly_if_the_primary_holds_the_old_value() {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.keys("Wgreen if=blue⏎");
+    assert!(driver.refusal().is_some() && driver.snapshot().run.log().is_empty());
+
+    let preset = "{title: T, cluster: {replication: {primary: {}}}, data: {color: blue}}";
+    let mut driver = Driver::new(laggard_testkit::scenario(preset));
+    let mut rng = laggard_testkit::rng();
+    let mut held = vec!["blue"];
+    for _ in 0..20 {
+        let new = *["blue", "green", "red"].choose(&mut rng).expect("a value");
+        let old = *held.choose(&mut rng).expect("a value");
+        if held.last() == Some(&old) {
+            held.push(new);
+        }
+        let commands = driver.snapshot().commands.total;
+        driver.keys(&format!("W{new} if={old}⏎|"));
+        assert_eq!(driver.snapshot().commands.total, commands + 1);
+        assert_eq!(held.last(), Some(&&*driver.values()[0]));
+    }
+    driver.keys("r|Wplum if=last⏎|Wlilac if=absent⏎|");
+    assert_eq!(driver.values()[0], "plum");
 }
