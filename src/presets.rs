@@ -41,7 +41,7 @@ presets! {
     ]
     "presets/lab": ["lab-1" "lab-2" "lab-3" "lab-4" "lab-5" "lab-6" "lab-7" "lab-8" "lab-9"]
     "presets": [
-        "cart" "split-brain" "quorum"
+        "cart" "split-brain" "quorum" "cap"
         "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
         "riak-siblings" "couchdb-notes" "dynamo-sloppy"
         "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc" "cassandra-new-node"

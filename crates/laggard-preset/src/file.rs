@@ -39,7 +39,7 @@ pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
 };
-use laggard_sim::scenario::{DatabaseSystem, PhoneAccess};
+use laggard_sim::scenario::{DatabaseSystem, OpeningView, PhoneAccess};
 pub use laggard_sim::units::{
     ByteSize, ClockDrift, DurationOrOff, DurationOrUnlimited, SignedDuration, SpeculativeRetry,
 };
@@ -88,6 +88,8 @@ pub struct Preset {
     /// Whether the sentences, questions and lesson of the preset are shown. `--set` turns them off,
     /// because they describe the original run. Default: `true`.
     pub captions: Option<bool>,
+    /// The tab on which the screen opens. Default: `replicas`.
+    pub tab: Option<OpeningView>,
 
     /// The seed for all random choices. The same seed gives the same run. Default: 0.
     pub seed: Option<u64>,

@@ -18,7 +18,7 @@ use std::sync::Arc;
 pub use builder::ScenarioBuilder;
 pub use destinations::{Destination, Destinations};
 pub use game::{FixConfig, GameLevel, MoveKind, MoveRule, TurnKind};
-pub use lesson::{Drawing, Lesson, PhoneAccess};
+pub use lesson::{Drawing, Lesson, OpeningView, PhoneAccess};
 use serde::{Deserialize, Serialize};
 pub use stage::{EpisodeKind, Stage, StoryRules};
 pub use system::DatabaseSystem;
@@ -61,6 +61,8 @@ pub struct Scenario {
     pub phones: PhoneAccess,
     /// False if the sentences and questions of the preset were left out, as they are under `--set`.
     pub has_captions: bool,
+    /// The tab on which the screen opens, if the preset names one.
+    pub view: Option<OpeningView>,
     /// The seed to use if the user gives none.
     pub seed: Seed,
     /// The key that the screen shows first.
@@ -372,6 +374,7 @@ impl Scenario {
             stage: None,
             phones: PhoneAccess::default(),
             has_captions: true,
+            view: None,
             has_explicit_copies: false,
             seed: Seed(42),
             focus: KeyId(0),

@@ -8,6 +8,11 @@ use crate::tui::state::{ListKind, Overlay, SidePanel, Ui, View, message_entries,
 impl Ui {
     /// Updates the selection, the status line, open lists and the class from a new snapshot.
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
+        if let Some(view) = snapshot.scenario.view
+            && !self.inactive_runs.is_shown(&snapshot.scenario)
+        {
+            self.view = view.into();
+        }
         if let Some(resumed) = self.inactive_runs.follow(&snapshot.scenario) {
             self.preset = resumed.preset;
         }

@@ -10,6 +10,7 @@
 //! Any other command ends this tour. From then on, the caption names only remedies.
 
 mod advice;
+mod cap;
 mod partition;
 mod replication;
 mod sql;
@@ -76,9 +77,12 @@ pub(crate) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     Some(advice.text(snapshot))
 }
 
-/// Returns the sentence that says how to go on from the result of a conflict. Unlike other advice, it
-/// may take the row of the caption's second sentence.
+/// Returns the sentence that says how to go on from the result of a conflict, or from the chart of a
+/// partition. Unlike other advice, it may take the row of the caption's second sentence.
 pub(crate) fn conclusion(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    if let Some(step) = cap::next_step(ui, snapshot) {
+        return Some(step);
+    }
     if !is_at_rest(ui, snapshot) || ui.view != View::Replicas {
         return None;
     }

@@ -1,5 +1,6 @@
 //! The four views, in the order of the tab bar.
 
+use laggard_sim::scenario::OpeningView;
 use strum::{IntoStaticStr, VariantArray};
 
 /// A tab of the screen.
@@ -38,6 +39,17 @@ impl View {
             Self::Timeline => "What each client did, and which value each replica held when",
             Self::Events => "Every read and write with its verdict, and the events between them",
             Self::Metrics => "Stale reads, lost writes, failures, latency and lag over time",
+        }
+    }
+}
+
+impl From<OpeningView> for View {
+    fn from(view: OpeningView) -> Self {
+        match view {
+            OpeningView::Replicas => Self::Replicas,
+            OpeningView::Timeline => Self::Timeline,
+            OpeningView::Events => Self::Events,
+            OpeningView::Metrics => Self::Metrics,
         }
     }
 }

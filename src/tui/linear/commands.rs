@@ -403,7 +403,8 @@ fn describe_result(entry: &ListEntry, snapshot: &Snapshot) -> Option<String> {
             value.setting().label,
             value.find_choice(snapshot.setting_context())?.name
         ),
-        ListChoice::Setting(row) if *row != SettingRow::Theme => "settings".to_owned(),
+        ListChoice::Setting(SettingRow::Theme) => return None,
+        ListChoice::Setting(_) | ListChoice::Plan(Action::Settings, _) => "settings".to_owned(),
         _ => return None,
     };
     Some(format!("{row} Type: {command}"))

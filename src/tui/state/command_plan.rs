@@ -6,7 +6,8 @@ use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{
     NodeId,
     action::{
-        Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange,
+        Command, ConsistencyLevel::Quorum, HealTarget, KeyOperation, NodeFault, NodeStatus,
+        PromotionMethod, SettingChange,
     },
     data::{CrdtUpdate, Value, ValueKind},
     protocol::{primary::MemberRole, sql::SqlRole},
@@ -42,6 +43,24 @@ impl CommandPlan {
             Command::Heal(HealTarget::All),
             "healed: every replica reaches every other",
         ))
+    }
+
+    /// Plans QUORUM for writes and for reads. Returns `None` if the run has that already, or if it
+    /// has no such levels.
+    pub(crate) fn quorum(snapshot: &Snapshot) -> Option<Self> {
+        let settings = &snapshot.view.settings;
+        settings.leaderless()?;
+        let commands = [
+            SettingChange::WriteLevel(Quorum),
+            SettingChange::ReadLevel(Quorum),
+        ]
+        .map(Command::Set);
+        let is_new = settings.write_level != Quorum || settings.read_level != Quorum;
+        let is_accepted = snapshot.run.simulation().check_call(&commands).is_ok();
+        (is_new && is_accepted).then(|| Self {
+            commands: commands.into(),
+            confirmation: "writes and reads wait for a quorum".into(),
+        })
     }
 
     /// Plans the fault that `action` names, such as a crash or a restart, for the selected replica.

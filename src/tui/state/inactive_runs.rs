@@ -34,9 +34,14 @@ impl InactiveRuns {
         self.runs[self.index_of(scenario)?].preset.as_ref()
     }
 
+    /// Returns true if the screen has already shown this run, and no other since.
+    pub(crate) fn is_shown(&self, scenario: &Arc<Scenario>) -> bool {
+        ptr::eq(self.shown.as_ptr(), Arc::as_ptr(scenario))
+    }
+
     /// Notes which run is shown. Returns it if the screen has just come back to it.
     pub(crate) fn follow(&mut self, scenario: &Arc<Scenario>) -> Option<InactiveRun> {
-        if ptr::eq(self.shown.as_ptr(), Arc::as_ptr(scenario)) {
+        if self.is_shown(scenario) {
             return None;
         }
         self.shown = Arc::downgrade(scenario);

@@ -8,13 +8,14 @@ use laggard_preset::{
     settings::{
         Change,
         cluster::{CONFLICTS, REPLICATION},
+        requests::WRITE_LEVEL,
     },
     terms::{GlossaryTerm, TERMS},
 };
 use laggard_sim::ClientId;
 use laggard_support::text::capitalize;
 
-use super::{ListChoice, ListEntry, SettingRow, pictures::picture_entries};
+use super::{CommandPlan, ListChoice, ListEntry, SettingRow, pictures::picture_entries};
 use crate::{
     presets::LESSON_PREFIX,
     tui::{
@@ -44,7 +45,7 @@ pub(crate) struct SearchIndex {
     pub(super) actions: Vec<ListEntry>,
     pub(super) terms: Vec<ListEntry>,
     pub(super) settings: Vec<ListEntry>,
-    /// The named values with which a new run can begin, such as `chain`.
+    /// The named values of settings, such as `chain` and `quorum`.
     values: Vec<ListEntry>,
     pub(super) pictures: Vec<ListEntry>,
     pub(super) options: Vec<ListEntry>,
@@ -124,6 +125,7 @@ fn announce(choice: &ListChoice) -> Option<String> {
     Some(match choice {
         ListChoice::Setting(row) => format!("Enter goes to the setting \"{}\".", row.name()),
         ListChoice::Restart(value) => format!("Enter begins a new run with {}.", value.describe()),
+        ListChoice::Plan(_, plan) => format!("Enter changes this run: {}.", plan.confirmation),
         ListChoice::Preset(name) => {
             let title = &SearchablePreset::named(name)?.title;
             format!("Enter opens the {} \"{title}\".", kind_of(name))
@@ -217,7 +219,26 @@ fn value_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
             });
         }
     }
+    entries.extend(quorum_entry(snapshot));
     entries
+}
+
+/// Returns the entry that sets both levels to QUORUM, or that shows them if they are.
+fn quorum_entry(snapshot: &Snapshot) -> Option<ListEntry> {
+    let row = SettingRow::Run(&WRITE_LEVEL);
+    row.check(snapshot).ok()?;
+    let choice = match CommandPlan::quorum(snapshot) {
+        Some(plan) => ListChoice::Plan(Action::Settings, plan),
+        None => ListChoice::Setting(row),
+    };
+    Some(ListEntry {
+        preview: announce(&choice).into_iter().collect(),
+        ..ListEntry::new(
+            choice,
+            "quorum",
+            "Writes and reads wait for a majority of the copies.",
+        )
+    })
 }
 
 fn preset_entry(preset: &SearchablePreset) -> ListEntry {

@@ -297,7 +297,7 @@ fn the_gallery_shows_what_the_program_draws() {
     }
     check_drawn("docs/pictures/split-brain.svg", &split_brain());
 
-    let mut driver = driver("favorite-color");
+    let mut driver = driver("cap");
     super::traffic::demonstrate_cap(&mut driver);
     let screen = driver.buffer(PROJECTOR.width, PROJECTOR.height);
     let title = "laggard: two partitions under traffic";

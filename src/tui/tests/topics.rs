@@ -134,6 +134,11 @@ fn each_term_says_what_enter_does_and_enter_does_it() {
                     assert_eq!(driver.ui.settings.chosen, row);
                     assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
                 }
+                ListChoice::Plan(_, plan) => {
+                    let log = snapshot.run.log().iter();
+                    let commands: Vec<_> = log.map(|logged| logged.command.clone()).collect();
+                    assert!(commands.ends_with(&plan.commands), "{}", term.name);
+                }
                 ListChoice::Action(_) | ListChoice::Verdicts => {}
                 other => panic!("{}: {other:?}", term.name),
             }

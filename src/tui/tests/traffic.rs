@@ -10,6 +10,7 @@ use laggard_run::{
 };
 use laggard_sim::{SimDuration, action::TrafficLevel};
 use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
+use rand::RngExt as _;
 
 use super::{driver::Driver, key_sequences};
 use crate::tui::keys::View;
@@ -32,10 +33,9 @@ const PRESETS: [&str; 8] = [
 
 /// Presses the keys of the README.
 pub(super) fn demonstrate_cap(driver: &mut Driver) {
-    driver.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲►►⇥⇥⇥");
     driver.wait_secs(7).keys("p");
     driver.wait_secs(14).keys("P");
-    driver.wait_secs(6).keys("K▼▼►▼►⎋");
+    driver.wait_secs(6).keys(":quorum⏎");
     driver.wait_secs(6).keys("p");
     driver.wait_secs(14).keys("P");
     driver.wait_secs(6).frame();
@@ -43,7 +43,7 @@ pub(super) fn demonstrate_cap(driver: &mut Driver) {
 
 #[test]
 fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
-    let mut driver = Driver::launched("favorite-color");
+    let mut driver = Driver::launched("cap");
     demonstrate_cap(&mut driver);
     let snapshot = driver.snapshot();
     let mut scores: Vec<_> = snapshot
@@ -70,6 +70,36 @@ fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
         ]
         .join("\n\n")
     );
+}
+
+#[test]
+fn the_captions_of_cap_lead_to_both_prices_at_any_pace() {
+    let mut rng = laggard_testkit::rng();
+    for _ in 0..runs(1, 12) {
+        let mut driver = Driver::launched("cap");
+        for (named, keys) in [
+            ("Press p", "p"),
+            ("Press P", "P"),
+            (":quorum", ":quorum⏎"),
+            ("Press p", "p"),
+            ("Press P", "P"),
+        ] {
+            let is_named = (0..30).any(|_| driver.wait_secs(1).text(80, 24).contains(named));
+            assert!(is_named, "{named}\n{}", driver.text(80, 24));
+            driver.wait(rng.random_range(0..10_000));
+            driver.assert_shows(&[named]);
+            driver.keys(keys);
+            assert_eq!(driver.ui.view, View::Metrics);
+        }
+        let snapshot = driver.wait_secs(2).snapshot();
+        let phases = snapshot.run.ledger().phases().iter();
+        let prices: Vec<_> = phases
+            .filter(|phase| !phase.faults.is_empty())
+            .map(|phase| (phase.score.stale_reads > 0, phase.score.failed() > 0))
+            .collect();
+        assert_eq!(prices, [(true, false), (false, true)]);
+        driver.assert_shows(&["(ONE)", "(QUORUM)"]);
+    }
 }
 
 #[test]

@@ -198,6 +198,7 @@ impl PresetResolver<'_> {
             stage,
             phones: preset.phones.unwrap_or_default(),
             has_captions: preset.captions.unwrap_or(true),
+            view: preset.tab,
             has_explicit_copies: leaderless.is_some_and(|leaderless| leaderless.n.is_some()),
             seed: Seed(preset.seed.unwrap_or(0)),
             focus: KeyId::at(focus),

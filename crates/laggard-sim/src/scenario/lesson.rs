@@ -51,6 +51,21 @@ impl Drawing {
     }
 }
 
+/// The tab on which the screen opens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum OpeningView {
+    /// The value of each replica, and the messages in flight.
+    Replicas,
+    /// What each client did, and which value each replica held when.
+    Timeline,
+    /// The table of operations and events.
+    Events,
+    /// The chart of stale reads, lost writes, failures, latency and lag.
+    Metrics,
+}
+
 /// What the phones of a class may change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
