@@ -6,7 +6,7 @@
 
 title: A user's profile, by curl
 about: A profile is written over HTTP and acknowledged. The next request goes to a replica that has not received it.
-phones: shared            # HTTP requests may write during the script too
+phones: shared            # HTTP requests may write any text, also during the script
 seed: 1
 
 cluster:

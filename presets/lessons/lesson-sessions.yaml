@@ -29,6 +29,8 @@ script:
     note: Students usually suggest that all servers should acknowledge every write. Ask who pays for that, when only Ann's own reads need protection.
   - say: The requests from her browser form a session. The guarantee that a session sees its own writes is called read-your-writes.
     claim: {violated: read_your_writes, by: ann}
+    phones: own_key
+    note: Students with a phone can try it now. They write a value to a key of their own, and read it back at once.
   - until: converged
   - set: {client: ann, route: sticky}
   - write: {by: ann, key: photo, value: fox}

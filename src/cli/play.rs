@@ -7,7 +7,10 @@ use laggard_live::{
     ClockState, LaboratoryOptions, StaleReadAction, class::participants::Classroom,
 };
 use laggard_preset::problem::{nearest, quoted};
-use laggard_sim::{Seed, scenario::Scenario};
+use laggard_sim::{
+    Seed,
+    scenario::{PhoneAccess, Scenario},
+};
 use laggard_term::guard::{EnterError, TerminalGuard};
 
 use super::{
@@ -149,6 +152,7 @@ fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
 
     let empty = Arc::new(Scenario {
         title: "You are the network".into(),
+        phones: PhoneAccess::Votes,
         ..Scenario::with_replicas(1)
     });
     let options = LaboratoryOptions {

@@ -198,7 +198,7 @@ impl Ui {
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),
             JoinPage => self.toggle_join_page(),
-            Names => self.toggle_names(),
+            Names => self.toggle_names(snapshot),
             Help => self.open_search(ListKind::Help, snapshot),
             Palette => self.open_search(ListKind::Palette, snapshot),
             OpenPreset => self.open_search(ListKind::Preset, snapshot),

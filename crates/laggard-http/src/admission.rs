@@ -202,7 +202,7 @@ impl From<JoinError> for HttpError {
         match error {
             JoinError::NoName => Self::bad_request(
                 "That is not a valid name.",
-                "Use letters or digits, such as ada.",
+                "Use at least one letter, as in ada.",
             ),
             JoinError::Taken(free) => {
                 let detail = "Another participant has that name, or one that looks like it.";

@@ -159,7 +159,7 @@ impl From<CallError> for HttpError {
             CallError::InPast
             | CallError::ClockPaused
             | CallError::Replaying
-            | CallError::ScriptStarted
+            | CallError::AccessChanged
             | CallError::Closed => {
                 return Self::temporary(error.to_string(), error.advice());
             }

@@ -60,6 +60,13 @@ const LINGER_TIME: Duration = Duration::from_secs(2);
 /// The number of bytes that the server reads at most during [`LINGER_TIME`].
 const LINGER_BYTES: u64 = 16 * 1_024 * 1_024;
 
+/// The headers with which a proxy or a tunnel marks a request that it passes on.
+const PROXY_HEADERS: [&str; 4] = ["forwarded", "via", "x-forwarded-for", "x-real-ip"];
+
+/// Marks a request that a program on the server's own machine has sent.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct OwnMachine;
+
 /// Serves until the task is dropped. Puts [`PeerLimits`] into the extensions of each request.
 pub(crate) async fn accept(listener: TcpListener, routes: Router) {
     let permits = Arc::new(Semaphore::new(max_connections()));
@@ -133,9 +140,18 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
         LINGER_TIME
     };
 
+    let is_local = stream
+        .local_addr()
+        .is_ok_and(|local| local.ip().to_canonical() == peer.ip);
     let routes = routes.map(TowerToHyperService::new);
     let handler = service_fn(|mut request: Request<Incoming>| {
         request.extensions_mut().insert(Arc::clone(&peer));
+        let is_forwarded = PROXY_HEADERS
+            .iter()
+            .any(|name| request.headers().contains_key(*name));
+        if is_local && !is_forwarded {
+            request.extensions_mut().insert(OwnMachine);
+        }
         let response = routes.as_ref().map(|routes| routes.call(request));
         Box::pin(async {
             match response {

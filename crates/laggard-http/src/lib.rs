@@ -64,7 +64,7 @@
 //!   metrics       counters for Prometheus
 //!   phones        the page for phones, and its endpoints
 //!     service       performs the operations of all handlers in the laboratory
-//!       script_guard  keeps a class from changing the run while a script plays
+//!       class_guard   decides what a class may write; offers lists the values to choose from
 //!       answer        turns an operation into response headers or an error
 //!       problem       the format of every error
 //! ```
@@ -75,6 +75,7 @@ mod access;
 mod address;
 mod admission;
 mod answer;
+mod class_guard;
 mod cluster;
 mod connections;
 mod context;
@@ -82,6 +83,7 @@ mod event_batches;
 mod events;
 mod history;
 mod metrics;
+mod offers;
 mod openapi;
 mod origin;
 mod peer_limits;
@@ -90,7 +92,6 @@ mod problem;
 mod request_log;
 mod resource;
 mod routes;
-mod script_guard;
 mod server;
 mod service;
 mod slot_limits;

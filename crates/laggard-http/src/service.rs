@@ -11,8 +11,8 @@ use axum::{
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
 use laggard_live::{
-    ActorHandle, CallError, CallerKind, ClockMode, CopyCall, ExternalCall, PausedClockPolicy,
-    Snapshot,
+    ActorHandle, CallError, CallerKind, ClockMode, CopyCall, CopyOperation, ExternalCall,
+    PausedClockPolicy, Snapshot,
     class::participants::{Classroom, HttpSession, Participant, ParticipantClients, SlotKind},
 };
 use laggard_preset::problem::nearest;
@@ -35,11 +35,11 @@ use tokio::{
 use crate::{
     access::{StudentAddress, cookie},
     answer,
+    class_guard::{self, Caller},
+    connections::OwnMachine,
     event_batches::{EventBatch, publish_events},
     phones::{copy_operations::CopyOperations, identity::find_participant},
     problem::{HttpError, HttpResult},
-    script_guard,
-    script_guard::Caller,
     slot_limits::{RunResource, SlotLimits},
 };
 
@@ -85,6 +85,8 @@ pub(crate) struct RequestContext {
     pub(crate) ttl: Option<laggard_sim::SimDuration>,
     client: ClientSpec,
     participant: Option<Arc<ParticipantClients>>,
+    /// The participant's client from before the names were shown or hidden, which has to leave.
+    renamed_client: Option<ClientId>,
     /// The IP address of a student, or `None` for the teacher.
     address: Option<IpAddr>,
     pub(crate) at: Option<NodeId>,
@@ -152,13 +154,7 @@ impl ClusterService {
         key: &str,
         action: KeyOperation,
     ) -> HttpResult<CompletedOperation> {
-        if key.chars().count() > MAX_KEY_LENGTH || key.chars().any(char::is_control) {
-            let detail = format!(
-                "A key can have at most {MAX_KEY_LENGTH} characters, and no control characters."
-            );
-            return Err(HttpError::bad_request(detail, "Choose another name."));
-        }
-
+        let (caller, in_copy) = self.admit(request, key, &action)?;
         let RequestContext {
             client,
             participant,
@@ -167,26 +163,10 @@ impl ClusterService {
             level,
             max_wait,
             cause,
-            caller,
+            renamed_client,
             ..
         } = request.clone();
-        let operation = action.kind();
-        if let Some(level) = level {
-            self.snapshot()
-                .view
-                .settings
-                .check_level(level, operation)
-                .map_err(|unfit| {
-                    let advice =
-                        "Choose another level, or leave it out to use the cluster's default.";
-                    HttpError::bad_request(format!("That level cannot be used: {unfit}."), advice)
-                })?;
-        }
-
-        let access = self.snapshot().script.phones;
-        if let Some(operation) =
-            script_guard::operation_for_copy(caller, key, &action, access, &self.class.state())?
-        {
+        if let Some(operation) = in_copy {
             return self
                 .run_in_copy(CopyCall {
                     operation,
@@ -197,7 +177,7 @@ impl ClusterService {
         }
 
         if address.is_some()
-            && operation == OperationKind::Write
+            && action.kind() == OperationKind::Write
             && !contains_key(&self.snapshot(), key)
         {
             let mut limits = self.slot_limits();
@@ -221,8 +201,11 @@ impl ClusterService {
             level,
             when_paused,
             cause,
-            caller: caller.kind,
+            caller,
         };
+        if let Some(client) = renamed_client {
+            self.dismiss(client, address, SlotKind::Participant).await;
+        }
 
         let operation = match max_wait {
             Some(limit) => self.call_within(call, limit).await?,
@@ -234,6 +217,43 @@ impl ClusterService {
             headers,
             is_from_copy: false,
         })
+    }
+
+    /// Checks a request. Returns the rights of its caller, and its operation if a copy of the run has
+    /// to perform it.
+    fn admit(
+        &self,
+        request: &RequestContext,
+        key: &str,
+        action: &KeyOperation,
+    ) -> HttpResult<(CallerKind, Option<CopyOperation>)> {
+        if key.chars().count() > MAX_KEY_LENGTH || key.chars().any(char::is_control) {
+            let detail = format!(
+                "A key can have at most {MAX_KEY_LENGTH} characters, and no control characters."
+            );
+            return Err(HttpError::bad_request(detail, "Choose another name."));
+        }
+        let snapshot = self.snapshot();
+        if let Some(level) = request.level
+            && let Err(unfit) = snapshot.view.settings.check_level(level, action.kind())
+        {
+            let advice = "Choose another level, or leave it out to use the cluster's default.";
+            return Err(HttpError::bad_request(
+                format!("That level cannot be used: {unfit}."),
+                advice,
+            ));
+        }
+
+        let class = self.class.state();
+        let access = class_guard::phone_access(&class, &snapshot);
+        let rights = if request.caller.is_student && !class.is_headless {
+            class_guard::check_offered(key, action, request.level, &class, &snapshot)?;
+            CallerKind::Class(access)
+        } else {
+            CallerKind::Presenter
+        };
+        let in_copy = class_guard::operation_for_copy(request.caller, key, action, access, &class)?;
+        Ok((rights, in_copy))
     }
 
     /// Waits up to `limit` for the clock to run, and then up to `limit` for the answer to `call`.
@@ -260,7 +280,7 @@ impl ClusterService {
         let asked = call.operation.clone();
         let operation = self.handle.call_copy(call).await?;
         let headers = answer::copy_headers(&operation, &self.snapshot())?;
-        script_guard::keep_write(asked, &self.class);
+        class_guard::keep_write(asked, &self.class);
         Ok(CompletedOperation {
             operation,
             headers,
@@ -323,7 +343,8 @@ impl ClusterService {
             .and_then(|address| address.ip);
         let client = if let Some(phone) = &phone {
             // A phone always acts as its participant.
-            new_client(&phone.name, next_replica(&snapshot))
+            let name = self.class.state().public_name(phone, &snapshot.scenario);
+            new_client(&name, next_replica(&snapshot))
         } else if let Some(session) = parts.extensions.get::<HttpSession>() {
             session_client(&session.name, next_replica(&snapshot))
         } else {
@@ -333,16 +354,16 @@ impl ClusterService {
                 .or(cookie(&parts.headers, "client"));
             named_client(name, address, &snapshot)?
         };
-        let is_class = phone.is_some() || address.is_some();
-        let kind = if is_class {
-            CallerKind::Class
-        } else {
-            CallerKind::Presenter
-        };
+        let renamed_client = phone
+            .as_ref()
+            .and_then(|phone| phone.client(&snapshot.view))
+            .filter(|id| snapshot.view.clients[id.index()].name != client.name);
+        let is_remote = parts.extensions.get::<OwnMachine>().is_none();
         Ok(RequestContext {
             client,
+            renamed_client,
             caller: Caller {
-                kind,
+                is_student: phone.is_some() || (address.is_some() && is_remote),
                 participant: phone.as_ref().map(|phone| phone.number),
             },
             participant: phone.map(|phone| phone.clients),

@@ -304,7 +304,7 @@ mod tests {
         fn join(&mut self, host: u8, phones: Range<usize>) {
             for phone in phones.map(|phone| phone.to_string()) {
                 self.class
-                    .join(Some(address(host)), &phone, &phone)
+                    .join(Some(address(host)), &format!("p{phone}"), &phone)
                     .expect("a slot");
                 self.limits.begin(&phone);
             }

@@ -119,7 +119,7 @@ pub use snapshot::{
     question_outcome::correct_answer,
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
-    suggested_values::{format_typed, next_value, suggest_values, traffic_values},
+    suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;

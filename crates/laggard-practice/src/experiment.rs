@@ -7,7 +7,7 @@ use laggard_preset::{
     document::{DocumentPath, PathSegment},
 };
 use laggard_run::{Player, Progress, Timeline, check::Verdict};
-use laggard_sim::scenario::Scenario;
+use laggard_sim::scenario::{PhoneAccess, Scenario};
 use serde_yaml::Value;
 
 use crate::{
@@ -102,9 +102,15 @@ impl<'a> Experiment<'a> {
     }
 
     fn parse(&self, text: &str, conditions: &[Item]) -> Result<Scenario, Mistake> {
-        laggard_preset::parse("the filled-in problem", text.as_bytes()).map_err(|errors| {
-            let origin = self.origin_of(&errors, conditions);
-            Mistake::InvalidPreset(errors).at(origin)
+        let scenario =
+            laggard_preset::parse("the filled-in problem", text.as_bytes()).map_err(|errors| {
+                let origin = self.origin_of(&errors, conditions);
+                Mistake::InvalidPreset(errors).at(origin)
+            })?;
+        // A problem belongs to a lesson, in which phones only vote.
+        Ok(Scenario {
+            phones: PhoneAccess::Votes,
+            ..scenario
         })
     }
 

@@ -83,7 +83,9 @@ pub struct Preset {
     pub play: Option<PlayConfig>,
     /// How a program is graded with this preset. Default: it gets one point if all checks hold.
     pub stage: Option<StageConfig>,
-    /// What students can change from their phones while the script is running. Default: `own_key`.
+    /// What students can do from their phones. `own_key` applies while the script is running, and
+    /// means `offered` otherwise. `shared` also shows the students' names. Default: `votes` in a
+    /// lesson, and `own_key` in any other preset.
     pub phones: Option<PhoneAccess>,
     /// Whether the sentences, questions and lesson of the preset are shown. `--set` turns them off,
     /// because they describe the original run. Default: `true`.

@@ -164,6 +164,8 @@ pub struct ScriptStep {
     pub note: Option<Arc<str>>,
     /// What the screen draws from this step on, or `None` if that does not change.
     pub show: Option<Drawing>,
+    /// What this sentence invites phones to do, or `None` for the setting of the scenario.
+    pub phones: Option<PhoneAccess>,
     /// Its line in the file, from 1; 0 without a file.
     pub line: usize,
     /// The first line of the step as it was written, or an empty text if there is no file.

@@ -18,7 +18,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-pub use operations::{latest_operations, operation_sentences};
+pub use operations::{latest_operations, operation_bars, operation_sentences};
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -73,7 +73,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
             ClockMode::WallClock => ClockState::Running,
         },
     };
-    let class = Arc::<Classroom>::default();
+    let class = Arc::new(Classroom::without_screen());
     let journal = JournalWriter::new(folder, Arc::clone(&class));
     let serving = async {
         let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &server)?;

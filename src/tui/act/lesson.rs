@@ -4,12 +4,16 @@ use std::{mem, sync::Arc};
 
 use laggard_live::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
-    class::participants::{AnswerState, NameVisibility, ScreenSummary},
+    class::participants::{AnswerState, NameVisibility, ScreenSummary, VoteKind},
     correct_answer,
     sentences::Refusal,
 };
 use laggard_run::script::LessonPrompt;
-use laggard_sim::{SimTime, scenario::Goal};
+use laggard_sim::{
+    SimTime,
+    scenario::{Drawing, Goal},
+};
+use laggard_widgets::drawings::operation_bars;
 
 use crate::{
     course::{lessons, parts::Part},
@@ -222,7 +226,7 @@ impl Ui {
             self.question.step != Some(step) || self.question.phase == QuestionPhase::Closed;
         match &snapshot.script.said {
             Some(LessonPrompt::Question { question, choices }) if is_new => {
-                self.class.ask(question, choices);
+                self.class.ask(question, choices, VoteKind::First);
                 self.question.open(step);
                 self.question.marked = self.exercise.saved_choice();
                 self.overlay = Overlay::Question;
@@ -256,7 +260,7 @@ impl Ui {
             Action::VoteAgain => {
                 self.question.start_second_vote(&class)?;
                 self.vote_log.add_round(title, &class, hands);
-                self.class.ask(question, choices);
+                self.class.ask(question, choices, VoteKind::Second);
                 Ok(self.confirm("discuss it, then vote again"))
             }
             Action::ShowVotes => {
@@ -308,6 +312,11 @@ impl Ui {
             Some(LessonPrompt::Text(text)) if is_sentence_true => Some(Arc::clone(text)),
             _ => None,
         };
+        let bars = if self.question.is_open() && snapshot.drawing() == Drawing::Operations {
+            operation_bars(snapshot)
+        } else {
+            Vec::new()
+        };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
             self.class.show(ScreenSummary {
                 key: Arc::clone(key),
@@ -316,6 +325,7 @@ impl Ui {
                 phones: script.phones,
                 generation: snapshot.run.generation(),
                 colours: self.colours_for_phones(snapshot),
+                bars,
             });
         }
 
@@ -348,10 +358,10 @@ impl Ui {
         self.colours.colours.css_colours(self.theme.kind)
     }
 
-    /// Hides the names of all participants, or shows them again.
-    pub(super) fn toggle_names(&mut self) -> Vec<Effect> {
+    /// Shows the names of all participants, or hides them again.
+    pub(super) fn toggle_names(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let key = keys::main_key(Action::Names);
-        self.confirm(match self.class.toggle_names() {
+        self.confirm(match self.class.toggle_names(&snapshot.scenario) {
             NameVisibility::Hidden => format!("names are hidden; {key} shows them"),
             NameVisibility::Shown => format!("names are shown; {key} hides them"),
         })

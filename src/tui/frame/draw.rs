@@ -16,7 +16,7 @@
 mod client_areas;
 mod hidden_names;
 
-use laggard_live::{Snapshot, class::participants::NameVisibility};
+use laggard_live::Snapshot;
 use laggard_term::paint::cells;
 use laggard_widgets::{
     cluster::ClusterPicture,
@@ -133,7 +133,7 @@ impl Canvas<'_> {
         }
 
         let class = self.ui.class.state();
-        if class.names == NameVisibility::Hidden {
+        if hidden_names::has_names_to_hide(&class, self.snapshot) {
             hidden_names::hide_names(self.buffer, &class, "·");
         }
     }

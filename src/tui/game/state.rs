@@ -4,7 +4,10 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_game::{GameChoice, GamePage, GameSession};
-use laggard_live::{ServerInfo, Snapshot, SnapshotSeries, class::participants::Classroom};
+use laggard_live::{
+    ServerInfo, Snapshot, SnapshotSeries,
+    class::participants::{Classroom, VoteKind},
+};
 use laggard_sim::{KeyId, scenario::PredictionChoice};
 use laggard_term::{
     platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
@@ -155,7 +158,9 @@ impl GameScreen {
             .zip(&page.choices)
             .map(|(letter, (text, _))| PredictionChoice::new(letter, text.as_str()))
             .collect();
-        class.classroom.ask(&page.question.into(), &choices);
+        class
+            .classroom
+            .ask(&page.question.into(), &choices, VoteKind::Move);
     }
 
     /// Prepares the snapshot and the colours for the next frame.

@@ -322,8 +322,8 @@ actions! {
         ", or an abandoned future"
         "; pressed again, end.",
     Names "names" Views Hidden "names" also "privacy participants" =>
-        "Replace the names of participants with numbers everywhere on the screen"
-        ", or show the names again.",
+        "Show the names of participants in place of their numbers"
+        ", or hide the names again.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
         "Copy the selected item to the terminal's clipboard"
         ": the explanation, the replica's line, the event or operation"

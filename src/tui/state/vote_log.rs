@@ -114,7 +114,7 @@ impl VoteLog {
 
 #[cfg(test)]
 mod tests {
-    use laggard_live::class::participants::Classroom;
+    use laggard_live::class::participants::{Classroom, VoteKind};
 
     use super::*;
 
@@ -122,7 +122,7 @@ mod tests {
     fn the_log_keeps_the_latest_rounds_that_have_votes() {
         let class = Classroom::default();
         let choice = PredictionChoice::new('a', "=1");
-        class.ask(&"Now, what?".into(), &[choice]);
+        class.ask(&"Now, what?".into(), &[choice], VoteKind::First);
         let mut log = VoteLog::default();
         for _ in 0..=MAX_ROUNDS {
             log.add_round("T", &class.state(), [7, 0, 0, 0, 0]);

@@ -226,6 +226,7 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
             claim: None,
             note: None,
             show: None,
+            phones: None,
             line: 1,
             text: String::new(),
         })

@@ -9,12 +9,14 @@ use laggard_live::{
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
+    scenario::PhoneAccess,
 };
 use laggard_term::{
     svg::svg,
     theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
 };
-use laggard_testkit::sample;
+use laggard_testkit::{runs, sample};
+use rand::seq::IndexedRandom as _;
 use ratatui::{
     buffer::{Buffer, Cell},
     style::{Color, Modifier},
@@ -378,6 +380,7 @@ fn delete_removes_the_chosen_participant_and_hidden_names_appear_nowhere() {
         .class
         .join(None, "雷", "another")
         .expect("a place");
+    driver.keys(":names⏎");
     let text = driver.text(80, 24);
     assert!(
         text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"),
@@ -431,16 +434,15 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
 #[test]
 fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same() {
     let mut driver = join_page();
-    for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {
+    for name in ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k"] {
         driver.ui.class.join(None, name, name).expect("a place");
     }
-    driver.keys(":names⏎");
     let text = driver.text(120, 36);
     assert!(
         (1..=11).all(|number| text.contains(&format!("@{number}\n"))),
         "{text}"
     );
-    let join = Command::Join(ClientSpec::new("@2", NodeId(1)));
+    let join = Command::Join(ClientSpec::new("@k", NodeId(1)));
     driver.execute(join);
     driver.keys(":join⏎⇥⇥");
     let text = driver.text(120, 36);
@@ -461,4 +463,67 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         text.contains("@11 asks") || text.contains("@11 read"),
         "above its card: {text}"
     );
+}
+
+#[test]
+fn no_frame_depends_on_the_names_until_the_lecturer_shows_them() {
+    let mut drivers = ["ada", "a-far-longer-name"].map(|name| {
+        let mut driver = Driver::built_in("lesson-why");
+        driver
+            .ui
+            .options
+            .server
+            .clone_from(&join_page().ui.options.server);
+        for name in [name, "ben"] {
+            driver.ui.class.join(None, name, name).expect("a place");
+        }
+        driver
+    });
+    let mut are_equal_after = |keys: &str| {
+        let [one, other] = drivers.each_mut().map(|driver| {
+            driver.keys(keys);
+            driver.buffer(80, 24)
+        });
+        one == other
+    };
+    assert!(are_equal_after(":join⏎"));
+    assert!(!are_equal_after(":names⏎"));
+    assert!(are_equal_after(":names⏎"));
+    let mut rng = laggard_testkit::rng();
+    let choices = [
+        ":join⏎",
+        ":delete⏎",
+        "n|",
+        "n|",
+        "⏎",
+        "⎋",
+        "⇥",
+        "▼",
+        "s",
+        "u",
+    ];
+    for _ in 0..runs(20, 300) {
+        let keys = choices.choose(&mut rng).expect("a key");
+        assert!(are_equal_after(keys), "{keys}");
+    }
+}
+
+#[test]
+fn phones_get_the_bars_of_a_practice_problem_and_only_vote() {
+    let mut driver = Driver::built_in("lesson-histories");
+    driver.keys(":practice⏎|");
+    let screen = &driver.ui.class.state().screen;
+    assert_eq!(screen.phones, PhoneAccess::Votes);
+    let snapshot = driver.snapshot();
+    let operations = &snapshot.operations.operations;
+    assert_eq!(screen.bars.len(), operations.iter().count());
+    assert!(!screen.bars.is_empty());
+    for (bar, operation) in screen.bars.iter().zip(operations.iter()) {
+        for (other_bar, other) in screen.bars.iter().zip(operations.iter()) {
+            assert_eq!(
+                bar.end < Some(other_bar.start),
+                operation.returned < Some(other.invoked)
+            );
+        }
+    }
 }

@@ -1,11 +1,11 @@
 //! The page on which a class joins by phone: the address as a QR code and as text, the
 //! participants, and advice if no phone can connect.
 
+use std::sync::Arc;
+
 use laggard_live::{
     ServerInfo, Snapshot,
-    class::participants::{
-        ClassState, GUARANTEED_SLOTS, NameVisibility, SlotKind, client_named, count_by_address,
-    },
+    class::participants::{ClassState, GUARANTEED_SLOTS, SlotKind, client_named, count_by_address},
     sentences::Refusal,
 };
 use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
@@ -233,10 +233,10 @@ impl JoinPage<'_> {
             ));
         }
         if class.slots().next().is_some() {
-            let verb = if class.names == NameVisibility::Hidden {
-                "show"
-            } else {
+            let verb = if class.shows_names(&self.snapshot.scenario) {
                 "hide"
+            } else {
+                "show"
             };
             hints.push((Action::Names, format!("{verb} names")));
             hints.push((Action::Delete, "remove the selected one".to_owned()));
@@ -254,7 +254,14 @@ impl JoinPage<'_> {
     /// Draws the names in columns, the newest first. If they need several pages, draws the page
     /// with the selected name.
     fn render_names(&self, class: &ClassState, area: Rect, buffer: &mut Buffer) {
-        let mut names: Vec<&str> = class.slots().map(|slot| slot.name).collect();
+        let sessions = class.slots().filter(|slot| slot.kind == SlotKind::Session);
+        let participants = class
+            .present()
+            .map(|participant| class.public_name(participant, &self.snapshot.scenario));
+        let mut names: Vec<Arc<str>> = sessions
+            .map(|slot| slot.name.into())
+            .chain(participants)
+            .collect();
         names.reverse();
         if names.is_empty() || area.is_empty() {
             return;
@@ -270,7 +277,7 @@ impl JoinPage<'_> {
         let areas = Layout::horizontal(vec![Length(width); columns]).split(area);
         let styles = self.ui.styles();
         for (column, area) in names[first..].chunks(rows).zip(areas.iter()) {
-            let list = List::new(column.iter().copied())
+            let list = List::new(column.iter().map(|name| &**name))
                 .highlight_symbol(SELECTION_MARK)
                 .highlight_style(styles.style(ColourRole::Selected))
                 .highlight_spacing(HighlightSpacing::Always);

@@ -91,7 +91,7 @@ fn any_wrong_value_in_place_of_a_word_gets_the_choices() {
         let problems = laggard_preset::parse("wrong", preset.as_bytes()).expect_err("a mistake");
         let message = problems.render(laggard_preset::problem::RenderStyle::Plain);
         assert!(
-            message.contains("the choices here are `own_key`, `shared`"),
+            message.contains("the choices here are `votes`, `own_key`, `offered`, `shared`"),
             "{message}"
         );
     }

@@ -98,10 +98,10 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     phone.run("document.dispatchEvent(new Event('visibilitychange'))");
     phone.wait_text("trying again");
     phone.lose_network(&json!(false));
-    phone.wait("document.getElementById('lost').hidden");
+    phone.wait("!document.querySelector('.lost')");
     assert_eq!(
         phone.run("document.getElementById('me').textContent"),
-        "@Ada"
+        "@Ada (@1 on the screen)"
     );
 
     screen.send(":join\r");
@@ -109,6 +109,9 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     screen.send(":delete\r");
     phone.wait_text("You were removed from the class");
     joins(&mut phone);
+    screen.wait_text("@2");
+    assert!(!screen.look().printed().contains("Ada"));
+    screen.send(":names\r");
     screen.wait_text("@Ada");
     leaves(&mut phone);
     phone.wait("!document.getElementById('join').hidden");
@@ -185,9 +188,9 @@ fn joins(phone: &mut Browser) {
 
 fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
     joins(phone);
-    screen.wait_text("@Ada");
+    screen.wait_text("@1");
+    phone.wait_text("You have joined.");
     phone.press("green");
-    phone.press("write");
     phone.wait_text("written at");
     phone.press("read");
     phone.wait_text("read at");
@@ -201,9 +204,6 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
         360,
         "nothing reaches beyond the page"
     );
-    if env::var_os("UPDATE_DOCS").is_some() {
-        phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/phone.png"));
-    }
 }
 
 /// The script restarts and writes green in Oslo. The phone writes its own key and reads the
@@ -212,7 +212,6 @@ fn takes_part_in_the_script(phone: &mut Browser, screen: &mut Pty) {
     screen.send("n");
     phone.wait_text("your own key: @Ada");
     phone.press("red");
-    phone.press("write");
     phone.wait("document.getElementById('own-value').textContent === 'red'");
     phone.press("read your key");
     phone.wait("document.getElementById('own-value').textContent === 'nothing'");
@@ -229,14 +228,26 @@ fn votes(phone: &mut Browser, screen: &mut Pty) {
     phone.wait_text("What does a friend in Lima see?");
     phone.press("green");
     phone.press("blue");
-    phone.wait_text("You said: blue. You can still change it.");
+    phone.wait_text("Your vote for b (blue) is counted.");
+    screen.wait_text("1 of 1 phones have voted");
+    if env::var_os("UPDATE_DOCS").is_some() {
+        phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/phone.png"));
+    }
+
+    screen.send("v");
+    phone.wait_text("A second vote has begun");
+    phone.lose_network(&json!(true));
+    phone.press("blue");
+    phone.wait_text("your vote will be sent");
+    phone.lose_network(&json!(false));
+    phone.wait_text("Your vote for b (blue) is counted.");
     screen.wait_text("1 of 1 phones have voted");
     let printed = phone.run("document.body.innerText").to_string();
     assert!(
-        !printed.contains("was"),
+        !printed.contains("was") && !printed.contains("The answer is"),
         "before the answer nothing is told: {printed}"
     );
     screen.send("\r");
-    phone.wait_text("It was: ");
+    phone.wait_text("You were right. The answer is b (blue).");
     phone.wait_text("You read: blue. The true value was: green.");
 }

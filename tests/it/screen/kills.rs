@@ -177,7 +177,7 @@ fn names_votes_own_keys_and_the_script_survive_a_kill() {
     pty.send("b7");
     pty.wait_text("7 hands for b");
     vote(&address, &ada, 0);
-    ask(&address, &ada, r#"{"write": "mauve"}"#);
+    ask(&address, &ada, r#"{"write": "lilac"}"#);
     kill(&pty);
 
     let (mut pty, address) = open(home.command(&SERVE));
@@ -185,7 +185,7 @@ fn names_votes_own_keys_and_the_script_survive_a_kill() {
     pty.wait_text("1 of 2 phones have voted");
     vote(&address, &ben, 0);
     let own = ask(&address, &ada, r#"{"own": true}"#);
-    assert!(own.contains("mauve"), "Ada's own key has its value: {own}");
+    assert!(own.contains("lilac"), "Ada's own key has its value: {own}");
     pty.send("\r");
     pty.wait_text("Goodbye.");
     pty.wait_text("2 of 9");
@@ -207,7 +207,7 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
     let ask = |address: &str, body: &str| {
         request(address, "POST /class", &cookies, body).expect("an answer")
     };
-    assert_eq!(ask(&address, r#"{"write": "green"}"#).0, 200);
+    assert_eq!(ask(&address, r#"{"write": "jam"}"#).0, 200);
     kill(&pty);
 
     let (mut pty, address) = open_with_code("SECOND");
@@ -215,7 +215,7 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
     resume(&mut pty);
     run_clock(&mut pty);
     let (status, read) = ask(&address, "{}");
-    assert!(status == 200 && read.contains("green"), "{read}");
+    assert!(status == 200 && read.contains("jam"), "{read}");
     let (status, _) =
         request(&address, "GET /kv/x", "Cookie: code=FIRST\r\n", "").expect("an answer");
     assert_eq!(status, 401);

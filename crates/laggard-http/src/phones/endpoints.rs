@@ -10,8 +10,8 @@ use axum::{
         sse::{Event, KeepAlive, Sse},
     },
 };
-use laggard_live::{class::speaker_notes::speaker_notes, format_typed};
-use laggard_sim::{action::KeyOperation, data::ValueKind, scenario::PhoneAccess};
+use laggard_live::class::speaker_notes::speaker_notes;
+use laggard_sim::{action::KeyOperation, scenario::PhoneAccess};
 use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json};
@@ -25,6 +25,8 @@ use super::{
 use crate::{
     access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
     admission,
+    class_guard::phone_access,
+    offers::WriteTarget,
     problem::{HttpError, HttpResult},
     resource::{json_error_text, json_response},
     service::ServiceState,
@@ -137,6 +139,9 @@ pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResu
 pub(crate) struct VoteRequest {
     /// Index of the chosen answer.
     choice: usize,
+    /// The `round` of the question, as `GET /class` gives it. With it, a vote that arrives late does
+    /// not count for a later question.
+    round: Option<u64>,
 }
 
 #[derive(Serialize)]
@@ -146,15 +151,16 @@ struct VoteResponse {
 }
 
 pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes) -> HttpResult {
-    let VoteRequest { choice } = parse_body(&body, r#"{"choice": 0}"#)?;
+    let VoteRequest { choice, round } = parse_body(&body, r#"{"choice": 0}"#)?;
     let participant = require_participant(&service.class, &headers)?;
-    if service.class.vote(&participant.token, choice) {
+    let is_current = round.is_none_or(|round| round == service.class.state().round);
+    if is_current && service.class.vote(&participant.token, choice) {
         Ok(json_response(&VoteResponse { choice }))
     } else {
         let advice = "Wait for the next question.";
         Err(HttpError::new(
             StatusCode::CONFLICT,
-            "There is no such answer to vote for.",
+            "That vote is over, or it has no such answer.",
             advice,
         ))
     }
@@ -182,14 +188,18 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
 
     let snapshot = service.snapshot();
     let class = service.class.state();
-    let must_write_own_key = write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey;
+    let must_write_own_key =
+        write.is_some() && phone_access(&class, &snapshot) == PhoneAccess::OwnKey;
     let is_own_key = own || must_write_own_key;
     let shown = snapshot.key_or_focus(&class.screen.key);
-    let kind = snapshot.view.settings.kind(shown);
+    let target = if is_own_key {
+        WriteTarget::OwnKey
+    } else {
+        WriteTarget::RunKey(shown)
+    };
     let action = match write.as_deref().map(str::trim) {
         None => KeyOperation::Read,
-        Some(text) if is_own_key => parse_operation(ValueKind::Value, check_value(text)?)?,
-        Some(text) => parse_operation(kind, &format_typed(&snapshot, shown, check_value(text)?))?,
+        Some(text) => target.parse(check_value(text)?, &snapshot)?,
     };
     let key = if is_own_key {
         &*participant.name
@@ -228,11 +238,6 @@ fn check_value(text: &str) -> Result<&str, HttpError> {
         return Err(HttpError::bad_request("That is not a valid value.", advice));
     }
     Ok(text)
-}
-
-fn parse_operation(kind: ValueKind, text: &str) -> Result<KeyOperation, HttpError> {
-    KeyOperation::parse(kind, text)
-        .map_err(|why| HttpError::bad_request("That cannot be done to this key.", why.to_string()))
 }
 
 fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, HttpError> {

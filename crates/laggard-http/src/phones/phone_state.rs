@@ -6,24 +6,18 @@ use std::{borrow::Cow, cmp::Reverse};
 use laggard_live::{
     Snapshot,
     class::participants::{
-        AnswerState, ClassQuestion, ClassState, NameVisibility, Participant, ParticipantStatus,
+        AnswerState, ClassQuestion, ClassState, OperationBar, Participant, ParticipantStatus,
+        VoteKind,
     },
-    suggest_values,
 };
 use laggard_run::check::run_history::{OperationStatus, RunOperation};
-use laggard_sim::{
-    OperationOutcome, SharedSort, SimTime,
-    data::{Value, ValueKind},
-    scenario::PhoneAccess,
-};
+use laggard_sim::{OperationOutcome, SharedSort, SimTime, data::Value, scenario::PhoneAccess};
 use laggard_support::text::compact_value;
 use serde::Serialize;
 
 use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
-use crate::{answer, service::ClusterService};
+use crate::{answer, class_guard::phone_access, offers::WriteTarget, service::ClusterService};
 
-const MAX_SUGGESTIONS: usize = 6;
-const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
 /// The number of recent operations that are searched for those of a participant.
 const MAX_SEARCHED: usize = 2_000;
 
@@ -39,10 +33,9 @@ pub(super) struct PhoneState<'a> {
     is_removed: bool,
     /// The key that the screen shows.
     key: String,
-    /// Whether a script plays, during which participants write only their own keys.
-    #[serde(rename = "story")]
-    is_story: bool,
-    /// The values that the phone suggests for a write.
+    /// What the phone may do.
+    access: PhoneAccess,
+    /// The values that the phone offers for a write.
     offers: Vec<String>,
     /// Pairs of a value and its colour on the screen.
     colours: &'a [(String, String)],
@@ -67,6 +60,13 @@ struct QuestionJson<'a> {
     text: &'a str,
     /// The answers to choose from.
     choices: Vec<Cow<'a, str>>,
+    /// The letter or the number that each answer has on the screen.
+    labels: Vec<String>,
+    /// A number that identifies this round of voting.
+    round: u64,
+    kind: VoteKind,
+    /// The operations that the question is about.
+    bars: &'a [OperationBar],
     /// The index of the answer that the participant chose.
     vote: Option<usize>,
     /// The votes for each answer, by phone and by hand; `null` while the vote is open.
@@ -111,17 +111,11 @@ pub(super) fn phone_state<'a>(
     let snapshot = &*service.snapshot();
     let copied = &service.copy_operations;
     let key = snapshot.key_or_focus(&class.screen.key);
-    let is_story = snapshot.script.phones == PhoneAccess::OwnKey;
-    let offers: Vec<String> = match snapshot.view.settings.kind(key) {
-        _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
-        ValueKind::GrowCounter => vec!["+1".into()],
-        ValueKind::Counter => vec!["+1".into(), "-1".into()],
-        ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => {
-            suggest_values(snapshot, key, MAX_SUGGESTIONS)
-                .iter()
-                .map(short_text)
-                .collect()
-        }
+    let access = phone_access(class, snapshot);
+    let offers = match access {
+        PhoneAccess::Votes => Vec::new(),
+        PhoneAccess::OwnKey => WriteTarget::OwnKey.offers(snapshot),
+        PhoneAccess::Offered | PhoneAccess::Shared => WriteTarget::RunKey(key).offers(snapshot),
     };
 
     let question = class
@@ -129,7 +123,7 @@ pub(super) fn phone_state<'a>(
         .as_ref()
         .map(|question| question_json(question, class, participant));
     let number = match participant {
-        Some(participant) if class.names == NameVisibility::Hidden => Some(participant.number),
+        Some(participant) if !class.shows_names(&snapshot.scenario) => Some(participant.number),
         _ => None,
     };
     PhoneState {
@@ -138,7 +132,7 @@ pub(super) fn phone_state<'a>(
         is_removed: participant
             .is_some_and(|participant| participant.status == ParticipantStatus::Removed),
         key: snapshot.key_name(key).to_owned(),
-        is_story,
+        access,
         offers,
         colours: &class.screen.colours,
         said: class.screen.said.as_deref(),
@@ -154,7 +148,7 @@ pub(super) fn phone_state<'a>(
 
 fn question_json<'a>(
     question: &'a ClassQuestion,
-    class: &ClassState,
+    class: &'a ClassState,
     participant: Option<&Participant>,
 ) -> QuestionJson<'a> {
     let choices: Vec<_> = question
@@ -172,9 +166,21 @@ fn question_json<'a>(
         AnswerState::Known(outcome) => Some(compact_value(outcome)),
         _ => None,
     };
+    let labels = question
+        .choices
+        .iter()
+        .enumerate()
+        .map(|(index, choice)| match question.kind {
+            VoteKind::First | VoteKind::Second => choice.letter.to_string(),
+            VoteKind::Move => (index + 1).to_string(),
+        });
     QuestionJson {
         text: &question.text,
         choices,
+        labels: labels.collect(),
+        round: class.round,
+        kind: question.kind,
+        bars: &class.screen.bars,
         vote: participant.and_then(|participant| participant.vote),
         votes,
         untold: question.answer == AnswerState::Unspecified,

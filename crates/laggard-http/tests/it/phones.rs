@@ -1,5 +1,5 @@
 //! Tests that a class cannot change a scripted run. Phones read and write through every endpoint at
-//! every prompt, and the run stays the same.
+//! every prompt, and the run stays the same. Nothing that a student types reaches the run either.
 
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
@@ -9,16 +9,17 @@ use std::{
 };
 
 use laggard_live::{
-    AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
-    Snapshot, StaleReadAction,
-    class::participants::{AnswerState, Classroom, ScreenSummary},
+    AccessCodes, ActorHandle, ClockMode, ClockState, LaboratoryOptions, LaboratoryRequest,
+    ServerInfo, Snapshot, StaleReadAction,
+    class::participants::{AnswerState, Classroom, ScreenSummary, VoteKind},
     correct_answer, spawn,
 };
 use laggard_sim::{
     RunPosition, Seed, SimDuration,
     scenario::{PhoneAccess, PredictionChoice, Scenario, StepAction},
 };
-use laggard_testkit::{built_in, scenario};
+use laggard_testkit::{built_in, runs, scenario};
+use rand::seq::IndexedRandom as _;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 
@@ -37,6 +38,15 @@ type Answer = (u16, String);
 
 impl Class {
     fn open(scenario: &Scenario, seed: Seed, names: &[&str]) -> Self {
+        Self::with_clock(scenario, seed, names, ClockMode::WallClock)
+    }
+
+    /// Opens a class in which the paused clock refuses no request.
+    fn unpaused(scenario: &Scenario, names: &[&str]) -> Self {
+        Self::with_clock(scenario, Seed(1), names, ClockMode::OnRequest)
+    }
+
+    fn with_clock(scenario: &Scenario, seed: Seed, names: &[&str], clock: ClockMode) -> Self {
         let runtime = Builder::new_current_thread()
             .enable_all()
             .build()
@@ -54,7 +64,11 @@ impl Class {
             clock: ClockState::Stopped,
         };
         let handle = runtime.block_on(async { spawn(Arc::new(scenario.clone()), start).0 });
-        let server = Arc::new(ServerInfo { codes, ..server });
+        let server = Arc::new(ServerInfo {
+            codes,
+            clock,
+            ..server
+        });
         let classroom = Arc::new(Classroom::default());
         runtime.spawn(laggard_http::run(
             listener,
@@ -85,7 +99,16 @@ impl Class {
         cookie.split(';').next().unwrap_or_default().to_owned()
     }
 
+    /// Sends a request as if it came from another machine.
     fn send(&self, request: &str, cookie: &str, body: &str) -> String {
+        self.send_locally(
+            request,
+            &format!("{cookie}\r\nForwarded: for=10.0.0.7"),
+            body,
+        )
+    }
+
+    fn send_locally(&self, request: &str, cookie: &str, body: &str) -> String {
         let address = self.address;
         let length = body.len();
         let text = format!(
@@ -170,18 +193,20 @@ impl Class {
     /// joined does the same.
     fn use_every_address(&self, key: &str) {
         let key = key.replace(' ', "%20");
+        let only_votes = self.handle.snapshots.borrow().script.phones == PhoneAccess::Votes;
         for (name, cookie) in &self.phones {
             let requests = [
-                ("POST /class".to_owned(), r#"{"write": "7"}"#),
+                ("POST /class".to_owned(), r#"{"write": "red"}"#),
                 ("POST /class".to_owned(), "{}"),
                 ("POST /class".to_owned(), r#"{"own": true}"#),
                 (format!("GET /kv/{key}?level=all"), ""),
-                (format!("PUT /kv/{name}"), "mine"),
+                (format!("PUT /kv/{name}"), "red"),
             ];
             for (request, body) in requests {
                 let (status, answer) = self.ask(&request, cookie, body);
                 assert!(
-                    ![401, 403, 500].contains(&status),
+                    ![401, 500].contains(&status)
+                        && (status == 403) == (only_votes && body.contains("red")),
                     "{request} {body}: {answer}"
                 );
             }
@@ -248,21 +273,9 @@ fn step_state(snapshot: &Snapshot) -> StepState {
 /// prompt, and the first phone does so after every other step.
 fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState> {
     let class = Class::open(scenario, seed, names);
-    // The clock is paused, so a write that needs a message would never be answered.
-    let answers_at_once = scenario.settings.cache.is_none()
-        && scenario.settings.per_zone.is_empty()
-        && scenario.settings.regions().is_none();
-    if scenario.lesson.is_some() && answers_at_once {
-        // Before the script starts, phones are ordinary clients of the run.
-        let level = if scenario.settings.sql().is_some() {
-            ""
-        } else {
-            "level=one&"
-        };
-        let write = format!("PUT /kv/early?{level}at={}", scenario.replicas[0].name);
-        for (_, cookie) in &class.phones {
-            assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
-        }
+    if scenario.lesson.is_some() {
+        class.use_every_address(&scenario.keys[scenario.focus.index()]);
+        assert!(class.request(LaboratoryRequest::Frame).events.is_empty());
     }
     let after_step = |step| {
         let snapshot = class.run_to(step);
@@ -270,7 +283,7 @@ fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState
             if snapshot.script.said.is_some() {
                 class.use_every_address(snapshot.key_name(snapshot.focus));
             } else if let Some((_, cookie)) = class.phones.first() {
-                class.ask("POST /class", cookie, r#"{"write": "8"}"#);
+                class.ask("POST /class", cookie, r#"{"write": "green"}"#);
                 class.ask("POST /class", cookie, "{}");
             }
         }
@@ -291,11 +304,7 @@ fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
         {
             continue;
         }
-        assert_eq!(
-            scenario.phones,
-            PhoneAccess::OwnKey,
-            "{name} has a question"
-        );
+        assert!(!scenario.phones.joins_run(), "{name} has a question");
         stories.push((name, scenario));
     }
     for (name, scenario) in laggard_testkit::sample(stories, 15) {
@@ -341,7 +350,9 @@ fn ok(body: &str) -> Answer {
 fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
     let choices = ['a', 'b'].map(|letter| PredictionChoice::new(letter, "blue"));
-    class.classroom.ask(&"What?".into(), &choices);
+    class
+        .classroom
+        .ask(&"What?".into(), &choices, VoteKind::First);
     let ada = &class.phones[0].1;
     let ben = &class.phones[1].1;
     let mut at_ada = class.follow(ada);
@@ -408,7 +419,7 @@ fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() 
     let read = |replica: &str| class.ask(&format!("GET /kv/@ada?at={replica}"), ada, "");
     class.run_to(1);
     assert_eq!(class.ask("PUT /kv/@ada?at=oslo", ada, "red"), ok("OK"));
-    assert_eq!(class.ask("PUT /kv/@ada", ben, "black").0, 403);
+    assert_eq!(class.ask("PUT /kv/@ada", ben, "green").0, 403);
     assert_eq!((read("oslo"), read("lima").0), (ok("red"), 404));
     class.run_to(2);
     assert_eq!(read("lima"), ok("red"));
@@ -426,7 +437,7 @@ fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() 
 
 #[test]
 fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_preset_lets_them() {
-    for (phones, in_story) in [("own_key", 403), ("shared", 200)] {
+    for (phones, in_story) in [("own_key", 403), ("offered", 200), ("shared", 200)] {
         let class = Class::open(&story(phones), Seed(1), &["ada"]);
         let write = || {
             class
@@ -462,7 +473,7 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
         ..ScreenSummary::default()
     });
     assert_eq!((&read()["value"], has_stale()), (&"big".into(), false));
-    assert_eq!(class.ask("PUT /kv/size?at=oslo", ada, "small"), ok("OK"));
+    assert_eq!(class.ask("PUT /kv/size?at=oslo", ada, "jam"), ok("OK"));
     assert!(has_stale());
 }
 
@@ -473,4 +484,154 @@ fn phones_use_up_no_action_of_a_goal() {
     class.use_every_address("list");
     let commands = class.request(LaboratoryRequest::Frame).commands;
     assert_eq!((commands.so_far, commands.total), (0, 0));
+}
+
+/// A word and a number that only a student would type.
+const TYPED: [&str; 2] = ["zqxj", "31337"];
+
+/// Returns a random request line, a header and a body, any of which may contain typed text.
+fn hostile_request(rng: &mut impl rand::Rng) -> [String; 3] {
+    let mut pick = |choices: &[&'static str]| *choices.choose(rng).expect("a choice");
+    let method = pick(&["GET", "PUT", "PUT", "PUT", "PATCH", "DELETE", "HEAD", "$"]);
+    let path = pick(&[
+        "/kv/color",
+        "/kv/color",
+        "/kv/likes",
+        "/kv/cart",
+        "/kv/$",
+        "/kv/@zqxj",
+        "/users/u/profile",
+        "/users/$/profile",
+    ]);
+    let query = pick(&["", "", "", "", "?level=$", "?ttl=$ns", "?client=$", "?at=$"]);
+    let header = pick(&[
+        "X: 1",
+        "X: 1",
+        "Laggard-Session: new",
+        "Laggard-Session: $",
+        "Laggard-Context: $",
+        "If-Match: \"w$\"",
+        "Cookie: client=$",
+    ]);
+    let (line, body) = match pick(&["key", "key", "key", "class", "other"]) {
+        "key" if method == "PATCH" => (
+            format!("PATCH {path}{query}"),
+            pick(&[
+                r#"{"add": "$"}"#,
+                r#"{"remove": "$"}"#,
+                r#"{"increment": $}"#,
+                r#"{"$": "red"}"#,
+            ]),
+        ),
+        "key" => (
+            format!("{method} {path}{query}"),
+            pick(&["red", "red", "$", r#"{"c": "$"}"#]),
+        ),
+        "class" => (
+            format!("POST /class{query}"),
+            pick(&[
+                "{}",
+                r#"{"write": "red"}"#,
+                r#"{"write": "$"}"#,
+                r#"{"write": "$", "own": true}"#,
+            ]),
+        ),
+        _ => (
+            pick(&["POST /join", "POST /vote", "POST /partition"]).to_owned(),
+            pick(&[r#"{"name": "a$"}"#, r#"{"choice": $}"#, "$"]),
+        ),
+    };
+    [&*line, header, body].map(|text| text.replace('$', pick(&TYPED)))
+}
+
+#[test]
+fn nothing_that_a_student_types_reaches_the_run_unless_the_preset_shares_it() {
+    let mut rng = laggard_testkit::rng();
+    let clusters = [
+        "cluster: {replicas: 1}, data: {color: blue, likes: {counter: 0}, cart: {set: []}}",
+        r#"cluster: {replicas: 1, replication: {primary: {}}}, data: {color: blue, u.profile: '{"c":"blue"}'}"#,
+    ];
+    for (phones, cluster) in ["votes", "own_key", "offered"]
+        .into_iter()
+        .flat_map(|phones| clusters.map(|cluster| (phones, cluster)))
+    {
+        let script = "[say: One., {say: Two., phones: offered}, say: Three.]";
+        let text =
+            format!("{{title: T, key: color, phones: {phones}, {cluster}, script: {script}}}");
+        let class = Class::unpaused(&scenario(&text), &TYPED[..1]);
+        for step in 0..=3 {
+            if step > 0 {
+                class.run_to(step);
+            }
+            let before = class.request(LaboratoryRequest::Frame).commands.total;
+            for _ in 0..runs(25, 200) {
+                let [line, header, body] = hostile_request(&mut rng);
+                let cookie = *[&*class.phones[0].1, ""]
+                    .choose(&mut rng)
+                    .expect("a sender");
+                class.ask(&line, &format!("{cookie}\r\n{header}"), &body);
+            }
+            class.ask("POST /class", &class.phones[0].1, r#"{"write": "red"}"#);
+
+            // The screen draws what follows from the commands, and the notification.
+            let snapshot = class.request(LaboratoryRequest::Frame);
+            let log = snapshot.run.log().iter();
+            let commands: Vec<_> = log.map(|logged| (&logged.command, &logged.cause)).collect();
+            let shown = format!("{commands:?} {:?}", snapshot.notification);
+            assert!(
+                !TYPED.iter().any(|typed| shown.contains(typed)),
+                "{text}: {shown}"
+            );
+            let is_invited = step == 2 || phones == "offered" || (phones, step) == ("own_key", 0);
+            assert_eq!(
+                snapshot.commands.total > before,
+                is_invited,
+                "{text}, step {step}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_teacher_writes_any_text_and_can_allow_it_to_the_class() {
+    let class = Class::unpaused(&story("votes"), &[]);
+    assert!(
+        class
+            .send_locally("PUT /kv/any", "", "text")
+            .starts_with("HTTP/1.1 200")
+    );
+    assert_eq!(class.ask("PUT /kv/any?code=ADMIN", "", "text"), ok("OK"));
+
+    let preset = story("shared");
+    let class = Class::open(&preset, Seed(1), &["ada"]);
+    for name in ["@ada", "@1", "@ada"] {
+        assert_eq!(
+            class.ask("PUT /kv/any", &class.phones[0].1, "text"),
+            ok("OK")
+        );
+        let snapshot = class.request(LaboratoryRequest::Frame);
+        let clients = snapshot.view.active_clients().skip(1);
+        assert!(clients.map(|(_, client)| &*client.name).eq([name]));
+        class.classroom.toggle_names(&preset);
+    }
+}
+
+#[test]
+fn a_vote_that_is_sent_again_counts_only_for_its_own_round() {
+    let class = Class::open(&story("votes"), Seed(1), &["ada"]);
+    let choices = [PredictionChoice::new('a', "blue")];
+    for (kind, status, votes) in [(VoteKind::First, 200, 1), (VoteKind::Second, 409, 0)] {
+        class.classroom.ask(&"What?".into(), &choices, kind);
+        for _ in 0..2 {
+            let answer = class.ask(
+                "POST /vote",
+                &class.phones[0].1,
+                r#"{"choice": 0, "round": 1}"#,
+            );
+            assert_eq!(
+                (answer.0, class.classroom.state().votes(0)),
+                (status, votes)
+            );
+        }
+    }
 }

@@ -20,9 +20,9 @@ use std::{
 
 use laggard_sim::{
     ClientId, ClusterView, SimTime,
-    scenario::{PhoneAccess, PredictionChoice, limits::MAX_CLIENTS},
+    scenario::{PhoneAccess, PredictionChoice, Scenario, limits::MAX_CLIENTS},
 };
-pub use names::{NAME_PREFIX, is_name_char, looks_like_name};
+pub use names::{NAME_PREFIX, alias_number, is_name_char, looks_like_name};
 use names::{TakenNames, normalize_name};
 use serde::{Deserialize, Serialize};
 pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
@@ -48,8 +48,14 @@ pub struct ClassState {
     last_session: u32,
     /// The sessions, oldest first.
     sessions: Vec<HttpSession>,
-    /// Whether the screen shows the names of participants.
-    pub names: NameVisibility,
+    /// Whether the teacher has shown or hidden the names, or `None` if the preset decides.
+    pub names: Option<NameVisibility>,
+    /// True if the server has no screen, so that no text can reach a projector.
+    #[serde(skip)]
+    pub is_headless: bool,
+    /// The number of the latest round of voting.
+    #[serde(default)]
+    pub round: u64,
     /// The current question, if there is one.
     pub question: Option<ClassQuestion>,
     /// Phones may show which reads were stale up to this time.
@@ -71,19 +77,34 @@ pub struct ScreenSummary {
     pub said: Option<Arc<str>>,
     /// True if the clock is paused.
     pub is_paused: bool,
-    /// The keys that phones may write at the moment.
+    /// What phones may do at the moment.
     pub phones: PhoneAccess,
     /// The timeline's generation.
     pub generation: u64,
     /// The values that have a colour on the screen, each with that colour as `#rrggbb`.
     #[serde(skip)]
     pub colours: Vec<(String, String)>,
+    /// The operations that the screen draws as bars during a question.
+    #[serde(skip)]
+    pub bars: Vec<OperationBar>,
+}
+
+/// An operation on an axis that shows only the order of events.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct OperationBar {
+    /// The client, the operation and its value, without a verdict.
+    pub text: String,
+    /// The number of requests and answers before this request.
+    pub start: usize,
+    /// The number of requests and answers before its answer, or `None` if it has not succeeded.
+    pub end: Option<usize>,
 }
 
 /// A student who has joined the class.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Participant {
-    /// The name, which begins with [`NAME_PREFIX`]. The participant's client has the same name.
+    /// The name that the student has typed, after [`NAME_PREFIX`]. The screen and the run must use
+    /// [`ClassState::public_name`] instead.
     pub name: Arc<str>,
     /// The clients of the cluster that belong to this participant.
     pub clients: Arc<ParticipantClients>,
@@ -134,13 +155,25 @@ pub enum ParticipantStatus {
 }
 
 /// Whether the screen shows the names of participants.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NameVisibility {
     /// The screen shows names.
-    #[default]
     Shown,
     /// The screen shows numbers instead of names.
     Hidden,
+}
+
+/// The occasion of a round of voting.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VoteKind {
+    /// The first vote on a question of a script.
+    #[default]
+    First,
+    /// Another vote on the same question, after a discussion.
+    Second,
+    /// The vote on a move in the game, whose choices have numbers and no right answer.
+    Move,
 }
 
 /// A question on which the class votes.
@@ -150,6 +183,9 @@ pub struct ClassQuestion {
     pub text: Arc<str>,
     /// The answers to choose from.
     pub choices: Arc<[PredictionChoice]>,
+    /// The occasion of the vote.
+    #[serde(default)]
+    pub kind: VoteKind,
     /// The state of the vote and of the right answer.
     pub answer: AnswerState,
     /// The votes for each choice when the vote ended. They still count if a voter leaves later.
@@ -175,8 +211,8 @@ pub enum AnswerState {
 /// The reason why a participant cannot join.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum JoinError {
-    /// The name has no visible letter or digit.
-    #[error("the name has no letter or digit")]
+    /// The name has no visible letter.
+    #[error("the name has no letter")]
     NoName,
     /// Another participant has the name, or one that looks like it. The field suggests a free name.
     #[error("the name is taken, but {0} is free")]
@@ -187,6 +223,14 @@ pub enum JoinError {
 }
 
 impl Classroom {
+    /// Returns the class of a server that has no screen.
+    pub fn without_screen() -> Self {
+        Self(watch::Sender::new(Arc::new(ClassState {
+            is_headless: true,
+            ..ClassState::default()
+        })))
+    }
+
     /// Returns the current state of the class.
     pub fn state(&self) -> Arc<ClassState> {
         Arc::clone(&self.0.borrow())
@@ -277,22 +321,25 @@ impl Classroom {
     }
 
     /// Shows or hides the names of participants, and returns the new state.
-    pub fn toggle_names(&self) -> NameVisibility {
+    pub fn toggle_names(&self, scenario: &Scenario) -> NameVisibility {
+        let names = if self.state().shows_names(scenario) {
+            NameVisibility::Hidden
+        } else {
+            NameVisibility::Shown
+        };
         self.change_for_phones(|class| {
-            class.names = match class.names {
-                NameVisibility::Shown => NameVisibility::Hidden,
-                NameVisibility::Hidden => NameVisibility::Shown,
-            };
+            class.names = Some(names);
             true
         });
-        self.state().names
+        names
     }
 
     /// Asks a question, which replaces the previous one and its votes.
-    pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice]) {
+    pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice], kind: VoteKind) {
         let question = ClassQuestion {
             text: Arc::clone(text),
             choices: choices.into(),
+            kind,
             answer: AnswerState::Open,
             counted: None,
             hands: Vec::new(),
@@ -301,6 +348,7 @@ impl Classroom {
             for participant in &mut class.participants {
                 participant.vote = None;
             }
+            class.round += 1;
             class.question = Some(question);
             true
         });
@@ -382,6 +430,9 @@ impl Classroom {
             *class = ClassState {
                 run_version,
                 phone_version: class.phone_version,
+                is_headless: class.is_headless,
+                // The teacher may have shown the names to another audience.
+                names: saved.names.filter(|names| *names == NameVisibility::Hidden),
                 ..saved
             };
             true
@@ -451,9 +502,9 @@ impl Classroom {
 impl Participant {
     /// Returns the participant's client in the cluster, which exists after the first read or write.
     pub fn client(&self, view: &ClusterView) -> Option<ClientId> {
-        let mut named = view
-            .active_clients()
-            .filter(|(_, client)| client.name == self.name);
+        let mut named = view.active_clients().filter(|(_, client)| {
+            client.name == self.name || alias_number(&client.name) == Some(self.number)
+        });
         named
             .find(|(client, _)| self.clients.contains(*client))
             .map(|(client, _)| client)
@@ -465,6 +516,24 @@ impl Participant {
 }
 
 impl ClassState {
+    /// Returns true if the teacher or the preset allows the names of participants on the screen.
+    pub fn shows_names(&self, scenario: &Scenario) -> bool {
+        match self.names {
+            Some(names) => names == NameVisibility::Shown,
+            None => self.is_headless || scenario.phones == PhoneAccess::Shared,
+        }
+    }
+
+    /// Returns what the screen and the run call a participant. It is an alias such as `@3` unless
+    /// names are shown.
+    pub fn public_name(&self, participant: &Participant, scenario: &Scenario) -> Arc<str> {
+        if self.shows_names(scenario) {
+            Arc::clone(&participant.name)
+        } else {
+            format!("{NAME_PREFIX}{}", participant.number).into()
+        }
+    }
+
     /// Adds a participant with a normalized name, and returns that name. Changes nothing if it
     /// fails.
     fn admit(
@@ -542,7 +611,14 @@ impl ClassState {
     /// True if the slots and the cluster's other clients leave no room for one more client.
     pub fn is_full(&self, view: &ClusterView) -> bool {
         let mut names: BTreeSet<&str> = self.slots().map(|slot| slot.name).collect();
-        names.extend(view.active_clients().map(|(_, client)| &*client.name));
+        let numbers: BTreeSet<u32> = self
+            .present()
+            .map(|participant| participant.number)
+            .collect();
+        let is_alias =
+            |name: &str| alias_number(name).is_some_and(|number| numbers.contains(&number));
+        let clients = view.active_clients().map(|(_, client)| &*client.name);
+        names.extend(clients.filter(|name| !is_alias(name)));
         names.len() >= MAX_CLIENTS
     }
 
@@ -596,6 +672,7 @@ mod tests {
         assert_eq!(join("कृष्ण"), Ok("@कृष्ण".into()));
         assert_eq!(join("obrien"), Err(JoinError::Taken("@obrien2".into())));
         assert_eq!(join(" - "), Err(JoinError::NoName));
+        assert_eq!(join("2"), Err(JoinError::NoName));
     }
 
     #[test]
@@ -606,7 +683,11 @@ mod tests {
         }
         assert!(!class.vote("ada", 0), "nothing is asked");
         let choice = |letter| PredictionChoice::new(letter, "blue");
-        class.ask(&"What?".into(), &[choice('a'), choice('b')]);
+        class.ask(
+            &"What?".into(),
+            &[choice('a'), choice('b')],
+            VoteKind::First,
+        );
         assert!(
             class.vote("ada", 0)
                 && class.vote("ada", 1)
@@ -628,7 +709,11 @@ mod tests {
             [1, 1],
             "what was counted stays"
         );
-        class.ask(&"And now?".into(), &[choice('a'), choice('b')]);
+        class.ask(
+            &"And now?".into(),
+            &[choice('a'), choice('b')],
+            VoteKind::First,
+        );
         assert_eq!(class.state().votes(1), 0);
     }
 

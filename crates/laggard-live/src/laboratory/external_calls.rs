@@ -52,9 +52,9 @@ pub struct ExternalCall {
 pub enum CallerKind {
     /// The presenter, or a program with the same rights.
     Presenter,
-    /// A participant, or anybody else with the join code. These calls are refused while a script
-    /// restricts phones to their own keys.
-    Class,
+    /// A participant, or anybody else with the join code, whose call the server has checked against
+    /// this access. The call is refused if the access has changed since.
+    Class(PhoneAccess),
 }
 
 /// What a call does while the clock is paused.
@@ -152,8 +152,10 @@ impl Laboratory {
         if self.replay.is_some() {
             return Err(CallError::Replaying);
         }
-        if caller == CallerKind::Class && self.phone_access() == PhoneAccess::OwnKey {
-            return Err(CallError::ScriptStarted);
+        if let CallerKind::Class(checked) = caller
+            && checked != self.phone_access()
+        {
+            return Err(CallError::AccessChanged);
         }
         if self.is_blocked_by_pause(when_paused) {
             return Err(CallError::ClockPaused);

@@ -490,19 +490,26 @@ impl Laboratory {
         }
     }
 
-    /// Returns what phones may write now. The preset's setting applies from the first step of the
-    /// script until its last prompt is gone. In a lesson it also applies to the last page and the
-    /// goal.
+    /// Returns what phones may do now. The latest sentence may have its own setting. The preset's
+    /// `own_key` applies from the first step of the script until its last prompt is gone, and in a
+    /// lesson also to the last page and the goal.
     pub(super) fn phone_access(&self) -> PhoneAccess {
         let has_begun = self.runner.next() > 0 || self.awaited_by_script().is_some();
         let is_lesson = self.scenario.lesson.is_some() && !self.scenario.is_saved_session();
         let goes_on =
             self.runner.next() < self.scenario.script.len() || self.shows_prompt() || is_lesson;
         let is_playing = has_begun && goes_on;
-        if is_playing || self.goal_attempt.is_some() {
-            self.scenario.phones
+        let usual = self.scenario.phones;
+        if self.goal_attempt.is_some() {
+            usual
+        } else if is_playing {
+            let performed = self.scenario.script.iter().take(self.runner.next());
+            let prompt = performed.rev().find(|step| step.prompt().is_some());
+            prompt.and_then(|step| step.phones).unwrap_or(usual)
+        } else if usual == PhoneAccess::OwnKey {
+            PhoneAccess::Offered
         } else {
-            PhoneAccess::Shared
+            usual
         }
     }
 
@@ -612,6 +619,6 @@ fn should_continue_run(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
     let is_phone =
         |command: &Command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX));
     let has_only_settings = !log.is_empty() && commands().all(is_setting);
-    let is_shared = phones == PhoneAccess::Shared && commands().any(is_phone);
+    let is_shared = phones.joins_run() && commands().any(is_phone);
     has_only_settings || is_shared
 }

@@ -23,9 +23,9 @@ pub enum CallError {
     /// The session is being replayed, for example after an undo.
     #[error("The screen is replaying its session. Nothing was done.")]
     Replaying,
-    /// A script has restarted the run since the request was sent.
-    #[error("A script has just started on the screen. Nothing was done.")]
-    ScriptStarted,
+    /// A script or another preset has changed what phones may do since the request was sent.
+    #[error("The screen has just changed what the class may do. Nothing was done.")]
+    AccessChanged,
     /// The copy of the run that served the request stopped without an answer.
     #[error("The cluster gave no answer.")]
     NoAnswer,
@@ -82,7 +82,7 @@ impl CallError {
                 "Resume the cluster (press Space on its screen) and retry, or send the header \
                  Prefer: wait=60 to wait for it."
             }
-            Self::Replaying | Self::ScriptStarted => "Try again in a moment.",
+            Self::Replaying | Self::AccessChanged => "Try again in a moment.",
             Self::InvalidText => {
                 "Use visible text on one line. Pasted text may hide U+FEFF or U+2028."
             }

@@ -61,16 +61,29 @@ pub fn suggest_values(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Valu
         .collect()
 }
 
+/// Returns the values that phones may write to a key. They depend on the preset alone, so an offer
+/// stays valid while others write.
+pub fn offered_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
+    let known = preset_values(scenario, key);
+    let similar = similar_values(&known.iter().collect::<Vec<_>>());
+    distinct(known.into_iter().chain(similar))
+}
+
 /// Returns the values that traffic writes to a key in turn. The list is empty if the key holds
 /// numbers.
 pub fn traffic_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
-    let known: Vec<Value> = initial_values(scenario, key)
-        .cloned()
-        .chain(scripted_values(scenario, key))
-        .collect();
+    let known = preset_values(scenario, key);
     let mut values = similar_values(&known.iter().collect::<Vec<_>>());
     values.retain(|value| matches!(value, Value::Text(_)));
     values
+}
+
+/// Returns the initial value of a key, and those that the script writes to it.
+fn preset_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
+    initial_values(scenario, key)
+        .cloned()
+        .chain(scripted_values(scenario, key))
+        .collect()
 }
 
 fn initial_values(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {

@@ -57,6 +57,7 @@ fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition])
         claim: None,
         note: None,
         show: None,
+        phones: None,
         line,
         text: String::new(),
     };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     SimDuration,
     action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
-    scenario::Drawing,
+    scenario::{Drawing, PhoneAccess},
     units::SignedDuration,
 };
 use serde::{Deserialize, Serialize};
@@ -156,6 +156,9 @@ pub struct StepConfig {
     /// What the screen draws from this step on. Used together with an action. Default: the same as
     /// before, which is `replicas` at first.
     pub show: Option<Drawing>,
+    /// What students can do from their phones until the next sentence or question. Used together
+    /// with `say`. Default: the `phones` of the preset.
+    pub phones: Option<PhoneAccess>,
     /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
     /// The answers to choose from, keyed by letter. Each is a value that a read might return, `OK`

@@ -9,7 +9,9 @@ use std::{
 use laggard_sim::{
     KeyId, Seed, SimDuration,
     action::ClusterSettings,
-    scenario::{DatabaseSystem, Expectation, Scenario, StepAction, limits::MAX_EXPECTATIONS},
+    scenario::{
+        DatabaseSystem, Expectation, PhoneAccess, Scenario, StepAction, limits::MAX_EXPECTATIONS,
+    },
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
@@ -96,6 +98,14 @@ fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, Documen
         remove_captions(&mut scenario);
     }
     Ok(scenario)
+}
+
+fn phone_access(preset: &Preset) -> PhoneAccess {
+    match (preset.phones, &preset.lesson) {
+        (Some(access), _) => access,
+        (None, Some(_)) => PhoneAccess::Votes,
+        (None, None) => PhoneAccess::OwnKey,
+    }
 }
 
 /// Removes all that a scenario says and asks. Its steps keep their numbers, timing and claims.
@@ -196,7 +206,7 @@ impl PresetResolver<'_> {
             goal,
             level: self.game_level(preset).map(Arc::new),
             stage,
-            phones: preset.phones.unwrap_or_default(),
+            phones: phone_access(preset),
             has_captions: preset.captions.unwrap_or(true),
             view: preset.tab,
             has_explicit_copies: leaderless.is_some_and(|leaderless| leaderless.n.is_some()),

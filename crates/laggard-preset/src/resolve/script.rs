@@ -105,6 +105,7 @@ impl PresetResolver<'_> {
                     claim: None,
                     note: None,
                     show: None,
+                    phones: None,
                     line,
                     text,
                 });
@@ -118,6 +119,7 @@ impl PresetResolver<'_> {
                 claim,
                 note,
                 show: step.show,
+                phones: step.phones,
                 line,
                 text,
             });

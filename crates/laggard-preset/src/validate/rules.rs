@@ -179,6 +179,10 @@ static STEP_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
             keys: &["within"],
             of: &["when", "until"],
         },
+        OnlyWith {
+            keys: &["phones"],
+            of: &["say"],
+        },
         RequiresOne {
             key: "predict",
             of: &["choices"],

@@ -71,11 +71,22 @@ pub enum OpeningView {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PhoneAccess {
-    /// Each phone writes only a key of its own, and its reads do not affect the run. The script
-    /// runs as it does without phones.
+    /// Phones only vote.
+    Votes,
+    /// Each phone writes offered values to a key of its own, and its reads do not affect the run.
+    /// The script runs as it does without phones.
     #[default]
     OwnKey,
-    /// Phones are clients of the run on the screen. They may change what the script's reads return,
-    /// and so break its claims.
+    /// Phones are clients of the run on the screen, and write only values that laggard offers. They
+    /// may change what the script's reads return, and so break its claims.
+    Offered,
+    /// Like `offered`, but the screen shows any key and any value that a student types.
     Shared,
+}
+
+impl PhoneAccess {
+    /// Returns true if phones are clients of the run on the screen.
+    pub fn joins_run(self) -> bool {
+        matches!(self, Self::Offered | Self::Shared)
+    }
 }

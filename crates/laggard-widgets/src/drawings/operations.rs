@@ -13,7 +13,7 @@
 //! overlapped. A bracket on the axis is one instant.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, class::participants::OperationBar};
 use laggard_run::{
     check::run_history::RunOperation,
     script::{LessonPrompt, submitted},
@@ -145,6 +145,26 @@ pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
     }
     sentences.extend(operations.into_iter().map(sentence));
     sentences
+}
+
+/// Returns the bars for the page on a phone, in the order of the requests.
+pub fn operation_bars(snapshot: &Snapshot) -> Vec<OperationBar> {
+    let mut operations = latest_operations(snapshot);
+    operations.shared_sort_by_key(|operation| operation.invoked);
+    let ends = operations
+        .iter()
+        .flat_map(|operation| [Some(operation.invoked), operation.returned]);
+    let points: Vec<_> = ends.flatten().collect();
+    let rank = |point| points.iter().filter(|other| **other < point).count();
+    let to_bar = |operation: &RunOperation| OperationBar {
+        text: bar::label(snapshot, operation),
+        start: rank(operation.invoked),
+        end: match &operation.answer {
+            Some(answer) if answer.is_ok() => operation.returned.map(rank),
+            _ => None,
+        },
+    };
+    operations.into_iter().map(to_bar).collect()
 }
 
 /// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.

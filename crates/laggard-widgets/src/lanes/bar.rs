@@ -327,6 +327,16 @@ pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String 
     )
 }
 
+/// Returns the text of a bar that has no lane, such as `Ann: write x = 5`.
+pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
+    let client = snapshot.client_name(operation.client);
+    let text = inline_text(operation, Some(snapshot.key_name(operation.key)));
+    match failure(operation, snapshot) {
+        Some(failure) => format!("{client}: {text} ({failure})"),
+        None => format!("{client}: {text}"),
+    }
+}
+
 /// Returns the text of a bar in [`Form::Inline`], without the level.
 fn inline_text(operation: &RunOperation, key: Option<&str>) -> String {
     let verb = operation.act.verb();

@@ -1,10 +1,22 @@
-//! Hides the names of participants in a finished frame.
+//! Hides the names of participants in a finished frame. A run contains only the names of those who
+//! acted while names were shown.
 
 use std::ops::Range;
 
-use laggard_live::class::participants::{ClassState, NAME_PREFIX, is_name_char};
+use laggard_live::{
+    Snapshot,
+    class::participants::{ClassState, NAME_PREFIX, alias_number, is_name_char},
+};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
+
+/// Returns true if names are hidden now, but have been shown in this session or in a resumed one.
+pub(super) fn has_names_to_hide(class: &ClassState, snapshot: &Snapshot) -> bool {
+    let is_typed = |name: &str| name.starts_with(NAME_PREFIX) && alias_number(name).is_none();
+    let mut clients = snapshot.view.clients.iter();
+    !class.shows_names(&snapshot.scenario)
+        && (class.names.is_some() || clients.any(|client| is_typed(&client.name)))
+}
 
 /// Replaces each participant's name, which begins with `NAME_PREFIX`, with the participant's
 /// number.
@@ -36,6 +48,9 @@ fn hide_name(line: &mut [Cell], start: usize, class: &ClassState, cover: &str) -
         name += cell.symbol();
         // A wide letter covers two cells.
         end += cell.symbol().width().max(1);
+    }
+    if alias_number(&name).is_some() {
+        return end;
     }
 
     let participant = class

@@ -30,7 +30,7 @@ pub(super) const SCENES: &[Scene] = &[
             hides(Main, "previous-view", "Shift-Tab", &["choose an event"]),
             shows(Main, "join", ":join", &["Nobody can join yet"]),
             hides(Main, "join", ":join", &["Nobody can join yet"]),
-            shows(Main, "names", ":names", &["Names are hidden"]),
+            shows(Main, "names", ":names", &["Names are shown"]),
             shows(Main, "settings", "K", &["Replication"]),
             close("⎋", &["Replication"]),
             shows(Main, "compare", "V", &["Side by side, on one clock"]),

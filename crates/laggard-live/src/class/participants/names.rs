@@ -60,8 +60,13 @@ pub fn looks_like_name(text: &str) -> bool {
     text.nfkc().find(is_visible) == Some(NAME_PREFIX)
 }
 
+/// Returns the participant's number if `name` is an alias, such as `@3`.
+pub fn alias_number(name: &str) -> Option<u32> {
+    name.strip_prefix(NAME_PREFIX)?.parse().ok()
+}
+
 /// Normalizes the words of a typed name (NFKC), removes other characters and joins the words with
-/// `-`. Returns `None` if no visible letter or digit remains.
+/// `-`. Returns `None` if no visible letter remains, because numbers stand for hidden names.
 pub(super) fn normalize_name(name: &str) -> Option<String> {
     let has_width = |c: char| !is_combining_mark(c) && c.width().is_some_and(|width| width > 0);
     let clean = |word: &str| {
@@ -76,7 +81,7 @@ pub(super) fn normalize_name(name: &str) -> Option<String> {
     let name: String = iter::once(NAME_PREFIX)
         .chain(words.join("-").chars().take(MAX_NAME_LENGTH))
         .collect();
-    name.contains(|c: char| c.is_alphanumeric() && has_width(c))
+    name.contains(|c: char| c.is_alphabetic() && has_width(c))
         .then_some(name)
 }
 

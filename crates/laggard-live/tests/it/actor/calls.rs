@@ -11,7 +11,7 @@ use laggard_sim::{
     CommandError, NodeId, RunPosition, Seed,
     action::{ClientSpec, ConsistencyLevel, KeyOperation},
     data::Value,
-    scenario::StepAction,
+    scenario::{PhoneAccess, StepAction},
 };
 use tokio::task::JoinHandle;
 
@@ -316,7 +316,10 @@ async fn a_running_script_refuses_calls_of_the_class_but_not_of_the_presenter() 
     ));
     actor.request(LaboratoryRequest::NextSentence).await;
     for (caller, refusal) in [
-        (CallerKind::Class, Some(CallError::ScriptStarted)),
+        (
+            CallerKind::Class(PhoneAccess::Offered),
+            Some(CallError::AccessChanged),
+        ),
         (CallerKind::Presenter, None),
     ] {
         let write = ExternalCall {

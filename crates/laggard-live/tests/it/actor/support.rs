@@ -214,6 +214,7 @@ pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenari
             claim: None,
             note: None,
             show: None,
+            phones: None,
             line,
             text: String::new(),
         })

@@ -24,6 +24,7 @@ clients: [{name: you, level: 2, timeout: 1s, guarantees: []}]
 data: {cart: 7, note: 'x', likes: {counter: 0}, visits: {g_counter: 3}, bag: {set: [pen, 2]}, colour: {register: blue, policy: siblings}}
 workload: {rate: 50/s, reads: 50%, keys: 10, skew: 0.99, stop: 10s}
 keys: [cart]
+tab: metrics
 script:
   - {at: 1s, write: {key: cart, value: 1, context: none, stamp: -5ms, level: two}}
   - {after: 20ms, read: {by: you, at: b, key: cart, level: 1}}
@@ -53,6 +54,7 @@ script:
   - traffic: {level: light, values: [green, red]}
   - traffic: off
   - {note: n, show: merge, claim: diverged}
+  - {say: s, phones: votes}
   - goal: g
   - hint: h
   - pause: 0

@@ -1,28 +1,92 @@
-//! Keeps a class from changing a run while its script plays.
+//! Decides what a request of the class may do. Every read and write passes through here.
 //!
-//! During a script, the class reads from a copy of the run, and each participant writes only their
-//! own key. That key has the participant's name, and is never part of the run.
+//! Only under [`PhoneAccess::Shared`] may a request contain text or numbers of the student's own
+//! choice. During a script, the class reads from a copy of the run. A participant's own key has the
+//! participant's name, and is never part of the run.
 
 use std::sync::Arc;
 
 use axum::http::StatusCode;
 use laggard_live::{
-    CallerKind, CopyOperation,
+    CopyOperation, Snapshot,
     class::participants::{ClassState, Classroom, looks_like_name},
 };
 use laggard_sim::{
-    action::{CausalContext, KeyOperation},
+    KeyId,
+    action::{CausalContext, ConsistencyLevel, KeyOperation},
     scenario::PhoneAccess,
 };
 
-use crate::problem::{HttpError, HttpResult};
+use crate::{
+    offers::WriteTarget,
+    problem::{HttpError, HttpResult},
+};
 
 /// The sender of a request.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Caller {
-    pub(crate) kind: CallerKind,
+    /// True for a participant, and for a sender on another machine who lacks the admin code.
+    pub(crate) is_student: bool,
     /// The participant's number, if the sender has joined.
     pub(crate) participant: Option<u32>,
+}
+
+/// Returns what students may do at the moment.
+pub(crate) fn phone_access(class: &ClassState, snapshot: &Snapshot) -> PhoneAccess {
+    if class.is_headless {
+        PhoneAccess::Shared
+    } else {
+        snapshot.script.phones
+    }
+}
+
+/// Refuses a student's request that contains anything that we have not offered, unless the preset
+/// allows that.
+pub(crate) fn check_offered(
+    key: &str,
+    action: &KeyOperation,
+    level: Option<ConsistencyLevel>,
+    class: &ClassState,
+    snapshot: &Snapshot,
+) -> HttpResult<()> {
+    let access = phone_access(class, snapshot);
+    if access == PhoneAccess::Shared {
+        return Ok(());
+    }
+    let replicas = snapshot.view.replicas.len();
+    if matches!(level, Some(ConsistencyLevel::Exactly(count)) if usize::from(count) > replicas) {
+        return Err(refusal(
+            "The cluster has fewer replicas than that level needs.",
+            format!("Use a level of at most {replicas}."),
+        ));
+    }
+    if *action == KeyOperation::Read {
+        return Ok(());
+    }
+    if access == PhoneAccess::Votes {
+        return Err(refusal(
+            "The class only votes at the moment.",
+            "Wait for the next question.",
+        ));
+    }
+    let target = if class.present().any(|participant| *participant.name == *key) {
+        WriteTarget::OwnKey
+    } else if let Some(index) = snapshot.view.keys.iter().position(|known| **known == *key) {
+        WriteTarget::RunKey(KeyId::at(index))
+    } else {
+        return Err(refusal(
+            "The class may create a key only in a preset with `phones: shared`.",
+            "Write a key that exists.",
+        ));
+    };
+    if target.is_offered(action, snapshot) {
+        return Ok(());
+    }
+    let offers = target.offers(snapshot).join(", ");
+    Err(refusal(
+        "The class may write only the offered values, unless the preset has `phones: shared`.",
+        format!("Write one of these, without ttl, a context or a condition: {offers}."),
+    ))
 }
 
 /// Returns the operation to perform in a copy of the run, or `None` if the run itself performs it.
@@ -72,21 +136,23 @@ pub(crate) fn operation_for_copy(
         }));
     }
     // Such a key could be mistaken for that of a participant, who may also join later.
-    if !is_read && caller.kind == CallerKind::Class && looks_like_name(key) {
+    if !is_read && caller.is_student && looks_like_name(key) {
         return Err(write_refusal(
             "A key that begins with @ belongs to the participant with exactly that name.",
             caller,
             class,
         ));
     }
-    match (caller.kind, access) {
-        (CallerKind::Presenter, _) | (_, PhoneAccess::Shared) => Ok(None),
-        _ if is_read => Ok(Some(CopyOperation::Read(key.into()))),
-        _ => Err(write_refusal(
+    if !caller.is_student || access.joins_run() {
+        Ok(None)
+    } else if is_read {
+        Ok(Some(CopyOperation::Read(key.into())))
+    } else {
+        Err(write_refusal(
             "The screen is running a script, and a write would change it.",
             caller,
             class,
-        )),
+        ))
     }
 }
 
@@ -113,6 +179,10 @@ fn write_refusal(reason: &str, caller: Caller, class: &ClassState) -> HttpError 
         Some(participant) => format!("Write your own key: /kv/{}.", participant.name),
         None => "Join with a name (POST /join) to get a key of your own.".to_owned(),
     };
+    refusal(reason, advice)
+}
+
+fn refusal(reason: &str, advice: impl Into<String>) -> HttpError {
     HttpError::new(
         StatusCode::FORBIDDEN,
         format!("{reason} Nothing was done."),
