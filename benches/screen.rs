@@ -25,7 +25,7 @@ use laggard_live::{
 };
 use laggard_sim::{
     KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime,
-    action::{AntiEntropy, AntiEntropyMode, DigestKind},
+    action::{AntiEntropy, AntiEntropyMode, AntiEntropySchedule, DigestKind},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
@@ -167,7 +167,7 @@ fn slow(replicas: usize) -> Scenario {
         LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::secs(2))),
     );
     scenario.settings.timeout = SimDuration::secs(30);
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::secs(3),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

@@ -17,9 +17,9 @@ cluster:
       write: one          # a write is acknowledged as soon as one copy has it,
       read: one           # a read trusts the first copy it finds,
       timeout: 15s        # and a client waits long enough for a slow link.
-      # A partition drops messages. Every five seconds each replica compares its data with another
-      # one, so all agree again after a heal. While they already agree, this changes nothing.
-      anti_entropy: {every: 5s, style: push_pull}
+      # A fault drops messages, so the replicas exchange their data when it has ended: at once after
+      # a heal, and ten seconds after a restart or a lost message. Then all agree again.
+      anti_entropy: after_fault
 
 network:
   latency: 2s             # slow enough to watch a message travel

@@ -53,6 +53,7 @@ mod properties;
 mod random;
 mod random_user;
 pub(crate) mod regions;
+mod rehearsal;
 mod retries;
 mod ribbons;
 mod script;

@@ -5,7 +5,10 @@ use std::sync::Arc;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
-    action::{AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, KeyOperation},
+    action::{
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, CausalContext, ClientOperation, Command,
+        KeyOperation,
+    },
     data::Value,
     net::PartitionShape,
     scenario::Scenario,
@@ -40,7 +43,7 @@ fn held(timeline: &Timeline, node: u16) -> String {
 fn split_brain() -> Timeline {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

@@ -423,7 +423,7 @@ fn the_simulation_agrees_with_the_model_until_messages_are_lost() {
 #[test]
 fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
     let report = report(
-        "favorite-color --trials 1000 --runs 200 --after 1000d,0s",
+        "favorite-color --set leaderless.anti_entropy.every=5s --trials 1000 --runs 200 --after 1000d,0s",
         &[],
     );
     let count = |wait: usize, outcome: &str| number(&report["reads"][wait]["simulation"][outcome]);

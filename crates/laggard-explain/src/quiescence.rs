@@ -36,13 +36,14 @@ pub enum EndlessWait {
 /// message is lost at a partition.
 pub fn is_quiescent(timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
-    let gossip_shows = simulation.settings().anti_entropy.is_some() && !simulation.converged();
+    let gossip_shows = simulation.settings().anti_entropy.is_periodic() && !simulation.converged();
     timeline.applied_commands() == timeline.log().len()
         && simulation.open_operations() == 0
         && simulation
             .messages()
             .all(|message| message.held_since().is_some())
         && !gossip_shows
+        && simulation.next_catch_up().is_none()
         && simulation.settled()
         && !simulation.status_may_change()
         && !has_expiring_entry(simulation)
@@ -108,7 +109,7 @@ pub(crate) fn never_converges_text(timeline: &Timeline, repairs: &[Command]) -> 
     let step = |repair: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), repair)?));
     let steps: Option<Vec<String>> = repairs.iter().map(step).collect();
     let settings = simulation.settings();
-    let lacks_anti_entropy = settings.leaderless().is_some() && settings.anti_entropy.is_none();
+    let lacks_anti_entropy = settings.leaderless().is_some() && settings.anti_entropy.is_off();
     endless_wait_text(
         behind,
         &steps.unwrap_or_default(),

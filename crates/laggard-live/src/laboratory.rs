@@ -252,7 +252,7 @@ impl Laboratory {
                 self.fast_forward_to = Some(self.timeline.position().time + span);
             }
             Request::RunUntil(awaited, key) => self.run_until(awaited, key, ClockState::Stopped),
-            Request::RunThrough(awaited) => self.run_until(awaited, self.focus, self.chosen_clock),
+            Request::RunThrough(awaited) => self.run_through(awaited),
             Request::RunTo(awaited) => self.run_to(awaited),
             Request::SeekAnomaly(position) => self.seek_anomaly(position),
             Request::SearchAnomaly(kind) => self.search_anomaly(kind),

@@ -117,6 +117,7 @@ pub use snapshot::{
     incident::{Incident, IncidentKind},
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
+    replies::OutdatedReply,
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
     suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},

@@ -19,6 +19,7 @@ mod program;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
+pub(crate) mod replies;
 pub(crate) mod sides;
 pub(crate) mod step_focus;
 pub(crate) mod suggested_values;
@@ -593,7 +594,10 @@ impl Snapshot {
     /// Returns the rounds that gossip with the current settings needs in clusters of several sizes.
     /// The list is empty without anti-entropy, and if the links differ in their latency.
     pub fn gossip_scaling(&self) -> Vec<ClusterRounds> {
-        match (self.view.settings.anti_entropy, self.view.links.delay) {
+        match (
+            self.view.settings.anti_entropy.periodic(),
+            self.view.links.delay,
+        ) {
             (Some(settings), Some(latency)) => self
                 .lock_answers()
                 .scaling

@@ -22,7 +22,7 @@ use laggard_sim::{
     scenario::{DEFAULT_CLIENT, Scenario, limits::MAX_STEPS},
 };
 use serde_yaml::{Mapping, Value};
-use set_steps::override_setting;
+use set_steps::{has_no_details, override_setting};
 use thiserror::Error;
 
 use crate::{
@@ -595,7 +595,7 @@ fn replace_instead(step: &mut Value, replica: &str) {
 /// Removes the setting at `path`, so that its default applies. An item of a list becomes null.
 fn remove_entry(preset: &mut Value, path: &str) -> Result<(), ChangeProblem> {
     if let Some((parent, _)) = path.rsplit_once('.')
-        && *entry_mut(preset, parent)? == "off"
+        && has_no_details(entry_mut(preset, parent)?)
     {
         return Ok(());
     }
@@ -620,7 +620,7 @@ fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, Cha
     let mut current = preset;
     let mut prefix = String::new();
     for part in path.split('.') {
-        if current.is_null() || *current == "off" {
+        if current.is_null() || has_no_details(current) {
             *current = Value::Mapping(Mapping::new());
         }
         current = match current {

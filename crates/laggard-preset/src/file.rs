@@ -56,9 +56,10 @@ pub use precondition::VersionPrecondition;
 pub use retries::{TimeoutConfig, TimeoutKeyword, WriteRetryConfig};
 use serde::Deserialize;
 pub use settings::{
-    AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
-    GossipConfig, HintsConfig, LinkEndpoints, ReplicaWaitConfig, ReplicationFactorConfig,
-    SettingsStep, SnapshotInterval, VersionVectorConfig, VersionVectorKind,
+    AntiEntropyConfig, AntiEntropyKeyword, ConsistencyLevelConfig, DurabilityConfig,
+    ElectionConfig, ElectionTimeout, GossipConfig, HintsConfig, LinkEndpoints, ReplicaWaitConfig,
+    ReplicationFactorConfig, SettingsStep, SnapshotInterval, VersionVectorConfig,
+    VersionVectorKind,
 };
 pub use stage::{StageConfig, StoriesConfig};
 pub use step::{

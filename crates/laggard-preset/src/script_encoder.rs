@@ -382,7 +382,7 @@ impl<'a> ScriptEncoder<'a> {
     }
 
     pub(crate) fn setting(&self, setting: SettingChange) -> SettingsStep {
-        use file::{AntiEntropyConfig, HintsConfig, ReplicationFactorConfig};
+        use file::{AntiEntropyConfig, AntiEntropyKeyword, HintsConfig, ReplicationFactorConfig};
         let mut step = SettingsStep::default();
         match setting {
             SettingChange::LatencyPercent(percent) => step.latency_percent = Some(percent.into()),
@@ -406,10 +406,13 @@ impl<'a> ScriptEncoder<'a> {
             }
             SettingChange::WriteLevel(write) => step.write = Some(level(write)),
             SettingChange::ReadLevel(read) => step.read = Some(level(read)),
+            SettingChange::AntiEntropyAfterFault => {
+                step.anti_entropy = Some(AntiEntropyConfig::Named(AntiEntropyKeyword::AfterFault));
+            }
             SettingChange::AntiEntropy(rules) => {
                 step.anti_entropy = Some(rules.map(gossip_config).map_or(
-                    AntiEntropyConfig::Off(OffKeyword::Off),
-                    AntiEntropyConfig::On,
+                    AntiEntropyConfig::Named(AntiEntropyKeyword::Off),
+                    AntiEntropyConfig::Periodic,
                 ));
             }
             SettingChange::Apply { standby, delay } => {

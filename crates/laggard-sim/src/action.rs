@@ -22,9 +22,9 @@ mod traffic;
 pub use crate::protocol::{
     chain::policy::ChainPolicy,
     leaderless::policy::{
-        AntiEntropy, AntiEntropyMode, CoordinatorRule, DigestKind, FailureDetectorRules,
-        HintHolder, HintRules, LateRequests, LeaderlessPolicy, Quorum, ReadRepair, ReadTargets,
-        SpeculationDelay, TombstoneRules,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, CoordinatorRule, DigestKind,
+        FailureDetectorRules, HintHolder, HintRules, LateRequests, LeaderlessPolicy, Quorum,
+        ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules,
     },
     primary::policy::{
         DisconnectedReads, FailoverMode, MongoRules, MonitorRules, NonPrimaryWrites, PrimaryAccess,

@@ -20,6 +20,7 @@
 //! probe        what a read or a write would get now
 //! quiet        passes over time in which nothing can change
 //!
+//! catch_up     anti-entropy that runs only after a fault
 //! clients      operations from request to answer
 //! members      replicas that join and leave
 //! network      messages from sender to receiver
@@ -31,6 +32,7 @@
 //! [`Simulation`]. Queries about a single protocol, such as the lag of a standby, are in that
 //! protocol's module.
 
+mod catch_up;
 mod clients;
 mod commands;
 mod convergence;

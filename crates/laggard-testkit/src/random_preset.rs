@@ -69,7 +69,7 @@ const LEADERLESS: &[Choice] = &[
     ("n", &["2", "all"]),
     ("read_repair", &["off", "async", "blocking"]),
     ("hints", &["{replay_every: 2s}", "{window: 5s}"]),
-    ("anti_entropy", &["off", "{every: 5s}"]),
+    ("anti_entropy", &["off", "after_fault", "{every: 5s}"]),
     ("timeout", &["1s"]),
 ];
 const COUCHDB: &[Choice] = &[("anti_entropy", &["{every: 2s}", "{every: 5s}"])];

@@ -29,7 +29,7 @@ use super::{
     notice::{self, Notice},
 };
 use crate::tui::{
-    keys::{Action, View},
+    keys::{Action, View, main_key},
     state::Ui,
 };
 
@@ -346,6 +346,17 @@ fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     }
 }
 
+/// Counts down to the repair of a fault.
+fn catch_up_text(snapshot: &Snapshot) -> Option<String> {
+    let left = sentences::countdown_text(snapshot.time_until_catch_up()?);
+    let countdown = format!("Anti-entropy starts in {left}.");
+    if snapshot.is_in_past() {
+        return Some(countdown);
+    }
+    let key = main_key(Action::RunUntilConverged);
+    Some(format!("{countdown} Press {key} to skip ahead."))
+}
+
 /// Returns the sentence that suggests what to try next.
 fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     if let Some(server) = &ui.options.server {
@@ -361,6 +372,11 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
         || snapshot.run.simulation().workload_running()
     {
         return None;
+    }
+    if let Some(text) =
+        catch_up_text(snapshot).or_else(|| coach::after_missed_stale_read(ui, snapshot, latest))
+    {
+        return Some(text);
     }
     let advice = coach::advice(ui, snapshot)?;
     if let Some(PauseKind::Hold { left }) = snapshot.pause() {

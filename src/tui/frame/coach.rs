@@ -140,6 +140,43 @@ pub(crate) fn second_writer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     ))
 }
 
+/// Says how to get a stale read, if the user has written at one replica and has then read at another
+/// one too late.
+pub(crate) fn after_missed_stale_read(
+    ui: &Ui,
+    snapshot: &Snapshot,
+    latest: CaptionKind,
+) -> Option<String> {
+    let mut recent = snapshot.operations.operations.iter().rev();
+    let read = recent.next()?;
+    let write = recent.next()?;
+    let is_typed = |op| {
+        let logged = snapshot.run.logged_op(op);
+        logged.is_some_and(|logged| matches!(logged.cause, CommandSource::Key(_)))
+    };
+    let last_fault = snapshot.operations.faults.last();
+    let is_attempt = latest == CaptionKind::Read(read.op)
+        && is_typed(read.op)
+        && is_typed(write.op)
+        && last_fault.is_none_or(|fault| fault.position < write.invoked);
+    if !is_attempt || !snapshot.is_running() || ui.exercise.is_active() {
+        return None;
+    }
+
+    let node = snapshot.replica_of_operation(read)?;
+    let record = snapshot.run.ledger().record(read.key, write.write()?)?;
+    let arrived = record.reflected(node)?;
+    // Holding the clock helps only if the write needs no time to be acknowledged.
+    let written = write.invoked.time();
+    let was_behind =
+        write.returned?.time() == written && written < arrived && arrived <= read.invoked.time();
+    let [pause, write] = [Action::PauseOrRun, Action::Write].map(main_key);
+    let replica = name(snapshot, node);
+    was_behind.then(|| {
+        format!("{replica} had caught up. Press {pause} before {write} to hold the clock.")
+    })
+}
+
 /// Returns true once the user has healed a partition, has seen the result, and lets time run again.
 pub(crate) fn has_finished_tour(ui: &Ui, snapshot: &Snapshot) -> bool {
     is_at_rest(ui, snapshot)

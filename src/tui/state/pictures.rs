@@ -50,7 +50,7 @@ pub(super) fn suits(drawing: Drawing, snapshot: &Snapshot) -> bool {
     }
     let settings = &snapshot.view.settings;
     let is_leaderless = settings.leaderless().is_some() && !settings.has_separate_databases();
-    let has_gossip = is_leaderless && settings.anti_entropy.is_some();
+    let has_gossip = is_leaderless && settings.anti_entropy.is_periodic();
     match drawing {
         Drawing::LamportClocks | Drawing::VectorClocks => {
             !snapshot.run.simulation().has_had_workload()

@@ -635,7 +635,7 @@ impl Judge<'_> {
             CaptionKind::Mitigation(op) => self.is_true_of_mitigation(self.operation(op)),
             CaptionKind::Gossiping { write, lagging } => self.is_true_of_copy(write, lagging),
             CaptionKind::Gossiped(node) => {
-                snapshot.view.settings.anti_entropy.is_some()
+                !snapshot.view.settings.anti_entropy.is_off()
                     && self.has_stored(node, snapshot.caption_step())
             }
             CaptionKind::Read(read) => !self.is_stale(read),
@@ -852,7 +852,7 @@ fn a_confirmation_that_waited_for_the_disk_is_shown_for_its_full_time() {
 
 #[test]
 fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
-    let mut driver = Driver::built_in("favorite-color");
+    let mut driver = Driver::gossiping();
     driver.keys("1l2++++⎋w");
     let is_shown = (0..12).any(|_| {
         driver.keys("|·");
@@ -862,7 +862,7 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
     });
     assert!(is_shown);
 
-    let mut driver = Driver::built_in("favorite-color");
+    let mut driver = Driver::gossiping();
     driver.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
     driver.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
     driver.keys("||||·");

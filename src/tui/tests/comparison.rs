@@ -150,7 +150,7 @@ fn a_difference_in_the_past_does_not_stop_the_clock() {
     assert!(
         driver
             .text(80, 24)
-            .contains("two runs on one clock · 3 copies · write waits for 1\n")
+            .contains("two runs on one clock · 3 copies · write waits for 1 · anti-entropy\n")
     );
 }
 

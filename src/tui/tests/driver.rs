@@ -6,10 +6,11 @@ use laggard_live::{
     ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
     Snapshot, StaleReadAction, sentences::Refusal, spawn_with_journal,
 };
+use laggard_preset::WithChanges;
 use laggard_run::CommandSource;
 use laggard_sim::{
     KeyId, ReplicaView, RunPosition, SimDuration,
-    action::{AntiEntropy, AntiEntropyMode, Command, DigestKind},
+    action::{AntiEntropy, AntiEntropyMode, AntiEntropySchedule, Command, DigestKind},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
@@ -57,7 +58,7 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
         LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(2_000))),
     );
     scenario.settings.timeout = SimDuration::secs(30);
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::secs(3),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
@@ -115,6 +116,13 @@ impl Driver {
     /// Opens a built-in preset.
     pub(crate) fn built_in(name: &str) -> Self {
         Self::new(laggard_testkit::built_in(name))
+    }
+
+    /// Opens the opening preset with periodic anti-entropy, which carries writes around bad links.
+    pub(crate) fn gossiping() -> Self {
+        let change = "leaderless.anti_entropy.every=5s".to_owned();
+        let scenario = laggard_testkit::built_in("favorite-color").with_changes(&[change]);
+        Self::new(scenario.expect("a valid change"))
     }
 
     /// Opens a built-in preset with the options that `laggard NAME` uses.

@@ -3,7 +3,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{
     SimDuration, SimTime,
-    action::{PrimaryPolicy, Protocol},
+    action::{AntiEntropySchedule, PrimaryPolicy, Protocol},
     data::ConflictResolution,
 };
 
@@ -39,7 +39,7 @@ fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
 
 #[test]
 fn a_countdown_follows_the_write_along_a_detour() {
-    let mut driver = Driver::built_in("favorite-color");
+    let mut driver = Driver::gossiping();
     driver.keys("1l3+++⎋1w|||3r");
     let caption = driver.text(80, 24);
     let read_at = driver.snapshot().view.position.time;
@@ -105,7 +105,7 @@ fn where_the_model_does_not_apply_nothing_is_predicted() {
     let mut scenario = favourite_colour(3);
     scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(3)));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
-    scenario.settings.anti_entropy = None;
+    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     let mut driver = Driver::new(scenario);
     driver.keys("K▼▼");
     assert!(driver.snapshot().forecast().is_err());

@@ -31,7 +31,7 @@ fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
     assert_eq!(row(&mut driver, 80, 24, 0), "Favourite colour PAUSED 1.0 s");
     assert_eq!(
         row(&mut driver, 80, 24, 1),
-        "3 copies · write waits for 1 · read asks 1 latency - 2 s +"
+        "3 copies · write waits for 1 · read asks 1 · anti-entropy latency - 2 s +"
     );
     assert_eq!(
         row(&mut driver, 40, 28, 1),

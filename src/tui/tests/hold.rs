@@ -3,7 +3,7 @@
 
 use laggard_sim::{
     MessageId,
-    action::{Command, MessageFault},
+    action::{AntiEntropySchedule, Command, MessageFault},
     scenario::Scenario,
 };
 
@@ -13,7 +13,7 @@ use super::driver::{Driver, favourite_colour};
 /// anti-entropy.
 fn held() -> Driver {
     let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = None;
+    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     held_in(scenario)
 }
 

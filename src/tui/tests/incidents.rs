@@ -11,7 +11,8 @@ use super::{
 };
 
 const QUORUM: &str = ":write level⏎►▼►⎋";
-const NO_GOSSIP: &str = ":anti-entropy⏎◄◄◄⎋";
+const NO_GOSSIP: &str = ":anti-entropy⏎◄⎋";
+const GOSSIP: &str = ":anti-entropy⏎⏎5s⏎⎋";
 const READ_REPAIR: &str = ":read repair⏎►⎋";
 /// Ann's write stays at oslo for half a minute, and later messages to lima are fast again.
 const SLOW_WRITE: &str = "1l2++++⎋1l3++++⎋1w1l2----⎋";
@@ -78,9 +79,10 @@ fn the_caption_names_what_has_helped() {
             &[QUORUM, NO_GOSSIP, READ_REPAIR, "3c1w||||||3Cr|||||"][..],
             "read repair has updated it",
         ),
-        (&["3c1w||||3C||||||||||"], "converged by gossip"),
+        (&[GOSSIP, "3c1w||||3C||||||||||"], "converged by gossip"),
+        (&["3c1w||||3Cg|||"], "converged by anti-entropy"),
         (
-            &["1l3x⎋1w||||||||||||||||||||"],
+            &[GOSSIP, "1l3x⎋1w||||||||||||||||||||"],
             "around the cut: tokyo got it from lima",
         ),
         (&[":zones⏎►⎋1c2c"], "The whole zone dc1 is down."),

@@ -4,7 +4,7 @@
 use std::{collections::BTreeSet, mem};
 
 use laggard_live::sentences::Refusal;
-use laggard_sim::action::{NodeStatus, SessionGuarantee};
+use laggard_sim::action::{AntiEntropySchedule, NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::scenario;
 use ratatui::{buffer::Buffer, layout::Rect};
@@ -317,7 +317,7 @@ fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
 #[test]
 fn a_repair_by_hand_brings_what_a_replica_missed() {
     let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = None;
+    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     let mut driver = Driver::new(scenario);
     driver.keys("3p1w|||P||");
     assert_eq!(value(&driver, 2), "blue", "it missed the write");

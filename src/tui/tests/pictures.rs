@@ -4,8 +4,8 @@
 use laggard_sim::{
     NodeId, SimDuration,
     action::{
-        FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
-        PrimaryPolicy, Protocol, TombstoneRules,
+        AntiEntropySchedule, FailoverMode, FailureDetectorRules, HintRules, MonitorRules,
+        NonPrimaryWrites, PrimaryPolicy, Protocol, TombstoneRules,
     },
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
@@ -46,7 +46,7 @@ data: {user123: blue}
 /// Returns a cluster with hinted handoff and without anti-entropy.
 pub(super) fn hinting() -> Scenario {
     let mut scenario = favourite_colour(3);
-    scenario.settings.anti_entropy = None;
+    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     let rules = HintRules {
         replay_every: SimDuration::secs(3),
         ..HintRules::default()
@@ -73,7 +73,7 @@ pub(crate) fn monitored() -> Scenario {
     });
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
-    scenario.settings.anti_entropy = None;
+    scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     scenario.network = Network::new(
         3,
         LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(200))),

@@ -262,7 +262,8 @@ fn the_first_write_in_a_large_grid_spreads_without_a_hold() {
 
 #[test]
 fn the_panel_shows_the_key_and_the_value_that_a_preset_needs() {
-    let mut driver = opened("favorite-color", ":anti-entropy digest⏎►");
+    let mut driver = Driver::gossiping();
+    driver.keys(":anti-entropy digest⏎►");
     driver.assert_shows(&[
         "[vector]",
         "cluster.replication.leaderless.anti_entropy.digest: vector",

@@ -13,10 +13,11 @@ use laggard_run::check::{
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, ClientSpec, Command,
-        ConsistencyLevel, DigestKind, FailoverMode, GuaranteeFallback, HealTarget, HintHolder,
-        HintRules, KeyOperation, LeaderlessPolicy, NodeFault, PrimaryPolicy, PromotionMethod,
-        Protocol, ReadPreference, ReadRepair, ReplicationFactor, SessionGuarantee,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientOperation, ClientPolicy,
+        ClientSpec, Command, ConsistencyLevel, DigestKind, FailoverMode, GuaranteeFallback,
+        HealTarget, HintHolder, HintRules, KeyOperation, LeaderlessPolicy, NodeFault,
+        PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReadRepair, ReplicationFactor,
+        SessionGuarantee,
     },
     data::{ConflictResolution, Value},
     injected_bug::InjectedBug,
@@ -116,7 +117,7 @@ fn with_anti_entropy() -> Scenario {
     let mut scenario = three();
     let every = SimDuration::millis(100);
     let style = AntiEntropyMode::PushPull;
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every,
         style,
         fan_out: 1,

@@ -323,10 +323,10 @@ fn check_comparison(
 ) -> Result<(), TestCaseError> {
     // Turning a feature off resets its details, and the other run may leave that command out.
     let turns_off = scripted_commands(preset).chain(typed).any(|command| {
-        use SettingChange::{AntiEntropy, Cache, Hints};
+        use SettingChange::{AntiEntropy, AntiEntropyAfterFault, Cache, Hints};
         matches!(
             command,
-            Command::Set(AntiEntropy(None) | Cache(None) | Hints(None))
+            Command::Set(AntiEntropy(None) | AntiEntropyAfterFault | Cache(None) | Hints(None))
         )
     });
     let this = Run::after(preset, typed).expect("accepted commands");

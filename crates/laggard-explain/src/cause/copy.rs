@@ -164,7 +164,7 @@ fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState
     };
     let remaining = arrives.since(simulation.position().time);
     // A repair by hand sends the same messages as gossip.
-    let is_gossip = simulation.settings().anti_entropy.is_some()
+    let is_gossip = simulation.settings().anti_entropy.is_periodic()
         && simulation.messages().any(|sent| {
             sent.id == *message && matches!(sent.kind, MessageKind::Sync | MessageKind::SyncReply)
         });

@@ -64,8 +64,9 @@ impl Snapshot {
             .filter(|update| update.position.time == since);
         let mut lead = format!("The replicas have converged: {all_hold} {contents}.");
         if gossip.is_some() {
+            let mechanism = self.anti_entropy_word();
             lead = first_fitting(
-                format!("The replicas have converged by gossip: {all_hold} {contents}."),
+                format!("The replicas have converged by {mechanism}: {all_hold} {contents}."),
                 lead,
             );
         }

@@ -12,6 +12,7 @@ use laggard_sim::{
     data::{CrdtUpdate, KeyState},
     protocol::MessageKind,
 };
+use laggard_support::text::capitalize;
 
 use super::{
     Caption, CaptionKind, LaggingReplica,
@@ -89,7 +90,7 @@ impl Snapshot {
         if !self.has_room_for_gossip(caption.kind)
             || is_new
             || self.convergence.copies > MAX_NAMED_COPIES
-            || self.view.settings.anti_entropy.is_none()
+            || self.view.settings.anti_entropy.is_off()
         {
             return caption;
         }
@@ -129,15 +130,25 @@ impl Snapshot {
         }
     }
 
+    /// Returns the name of the background exchange. Only periodic rounds are called gossip.
+    pub(super) fn anti_entropy_word(&self) -> &'static str {
+        if self.view.settings.anti_entropy.is_periodic() {
+            "gossip"
+        } else {
+            "anti-entropy"
+        }
+    }
+
     /// Describes the last change that gossip has made, if that came after `step`.
     fn past_gossip(&self, step: u64) -> Option<(CaptionKind, String)> {
         let update = self
             .last_gossip_update()
             .filter(|update| update.position.step > step)?;
         let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
+        let mechanism = capitalize(self.anti_entropy_word());
         let rest = self
             .detour_text(update)
-            .unwrap_or_else(|| format!("Gossip from {from} has updated {to}."));
+            .unwrap_or_else(|| format!("{mechanism} from {from} has updated {to}."));
         Some((CaptionKind::Gossiped(update.to), rest))
     }
 
@@ -155,10 +166,12 @@ impl Snapshot {
         let (message, op) = useful.min_by_key(|(message, _)| message.arrives)?;
         let write = self.operations.operation(op)?;
         let node = message.to;
-        let copy @ CopyState::Gossiped(_) = self.steady_copy_state(written_version(write)?, node)
-        else {
-            return None;
-        };
+        let copy = self.steady_copy_state(written_version(write)?, node);
+        match copy {
+            CopyState::Gossiped(_) => {}
+            CopyState::InFlight(_) if !self.view.settings.anti_entropy.is_periodic() => {}
+            _ => return None,
+        }
         let kind = CaptionKind::Gossiping {
             write: op,
             lagging: LaggingReplica { node, copy },
@@ -174,7 +187,9 @@ impl Snapshot {
 
     /// Returns the last change of the focused key at any replica, if gossip has made it.
     pub(super) fn last_gossip_update(&self) -> Option<GossipUpdate> {
-        self.view.settings.anti_entropy?;
+        if self.view.settings.anti_entropy.is_off() {
+            return None;
+        }
         let mut facts = self.run.fact_log().facts().rev().take(SEARCHED_FACTS);
         let (position, node, write) = facts.find_map(|fact| match fact.kind {
             EventKind::Stored {

@@ -310,7 +310,7 @@ impl Snapshot {
         }
         let settings = &self.view.settings;
         let resent = settings.leaderless().and_then(|policy| policy.retransmit);
-        let repair = match (resent, &settings.anti_entropy) {
+        let repair = match (resent, settings.anti_entropy.periodic()) {
             (Some(span), _) => format!("It is sent again every {}.", short_duration(span)),
             (None, Some(gossip)) => {
                 format!(

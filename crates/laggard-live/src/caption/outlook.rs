@@ -112,6 +112,11 @@ impl Snapshot {
         })
     }
 
+    /// Returns the time until anti-entropy starts to repair a fault.
+    pub fn time_until_catch_up(&self) -> Option<SimDuration> {
+        self.time_until(self.run.simulation().next_catch_up()?)
+    }
+
     /// Returns the time until a waiting operation succeeds, or `None` if it is not known to succeed.
     pub fn time_until_success(&self, op: OperationId) -> Option<SimDuration> {
         let answer = self.forecast.answer_to(op)?;

@@ -6,7 +6,10 @@ use std::{collections::BTreeSet, sync::Arc};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, DropReason, EventKind, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
-    action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault, NodeStatus},
+    action::{
+        AntiEntropySchedule, CausalContext, ClientOperation, Command, KeyOperation, NodeFault,
+        NodeStatus,
+    },
     data::Value,
     net::PartitionShape,
     scenario::Scenario,
@@ -26,12 +29,13 @@ fn timeline() -> Timeline {
     let delay = laggard_sim::net::LatencyDistribution::Fixed(SimDuration::millis(500));
     scenario.network =
         laggard_sim::net::Network::new(3, laggard_sim::net::LinkProfile::plain(delay));
-    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
-        every: SimDuration::secs(1),
-        style: laggard_sim::action::AntiEntropyMode::PushPull,
-        fan_out: 1,
-        digest: laggard_sim::action::DigestKind::Full,
-    });
+    scenario.settings.anti_entropy =
+        AntiEntropySchedule::Periodic(laggard_sim::action::AntiEntropy {
+            every: SimDuration::secs(1),
+            style: laggard_sim::action::AntiEntropyMode::PushPull,
+            fan_out: 1,
+            digest: laggard_sim::action::DigestKind::Full,
+        });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(7));
     let mut give = |seconds: u64, command: Command| {
         timeline.advance_to(SimTime(seconds * 1_000_000_000));

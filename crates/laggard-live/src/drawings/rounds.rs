@@ -22,7 +22,7 @@ impl Spread {
     /// Returns `None` before the first write of the focused key, and without anti-entropy.
     pub fn of(snapshot: &Snapshot) -> Option<Self> {
         let simulation = snapshot.run.simulation();
-        let period = simulation.settings().anti_entropy?.every;
+        let period = simulation.settings().anti_entropy.periodic()?.every;
         let record = snapshot.run.ledger().records(snapshot.focus).last()?;
         let arrivals: Vec<Option<SimTime>> = simulation
             .owners(snapshot.focus)

@@ -38,6 +38,21 @@ impl Laboratory {
         }
     }
 
+    /// Works like [`Self::run_until`], but then restores the clock that the user has chosen. A wait
+    /// for convergence skips the countdown to anti-entropy, even if another fault remains.
+    pub(super) fn run_through(&mut self, condition: Condition) {
+        let catch_up = match condition {
+            Condition::Converged { .. } if !self.timeline.is_in_past() => {
+                self.timeline.simulation().next_catch_up()
+            }
+            _ => None,
+        };
+        self.run_until(condition, self.focus, self.chosen_clock);
+        if catch_up.is_some() {
+            self.fast_forward_to = catch_up;
+        }
+    }
+
     /// Returns the other run of a comparison, if `condition` asks for convergence and only the
     /// main run has reached it. The user sees both runs, so both must converge.
     fn unconverged_other_run(&self, condition: &Condition) -> Option<&ComparisonRun> {

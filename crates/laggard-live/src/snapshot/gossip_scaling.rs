@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, Seed, SimDuration, Simulation,
-    action::{AntiEntropy, ClientOperation, Command, DigestKind, KeyOperation, WritePropagation},
+    action::{
+        AntiEntropy, AntiEntropySchedule, ClientOperation, Command, DigestKind, KeyOperation,
+        WritePropagation,
+    },
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
@@ -77,7 +80,7 @@ impl Gossip {
         scenario.initial = vec![(KeyId(0), Value::Number(0))];
         let peers = scenario.settings.copies - 1;
         scenario.settings.propagation = WritePropagation::Gossip;
-        scenario.settings.anti_entropy = Some(AntiEntropy {
+        scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
             fan_out: self.settings.fan_out.min(peers),
             digest: DigestKind::Full,
             ..self.settings

@@ -10,8 +10,9 @@ use laggard_run::{
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, Condition, ConsistencyLevel,
-        CountRange, DigestKind, HealTarget, KeyOperation, NodeFault, ReadCondition, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientOperation, Command, Condition,
+        ConsistencyLevel, CountRange, DigestKind, HealTarget, KeyOperation, NodeFault,
+        ReadCondition, WorkloadSwitch,
     },
     data::Value,
     net::PartitionShape,
@@ -325,7 +326,7 @@ fn every_fact_is_handed_over_once_and_in_order() {
         ],
         &[],
     );
-    split.settings.anti_entropy = Some(AntiEntropy {
+    split.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(200),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
@@ -356,7 +357,7 @@ fn no_fact_is_missed_while_the_last_answer_is_awaited() {
         &[],
     );
     slow.settings.timeout = SimDuration::secs(3_600);
-    slow.settings.anti_entropy = Some(AntiEntropy {
+    slow.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

@@ -23,7 +23,7 @@ pub(super) fn override_setting(step: &mut Value, key: &str, value: &Value) {
         (Some(detail), Value::Mapping(details)) => {
             details.insert(detail.into(), value.clone());
         }
-        (Some(_), setting) if *setting == "off" && keeps_feature_on(key) => {
+        (Some(_), setting) if has_no_details(setting) && keeps_feature_on(key) => {
             remove_key(&mut step["set"], feature);
             if step["set"]
                 .as_mapping()
@@ -63,6 +63,11 @@ pub(super) fn override_change(
         _ if keeps_feature_on(key) => None,
         _ => Some(change),
     }
+}
+
+/// Returns true if a feature has a word in place of the map of its settings.
+pub(super) fn has_no_details(feature: &Value) -> bool {
+    matches!(feature.as_str(), Some("off" | "after_fault"))
 }
 
 fn split_key(key: &str) -> (&str, Option<&str>) {

@@ -143,10 +143,28 @@ pub enum EveryReplicaKeyword {
     All,
 }
 
-or_off!(
-    AntiEntropyConfig(GossipConfig),
-    "`off`, or how often and in which style replicas compare and exchange what they hold."
-);
+either! {
+    /// `off`, `after_fault`, or how often and in which style replicas compare and exchange what they hold.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum AntiEntropyConfig {
+        /// There are no periodic rounds.
+        Number | Text => Named(AntiEntropyKeyword),
+        /// There are periodic rounds with these settings.
+        List | Map => Periodic(GossipConfig),
+    }
+}
+
+/// The choices of anti-entropy that have no period.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum AntiEntropyKeyword {
+    /// Replicas never exchange their data by themselves.
+    Off,
+    /// Replicas exchange their data at once after a heal, and 10s after a restart or a lost message.
+    AfterFault,
+}
 
 /// How replicas compare and exchange what they hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]

@@ -38,7 +38,8 @@ pub struct LeaderlessConfig {
     /// How long a client waits for its answer. After a timeout, the client does not know whether
     /// its write took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
-    /// Whether replicas compare and exchange their data periodically. Default: `off`.
+    /// When replicas compare and exchange their data: never (`off`), only after a heal, a restart or
+    /// a lost message (`after_fault`), or periodically, as in `{every: 5s}`. Default: `off`.
     pub anti_entropy: Option<AntiEntropyConfig>,
     /// How long a coordinator waits before it resends a write to the replicas that have not
     /// acknowledged it. It resends until all replicas have acknowledged. Default: `off`.
@@ -98,10 +99,11 @@ impl ProtocolConfig for LeaderlessConfig {
         let anti_entropy = self
             .anti_entropy
             .as_ref()
-            .and_then(|config| resolver.anti_entropy(config, &at.key("anti_entropy")));
+            .map(|config| resolver.anti_entropy(config, &at.key("anti_entropy")))
+            .unwrap_or_default();
         resolver.settings.propagation = self.replicate;
-        if self.replicate == WritePropagation::Gossip && anti_entropy.is_none() {
-            let message = "writes would never spread, because gossip needs anti-entropy";
+        if self.replicate == WritePropagation::Gossip && !anti_entropy.is_periodic() {
+            let message = "writes would never spread, because gossip needs periodic anti-entropy";
             resolver.add_error(
                 &at.key("replicate"),
                 message,

@@ -116,7 +116,7 @@ impl PresetResolver<'_> {
                 let help = "every member of a replica set holds all the data";
                 self.add_error(at, "there is no N under a primary", help);
             }
-            SettingChange::AntiEntropy(_) if has_primary => {
+            SettingChange::AntiEntropy(_) | SettingChange::AntiEntropyAfterFault if has_primary => {
                 let help = "replicas follow their primary: remove it";
                 self.add_error(at, "under a primary there is no anti-entropy", help);
             }

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{
-        AntiEntropy, ClientChange, ClusterSettings, Command, ConsistencyLevel, Durability,
-        FailoverMode, HintRules, LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor,
-        SettingChange,
+        AntiEntropy, AntiEntropySchedule, ClientChange, ClusterSettings, Command, ConsistencyLevel,
+        Durability, FailoverMode, HintRules, LevelUsage, PrimaryPolicy, ReplicaWait,
+        ReplicationFactor, SettingChange,
     },
     net::LinkSelector,
     scenario::{
@@ -22,8 +22,9 @@ use super::{PresetResolver, clients::sorted_guarantees, network::LinkSettings};
 use crate::{
     document::{BorrowedPath, PathRef},
     file::{
-        AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
-        HintsConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep, SnapshotInterval,
+        AntiEntropyConfig, AntiEntropyKeyword, ConsistencyLevelConfig, DurabilityConfig,
+        ElectionConfig, GossipConfig, HintsConfig, ReplicaWaitConfig, ReplicationFactorConfig,
+        SettingsStep, SnapshotInterval,
     },
     problem::{quoted, suggestion},
 };
@@ -107,11 +108,11 @@ impl PresetResolver<'_> {
         if let Some(anti_entropy) = &step.anti_entropy {
             let at = at.key("anti_entropy");
             let anti_entropy = self.anti_entropy(anti_entropy, &at);
-            if anti_entropy.is_none() && self.uses_gossip() {
+            if !anti_entropy.is_periodic() && self.uses_gossip() {
                 let help = "writes spread only by gossip here, so keep it on";
-                self.add_error(&at, "anti-entropy cannot be turned off", help);
+                self.add_error(&at, "periodic anti-entropy cannot be turned off", help);
             }
-            settings.push(SettingChange::AntiEntropy(anti_entropy));
+            settings.push(anti_entropy.into());
         }
         if let Some(hints) = step.hints {
             settings.push(SettingChange::Hints(self.hints(hints, &at.key("hints"))));
@@ -347,15 +348,18 @@ impl PresetResolver<'_> {
         &mut self,
         anti_entropy: &AntiEntropyConfig,
         at: PathRef,
-    ) -> Option<AntiEntropy> {
-        let AntiEntropyConfig::On(GossipConfig {
+    ) -> AntiEntropySchedule {
+        let GossipConfig {
             every,
             style,
             fan_out,
             digest,
-        }) = *anti_entropy
-        else {
-            return None;
+        } = match *anti_entropy {
+            AntiEntropyConfig::Named(AntiEntropyKeyword::Off) => return AntiEntropySchedule::Off,
+            AntiEntropyConfig::Named(AntiEntropyKeyword::AfterFault) => {
+                return AntiEntropySchedule::AfterFault;
+            }
+            AntiEntropyConfig::Periodic(config) => config,
         };
         let every = self.period(
             every.unwrap_or(SimDuration::secs(1)),
@@ -384,7 +388,7 @@ impl PresetResolver<'_> {
             );
         }
 
-        Some(AntiEntropy {
+        AntiEntropySchedule::Periodic(AntiEntropy {
             every,
             style: style.unwrap_or_default(),
             fan_out: u16::try_from(fan_out.clamp(1, MAX_REPLICAS)).unwrap_or(1),

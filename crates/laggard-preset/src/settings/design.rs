@@ -230,7 +230,7 @@ impl Replication {
     pub(super) fn entry(self, timeout: SimDuration) -> Entry {
         let timeout = duration_name(timeout);
         let settings = match self {
-            Self::Leaderless => format!("n: all, timeout: {timeout}, anti_entropy: {{every: 5s}}"),
+            Self::Leaderless => format!("n: all, timeout: {timeout}, anti_entropy: after_fault"),
             Self::Primary => format!("timeout: {timeout}"),
             Self::Chain => format!("client_timeout: {timeout}"),
         };

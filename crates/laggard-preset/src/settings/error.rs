@@ -23,7 +23,7 @@ pub enum MissingSetting {
     NotInSystem,
     #[error("hints are off")]
     HintsOff,
-    #[error("anti-entropy is off")]
+    #[error("periodic anti-entropy is off")]
     AntiEntropyOff,
     #[error("the primary has no follower")]
     NoFollower,

@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use laggard_sim::{
     SimDuration,
     action::{
-        AntiEntropy, AntiEntropyMode, CoordinatorRule, DigestKind, HintHolder, HintRules,
-        LeaderlessPolicy, ProtocolOption, Quorum, ReadRepair, ReadTargets, SettingChange,
-        SpeculationDelay, WritePropagation,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, CoordinatorRule, DigestKind, HintHolder,
+        HintRules, LeaderlessPolicy, ProtocolOption, Quorum, ReadRepair, ReadTargets,
+        SettingChange, SpeculationDelay, WritePropagation,
     },
 };
 
@@ -19,6 +19,8 @@ use super::{
     row::{LIVE, RULE, Setting},
 };
 
+/// The name of anti-entropy that runs only after a fault.
+pub(super) const AFTER_FAULT: &str = "after_fault";
 /// The largest fan-out that the panel offers.
 const MAX_FAN_OUT: u16 = 8;
 /// How often hints are replayed if the preset has none. Cassandra's 10 s are too long to watch.
@@ -116,32 +118,38 @@ pub static HINT_HOLDER: Setting = Setting {
     ..LIVE
 };
 
-/// The period of anti-entropy. Its scale goes from "off" to the shortest period.
+/// When anti-entropy runs. Its scale goes from "off" to the shortest period.
 pub static ANTI_ENTROPY: Setting = Setting {
     label: "anti-entropy",
     synonyms: "anti-entropy gossip push pull",
     key: "anti_entropy.every",
     values: |context| {
-        const PERIODS_MS: [u64; 9] = [60_000, 10_000, 5_000, 3_000, 2_000, 1_000, 500, 200, 100];
+        // A round that is scheduled keeps its time, so passing a longer period would delay the first.
+        const PERIODS_MS: [u64; 8] = [10_000, 5_000, 3_000, 2_000, 1_000, 500, 200, 100];
         context.leaderless()?;
         let mut steps = Vec::new();
-        // Where writes spread only by gossip, anti-entropy cannot be switched off.
+        // Where writes spread only by gossip, anti-entropy must be periodic.
         if context.settings.propagation == WritePropagation::Direct {
-            steps.push(None);
+            steps.extend([Frequency::Never, Frequency::AfterFault]);
         }
-        steps.extend(PERIODS_MS.map(|period| Some(Reverse(SimDuration::millis(period)))));
-        let now = context
-            .settings
-            .anti_entropy
-            .map(|rules| Reverse(rules.every));
+        steps.extend(
+            PERIODS_MS.map(|period| Frequency::Every(Reverse(SimDuration::millis(period)))),
+        );
+        let now = match context.settings.anti_entropy {
+            AntiEntropySchedule::Off => Frequency::Never,
+            AntiEntropySchedule::AfterFault => Frequency::AfterFault,
+            AntiEntropySchedule::Periodic(rules) => Frequency::Every(Reverse(rules.every)),
+        };
         Ok(Choices::scale(steps, now, move |step| {
-            let rules = step.map(|Reverse(every)| anti_entropy_every(every, context));
-            period_choice(rules, context).by_setting(SettingChange::AntiEntropy(rules))
+            frequency_choice(step, context)
         }))
     },
     parser: Some(Parser {
-        usage: "off, or how often: 500ms, 3s",
+        usage: "off, after_fault, or how often: 500ms, 3s",
         parse: |text, context| {
+            if text == AFTER_FAULT {
+                return Ok(set(AntiEntropySchedule::AfterFault));
+            }
             let every = parse_duration_or_off(text, "3s")?;
             let rules = every.map(|every| anti_entropy_every(every, context));
             Ok(set(SettingChange::AntiEntropy(rules)))
@@ -420,13 +428,14 @@ fn anti_entropy(context: Context<'_>) -> Result<AntiEntropy, MissingSetting> {
     context
         .settings
         .anti_entropy
+        .periodic()
         .ok_or(MissingSetting::AntiEntropyOff)
 }
 
 /// Returns anti-entropy with a period. The other rules are the present ones, or else the preset's.
 fn anti_entropy_every(every: SimDuration, context: Context<'_>) -> AntiEntropy {
-    let of_preset = context.scenario().settings.anti_entropy;
-    match context.settings.anti_entropy.or(of_preset) {
+    let of_preset = context.scenario().settings.anti_entropy.periodic();
+    match context.settings.anti_entropy.periodic().or(of_preset) {
         Some(rules) => AntiEntropy { every, ..rules },
         None => AntiEntropy {
             every,
@@ -437,17 +446,42 @@ fn anti_entropy_every(every: SimDuration, context: Context<'_>) -> AntiEntropy {
     }
 }
 
-fn period_choice(rules: Option<AntiEntropy>, context: Context<'_>) -> Choice {
-    let Some(rules) = rules else {
-        let meaning = "no background repair: a replica may miss a write for ever";
-        return Choice::new("off", meaning).written("anti_entropy", "off");
-    };
+/// A step on the scale of anti-entropy. The rarest sorts first.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Frequency {
+    Never,
+    AfterFault,
+    Every(Reverse<SimDuration>),
+}
+
+fn frequency_choice(frequency: Frequency, context: Context<'_>) -> Choice {
+    let named =
+        |name: &str, meaning: &str| Choice::new(name, meaning).written("anti_entropy", name);
+    match frequency {
+        Frequency::Never => {
+            let meaning = "no background repair: a replica may miss a write for ever";
+            named("off", meaning).by_setting(AntiEntropySchedule::Off)
+        }
+        Frequency::AfterFault => {
+            let delay = duration_name(AntiEntropySchedule::DELAY_AFTER_FAULT);
+            let meaning =
+                format!("replicas catch up at a heal, and {delay} after a restart or a loss");
+            named(AFTER_FAULT, &meaning).by_setting(AntiEntropySchedule::AfterFault)
+        }
+        Frequency::Every(Reverse(every)) => {
+            let rules = anti_entropy_every(every, context);
+            period_choice(rules, context).by_setting(AntiEntropySchedule::Periodic(rules))
+        }
+    }
+}
+
+fn period_choice(rules: AntiEntropy, context: Context<'_>) -> Choice {
     let period = duration_name(rules.every);
     let peers = peers_text(rules.fan_out);
     let meaning = format!("every {period} each replica compares what it holds with {peers}");
     let choice = Choice::new(format!("every {period}"), meaning).written(ANTI_ENTROPY.key, period);
     let preset = context.scenario();
-    if preset.system.is_some() && preset.settings.anti_entropy.is_none() {
+    if preset.system.is_some() && !preset.settings.anti_entropy.is_periodic() {
         // A real system may have another default.
         choice.written(DIGEST.key, value_name(&rules.digest))
     } else {
@@ -467,7 +501,7 @@ fn gossip_choice(context: Context<'_>) -> Choice {
     let choice = Choice::new("gossip", meaning)
         .written(PROPAGATION.key, "gossip")
         .written("write", "one");
-    match context.opened.settings.anti_entropy {
+    match context.opened.settings.anti_entropy.periodic() {
         Some(_) => choice,
         None => choice.written("anti_entropy", "{every: 5s}"),
     }

@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 use laggard_support::text::{capitalize, join};
 
-use super::{TABLE, cache, choice::value_name, network, requests, row::Setting};
+use super::{TABLE, cache, choice::value_name, leaderless, network, requests, row::Setting};
 
 /// A change of a setting, from which each form of its description is made.
 #[derive(Debug)]
@@ -110,6 +110,7 @@ fn new_value(change: &SettingChange, names: &DisplayNames) -> NewValue {
             format!("fan-out {}", rules.fan_out),
             format!("digest {}", value_name(&rules.digest)),
         ]),
+        SettingChange::AntiEntropyAfterFault => Single(leaderless::AFTER_FAULT.into()),
         SettingChange::Hints(Some(rules)) => On(vec![
             format!("window {}", spaced_duration(rules.window)),
             format!("holder {}", value_name(&rules.holder)),

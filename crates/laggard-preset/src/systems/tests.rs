@@ -261,12 +261,12 @@ fn the_settings_of_a_preset_override_the_profile() {
     let off = settings_of(
         "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: off}}}}",
     );
-    assert_eq!(off.anti_entropy, None);
+    assert!(off.anti_entropy.is_off());
     let slower = settings_of(
         "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: {every: 7s}}}}}",
     );
-    let slower = slower.anti_entropy.unwrap();
-    let usual = dynamo.anti_entropy.unwrap();
+    let slower = slower.anti_entropy.periodic().unwrap();
+    let usual = dynamo.anti_entropy.periodic().unwrap();
     assert_eq!(slower.every, laggard_sim::SimDuration::secs(7));
     assert_eq!(slower.style, usual.style);
     let lww = settings_of("{title: T, system: dynamo, cluster: {conflicts: last_write_wins}}");

@@ -88,7 +88,7 @@ impl ScheduleGenerator {
         let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
         let short = links.chain(applies).map(LatencyDistribution::typical);
         let mut long = vec![settings.timeout, settings.protocol.reaction_time()];
-        if let Some(gossip) = settings.anti_entropy {
+        if let Some(gossip) = settings.anti_entropy.periodic() {
             long.push(gossip.every);
         }
         if let Some(hints) = settings.protocol.hints() {

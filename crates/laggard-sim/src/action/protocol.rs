@@ -36,6 +36,7 @@ impl Protocol {
             SettingChange::WriteLevel(_)
             | SettingChange::ReadLevel(_)
             | SettingChange::AntiEntropy(_)
+            | SettingChange::AntiEntropyAfterFault
             | SettingChange::Hints(_) => SettingGroup::Levels,
         };
         self.supports(group)

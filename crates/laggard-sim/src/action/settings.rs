@@ -5,8 +5,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{
-    AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind,
-    PrimaryPolicy, Protocol, ProtocolOption, RequiredResponses, StandbyNames, quorum,
+    AntiEntropy, AntiEntropySchedule, ConsistencyLevel, CountedReplicas, HintRules, LevelError,
+    OperationKind, PrimaryPolicy, Protocol, ProtocolOption, RequiredResponses, StandbyNames,
+    quorum,
 };
 use crate::{
     base::{KeyId, NodeId, SimDuration, ZoneId},
@@ -31,8 +32,8 @@ pub struct ClusterSettings {
     pub propagation: WritePropagation,
     /// How long a client waits for its answer.
     pub timeout: SimDuration,
-    /// The periodic exchange of data between replicas, if there is one.
-    pub anti_entropy: Option<AntiEntropy>,
+    /// When replicas exchange their data in the background.
+    pub anti_entropy: AntiEntropySchedule,
     /// The default for concurrent versions. [`Self::conflict_resolution`] has the value for a key.
     pub conflicts: ConflictResolution,
     /// How coordinators stamp writes.
@@ -83,7 +84,7 @@ impl ClusterSettings {
             read_level: ConsistencyLevel::One,
             propagation: WritePropagation::Direct,
             timeout: SimDuration::secs(2),
-            anti_entropy: None,
+            anti_entropy: AntiEntropySchedule::Off,
             conflicts: ConflictResolution::LastWriteWins,
             clocks: ClockKind::Physical,
             truncate_at: None,
@@ -281,8 +282,10 @@ pub enum SettingChange {
     WriteLevel(ConsistencyLevel),
     /// Sets the default level of reads.
     ReadLevel(ConsistencyLevel),
-    /// Sets the rules of anti-entropy, or turns it off.
+    /// Sets the rules of periodic anti-entropy, or turns it off.
     AntiEntropy(Option<AntiEntropy>),
+    /// Lets anti-entropy run only after a fault.
+    AntiEntropyAfterFault,
     /// How long a client waits for its answer.
     Timeout(SimDuration),
     /// Sets the rules of hinted handoff, or turns it off.
@@ -310,7 +313,7 @@ impl SettingChange {
             Self::Copies(_) => "n",
             Self::WriteLevel(_) => "write",
             Self::ReadLevel(_) => "read",
-            Self::AntiEntropy(_) => "anti_entropy",
+            Self::AntiEntropy(_) | Self::AntiEntropyAfterFault => "anti_entropy",
             Self::Timeout(_) => "timeout",
             Self::Hints(_) => "hints",
             Self::Cache(_) => "cache",
@@ -355,6 +358,16 @@ impl SettingChange {
     /// Returns true if a leaderless cluster lacks this setting.
     pub fn needs_a_primary(&self) -> bool {
         !Protocol::default().has_setting(self)
+    }
+}
+
+impl From<AntiEntropySchedule> for SettingChange {
+    fn from(schedule: AntiEntropySchedule) -> Self {
+        match schedule {
+            AntiEntropySchedule::Off => Self::AntiEntropy(None),
+            AntiEntropySchedule::AfterFault => Self::AntiEntropyAfterFault,
+            AntiEntropySchedule::Periodic(settings) => Self::AntiEntropy(Some(settings)),
+        }
     }
 }
 

@@ -36,6 +36,7 @@ mod read;
 pub(super) mod replica;
 mod tombstones;
 
+pub(crate) use anti_entropy::CATCH_UP_BIT;
 pub use coordinate::needs_replica_coordinator;
 pub use exchange::{ExchangeMessage, TreeNodes};
 pub(crate) use members::pending_requirement;

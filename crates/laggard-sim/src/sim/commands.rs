@@ -15,7 +15,10 @@ use super::{
     CommandError, Fact, Simulation, clients::state::ClientState, clients::state::OperationSource,
 };
 use crate::{
-    action::{Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch},
+    action::{
+        AntiEntropySchedule, Command, HealTarget, NodeFault, NodeStatus, SettingChange,
+        WorkloadSwitch,
+    },
     base::{NodeId, SharedSort},
     net::Partition,
     protocol::{AdminCommand, DropReason, EventKind, Liveness, MessageKind, ReplicaEvent},
@@ -32,7 +35,9 @@ impl Simulation {
         self.step += 1;
         self.forecasts.clear();
         self.recording(facts, |simulation| {
+            let broken_links = simulation.links_to_mend(command);
             simulation.execute(command);
+            simulation.update_catch_up(command, &broken_links);
             if matches!(
                 command,
                 Command::Partition { .. } | Command::Heal(_) | Command::Fault(..)
@@ -158,8 +163,11 @@ impl Simulation {
             SettingChange::WriteLevel(level) => self.settings.write_level = *level,
             SettingChange::ReadLevel(level) => self.settings.read_level = *level,
             SettingChange::AntiEntropy(settings) => {
-                self.settings.anti_entropy = *settings;
+                self.settings.anti_entropy = (*settings).into();
                 self.start_gossip();
+            }
+            SettingChange::AntiEntropyAfterFault => {
+                self.settings.anti_entropy = AntiEntropySchedule::AfterFault;
             }
             SettingChange::Timeout(timeout) => self.settings.timeout = *timeout,
             SettingChange::Cache(change) => return self.set_cache(change.as_deref()),

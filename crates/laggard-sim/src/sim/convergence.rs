@@ -148,7 +148,8 @@ impl Simulation {
         };
         let replicas_compare = || {
             !self.settings.protocol.has_no_leader()
-                || self.settings.anti_entropy.is_some()
+                || self.settings.anti_entropy.is_periodic()
+                || self.catch_up.has_pushes()
                 || arriving().any(|message| message.label.kind.is_gossip())
         };
         // A write that already has its version does not count, because it only waits for
@@ -160,6 +161,7 @@ impl Simulation {
         let has_data_to_move = self.open.iter().any(|(_, open)| may_write(open))
             || arriving().any(has_data)
             || self.has_pending_deliveries()
+            || self.unacknowledged_foreign_writes().next().is_some()
             || self.has_hidden_writes()
             || (self.settings.program().is_some() && self.program_hides_writes())
             || self.transfer.is_some()

@@ -166,6 +166,7 @@ impl Simulation {
 
     fn announce(&mut self, node: NodeId, event: MembershipEvent) {
         self.record(EventKind::Membership { node, event });
+        self.compare_all_replicas();
     }
 
     pub(super) fn change_members(&mut self, change: &MemberChange) {

@@ -276,7 +276,14 @@ impl Simulation {
             return;
         }
         let stamp = Some(stamp);
+        let before = self.replica_at(to).digest();
         self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp });
+        if self.catches_up() {
+            self.note_acknowledgement(message);
+            if self.replica_at(to).digest() != before {
+                self.pass_on_new_data(message);
+            }
+        }
     }
 
     pub(super) fn find_held(&self, id: MessageId) -> Option<usize> {

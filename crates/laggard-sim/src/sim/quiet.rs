@@ -105,7 +105,7 @@ impl Simulation {
             .settings
             .protocol
             .idle_rhythm(self.topology.member_count() as u64 - 1)?;
-        if let Some(gossip) = self.settings.anti_entropy {
+        if let Some(gossip) = self.settings.anti_entropy.periodic() {
             let all_peers = gossip.every * others.max(1);
             rhythm.periods.push(all_peers);
         }

@@ -34,7 +34,7 @@ impl Simulation {
 
     /// Sets every replica's gossip timer, each at its own phase.
     pub(super) fn start_gossip(&mut self) {
-        let Some(settings) = self.settings.anti_entropy else {
+        let Some(settings) = self.settings.anti_entropy.periodic() else {
             return;
         };
         for index in 0..self.nodes.len() {
@@ -52,7 +52,7 @@ impl Simulation {
 
     #[inline(never)]
     pub(super) fn gossip(&mut self, node: NodeId) {
-        let Some(settings) = self.settings.anti_entropy else {
+        let Some(settings) = self.settings.anti_entropy.periodic() else {
             self.nodes[node.index()].has_gossip_timer = false;
             return;
         };
@@ -95,6 +95,8 @@ impl Simulation {
         let mut outputs = mem::take(&mut self.outputs);
         let clock = self.clock(node);
         let monotonic = self.monotonic();
+        let catches_up = self.catches_up();
+        let may_release_writes = catches_up && self.replica_at(node).leaderless().holds_back();
         let SimulatedNode {
             replica, liveness, ..
         } = &mut self.nodes[node.index()];
@@ -122,12 +124,22 @@ impl Simulation {
         replica.handle(event, &mut inputs, &mut outputs);
         let has_committed = replica.commit_point() > commit_point;
 
+        if catches_up {
+            self.plan_for_outputs(node, &outputs);
+        }
         let mut stored = false;
         for output in outputs.drain(..) {
             stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
             self.apply_output(node, output, cause);
         }
         self.outputs = outputs;
+        if stored && catches_up && self.settings.truncate_at.is_some() {
+            // With truncated histories, the result of a merge depends on the order of the writes.
+            self.compare_all_replicas();
+        } else if stored && may_release_writes {
+            // No push has included these writes while they were held back.
+            self.compare_with_peers(node);
+        }
         if self.transfer.is_some() {
             self.finish_join_if_copied();
         }

@@ -6,6 +6,7 @@ use std::{mem, sync::Arc};
 use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventQueue, Fact, NetworkMessage,
+    catch_up::state::{CatchUp, DirectedLink},
     clients::{
         cache::state::{CacheState, CacheTimer},
         health_check::HealthCheck,
@@ -72,6 +73,7 @@ pub struct Simulation {
     pub(super) held_messages: Vec<HeldMessage>,
     pub(super) stalled_connections: StalledConnections,
     pub(super) broken_jobs: BrokenJobs,
+    pub(super) catch_up: CatchUp,
 
     // The replicas.
     pub(crate) nodes: Vec<SimulatedNode>,
@@ -148,6 +150,8 @@ pub(super) enum ScheduledEvent {
     DriverCheck,
     /// A replication job that broke off is tried again.
     JobTry(JobEnds),
+    /// Anti-entropy after a fault may have a push to send.
+    CatchUp(DirectedLink),
     /// A message of the cache arrives, or one of its timers fires.
     Cache(CacheTimer),
     /// A change of members takes its next step.
@@ -196,6 +200,7 @@ impl Simulation {
             held_messages: Vec::new(),
             stalled_connections: StalledConnections::default(),
             broken_jobs: BrokenJobs::default(),
+            catch_up: CatchUp::default(),
             open: OperationTable::default(),
             next_op: OperationId(0),
             next_write: WriteId(0),
@@ -348,6 +353,7 @@ impl Simulation {
             ScheduledEvent::HealthCheck => self.check_health(),
             ScheduledEvent::DriverCheck => self.check_drivers(),
             ScheduledEvent::JobTry(ends) => self.try_job(ends),
+            ScheduledEvent::CatchUp(link) => self.push_if_due(link),
             ScheduledEvent::Cache(timer) => self.on_cache_timer(timer),
             ScheduledEvent::Transfer => self.continue_transfer(),
         }

@@ -278,7 +278,7 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::LatencyPercent(_) => 0,
         SettingChange::WriteLevel(_) => 1,
         SettingChange::ReadLevel(_) => 2,
-        SettingChange::AntiEntropy(_) => 3,
+        SettingChange::AntiEntropy(_) | SettingChange::AntiEntropyAfterFault => 3,
         SettingChange::Timeout(_) => 4,
         SettingChange::Copies(_) => 5,
         SettingChange::Hints(_) => 6,

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use laggard_sim::{
     ClientId, KeyId, Probability, SimDuration, SimTime, ZoneId,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientChange, ClientSpec, ClusterSettings, ConsistencyLevel,
-        CoordinatorRule, DigestKind, Durability, FailureDetectorRules, GuaranteeFallback,
-        HintHolder, HintRules, LateRequests, LeaderlessPolicy, OperationKind, Protocol, Quorum,
-        ReadRepair, ReadTargets, ReplicationFactor, RoutingPolicy, SessionGuarantee,
-        SessionMechanism, SpeculationDelay, TombstoneRules, WritePropagation,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientChange, ClientSpec,
+        ClusterSettings, ConsistencyLevel, CoordinatorRule, DigestKind, Durability,
+        FailureDetectorRules, GuaranteeFallback, HintHolder, HintRules, LateRequests,
+        LeaderlessPolicy, OperationKind, Protocol, Quorum, ReadRepair, ReadTargets,
+        ReplicationFactor, RoutingPolicy, SessionGuarantee, SessionMechanism, SpeculationDelay,
+        TombstoneRules, WritePropagation,
     },
     data::{ClockKind, ConflictResolution, Value, ValueKind},
     net::{DeliveryOrder, LinkProfile, Network},
@@ -165,7 +166,15 @@ pub fn any_leaderless_cluster(dice: &mut Dice<'_>) -> Scenario {
         WritePropagation::Gossip,
     ]);
     let gossips = scenario.settings.propagation == WritePropagation::Gossip || dice.one_in(2);
-    scenario.settings.anti_entropy = gossips.then(|| some_anti_entropy(dice));
+    scenario.settings.anti_entropy = if gossips {
+        AntiEntropySchedule::Periodic(some_anti_entropy(dice))
+    } else {
+        dice.pick(&[
+            AntiEntropySchedule::Off,
+            AntiEntropySchedule::Off,
+            AntiEntropySchedule::AfterFault,
+        ])
+    };
     scenario.settings.clocks = dice.pick(&[
         ClockKind::Physical,
         ClockKind::Physical,

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use laggard_live::{DroppedMessage, Snapshot};
 use laggard_sim::{
-    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
-    protocol::MessageKind,
+    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
+    action::AntiEntropySchedule, data::Value, protocol::MessageKind,
 };
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
@@ -28,6 +28,7 @@ pub(super) struct MessageNote {
 #[derive(Debug, Clone)]
 pub(super) struct Chip {
     pub(super) message: MessageView,
+    payload: Payload,
     /// The reason why the message is late, if the user has interfered with it.
     pub(super) note: Option<String>,
 }
@@ -128,7 +129,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             Some(note) if note.message == message.id => Some(note.text.clone()),
             _ => message.held_since().map(|_| "held".to_owned()),
         };
-        let is_shown = match payload(message.kind, message.carries) {
+        let payload = payload(message.kind, message.carries);
+        let is_shown = match payload {
             // A reply to a read could give away the answer to a question.
             Payload::Answer if snapshot.has_question() => false,
             _ if note.is_some() => true,
@@ -145,6 +147,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         if is_shown && message.from != message.to {
             chips.push(Chip {
                 message: message.clone(),
+                payload,
                 note,
             });
         }
@@ -153,13 +156,22 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         (message.held_since().is_some(), message.arrives, message.id)
     });
     remove_redundant_gossip(&mut chips, snapshot);
+    if snapshot.view.settings.anti_entropy == AntiEntropySchedule::AfterFault {
+        // This exchange is the event that the class waits for, so it is as prominent as a write.
+        for chip in chips
+            .iter_mut()
+            .filter(|chip| chip.payload == Payload::Gossip)
+        {
+            chip.payload = Payload::Write;
+        }
+    }
     chips
 }
 
-/// Removes the periodic gossip that will change no replica, because it cannot get there or because its
+/// Removes the anti-entropy that will change no replica, because it cannot get there or because its
 /// write arrives earlier. `chips` must be in the order of their arrival.
 fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
-    if snapshot.view.settings.anti_entropy.is_none() {
+    if snapshot.view.settings.anti_entropy.is_off() {
         return;
     }
     let mut delivered = BTreeSet::new();
@@ -168,7 +180,9 @@ fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
         let is_copy = matches!(chip.payload(), Payload::Write | Payload::Gossip);
         let arrives = message.blocked_by.is_none() && snapshot.is_up(message.to);
         let is_first = is_copy && arrives && delivered.insert((message.to, message.carries));
-        is_first || chip.payload() != Payload::Gossip || chip.note.is_some()
+        // A push after a fault was announced, so its loss must be seen.
+        let is_lost_push = message.is_lost() && !snapshot.view.settings.anti_entropy.is_periodic();
+        is_first || is_lost_push || chip.payload() != Payload::Gossip || chip.note.is_some()
     });
 }
 
@@ -227,7 +241,8 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
             Payload::Write | Payload::Answer => true,
             // Periodic gossip that does not arrive has had no chip.
             Payload::Gossip => {
-                dropped.reason != DropReason::Down && snapshot.view.settings.anti_entropy.is_none()
+                dropped.reason != DropReason::Down
+                    && !snapshot.view.settings.anti_entropy.is_periodic()
             }
             Payload::Signal(_) => false,
         };
@@ -237,7 +252,7 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
 
 impl Chip {
     pub(super) fn payload(&self) -> Payload {
-        payload(self.message.kind, self.message.carries)
+        self.payload
     }
 
     /// Returns true if the chip has data or a note, and no cut stands in its way.
@@ -303,12 +318,11 @@ impl Chip {
         let purpose = match self.message.kind {
             MessageKind::Hint => Some("hint"),
             MessageKind::ReadReply | MessageKind::ForwardReply => Some("answer"),
-            MessageKind::Repair => Some("repair"),
-
+            MessageKind::Repair | MessageKind::Sync | MessageKind::SyncReply => Some("repair"),
             _ => None,
         };
         if self.payload() == Payload::Gossip {
-            let word = match snapshot.view.settings.anti_entropy {
+            let word = match snapshot.view.settings.anti_entropy.periodic() {
                 Some(_) => "gossip",
                 None => "repair",
             };

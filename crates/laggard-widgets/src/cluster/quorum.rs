@@ -5,6 +5,7 @@
 use std::{cmp::Reverse, slice};
 
 use laggard_explain::sentences::possessive;
+use laggard_live::OutdatedReply;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome, SharedSort};
 use ratatui::{buffer::Buffer, layout::Rect};
@@ -12,11 +13,14 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::{
     banner::{Banner, Tone},
     clients::{is_outdated, own_operation, recent_operations},
+    key_view::find_version,
     placement::{Placement, row_along},
-    scene::Scene,
+    scene::{CardLabels, Scene},
 };
 
 pub(super) const NO_OVERLAP: &str = "no overlap";
+/// The value in the label of an outdated answer is clipped to this width.
+const MAX_ANSWER_WIDTH: usize = 11;
 
 /// The last write of the shown key, and the last read that began after it.
 #[derive(Default)]
@@ -81,6 +85,48 @@ impl<'a> Quorums<'a> {
             .returned
             .is_some_and(|returned| returned < read.invoked);
         is_in_order && write.answered.contains(&node) && read.answered.contains(&node)
+    }
+
+    /// Returns a label with its answer for each replica that has changed since it answered the read.
+    pub(super) fn outdated_answers(&self, scene: &Scene<'_>) -> CardLabels {
+        let snapshot = scene.snapshot;
+        let Some(read) = self.read else {
+            return CardLabels::new();
+        };
+        if snapshot.has_question() {
+            return CardLabels::new();
+        }
+        let settings = &snapshot.view.settings;
+        let has_one_version =
+            !settings.is_crdt(read.key) && !settings.conflict_resolution(read.key).keeps_siblings();
+        let label = |reply: OutdatedReply| {
+            let answer = match reply.newest.map(|write| find_version(snapshot, write)) {
+                None => "nothing".to_owned(),
+                Some(Some(version)) if has_one_version => {
+                    scene.focus().labels.short(&version.value, MAX_ANSWER_WIDTH)
+                }
+                Some(_) => {
+                    return (
+                        reply.node,
+                        Banner::new(
+                            Tone::Accent,
+                            ["changed since its answer", "changed since", "changed"],
+                        ),
+                    );
+                }
+            };
+            let forms = [
+                format!("answered {answer}"),
+                format!("had {answer}"),
+                "changed".to_owned(),
+            ];
+            (reply.node, Banner::new(Tone::Accent, forms))
+        };
+        snapshot
+            .outdated_replies(read)
+            .into_iter()
+            .map(label)
+            .collect()
     }
 
     /// Returns true if both operations have succeeded, and no replica of the write answered the read.

@@ -431,7 +431,8 @@ impl<'a> CardRow<'a> {
         Some(banner)
     }
 
-    /// Returns the labels of the replicas that are in both `quorums`, and of those that lead.
+    /// Returns the labels of the replicas that lead, are in both `quorums`, or have changed since
+    /// they answered.
     fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
         let rivals = self.scene.snapshot.rival_primaries();
         let mut labels = CardLabels::new();
@@ -445,6 +446,9 @@ impl<'a> CardRow<'a> {
                         .map(|role| (node, role)),
                 );
             }
+        }
+        if let Some(quorums) = quorums {
+            labels.extend(quorums.outdated_answers(self.scene));
         }
         labels
     }

@@ -1,18 +1,18 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 
 use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, sentences::countdown_text};
 use laggard_preset::settings::{
     Setting,
     cache::{STRATEGY, TTL},
     cluster::{CONFLICTS, REPLICAS, REPLICATION},
-    leaderless::PROPAGATION,
+    leaderless::{ANTI_ENTROPY, PROPAGATION},
     network::LOSS,
     primary::{ACKS, READS_FROM},
     requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
 };
 use laggard_sim::{
-    NodeId, ZoneId,
+    NodeId, SimDuration, ZoneId,
     action::{
         ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind, Protocol,
         WritePropagation,
@@ -103,6 +103,7 @@ impl Rules {
             }
             Protocol::Leaderless(_) => {
                 rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
+                rules.add_anti_entropy(snapshot);
             }
             Protocol::Chain(_) => {
                 rules.add(&REPLICATION, "a chain", "a chain");
@@ -188,6 +189,13 @@ impl Rules {
             };
         }
 
+        // The first rule changes least often, so it is the first to be abbreviated.
+        if let Some((rule, text)) = shown.first_mut() {
+            *text = &rule.short;
+        }
+        if fits(&shown) {
+            return shown;
+        }
         for (rule, text) in &mut shown {
             *text = &rule.short;
         }
@@ -302,7 +310,7 @@ impl Rules {
         self.add_copies(snapshot);
 
         if settings.propagation == WritePropagation::Gossip
-            && let Some(gossip) = settings.anti_entropy
+            && let Some(gossip) = settings.anti_entropy.periodic()
         {
             let every = short_duration(gossip.every);
             self.add(
@@ -340,6 +348,22 @@ impl Rules {
             );
         }
         self.add_leaderless_read(settings, read, zone);
+    }
+
+    /// Names the timer that will repair replicas, if one runs.
+    fn add_anti_entropy(&mut self, snapshot: &Snapshot) {
+        let settings = &snapshot.view.settings;
+        if let Some(left) = snapshot.time_until_catch_up() {
+            let countdown = format!(
+                "repair in {}",
+                countdown_text(left.max(SimDuration::secs(1)))
+            );
+            self.add(&ANTI_ENTROPY, &countdown, &countdown);
+        } else if settings.anti_entropy.is_periodic()
+            && settings.propagation == WritePropagation::Direct
+        {
+            self.add(&ANTI_ENTROPY, "anti-entropy", "anti-entropy");
+        }
     }
 
     fn add_leaderless_read(

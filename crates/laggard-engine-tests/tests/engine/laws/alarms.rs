@@ -248,7 +248,7 @@ fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     settings.copies = u16::try_from(1 + dice.below(count))
         .expect("a small number")
         .max(2);
-    settings.anti_entropy = (dice.below(3) == 0).then_some(GOSSIP);
+    settings.anti_entropy = (dice.below(3) == 0).then_some(GOSSIP).into();
     let hints = HintRules {
         window: SimDuration::secs(60),
         holder: [HintHolder::Coordinator, HintHolder::Next][dice.below(2)],

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use laggard_run::Timeline;
 use laggard_sim::{
     KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
-    action::{AntiEntropy, AntiEntropyMode, ClientSpec, ConsistencyLevel, DigestKind},
+    action::{
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientSpec, ConsistencyLevel, DigestKind,
+    },
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
@@ -26,7 +28,7 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
     scenario.settings.conflicts = conflicts;
     scenario.settings.timeout = SimDuration::millis(50);
     scenario.settings.read_level = ConsistencyLevel::Quorum;
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

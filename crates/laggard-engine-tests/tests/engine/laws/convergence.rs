@@ -14,8 +14,9 @@ use laggard_run::Timeline;
 use laggard_sim::{
     KeyId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, ClusterSettings, Command, Condition, DigestKind, Durability,
-        KeyOperation, NodeFault, SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClusterSettings, Command, Condition,
+        DigestKind, Durability, KeyOperation, NodeFault, SessionGuarantee, SettingChange,
+        WorkloadSwitch, WritePropagation,
     },
     data::{ConflictResolution, Value, ValueKind},
     scenario::{Scenario, WorkloadSpec},
@@ -257,6 +258,37 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
     assert_eq!(combination, 4 * 9 * 9);
 }
 
+/// Nothing is switched on at the end, so the replicas must have kept track of every missed write.
+#[test]
+fn anti_entropy_after_a_fault_converges_despite_lost_messages_and_disks() {
+    let mut with_lost_disk = 0;
+    for policy in POLICIES {
+        for_plans(Family::Leaderless, runs(6, 200), 0..=60, |plan| {
+            let mut plan = without_ordering_if_data_is_lost(with_policy(policy, plan));
+            plan.scenario.settings.propagation = WritePropagation::Direct;
+            plan.scenario.settings.anti_entropy = AntiEntropySchedule::AfterFault;
+            plan.moves.retain(|step| {
+                !matches!(
+                    step,
+                    Move::Apply(Command::Set(SettingChange::AntiEntropy(_)))
+                )
+            });
+            for (index, step) in plan.moves.iter_mut().enumerate() {
+                match step {
+                    // Some waits outlast the delay, so that faults also strike during a repair.
+                    Move::Advance(span) if index % 3 == 0 => *span = *span * 10,
+                    Move::Apply(Command::Fault(NodeFault::Destroy, _)) => with_lost_disk += 1,
+                    _ => {}
+                }
+            }
+            plan.moves
+                .extend(quiesce(&plan.scenario, Probability::percent(20)));
+            check_converges_within(&mut run(&plan, |_, _| ()), 600)
+        });
+    }
+    expect_at_least(with_lost_disk, 100, "lost disks");
+}
+
 /// Each system uses only its own repair mechanisms. Cassandra has no automatic anti-entropy, so it
 /// has to converge only after an operator's repair.
 #[test]
@@ -281,7 +313,7 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
             }
 
             prop_assert!(timeline.simulation().settled());
-            if plan.scenario.settings.anti_entropy.is_some() {
+            if plan.scenario.settings.anti_entropy.is_periodic() {
                 prop_assert!(all_hold_the_same(timeline.simulation()), "{name}");
                 return Ok(());
             }
@@ -303,7 +335,7 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
             Ok(())
         });
 
-        if system.settings.anti_entropy.is_none() {
+        if !system.settings.anti_entropy.is_periodic() {
             expect_at_least(diverged, 1, "runs that diverge until a repair");
         }
     }
@@ -342,7 +374,7 @@ fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
                 digest: DigestKind::Full,
             };
             plan.scenario.settings.propagation = WritePropagation::Gossip;
-            plan.scenario.settings.anti_entropy = Some(gossip);
+            plan.scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(gossip);
             let mut simulation = run(&plan, |_, _| ());
             run_moves(
                 &mut simulation,
@@ -398,7 +430,7 @@ fn while_clients_write_replicas_need_not_agree() {
         fan_out: 1,
         digest: DigestKind::Full,
     };
-    scenario.settings.anti_entropy = Some(gossip);
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(gossip);
     let mut simulation = Simulation::new(Arc::new(scenario), Seed(1));
     let mut diverged_samples = 0;
     for _ in 0..50 {
@@ -435,6 +467,7 @@ fn remove_repair_commands(plan: &mut Plan) {
                 Command::Repair(_)
                     | Command::Set(
                         SettingChange::AntiEntropy(_)
+                            | SettingChange::AntiEntropyAfterFault
                             | SettingChange::Hints(_)
                             | SettingChange::Protocol(_)
                             | SettingChange::Copies(_)

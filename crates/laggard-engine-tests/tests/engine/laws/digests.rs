@@ -2,7 +2,10 @@
 
 use laggard_sim::{
     KeyId, NodeId, Probability, SimDuration, Simulation,
-    action::{AntiEntropy, AntiEntropyMode, Command, DigestKind, SettingChange, WritePropagation},
+    action::{
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, Command, DigestKind, SettingChange,
+        WritePropagation,
+    },
 };
 use laggard_testkit::{
     generate::{Family, Move, for_plans, run, run_moves},
@@ -33,7 +36,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
         for_plans(Family::Leaderless, sampled(30), 0..=60, |mut plan| {
             let settings = &mut plan.scenario.settings;
             settings.propagation = WritePropagation::Direct;
-            settings.anti_entropy = None;
+            settings.anti_entropy = AntiEntropySchedule::Off;
             plan.moves.retain(|step| {
                 !matches!(
                     step,

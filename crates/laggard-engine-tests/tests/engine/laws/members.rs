@@ -9,7 +9,8 @@ use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     NodeId, NodeStatus, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
     action::{
-        Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault, WorkloadSwitch,
+        AntiEntropySchedule, Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault,
+        WorkloadSwitch,
     },
     net::PartitionShape,
     protocol::primary::MemberState,
@@ -26,7 +27,8 @@ const CHAIN: &str = "cluster: {replication: {chain: {}}}";
 const MONGODB: &str = "system: mongodb";
 
 /// The protocols that promise nothing but convergence.
-const OTHERS: [&str; 7] = [
+const OTHERS: [&str; 8] = [
+    "cluster: {replicas: 4, replication: {leaderless: {n: 3, anti_entropy: after_fault}}}",
     "system: dynamo\ncluster: {replicas: 4}",
     "system: couchdb",
     "cluster: {replication: {primary: {}}}",
@@ -114,7 +116,9 @@ fn recover(timeline: &mut Timeline) {
         }
     }
     wait(timeline, SimDuration::secs(300));
-    attempt(timeline, Command::Repair(None));
+    if timeline.simulation().settings().anti_entropy != AntiEntropySchedule::AfterFault {
+        attempt(timeline, Command::Repair(None));
+    }
     // A MongoDB member whose missing writes are in no oplog needs an initial sync.
     for (index, replica) in timeline.simulation().view().replicas.iter().enumerate() {
         if replica

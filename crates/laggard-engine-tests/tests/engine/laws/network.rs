@@ -7,8 +7,9 @@ use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
     SimDuration, SimTime, Simulation, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
-        KeyOperation, NodeFault, ReplicationFactor, SettingChange, WritePropagation,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientOperation, Command,
+        ConsistencyLevel, DigestKind, KeyOperation, NodeFault, ReplicationFactor, SettingChange,
+        WritePropagation,
     },
     data::{ConflictResolution, Dot, KeyState, Value, Version},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
@@ -310,7 +311,7 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
     ] {
         let mut scenario = random_links();
         scenario.settings.propagation = WritePropagation::Gossip;
-        scenario.settings.anti_entropy = Some(AntiEntropy {
+        scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
             every: SimDuration::millis(100),
             style,
             fan_out: 2,

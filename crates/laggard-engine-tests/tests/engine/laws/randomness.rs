@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientSpec, Command,
-        ConsistencyLevel, CoordinatorRule, DigestKind, FailoverMode, FailureDetectorRules,
-        HintRules, KeyOperation, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadRepair,
-        ReadTargets, ReplicationFactor, SpeculationDelay, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, CausalContext, ClientOperation,
+        ClientSpec, Command, ConsistencyLevel, CoordinatorRule, DigestKind, FailoverMode,
+        FailureDetectorRules, HintRules, KeyOperation, MonitorRules, NodeFault, PrimaryPolicy,
+        Protocol, ReadRepair, ReadTargets, ReplicationFactor, SpeculationDelay, WorkloadSwitch,
     },
     data::{ConflictResolution, Value},
     net::{
@@ -351,7 +351,7 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
         (asks == ReadTargets::Exactly).then_some(SpeculationDelay::After(SimDuration::millis(60)));
     policy.read_repair = ReadRepair::Blocking;
     policy.coordinator = CoordinatorRule::Replica;
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(400),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

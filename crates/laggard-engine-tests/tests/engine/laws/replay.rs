@@ -7,7 +7,8 @@ use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, Command, DigestKind, NodeFault, SettingChange, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, Command, DigestKind, NodeFault,
+        SettingChange, WorkloadSwitch,
     },
     data::Value,
     scenario::{Scenario, WorkloadSpec},
@@ -450,7 +451,7 @@ fn seeking_is_exact_in_a_long_run_with_many_keyframes() {
 fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
     let mut scenario = Scenario::with_replicas(8);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(1),
         style: AntiEntropyMode::Push,
         fan_out: 3,

@@ -156,6 +156,7 @@ fn anti_entropy(context: &FixContext) -> Option<WrittenChange> {
     let is_faster = context
         .settings
         .anti_entropy
+        .periodic()
         .is_none_or(|current| every < current.every);
     is_faster.then(|| context.timed_setting("anti_entropy={every: {time}}", every))
 }

@@ -208,7 +208,7 @@ async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock
     );
     assert_eq!(end.view.position.time, ms(80));
 
-    let gossip = SettingChange::AntiEntropy(gossiping().settings.anti_entropy);
+    let gossip = SettingChange::from(gossiping().settings.anti_entropy);
     actor.execute(Command::Set(gossip)).await;
     actor.execute(Command::Heal(HealTarget::All)).await;
     actor
@@ -288,7 +288,7 @@ async fn gossip_enabled_later_makes_convergence_possible() {
     actor.execute(Command::Heal(HealTarget::All)).await;
     let gossip = AntiEntropy {
         every: SimDuration::millis(200),
-        ..gossiping().settings.anti_entropy.unwrap()
+        ..gossiping().settings.anti_entropy.periodic().unwrap()
     };
     actor
         .execute(Command::Set(SettingChange::AntiEntropy(Some(gossip))))

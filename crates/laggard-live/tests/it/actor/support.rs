@@ -11,8 +11,8 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
-        KeyOperation, SettingChange,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientOperation, Command,
+        ConsistencyLevel, DigestKind, KeyOperation, SettingChange,
     },
     data::Value,
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
@@ -192,7 +192,7 @@ pub(crate) fn three_replicas() -> Scenario {
 /// Returns the three replicas with anti-entropy every 500 ms.
 pub(crate) fn gossiping() -> Scenario {
     let mut scenario = three_replicas();
-    scenario.settings.anti_entropy = Some(AntiEntropy {
+    scenario.settings.anti_entropy = AntiEntropySchedule::Periodic(AntiEntropy {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,

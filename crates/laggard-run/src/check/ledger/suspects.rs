@@ -52,7 +52,7 @@ impl LossSuspects {
         // A step without facts may have changed any key. So may a message for another key, in
         // protocols that send keys together.
         if facts == 0
-            || settings.anti_entropy.is_some()
+            || !settings.anti_entropy.is_off()
             || !settings.protocol.has_no_leader()
             || self.has_seen_dependencies
         {

@@ -28,6 +28,7 @@ use std::sync::Arc;
 use super::{
     DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica,
     Placement, ReplicaContext, Store,
+    causal::plausible_part,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
     replica::Calm,
 };
@@ -39,6 +40,8 @@ use crate::{
 
 /// Set in the id of a round that belongs to a repair.
 const REPAIR_BIT: u64 = 1 << 63;
+/// Set in the id of a push after a fault, which its receiver acknowledges.
+pub(crate) const CATCH_UP_BIT: u64 = 1 << 61;
 
 /// A replica takes its peers in turn once its data has been the same for this many rounds, and for
 /// this long.
@@ -174,6 +177,9 @@ impl LeaderlessReplica {
                 if exchange.pushes() {
                     self.apply_contents(contents, ctx);
                 }
+                if round & CATCH_UP_BIT != 0 {
+                    acknowledge_push(from, *round, contents, ctx);
+                }
                 if exchange.pulls() {
                     let mut missing = missing_at(from, contents, None, ctx);
                     if round & REPAIR_BIT != 0 {
@@ -296,6 +302,21 @@ fn send_reply(
             round,
             contents: contents.into(),
             wanted: wanted.map(Box::new),
+        };
+        ctx.send(to, message);
+    }
+}
+
+/// Acknowledges a push with an empty reply, unless the clock has rejected some of its `contents`.
+fn acknowledge_push(to: NodeId, round: u64, contents: &KeyContents, ctx: &mut ReplicaContext) {
+    if contents
+        .iter()
+        .all(|(key, held)| plausible_part(*key, held, ctx).is_none())
+    {
+        let message = Message::SyncReply {
+            round,
+            contents: [].into(),
+            wanted: None,
         };
         ctx.send(to, message);
     }

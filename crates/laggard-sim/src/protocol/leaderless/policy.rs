@@ -236,7 +236,50 @@ pub enum Quorum {
     Sloppy,
 }
 
-/// The settings of anti-entropy, the periodic exchange of data in the background.
+/// When replicas exchange their data in the background.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum AntiEntropySchedule {
+    /// Never.
+    #[default]
+    Off,
+    /// Only when a fault has ended, or a message was not acknowledged
+    /// (`docs/rules.md#anti-entropy-after-a-fault`).
+    AfterFault,
+    /// In rounds with these settings.
+    Periodic(AntiEntropy),
+}
+
+impl AntiEntropySchedule {
+    /// The time from a restart or an unacknowledged message to the exchange that repairs it. It is
+    /// long enough to read the stale replica by hand.
+    pub const DELAY_AFTER_FAULT: SimDuration = SimDuration::secs(10);
+
+    /// Returns the settings of the rounds, if there are rounds.
+    pub fn periodic(self) -> Option<AntiEntropy> {
+        match self {
+            Self::Periodic(settings) => Some(settings),
+            Self::Off | Self::AfterFault => None,
+        }
+    }
+
+    /// Returns true if anti-entropy runs in rounds.
+    pub fn is_periodic(self) -> bool {
+        self.periodic().is_some()
+    }
+
+    /// Returns true if anti-entropy never runs.
+    pub fn is_off(self) -> bool {
+        self == Self::Off
+    }
+}
+
+impl From<Option<AntiEntropy>> for AntiEntropySchedule {
+    fn from(settings: Option<AntiEntropy>) -> Self {
+        settings.map_or(Self::Off, Self::Periodic)
+    }
+}
+
+/// The settings of periodic anti-entropy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AntiEntropy {
     /// The time between two rounds of one replica.

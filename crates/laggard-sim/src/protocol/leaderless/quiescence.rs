@@ -5,6 +5,8 @@
 //! write. The answer must allow for later commands such as a restart, so it cannot be found by
 //! running the simulation ahead.
 
+use std::sync::Arc;
+
 use crate::{
     base::{KeyId, NodeId},
     data::{KeyState, Version},
@@ -81,7 +83,7 @@ impl Simulation {
         }
     }
 
-    fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
+    pub(crate) fn would_store(&self, node: NodeId, key: KeyId, held: &KeyState) -> bool {
         let conflicts = self.settings().conflict_resolution(key);
         if self.held(node, key).is_empty() && is_purgeable(held, self.clock(node), self.settings())
         {
@@ -174,6 +176,10 @@ impl Simulation {
         in_flight.any(|message| !message.lost && spreads(message))
             || self.nodes.iter().any(|node| {
                 self.keeps_for_later(&node.replica, write) || node.inbox.iter().any(spreads)
+            })
+            || self.unacknowledged_foreign_writes().any(|(to, kept)| {
+                kept.id == write.id
+                    && self.would_store_eventually(to, kept.key, &KeyState::One(Arc::clone(kept)))
             })
             || self.read_may_restore(write)
             || (self.settings().program().is_some()

@@ -131,6 +131,7 @@ fn check_setting(setting: &SettingChange) -> Check {
         SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) => Err(NotForPrograms::Levels),
         SettingChange::Cache(_) => Err(NotForPrograms::Cache),
         SettingChange::AntiEntropy(_)
+        | SettingChange::AntiEntropyAfterFault
         | SettingChange::Hints(_)
         | SettingChange::Apply { .. }
         | SettingChange::StandbyNames(_)

@@ -332,7 +332,7 @@ impl<'a> CommandChecker<'a> {
                 .simulation
                 .settings
                 .check_level(*level, OperationKind::Read)?),
-            SettingChange::AntiEntropy(None) => {
+            SettingChange::AntiEntropy(None) | SettingChange::AntiEntropyAfterFault => {
                 let is_needed = self.simulation.settings.propagation == WritePropagation::Gossip;
                 ensure(!is_needed, CommandError::NeedsAntiEntropy)
             }

@@ -18,7 +18,7 @@ use std::mem;
 
 use super::forecast::{AwaitedChange, ChangeForecast};
 use crate::{
-    action::AntiEntropy,
+    action::{AntiEntropy, AntiEntropySchedule},
     base::{RunPosition, SimDuration, SimTime},
     protocol::{AdminCommand, EventKind, MessageKind, ReplicaEvent, Timer},
     sim::{Fact, Simulation, simulation::ScheduledEvent},
@@ -229,6 +229,7 @@ impl LookAhead {
             ScheduledEvent::Timeout(op)
             | ScheduledEvent::ReadRetry(op)
             | ScheduledEvent::WriteRetry(op) => self.copy.open.contains(*op),
+            ScheduledEvent::CatchUp(link) => self.copy.catch_up.has_push_on(*link),
             ScheduledEvent::JobTry(ends) => self.copy.is_job_waiting(*ends),
             ScheduledEvent::Cache(_)
             | ScheduledEvent::Gossip(_)
@@ -250,7 +251,10 @@ impl LookAhead {
             self.copy.network.remove_chance();
         }
         self.copy.spread_heartbeats();
-        let gossip = self.copy.settings.anti_entropy.take();
+        let gossip = self.copy.settings.anti_entropy.periodic();
+        if gossip.is_some() {
+            self.copy.settings.anti_entropy = AntiEntropySchedule::Off;
+        }
         let needs_gossip = gossip.is_some()
             && self.awaited == AwaitedChange::Data
             && self.copy.connected_replicas_differ();

@@ -175,7 +175,8 @@ impl Simulation {
                 && self.can_reach(lower, higher)
                 && self.can_reach(higher, lower)
         };
-        self.settings.anti_entropy.is_some() && self.broken_jobs.iter().any(has_work)
+        (self.settings.anti_entropy.is_periodic() || self.catch_up.has_pushes())
+            && self.broken_jobs.iter().any(has_work)
     }
 
     /// Returns true if the job waits for its next try.

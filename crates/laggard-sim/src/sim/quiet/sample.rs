@@ -443,6 +443,7 @@ impl ScheduledEvent {
             (Self::WorkloadOperation { era }, Self::WorkloadOperation { era: other }) => {
                 era == other
             }
+            (Self::CatchUp(one), Self::CatchUp(other)) => one == other,
             (Self::JobTry(one), Self::JobTry(other)) => one == other,
             (Self::Cache(one), Self::Cache(other)) => one == other,
             (Self::HealthCheck, Self::HealthCheck) | (Self::Transfer, Self::Transfer) => true,
@@ -503,5 +504,6 @@ impl Simulation {
             && self.health_checks == other.health_checks
             && self.stalled_connections == other.stalled_connections
             && self.broken_jobs == other.broken_jobs
+            && self.catch_up == other.catch_up
     }
 }

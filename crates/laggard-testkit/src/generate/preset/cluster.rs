@@ -109,10 +109,7 @@ fn leaderless(policy: &LeaderlessPolicy, scenario: &Scenario) -> Json {
         ("n", SettingChange::Copies(copies)),
         ("write", SettingChange::WriteLevel(settings.write_level)),
         ("read", SettingChange::ReadLevel(settings.read_level)),
-        (
-            "anti_entropy",
-            SettingChange::AntiEntropy(settings.anti_entropy),
-        ),
+        ("anti_entropy", settings.anti_entropy.into()),
         ("hints", SettingChange::Hints(policy.hints)),
     ] {
         section[key] = setting(key, change, scenario);

@@ -7,8 +7,9 @@ use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, Probability, SimDuration, SimTime, WriteId,
     action::{
-        Command, ConsistencyLevel::All, CoordinatorRule, Durability, HealTarget, HintHolder,
-        HintRules, NodeFault, Quorum, ReadRepair, ReadTargets, WritePropagation,
+        AntiEntropySchedule, Command, ConsistencyLevel::All, CoordinatorRule, Durability,
+        HealTarget, HintHolder, HintRules, NodeFault, Quorum, ReadRepair, ReadTargets,
+        WritePropagation,
     },
     data::{ConflictResolution, Version},
     net::{LinkChange, LinkSelector},
@@ -37,7 +38,7 @@ fn without_repair(mut plan: Plan) -> Plan {
         )
     });
     plan.scenario.settings.propagation = WritePropagation::Direct;
-    plan.scenario.settings.anti_entropy = None;
+    plan.scenario.settings.anti_entropy = AntiEntropySchedule::Off;
     plan.scenario.settings.truncate_at = None;
     let rules = leaderless_policy(&mut plan.scenario);
     rules.hints = None;

@@ -10,7 +10,9 @@ use laggard_explain::{
 use laggard_run::Timeline;
 use laggard_sim::{
     SimDuration, Simulation,
-    action::{Command, HealTarget, NodeFault, SettingChange, WritePropagation},
+    action::{
+        AntiEntropySchedule, Command, HealTarget, NodeFault, SettingChange, WritePropagation,
+    },
 };
 use laggard_testkit::{
     expect_at_least,
@@ -128,7 +130,7 @@ fn never_converges_is_true_of_leaderless_clusters_and_the_suggested_fix_works() 
     for_plans(Family::Leaderless, sampled(300), 0..=40, |mut plan| {
         plan.scenario.workload = None;
         plan.scenario.settings.propagation = WritePropagation::Direct;
-        plan.scenario.settings.anti_entropy = None;
+        plan.scenario.settings.anti_entropy = AntiEntropySchedule::Off;
         plan.moves.retain(|step| {
             !matches!(
                 step,

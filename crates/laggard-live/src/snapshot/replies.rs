@@ -1,0 +1,40 @@
+//! Finds the replicas that have changed since they replied to a read.
+
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{EventKind, NodeId, WriteId, protocol::MessageKind};
+
+use super::{Snapshot, mitigation::SEARCHED_FACTS};
+
+/// A reply to a read that differs from what its sender holds now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct OutdatedReply {
+    /// The replica that sent it.
+    pub node: NodeId,
+    /// The newest write in the reply, or `None` if the replica held nothing.
+    pub newest: Option<WriteId>,
+}
+
+impl Snapshot {
+    /// Returns the outdated replies among those that have counted for a recent `read`.
+    pub fn outdated_replies(&self, read: &RunOperation) -> Vec<OutdatedReply> {
+        let simulation = self.run.simulation();
+        let recent = self.run.fact_log().facts().rev().take(SEARCHED_FACTS);
+        recent
+            .take_while(|fact| fact.position >= read.invoked.position)
+            .filter_map(|fact| match fact.kind {
+                EventKind::Delivered {
+                    kind: MessageKind::ReadReply,
+                    op,
+                    from,
+                    carries,
+                    ..
+                } if op == Some(read.op) && read.answered.contains(&from) => Some(OutdatedReply {
+                    node: from,
+                    newest: carries,
+                }),
+                _ => None,
+            })
+            .filter(|reply| reply.newest != simulation.held(reply.node, read.key).newest())
+            .collect()
+    }
+}
