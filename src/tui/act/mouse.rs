@@ -57,7 +57,7 @@ impl Ui {
         if let Some(index) = item_at(&self.frame.fix_rows, at) {
             return self.click_fix(index, snapshot);
         }
-        if let Some(client) = self.frame.client_at(at) {
+        if let Some(client) = item_at(&self.frame.clients, at) {
             self.status.clear();
             self.selection.choose_client(client);
             return self.confirm_client(snapshot);

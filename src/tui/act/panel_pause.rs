@@ -13,7 +13,9 @@ impl Ui {
                 Effect::Request(LaboratoryRequest::Interrupt) if snapshot.is_running() => {
                     self.clock_before_panel = Some(ClockState::Running);
                 }
-                Effect::Request(LaboratoryRequest::KeepProblem(_)) => {}
+                Effect::Request(
+                    LaboratoryRequest::KeepProblem(_) | LaboratoryRequest::TryFixes,
+                ) => {}
                 Effect::Request(_) => self.clock_before_panel = None,
                 _ => {}
             }

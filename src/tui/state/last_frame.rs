@@ -77,11 +77,6 @@ impl LastFrame {
         }
     }
 
-    pub(crate) fn client_at(&self, at: Position) -> Option<ClientId> {
-        let (_, client) = self.clients.iter().find(|(area, _)| area.contains(at))?;
-        Some(*client)
-    }
-
     pub(crate) fn view_at(&self, at: Position) -> Option<View> {
         item_at(&self.views, at)
     }

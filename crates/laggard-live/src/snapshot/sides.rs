@@ -123,10 +123,18 @@ impl Snapshot {
         if simulation.is_keyboard(client) {
             return None;
         }
-        let home = self.view.clients.get(client.index())?.node;
-        if let Some(traffic) = simulation.traffic()
-            && (traffic.clients.is_empty() || traffic.clients.contains(&client))
-        {
+        let view = self.view.clients.get(client.index())?;
+        let home = view.node;
+        let is_busy_at_home = match simulation.traffic() {
+            Some(traffic) => traffic.clients.is_empty() || traffic.clients.contains(&client),
+            // The workload of a preset sends a client with a fixed route to random replicas.
+            None => {
+                simulation.workload_running()
+                    && view.has_home
+                    && view.policy.route != RoutingPolicy::Fixed
+            }
+        };
+        if is_busy_at_home {
             return Some(home);
         }
         let mut commands = self.commands_during_partition().iter().rev();
