@@ -289,20 +289,6 @@ impl Anomalies {
         })
     }
 
-    /// Returns the first anomaly after `step`.
-    pub fn after(&self, step: u64) -> Option<&Arc<Anomaly>> {
-        self.from(step + 1).next()
-    }
-
-    /// Finds the latest step before `step` that has anomalies, and returns its first anomaly.
-    pub fn before(&self, step: u64) -> Option<&Arc<Anomaly>> {
-        let last = self
-            .iter()
-            .rev()
-            .find(|anomaly| anomaly.position.step < step)?;
-        self.in_step(last.position.step).next()
-    }
-
     /// Skips the run's first `count` anomalies, and returns the next anomaly of this `kind`. If
     /// `kind` is `None`, any kind matches.
     pub fn since(&self, count: u64, kind: Option<AnomalyKind>) -> Option<&Arc<Anomaly>> {
@@ -367,19 +353,11 @@ mod tests {
     }
 
     #[test]
-    fn neighbours_are_found_by_step_and_those_of_one_step_count_as_one_stop() {
+    fn anomalies_are_found_by_their_step() {
         let mut log = empty_log();
         for step in [3, 3, 7, 9] {
             log.push(at(step, AnomalyKind::StaleRead));
         }
-        let step = |anomaly: Option<&Arc<Anomaly>>| {
-            anomaly.and_then(|a| Some((a.position.step, a.number?)))
-        };
-        assert_eq!(step(log.after(0)), Some((3, 1)));
-        assert_eq!(step(log.after(3)), Some((7, 3)));
-        assert_eq!(step(log.after(9)), None);
-        assert_eq!(step(log.before(7)), Some((3, 1)));
-        assert_eq!(step(log.before(3)), None);
         assert_eq!(log.in_step(3).count(), 2);
         assert_eq!(log.in_step(4).count(), 0);
     }
