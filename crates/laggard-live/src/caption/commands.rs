@@ -169,6 +169,12 @@ impl Snapshot {
                 ),
             };
         }
+        if let SettingChange::WriteLevel(level) | SettingChange::ReadLevel(level) = change
+            && settings.leaderless().is_some()
+            && [settings.write_level, settings.read_level] == [*level; 2]
+        {
+            return format!("The write level and the read level are now both {level}.");
+        }
         ChangeWords::new(change, &self.view.names).sentence()
     }
 
