@@ -254,7 +254,14 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
                 drop(handle.requests.send(request));
             }
         }
-        app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
+        Box::pin(app::run(
+            &mut guard,
+            ui,
+            handle,
+            appearance.backdrop,
+            watcher,
+        ))
+        .await
     };
     Ok(run_screen(screen))
 }

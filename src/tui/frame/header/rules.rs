@@ -453,7 +453,7 @@ impl Rules {
         match policy.reads_from {
             ReadPreference::Primary => self.add(&READS_FROM, "the primary answers reads", ""),
             ReadPreference::Any => {
-                self.add(&READS_FROM, format!("reads may go to a {follower}"), "")
+                self.add(&READS_FROM, format!("reads may go to a {follower}"), "");
             }
         }
     }
