@@ -8,7 +8,7 @@ use laggard_sim::{
 };
 
 use crate::tui::{
-    keys::Action,
+    keys::{Action, main_key},
     state::{
         ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Requester,
         Sides, Ui, admin_entries, cache_fault_entries, message_entries, message_fault_entries,
@@ -84,7 +84,13 @@ impl Ui {
         }
         let client = self.selection.client_at(self.selection.target(), snapshot);
         let name = client.name(snapshot);
+        let offers_newcomer = !self.shows_settings()
+            && matches!(self.selection.next_client(snapshot), Requester::New(_));
         self.confirm(match client {
+            Requester::Existing(_) if offers_newcomer => format!(
+                "{name} will make the next read or write. Press {} again for a new client",
+                main_key(Action::Client)
+            ),
             Requester::Existing(_) => format!("{name} will make the next read or write"),
             Requester::New(_) => format!("{name}, a new client, will make the next read or write"),
         })

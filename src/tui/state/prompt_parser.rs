@@ -69,7 +69,7 @@ pub(crate) enum PromptError {
     UnknownVerb { verb: String },
     #[error("{replica} keeps no copy of {key}")]
     NoCopy { replica: String, key: String },
-    #[error("no client {name}; there are {}", .clients.join(", "))]
+    #[error("no client {name}; there are {}, and i offers a new one", .clients.join(", "))]
     UnknownClient { name: String, clients: Vec<String> },
     #[error("no replica {name}; there are {}", .replicas.join(", "))]
     UnknownReplica { name: String, replicas: Vec<String> },

@@ -23,7 +23,7 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     let join = Command::Join(ClientSpec::new("ann", NodeId(1)));
     driver.execute(join);
     driver.act(KeymapLayer::Main, Action::Client);
-    assert_eq!(driver.status(), "Ann will make the next read or write");
+    driver.assert_shows(&["Ann will make the next read or write"]);
     driver.keys("w|");
     assert!(shows_ann(&mut driver));
     driver.ui.view = View::Timeline;
