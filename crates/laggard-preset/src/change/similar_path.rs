@@ -49,6 +49,11 @@ pub fn similar_path(preset: &Scenario, change: &str) -> Option<String> {
         .iter()
         .filter_map(|path| Some((Likeness::of(written, path)?, path)))
         .collect();
+    if !is_of_other_protocol(written, preset) {
+        similar.retain(|(likeness, path)| {
+            *likeness == Likeness::SameName || !is_of_other_protocol(path, preset)
+        });
+    }
     let section = written.split_once('.').map(|(section, _)| section);
     similar.shared_sort_by_key(|(likeness, path)| {
         let is_elsewhere = !section.is_some_and(|section| is_below(path, section));
