@@ -501,7 +501,7 @@ fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
 #[test]
 fn the_reported_k_never_exceeds_that_of_a_naive_observer() {
     let mut larger = 0;
-    for_plans(Family::Leaderless, sampled(240), 0..=70, |plan| {
+    for_plans(Family::Leaderless, sampled(600), 0..=70, |plan| {
         // After a purge, an empty result could stand for a delete or for no write at all. The naive
         // observer cannot tell which, so these plans purge nothing.
         let plan = durable(plan);
