@@ -15,7 +15,7 @@ use super::{
     pictures::{TIERS, states},
     play_sample,
 };
-use crate::tui::state::View;
+use crate::tui::state::{SettingRow, View};
 
 /// The wide characters that the states type as values. They stay as they are in the ASCII set.
 const TYPED: &str = "千代田区の値";
@@ -60,8 +60,15 @@ fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
                 driver.theme(kind, depth);
                 let drawn = driver.buffer(width, height);
                 let has_fills = driver.ui.styles().has_fills();
-                let text = texts.entry(has_fills).or_insert_with(|| rows(&drawn));
-                assert_eq!(rows(&drawn), *text, "{place} in {kind:?} at {depth:?}");
+                let mut shown = rows(&drawn);
+                // One row of the settings names the theme.
+                for (area, row) in &driver.ui.frame.settings.rows {
+                    if *row == SettingRow::Theme {
+                        shown[usize::from(area.y)].clear();
+                    }
+                }
+                let text = texts.entry(has_fills).or_insert_with(|| shown.clone());
+                assert_eq!(shown, *text, "{place} in {kind:?} at {depth:?}");
                 if depth == ColourDepth::None || kind == ThemeKind::Mono {
                     assert!(
                         !drawn.content.iter().any(is_coloured),

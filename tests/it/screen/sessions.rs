@@ -10,7 +10,7 @@ fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     let home = Home::new();
     let mut pty = home.start(&[]);
     // Writes, starts a partition, writes a new key at the third replica, and steps to an event.
-    pty.send(" wp3Wdotted key=line\r.:save\r");
+    pty.send(" wpi3Wdotted key=line\r.:save\r");
     pty.wait_text("Saved laggard-");
     pty.send(":save\r");
     pty.wait_text("-2.yaml");
