@@ -305,8 +305,11 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
         None => false,
     };
     if anomaly.kind == AnomalyKind::Unavailable {
-        let same = find_operation(&other, deadline, is_same);
-        let answer = same.and_then(|operation| operation.answer);
+        // The answer may come later than the failure did, and may be forgotten before the deadline.
+        let answer = (0..=6).find_map(|step| {
+            let time = anomaly.position.time + SimDuration::secs(10 * step);
+            find_operation(&other, time, is_same)?.answer
+        });
         return !answer.as_ref().is_some_and(OperationOutcome::is_ok);
     }
     let mut alike = other
