@@ -9,7 +9,7 @@ use laggard_sim::{
     ClientId, Fact, KeyId, RunPosition, Seed, SimDuration, WriteId,
     action::{
         CausalContext, ClientChange, ClientOperation, Command, KeyOperation, OperationKind,
-        ProtocolOption, SettingChange, WritePrecondition, WritePropagation,
+        ProtocolOption, SettingChange, WorkloadSwitch, WritePrecondition, WritePropagation,
     },
     data::Value,
     net::PartitionShape,
@@ -295,7 +295,17 @@ fn a_journal_has_every_command_exactly() {
         let session = Arc::new(SavedRun::read(text.as_bytes())?.into_session()?);
         let mut loaded = run(&session, session.seed, |_, _| {}).timeline;
         loaded.seek(timeline.position());
-        prop_assert_eq!(commands(&loaded), commands(&timeline));
+        let mut replayed = commands(&loaded);
+        // After the script, the runner itself stops a workload that has no end.
+        if loaded
+            .log()
+            .last()
+            .is_some_and(|last| last.cause == CommandSource::Program)
+        {
+            let stop = replayed.pop().map(|(_, command)| command);
+            prop_assert_eq!(stop, Some(Command::Workload(WorkloadSwitch::Stop)));
+        }
+        prop_assert_eq!(replayed, commands(&timeline));
         prop_assert_eq!(visible_state(&loaded), visible_state(&timeline));
         Ok(())
     });
