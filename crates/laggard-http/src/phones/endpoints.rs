@@ -11,7 +11,7 @@ use axum::{
     },
 };
 use laggard_live::class::speaker_notes::speaker_notes;
-use laggard_sim::{action::KeyOperation, scenario::PhoneAccess};
+use laggard_sim::action::KeyOperation;
 use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json};
@@ -188,8 +188,7 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
 
     let snapshot = service.snapshot();
     let class = service.class.state();
-    let must_write_own_key =
-        write.is_some() && phone_access(&class, &snapshot) == PhoneAccess::OwnKey;
+    let must_write_own_key = write.is_some() && !phone_access(&class, &snapshot).joins_run();
     let is_own_key = own || must_write_own_key;
     let shown = snapshot.key_or_focus(&class.screen.key);
     let target = if is_own_key {
