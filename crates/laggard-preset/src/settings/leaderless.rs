@@ -263,11 +263,16 @@ pub static SLOPPY_QUORUMS: Setting = Setting {
     key: "sloppy",
     values: |context| {
         let now = policy_with_quorums(context)?.quorum;
-        let describe = |quorum| match quorum {
+        let has_detector = context.leaderless()?.failure_detector.is_some();
+        let describe = move |quorum| match quorum {
             Quorum::Strict => Choice::of(false, "strict: only the replicas of a key count"),
+            Quorum::Sloppy if has_detector => Choice::of(
+                true,
+                "if a replica seems to be down, the next healthy node stands in for it",
+            ),
             Quorum::Sloppy => Choice::of(
                 true,
-                "if a replica is away, the next healthy node stands in for it",
+                "a node stands in after a crash; a partition needs the failure detector too",
             ),
         };
         Ok(Choices::list(
