@@ -251,7 +251,7 @@ fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
         "Ann wrote  green",
         "Ben read  green",
         "then read  blue  WENT BACK",
-        "breaks monotonic reads",
+        "monotonic reads",
     ]);
 }
 
@@ -289,7 +289,7 @@ fn the_users_own_stale_read_stays_in_view_under_traffic() {
         driver.keys("||||·");
         let frame = Frame::draw(&mut driver, (80, 24));
         assert_eq!(
-            Some(frame.buffer[frame.cards[2].as_position()].bg),
+            Some(frame.buffer[(frame.cards[2].x, frame.cards[2].y + 1)].bg),
             driver.ui.styles().alarm().bg
         );
         driver.assert_shows(&["► Ben read  blue  STALE"]);

@@ -159,21 +159,12 @@ impl AnomalySteps {
 
     /// Returns the longest form that fits into `room`, or nothing. If none has all steps, the first
     /// ones are only counted.
-    pub(super) fn rows(
-        &self,
-        room: Size,
-        names_guarantee: bool,
-        styles: Styles<'_>,
-    ) -> Vec<Line<'static>> {
-        let ending = match &self.guarantee {
-            Some(name) if names_guarantee => Some(Line::from(
-                styles.span(format!("breaks {name}"), ColourRole::Trouble),
-            )),
-            _ => None,
-        };
+    pub(super) fn rows(&self, room: Size, styles: Styles<'_>) -> Vec<Line<'static>> {
+        let breach = |name| Line::from(styles.span(format!("breaks {name}"), ColourRole::Trouble));
+        let ending = self.guarantee.as_ref().map(breach);
         for skipped in 0..self.steps.len() {
-            for ending in [ending.as_ref(), None] {
-                for places in [Places::All, Places::OfReads, Places::None] {
+            for places in [Places::All, Places::OfReads, Places::None] {
+                for ending in [ending.as_ref(), None] {
                     let mut pieces = self.pieces(skipped, places, styles);
                     pieces.extend(ending.cloned());
                     pieces.extend(self.mark.clone().map(|mark| Span::raw(" ") + mark));

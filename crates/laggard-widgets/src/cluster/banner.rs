@@ -3,7 +3,7 @@
 //! Without colours, a band is hatched, because reverse video already marks the newest value.
 
 use laggard_term::{
-    paint::cells,
+    paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
 };
 use ratatui::{
@@ -19,7 +19,7 @@ use super::{
     capitals::{CAPITAL_ROWS, Capitals},
     letters::{BlockLetters, LetterSize},
 };
-use crate::spacing::split_top;
+use crate::spacing::{row_if, split_top};
 
 /// The rows of an event that has no room for block letters.
 const EVENT_HEIGHT: u16 = 3;
@@ -72,12 +72,18 @@ impl Banner {
 
     /// Returns the rows that the banner takes if `room` is free. Only an event takes more than one.
     pub(super) fn height(&self, room: Size, styles: Styles<'_>) -> u16 {
+        let subject = self.subject_rows(room.width);
         match self.letters(room, styles) {
-            Some(Letters::Tall(size)) => size.capital_rows() + LETTER_MARGINS,
-            Some(Letters::Low(_)) => CAPITAL_ROWS + 1,
-            None if self.is_event() => room.height.min(EVENT_HEIGHT),
+            Some(Letters::Tall(size)) => subject + size.capital_rows() + LETTER_MARGINS,
+            Some(Letters::Low(_)) => subject + CAPITAL_ROWS + 1,
+            None if self.is_event() => room.height.min(subject + EVENT_HEIGHT),
             None => room.height.min(1),
         }
+    }
+
+    /// Returns the rows that the subject adds to an event.
+    pub(super) fn subject_rows(&self, width: u16) -> u16 {
+        row_if(with_margins(&self.subject, width).is_some())
     }
 
     /// Fills `area`, and writes the longest form that fits in its middle.
@@ -100,29 +106,46 @@ impl Banner {
             };
         }
 
-        let row = |offset| Rect::new(area.x, area.y + offset, area.width, 1);
-        if area.height == 1 {
-            let forms = self.forms_with_subject();
-            return draw_centred(&forms, row(0), style, buffer);
-        }
-        if let Some(subject) = self
-            .subject
-            .iter()
-            .find(|form| cells(form.width()) <= area.width)
-        {
-            draw_centred(std::slice::from_ref(subject), row(0), style, buffer);
-        }
+        let Some(letters) = letters else {
+            return draw_centred(&self.lines(area.as_size()), area, style, buffer);
+        };
+        // The subject has a strip of its own, which keeps it away from the letters.
+        let [subject, band] = split_top(area, self.subject_rows(area.width));
+        Self::new(Tone::Strong, &self.subject).draw(subject, styles, buffer);
         match letters {
-            Some(Letters::Low(capitals)) => {
-                let [_, below_subject] = split_top(area, 1);
-                capitals.draw(below_subject, style, buffer);
+            Letters::Low(capitals) => {
+                let [_, below_margin] = split_top(band, 1);
+                capitals.draw(below_margin, style, buffer);
             }
-            Some(Letters::Tall(size)) => {
+            Letters::Tall(size) => {
                 let word = &self.forms[0];
-                BlockLetters { word, size, style }.render(area, buffer);
+                BlockLetters { word, size, style }.render(band, buffer);
             }
-            None => draw_centred(&self.forms, row(area.height / 2), style, buffer),
         }
+    }
+
+    /// Returns the lines of a banner without block letters. The text gives up its margins only if
+    /// it can be neither shortened nor wrapped.
+    fn lines(&self, room: Size) -> Vec<String> {
+        let rows = usize::from(room.height);
+        let forms = match rows {
+            1 => &self.forms_with_subject(),
+            _ => &self.forms,
+        };
+        let wrapped = |form: &String, width| {
+            let lines = wrap_words(form, width, rows);
+            (lines.join(" ") == *form).then_some(lines)
+        };
+        let within = |width| forms.iter().find_map(|form| wrapped(form, width));
+        let mut lines = within(room.width.saturating_sub(2))
+            .or_else(|| within(room.width))
+            .unwrap_or_default();
+        if lines.len() < rows
+            && let Some(subject) = with_margins(&self.subject, room.width)
+        {
+            lines.insert(0, subject.clone());
+        }
+        lines
     }
 
     /// Returns the forms for a banner of one row.
@@ -140,12 +163,12 @@ impl Banner {
 
     /// Returns the largest block letters of an event that fit into `room`.
     fn letters(&self, room: Size, styles: Styles<'_>) -> Option<Letters> {
+        let height = room.height.saturating_sub(self.subject_rows(room.width));
+        let room = Size { height, ..room };
         if !self.is_event() || styles.glyphs.is_ascii() || room.height <= CAPITAL_ROWS {
             return None;
         }
-        // Tall letters keep the row above them free themselves.
-        let tall_room = Size::new(room.width, room.height - (LETTER_MARGINS - 1));
-        let tall = LetterSize::largest(self.forms.get(..1)?, tall_room).map(Letters::Tall);
+        let tall = LetterSize::largest(self.forms.get(..1)?, room).map(Letters::Tall);
         tall.or_else(|| Capitals::fitting(&self.forms[0], room.width).map(Letters::Low))
     }
 
@@ -160,19 +183,22 @@ impl Banner {
     }
 }
 
-/// Draws the first of `forms` that fits in the middle of a row, between blanks if there is room.
-fn draw_centred(forms: &[String], row: Rect, style: Style, buffer: &mut Buffer) {
-    let fitting = |margin| {
-        forms
-            .iter()
-            .find(|form| cells(form.width()) + margin <= row.width)
-    };
-    let text = match (fitting(2), fitting(0)) {
-        (Some(form), _) => format!(" {form} "),
-        (None, Some(form)) => form.clone(),
-        (None, None) => return,
-    };
-    Line::from(Span::styled(text, style))
-        .centered()
-        .render(row, buffer);
+/// Returns the first of `forms` that leaves a free column at both ends of `width`.
+fn with_margins(forms: &[String], width: u16) -> Option<&String> {
+    forms.iter().find(|form| cells(form.width() + 2) <= width)
+}
+
+/// Draws `lines` in the middle of `area`, each between blanks if there is room.
+fn draw_centred(lines: &[String], area: Rect, style: Style, buffer: &mut Buffer) {
+    let margin = usize::from(area.height).saturating_sub(lines.len()) / 2;
+    for (text, row) in lines.iter().zip(area.rows().skip(margin)) {
+        let blank = if cells(text.width() + 2) <= row.width {
+            " "
+        } else {
+            ""
+        };
+        Line::from(Span::styled(format!("{blank}{text}{blank}"), style))
+            .centered()
+            .render(row, buffer);
+    }
 }

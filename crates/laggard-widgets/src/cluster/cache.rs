@@ -165,11 +165,8 @@ impl<'a> CacheAndStore<'a> {
         let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
         let [centre, order] = split_top(centre, centre.height - order_rows);
         let anomaly = AnomalySteps::of(self.scene).filter(AnomalySteps::is_long);
-        let anomaly = anomaly.and_then(|anomaly| {
-            anomaly
-                .rows(order.as_size(), false, self.scene.styles)
-                .pop()
-        });
+        let anomaly =
+            anomaly.and_then(|anomaly| anomaly.rows(order.as_size(), self.scene.styles).pop());
         if let Some(line) = anomaly.or_else(|| self.order_line(order.width)) {
             line.centered().render(order, buffer);
         }

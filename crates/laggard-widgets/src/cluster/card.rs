@@ -17,6 +17,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     banner::Banner,
     canvas::first_fitting,
+    capitals::CAPITAL_ROWS,
     labels::Fields,
     letters::{BlockLetters, LetterSize},
 };
@@ -31,7 +32,7 @@ const MIN_WIDTH_FOR_PADDED_NAME: u16 = 14;
 /// At most this many siblings get a band of their own.
 const MAX_BANDS: usize = 3;
 /// In a picture of more cards, block letters would hide the pattern of the colours.
-pub(super) const MAX_LETTERED_CARDS: usize = 12;
+const MAX_LETTERED_CARDS: usize = 12;
 /// A card shows at most this many badges.
 const MAX_BADGES: usize = 2;
 /// A name that is clipped to fewer columns is hard to recognise.
@@ -237,14 +238,19 @@ impl Card {
         self
     }
 
-    /// Returns the rows of a card of `height` rows that its banner may take.
-    fn banner_rows(&self, height: u16) -> u16 {
+    /// Returns the rows of a card that `banner` may take. Its band gets at most half of them.
+    fn banner_rows(&self, banner: &Banner, Size { width, height }: Size) -> u16 {
         let kept = match &self.face {
             Face::Siblings(siblings) => cells(siblings.len().min(MAX_BANDS)),
             _ => 1,
         };
         let half = self.key.as_ref().map_or(height / 2, |key| key.banner_rows);
-        half.min(height.saturating_sub(kept))
+        let subject = if half > CAPITAL_ROWS {
+            banner.subject_rows(width)
+        } else {
+            0
+        };
+        (half + subject).min(height.saturating_sub(kept))
     }
 
     fn badge_rows(&self, height: u16) -> u16 {
@@ -442,7 +448,7 @@ impl CardWidget<'_> {
         let Some(banner) = &self.card.banner else {
             return area;
         };
-        let room = Size::new(area.width, self.card.banner_rows(area.height));
+        let room = Size::new(area.width, self.card.banner_rows(banner, area.as_size()));
         if room.height == 0 && self.card.key.is_some() && banner.is_event() {
             // A key that has a single row shares it with its event.
             let [value, event] = area.layout(&Layout::horizontal([

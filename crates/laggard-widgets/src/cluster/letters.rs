@@ -4,6 +4,8 @@
 //! stroke goes on in the next cell. So a vertical stroke always fills whole cells, which are drawn
 //! as background, and half blocks are only used for horizontal strokes.
 
+use std::ops::Range;
+
 use laggard_term::paint::cells;
 use ratatui::{
     buffer::Buffer,
@@ -136,21 +138,26 @@ impl LetterSize {
         if word.is_empty() || word.len() > room_width {
             return false;
         }
-        // One row stays free above the letters.
-        let height = if word.contains(DESCENDERS) {
-            FULL_HEIGHT
-        } else {
-            CAPITAL_HEIGHT
-        };
         let margin = if self.scale * self.stretch == 1 {
             1
         } else {
             MARGIN
         };
-        height * self.scale / 2 < usize::from(room.height)
-            && self
-                .columns(word)
-                .is_some_and(|columns| columns.len() + 2 * margin <= room_width)
+        // One row stays free above the letters, and one below. A word without tall letters has
+        // the upper one already.
+        self.columns(word).is_some_and(|columns| {
+            let rows = self.inked_rows(&columns);
+            columns.len() + 2 * margin <= room_width
+                && rows.end + 2 - rows.start.min(1) <= room.height.into()
+        })
+    }
+
+    /// Returns the rows in which `columns` have pixels, counted from the top of a capital letter.
+    fn inked_rows(self, columns: &[u16]) -> Range<usize> {
+        let bits = columns.iter().fold(0_u16, |all, bits| all | bits);
+        let first = bits.trailing_zeros() as usize;
+        let end = (u16::BITS - bits.leading_zeros()) as usize;
+        first * self.scale / 2..(end * self.scale).div_ceil(2)
     }
 
     /// Returns the pixel columns of a word as bit masks, in which the lowest bit is the top pixel.
@@ -198,7 +205,9 @@ impl Widget for BlockLetters<'_> {
         let scale = self.size.scale;
         let spare_rows = usize::from(area.height.saturating_sub(self.size.capital_rows()));
         let spare_rows = spare_rows.saturating_sub(scale * usize::from(self.size.has_descenders));
-        let top = 2 * spare_rows.div_ceil(2).max(1);
+        let lowest =
+            usize::from(area.height).saturating_sub(self.size.inked_rows(&columns).end + 1);
+        let top = 2 * spare_rows.div_ceil(2).max(1).min(lowest);
         let is_set = |bits: u16, pixel: usize| {
             let y = pixel.checked_sub(top).map(|below_top| below_top / scale);
             y.is_some_and(|y| y < FULL_HEIGHT && bits & (1 << y) != 0)

@@ -53,8 +53,6 @@ const MAX_CARD_WIDTH: u16 = 96;
 pub(super) const CARD_HEIGHT: u16 = 8;
 /// A narrower card has no room for letters of twice the size, so more rows would stay empty.
 const MIN_WIDTH_FOR_DOUBLING: u16 = 42;
-/// The banner of a narrower card has no room for the name of a guarantee.
-const MIN_WIDTH_FOR_GUARANTEE: u16 = 22;
 /// A narrower card would hold block letters for hardly any value.
 const MIN_WIDTH_FOR_LETTERS: u16 = 16;
 /// The height of a card that has room for a verdict of three rows.
@@ -397,8 +395,7 @@ impl<'a> CardRow<'a> {
         if !anomaly.is_long() && anomaly.steps.iter().all(|step| has_line(step.operation)) {
             return;
         }
-        let names_guarantee = self.least_width < MIN_WIDTH_FOR_GUARANTEE || scene.views.len() > 2;
-        let rows = anomaly.rows(area.as_size(), names_guarantee, scene.styles);
+        let rows = anomaly.rows(area.as_size(), scene.styles);
         let Some(width) = rows.iter().map(Line::width).max() else {
             return;
         };

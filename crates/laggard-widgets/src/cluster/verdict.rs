@@ -227,16 +227,8 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
         Some(incident) if !operation.act.is_read() => VerdictPlace::Replica(incident.node),
         _ => VerdictPlace::Replica(snapshot.replica_of_operation(operation)?),
     };
-    let mut subject = subject(view, operation, contact);
-    // With more than two operations, the steps above the cards name the value.
-    if let Some(incident) = &incident
-        && let Some(name) = incident.kind.guarantee()
-        && (subject.is_empty() || incident.operations.len() > 2)
-    {
-        subject = vec![format!("breaks {name}"), format!("× {name}")];
-    }
     let banner = Banner {
-        subject,
+        subject: subject(view, operation, contact),
         ..Banner::new(Tone::Alarm, [word])
     };
     Some(DatedVerdict {

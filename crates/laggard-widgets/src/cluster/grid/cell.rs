@@ -19,7 +19,6 @@ use super::square::{Cell, Square};
 use crate::{
     cluster::{
         canvas::middle,
-        card::{Face, MAX_LETTERED_CARDS},
         marks::{self, ReplicaMark},
         placement::Placement,
         quorum::Quorums,
@@ -35,8 +34,6 @@ use crate::{
 const MIN_CARD_WIDTH: u16 = 11;
 /// The rows of a card's name, value and version.
 const MIN_CARD_HEIGHT: u16 = 3;
-/// The rows of the lowest card with block letters.
-const LETTERS_CARD_HEIGHT: u16 = 7;
 /// The width of a name such as `3 tokyo`.
 const USUAL_NAME_WIDTH: usize = 7;
 const MIN_TILE_WIDTH: u16 = 4;
@@ -79,39 +76,19 @@ impl Cells<'_> {
 
     /// Draws cards whose first row has the name.
     fn draw_cards(&self, cards: &[Placement], buffer: &mut Buffer) {
-        let (whole, mut below_names): (Vec<Placement>, Vec<Placement>) =
-            cards.iter().partition(|card| {
-                cards.len() <= MAX_LETTERED_CARDS && self.shares_row_with_name(**card)
-            });
+        let mut below_names = cards.to_vec();
         for card in &mut below_names {
             card.area.y += 1;
             card.area.height -= 1;
         }
-        for bodies in [whole, below_names] {
-            if !bodies.is_empty() {
-                self.scene.draw_cards(&bodies, buffer);
-            }
+        if !below_names.is_empty() {
+            self.scene.draw_cards(&below_names, buffer);
         }
         for &Placement { node, area } in cards {
             let name = Rect { height: 1, ..area };
             buffer.set_style(name, self.card_fill(node));
             self.draw_row(node, &self.name(node), name, buffer);
         }
-    }
-
-    /// Returns true if a card has room for block letters only if the free row above them is the row
-    /// of its name.
-    fn shares_row_with_name(&self, Placement { node, area }: Placement) -> bool {
-        let face = || self.scene.focus().card(node, self.scene.styles).face;
-        area.height == LETTERS_CARD_HEIGHT
-            && self.scene.views.len() == 1
-            && !self.has_verdict(node)
-            && self.card_fill(node).bg.is_some()
-            && matches!(face(), Face::Value(_) | Face::Unknown)
-    }
-
-    fn has_verdict(&self, node: NodeId) -> bool {
-        ReplicaMark::of_verdict(self.scene, node).is_some()
     }
 
     fn is_crashed(&self, node: NodeId) -> bool {
