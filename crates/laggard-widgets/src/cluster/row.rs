@@ -14,7 +14,7 @@
 //! Each layer has rows of its own. These depend only on the area and on the kind of cluster, and
 //! never on what is happening in it, so that the cards hold still.
 
-use laggard_sim::NodeId;
+use laggard_sim::{NodeId, data::Value};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
@@ -57,6 +57,12 @@ const MIN_WIDTH_FOR_DOUBLING: u16 = 42;
 const MIN_WIDTH_FOR_LETTERS: u16 = 16;
 /// The height of a card that has room for a verdict of three rows.
 const SMALL_CARD_HEIGHT: u16 = 5;
+/// The height of a card whose value and verdict are in ordinary type.
+const PLAIN_CARD_HEIGHT: u16 = 6;
+/// With fewer columns for a card and its gap, a word of five block letters does not fit.
+const MIN_PITCH_FOR_WORDS: u16 = 22;
+/// A value of this many block letters fits into a narrow card too.
+const SHORT_VALUE_WIDTH: usize = 3;
 /// The height of a card with block letters of twice the size.
 pub(super) const DOUBLED_CARD_HEIGHT: u16 = 13;
 /// The rows below the cards that have room for two lanes and the sides, or for a fork.
@@ -220,6 +226,25 @@ impl<'a> CardRow<'a> {
         }
     }
 
+    /// Returns the rows that a card can use. Cards that will hold one word in ordinary type leave
+    /// more rows to the network. Only the preset decides that, so that no write moves a card.
+    fn card_height(&self) -> u16 {
+        let snapshot = self.scene.snapshot;
+        let initial = snapshot
+            .run
+            .ledger()
+            .initial_version(snapshot.scenario.focus);
+        let holds_one_word = snapshot.scenario.keys.len() == 1
+            && initial.is_some_and(|version| {
+                matches!(&version.value, Value::Text(text) if text.width() > SHORT_VALUE_WIDTH)
+            });
+        if holds_one_word && self.area.width / cells(self.columns.len()) < MIN_PITCH_FOR_WORDS {
+            PLAIN_CARD_HEIGHT
+        } else {
+            CARD_HEIGHT
+        }
+    }
+
     /// Divides the rows among the layers, the most important first. Those below the cards get all
     /// that remain.
     fn heights(&self) -> Heights {
@@ -265,7 +290,8 @@ impl<'a> CardRow<'a> {
         }
         // The score of a workload takes its row from the wires, so that the cards keep their height.
         let has_score = scene.snapshot.run.simulation().has_had_workload();
-        below += budget.take(row_if(has_wires && !has_score));
+        let spare_row = budget.take(row_if(has_wires && !has_score));
+        below += spare_row;
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
         let width = self.columns[0].area.width;
         let has_letters = width >= MIN_WIDTH_FOR_LETTERS;
@@ -276,8 +302,14 @@ impl<'a> CardRow<'a> {
         heights.ring_gap = budget.take(row_if(heights.ring > 0));
 
         // The last row of a program's card has its printed line.
-        let usual = CARD_HEIGHT + row_if(scene.snapshot.runs_program());
+        let usual = self.card_height() + row_if(scene.snapshot.runs_program());
         heights.cards += budget.take_up_to(usual - heights.cards);
+        // If a single row is missing, the wires do without it, so that the cards keep their letters.
+        // The sums of a counter and the reports of standbys need it more.
+        let can_spare = !has_counters(scene) && scene.snapshot.view.replicas[0].sql.is_none();
+        if can_spare && heights.cards + spare_row == usual {
+            heights.cards = usual;
+        }
 
         budget.take_up_to((FULL_HEIGHT_BELOW * row_if(has_wires)).saturating_sub(below + 1));
         if heights.stems == 0 {
