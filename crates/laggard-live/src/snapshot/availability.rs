@@ -92,7 +92,7 @@ impl SideAvailability {
             (true, true) => &["available: can write and read", "available"],
             (true, false) => &["can write, NO READS", "NO READS"],
             (false, true) => &["can read, NO WRITES", "NO WRITES"],
-            (false, false) => &["NO WRITES OR READS", "NO WRITES"],
+            (false, false) => &["NO WRITES OR READS", "NO ACCESS"],
         };
         let counted = |count: CopyCount| format!("{} of {}", count.here, count.total);
         let (subject, abilities) = match self.basis {

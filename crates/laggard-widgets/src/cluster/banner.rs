@@ -65,6 +65,14 @@ impl Banner {
         }
     }
 
+    /// Returns a banner with only the form that suits `width` columns.
+    pub(super) fn shortened_to(&self, width: u16) -> Self {
+        Self::new(
+            self.tone,
+            with_margins(&self.forms, width).or(self.forms.last()),
+        )
+    }
+
     /// Returns true if the banner announces something that has happened.
     pub(super) fn is_event(&self) -> bool {
         matches!(self.tone, Tone::Alarm | Tone::Mitigation)

@@ -566,14 +566,23 @@ impl<'a> CardRow<'a> {
         }
     }
 
-    /// Says in the row `y` what each side of a partition can do.
+    /// Says in the row `y` what each side of a partition can do. Sides that can do the same get
+    /// the form that fits the narrowest of them.
     fn draw_sides(&self, y: u16, buffer: &mut Buffer) {
         let scene = self.scene;
         let are_together =
             |left: &Placement, right: &Placement| !scene.has_wall_between(left.node, right.node);
-        for side in self.columns.chunk_by(are_together) {
-            let banner = scene.side_banner(side[0].node);
-            banner.draw(row_along(side, y), scene.styles, buffer);
+        let sides: Vec<(Banner, Rect)> = self
+            .columns
+            .chunk_by(are_together)
+            .map(|side| (scene.side_banner(side[0].node), row_along(side, y)))
+            .collect();
+        for (banner, area) in &sides {
+            let alike = sides
+                .iter()
+                .filter(|(other, _)| other.forms.last() == banner.forms.last());
+            let width = alike.fold(area.width, |width, (_, other)| width.min(other.width));
+            banner.shortened_to(width).draw(*area, scene.styles, buffer);
         }
     }
 
