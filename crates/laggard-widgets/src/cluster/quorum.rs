@@ -76,7 +76,8 @@ impl<'a> Quorums<'a> {
         quorums
     }
 
-    /// Returns true if a replica acknowledged the write before it answered the read.
+    /// Returns true if a replica acknowledged the write before it answered the read, and both
+    /// operations have reached their quorums.
     pub(super) fn is_in_both(&self, node: NodeId) -> bool {
         let (Some(write), Some(read)) = (self.write, self.read) else {
             return false;
@@ -84,7 +85,15 @@ impl<'a> Quorums<'a> {
         let is_in_order = write
             .returned
             .is_some_and(|returned| returned < read.invoked);
-        is_in_order && write.answered.contains(&node) && read.answered.contains(&node)
+        let is_in_quorum = |operation: &RunOperation| {
+            operation.answered.contains(&node)
+                && operation.answered.len() >= operation.required.into()
+                && operation
+                    .answer
+                    .as_ref()
+                    .is_none_or(OperationOutcome::is_ok)
+        };
+        is_in_order && is_in_quorum(write) && is_in_quorum(read)
     }
 
     /// Returns a label with its answer for each replica that has changed since it answered the read.
