@@ -106,7 +106,8 @@ impl<'a> BelowCards<'a> {
         let has_wires = fork == 0 || has_room_for_both;
 
         let mut trunk = budget.take(row_if(has_wires && above.zones.len() > 1));
-        let inside = Arcs::of_cards(above.links, above.cards, above.zones, 1);
+        let most_lanes = (read + budget.left).saturating_sub(1).max(1);
+        let inside = Arcs::of_cards(above.links, above.cards, above.zones, most_lanes);
         let wants_wires = has_wires && inside.lanes() > 0;
         let mut wires = read + budget.take((MIN_WIRE_HEIGHT - read) * row_if(wants_wires));
         // Without wires, a blank row keeps the chips of the details from the cards.

@@ -29,6 +29,8 @@ use crate::{
 
 /// With more cards than this, an arc for each pair would be a tangle.
 const MAX_CARDS_WITH_OWN_ARCS: usize = 3;
+/// More cuts than this are easier to read as a list.
+const MAX_DRAWN_CUTS: usize = 3;
 /// The largest number of rows from one lane to the next.
 const MAX_LANE_PITCH: u16 = 4;
 
@@ -127,18 +129,38 @@ impl<'a> Arcs<'a> {
         special.shared_sort_by_key(|link| {
             (!link.is_picked, !link.is_cut(), Reverse(link.distinction))
         });
-        for link in special {
+        let arcs = Self::with_own_arcs(groups.clone(), &special, &stops, lanes);
+        if special
+            .iter()
+            .all(|link| !link.is_cut() || arcs.has_own_arc(link))
+            && links.iter().filter(|link| link.is_cut()).count() <= MAX_DRAWN_CUTS
+        {
+            return arcs;
+        }
+        // Some of the cuts would be taken for all of them, so they are only listed.
+        special.retain(|link| link.is_picked || !link.is_cut());
+        Self::with_own_arcs(groups, &special, &stops, lanes)
+    }
+
+    /// Makes an arc of each group, and one for each of the `special` links that fits into `lanes`.
+    fn with_own_arcs(
+        mut groups: Vec<Vec<&'a Link>>,
+        special: &[&'a Link],
+        stops: &[Stop],
+        lanes: u16,
+    ) -> Self {
+        for &link in special {
             let mut trial = groups.clone();
             for group in &mut trial {
                 group.retain(|other| other.ends != link.ends);
             }
             trial.retain(|group| !group.is_empty());
             trial.push(vec![link]);
-            if Self::of_groups(trial.clone(), &stops).lanes() <= lanes {
+            if Self::of_groups(trial.clone(), stops).lanes() <= lanes {
                 groups = trial;
             }
         }
-        Self::of_groups(groups, &stops)
+        Self::of_groups(groups, stops)
     }
 
     /// Arranges the trunk for the links that have no arc `inside` the boxes: an arc for each pair of
