@@ -106,6 +106,7 @@ pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
 pub use saved::{EncodeSessionError, encode_session};
 pub use sentences::{CallError, StatusMessage};
+pub use snapshot::severed::SeveredCopy;
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView,

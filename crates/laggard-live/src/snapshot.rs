@@ -20,6 +20,7 @@ pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
 pub(crate) mod replies;
+pub(crate) mod severed;
 pub(crate) mod sides;
 pub(crate) mod step_focus;
 pub(crate) mod suggested_values;
@@ -114,6 +115,8 @@ pub struct Snapshot {
     pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
     /// The recently dropped messages, newest first.
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
+    /// The copies in flight that will not be accepted, because their sender has crashed.
+    pub severed_copies: LazyValue<Vec<severed::SeveredCopy>>,
     /// What has last happened between the client and the replica of each recent operation.
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
     /// See [`Self::mitigation_of`].
@@ -466,6 +469,7 @@ impl Snapshot {
             operations: Arc::new(run.history().clone()),
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
+            severed_copies: on_demand(&run, severed::severed_copies),
             connection_events: on_demand(&run, connection_events),
             mitigations: on_demand(&run, mitigation::recent_mitigations),
             probed_sides: Arc::default(),

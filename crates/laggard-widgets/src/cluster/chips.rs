@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::{DroppedMessage, Snapshot};
+use laggard_live::{DroppedMessage, SeveredCopy, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
     action::AntiEntropySchedule, data::Value, protocol::MessageKind,
@@ -134,6 +134,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             // A reply to a read could give away the answer to a question.
             Payload::Answer if snapshot.has_question() => false,
             _ if note.is_some() => true,
+            _ if is_severed(snapshot, message) => false,
             // It would look like a surviving copy of a write that its sender may have lost.
             _ if !snapshot.is_up(message.from) && snapshot.blocks(message.from, message.to) => {
                 false
@@ -250,7 +251,31 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
     })
 }
 
+/// Returns the copies that were dropped with their connection. A question hides their fate.
+pub(super) fn severed_copies(snapshot: &Snapshot) -> &[SeveredCopy] {
+    if snapshot.has_question() {
+        &[]
+    } else {
+        &snapshot.severed_copies
+    }
+}
+
+pub(super) fn is_severed(snapshot: &Snapshot, message: &MessageView) -> bool {
+    severed_copies(snapshot)
+        .iter()
+        .any(|copy| copy.message.id == message.id)
+}
+
 impl Chip {
+    /// Returns the chip that a copy had until its connection closed.
+    pub(super) fn of_severed(copy: &SeveredCopy) -> Self {
+        Self {
+            message: copy.message.clone(),
+            payload: Payload::Write,
+            note: None,
+        }
+    }
+
     pub(super) fn payload(&self) -> Payload {
         self.payload
     }

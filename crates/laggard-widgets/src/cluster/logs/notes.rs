@@ -18,6 +18,7 @@ use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 use super::entries::ShownKeys;
+use crate::cluster::chips::is_severed;
 use crate::sql_status::SqlStatus;
 
 /// One note in several forms, the longest first. An empty list means that there is nothing to note.
@@ -191,6 +192,7 @@ impl<'a> Notes<'a> {
             .messages
             .iter()
             .filter(|message| message.to == self.node && self.adds_to_log(message))
+            .filter(|message| !is_severed(self.snapshot, message))
             .min_by_key(|message| message.arrives)
     }
 

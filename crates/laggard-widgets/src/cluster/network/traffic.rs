@@ -6,7 +6,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_live::DroppedMessage;
+use laggard_live::{DroppedMessage, SeveredCopy};
 use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -23,7 +23,7 @@ use super::{
 };
 use crate::cluster::{
     canvas::middle,
-    chips::{Chip, Payload, recent_drops},
+    chips::{Chip, Payload, recent_drops, severed_copies},
     scene::Scene,
 };
 
@@ -59,6 +59,9 @@ impl Traffic<'_, '_> {
         let scene = self.network.scene;
         for dropped in recent_drops(scene.snapshot) {
             self.draw_drop(dropped);
+        }
+        for copy in severed_copies(scene.snapshot) {
+            self.draw_severed(copy);
         }
         // Writes get their places first, and a short way before a long one, which has more room. On one
         // way, a chip near an end pushes the others towards the middle, so that none seems to overtake.
@@ -259,6 +262,27 @@ impl Traffic<'_, '_> {
                 return;
             }
         }
+    }
+
+    /// Marks the place that a copy had reached when its sender crashed.
+    fn draw_severed(&mut self, copy: &SeveredCopy) {
+        let scene = self.network.scene;
+        let message = &copy.message;
+        let Some(wire) = self.network.wire_between(message.from, message.to) else {
+            return;
+        };
+        let chip = Chip::of_severed(copy);
+        let names = chip.label(&scene.views).forms;
+        let forms: Vec<Line<'_>> = names
+            .iter()
+            .map(|name| format!(" × {name} dropped "))
+            .chain(["×".to_owned()])
+            .map(|text| scene.styles.span(text, ColourRole::Trouble).into())
+            .collect();
+        let route = wire.route_from(message.from);
+        let progress = chip.covered(FULL_PROGRESS, copy.at);
+        self.surface
+            .put_moving_chip(&route, &forms, progress, route.track.len());
     }
 
     /// Marks the place at which a message has just been dropped.
