@@ -90,10 +90,15 @@ impl AnomalySteps {
         let witness = steps
             .iter_mut()
             .find(|step| step.operation == incident.witness)?;
-        witness.verb_and_value += scene
-            .styles
-            .span(format!(" {}", incident.kind.word()), ColourRole::Trouble);
-        if latest.contacts.last() == Some(&incident.node) {
+        let is_at_contact = latest.contacts.last() == Some(&incident.node);
+        let mut verdict = format!(" {}", incident.kind.word());
+        // A write can go wrong at another replica than the one that accepted it.
+        if !is_at_contact && !witness.is_read {
+            witness.verb_and_value += std::mem::take(&mut witness.place);
+            verdict = format!(",{verdict} at {}", snapshot.replica_name(incident.node));
+        }
+        witness.verb_and_value += scene.styles.span(verdict, ColourRole::Trouble);
+        if is_at_contact {
             witness.place = Span::default();
         }
 

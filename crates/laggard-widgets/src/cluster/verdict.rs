@@ -8,9 +8,13 @@ use laggard_explain::{
     stage::Requirement,
 };
 use laggard_live::{Incident, IncidentKind, MitigationKind, Snapshot};
-use laggard_run::check::{AnomalyKind, run_history::RunOperation};
+use laggard_run::check::{
+    AnomalyKind,
+    run_history::{FaultKind, RunOperation},
+};
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimDuration,
+    action::NodeFault,
 };
 
 use super::{
@@ -104,6 +108,7 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
         latest.is_some_and(|latest| latest.invoked.position.step <= loss.step)
     };
     dated.extend(losses.filter(|loss| loss.verdict.key == focus.key() || is_recent(loss)));
+    dated.retain(|dated| !dated.is_superseded(snapshot));
     // A loss outweighs the repair that has caused it.
     dated.shared_sort_by_key(|dated| {
         (
@@ -208,6 +213,23 @@ fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
 struct DatedVerdict {
     step: u64,
     verdict: Verdict,
+}
+
+impl DatedVerdict {
+    /// Returns true if the verdict would be taken for the result of a later fault. That is an outage
+    /// of its replica or, for a lost write, a new partition.
+    fn is_superseded(&self, snapshot: &Snapshot) -> bool {
+        let newest_first = snapshot.operations.faults.iter().rev();
+        let mut later = newest_first.take_while(|fault| fault.position.position.step > self.step);
+        later.any(|fault| match fault.kind {
+            FaultKind::Node { node, fault, .. } => {
+                self.verdict.place == VerdictPlace::Replica(node)
+                    && !matches!(fault, NodeFault::Restart | NodeFault::Thaw)
+            }
+            FaultKind::Partition { .. } => self.verdict.is_loss,
+            _ => false,
+        })
+    }
 }
 
 fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict> {
