@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{ReplicaFreshness, Snapshot, TraceSide};
+use laggard_run::check::WriteRecord;
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,
@@ -120,6 +121,34 @@ impl KeyView {
             log.committed.is_some_and(|last| entry.number > last)
                 && self.held(node).contains_id(entry.version.id)
         })
+    }
+
+    /// Returns the acknowledged write that `node` holds and a later primary lacks. The replica will
+    /// discard it when it follows that primary. A question hides it.
+    pub(super) fn write_at_risk(&self, node: NodeId) -> Option<&WriteRecord> {
+        let run = &self.snapshot.run;
+        let primary = run.simulation().log_view(node)?.diverged_from?.primary;
+        let record = run.ledger().find(self.held(node).newest()?)?;
+        let is_missing = match self.snapshot.freshness(primary) {
+            ReplicaFreshness::Stale(stale) => stale.missing.contains(&record.version.id),
+            ReplicaFreshness::InConflict => record.acknowledged_at().is_some(),
+            ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => false,
+        };
+        is_missing.then_some(record)
+    }
+
+    /// Returns the write at risk that `node` misses. Waiting will not bring it, so it is not lag.
+    fn missed_by_failover(&self, node: NodeId) -> Option<WriteId> {
+        let ReplicaFreshness::Stale(stale) = self.snapshot.freshness(node) else {
+            return None;
+        };
+        let newest = *stale.missing.last()?;
+        let mut holders = self
+            .snapshot
+            .node_ids()
+            .filter(|other| self.held(*other).newest() == Some(newest));
+        self.write_at_risk(holders.next()?)
+            .map(|record| record.version.id)
     }
 
     pub(super) fn is_owner(&self, node: NodeId) -> bool {
@@ -353,6 +382,9 @@ impl KeyView {
         }
         if !snapshot.rival_primaries().is_empty() && !is_unconfirmed {
             return term_note.unwrap_or_default();
+        }
+        if let Some(write) = self.missed_by_failover(node) {
+            return vec![format!("lacks {}", short_version(snapshot, write))];
         }
         match snapshot.freshness(node) {
             ReplicaFreshness::Hidden => return Vec::new(),

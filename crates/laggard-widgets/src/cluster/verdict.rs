@@ -9,7 +9,7 @@ use laggard_explain::{
 };
 use laggard_live::{Incident, IncidentKind, MitigationKind, Snapshot};
 use laggard_run::check::{
-    AnomalyKind,
+    AnomalyKind, WriteRecord,
     run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{
@@ -60,7 +60,8 @@ pub(super) enum VerdictPlace {
 }
 
 /// Returns at most one verdict for each card, the newest first. Under a workload, the user's own
-/// operation hides those on others. Two primaries come last, because they are a state and not an event.
+/// operation hides those on others. Two primaries and writes at risk come last, because they are
+/// states and not events.
 ///
 /// The verdict on an operation stands until the next operation begins or its answer is outdated. That
 /// on a lost write of the chosen key stands until the next write of that key. The failure of a
@@ -122,6 +123,7 @@ pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
         .into_iter()
         .map(|dated| dated.verdict)
         .chain(of_rival_primaries(focus))
+        .chain(of_writes_at_risk(focus))
     {
         match verdicts
             .iter_mut()
@@ -207,6 +209,27 @@ fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
     };
     let verdict = |node| Verdict::new(view, VerdictPlace::Replica(node), banner.clone());
     rivals.into_iter().map(verdict).collect()
+}
+
+/// Returns a verdict for each replica whose value a failover has left behind.
+fn of_writes_at_risk(view: &KeyView) -> impl Iterator<Item = Verdict> {
+    view.snapshot.node_ids().filter_map(|node| {
+        let record = view.write_at_risk(node)?;
+        let banner = Banner {
+            subject: write_subject(view, record),
+            ..Banner::new(Tone::Alarm, ["AT RISK"])
+        };
+        Some(Verdict::new(view, VerdictPlace::Replica(node), banner))
+    })
+}
+
+/// Returns the forms of the words above the verdict on a write.
+fn write_subject(view: &KeyView, record: &WriteRecord) -> Vec<String> {
+    let value = match &record.version.value {
+        value if value.is_tombstone() => "delete".to_owned(),
+        value => view.labels.short(value, MAX_VALUE_WIDTH),
+    };
+    owned_by(&view.snapshot, record.writer(), value)
 }
 
 /// A verdict with the step of the run in which it was reached.
@@ -396,12 +419,8 @@ fn of_lost_write(view: &KeyView, shows_workload: bool) -> Option<DatedVerdict> {
         return None;
     }
 
-    let value = match &record.version.value {
-        value if value.is_tombstone() => "delete".to_owned(),
-        value => view.labels.short(value, MAX_VALUE_WIDTH),
-    };
     let banner = Banner {
-        subject: owned_by(snapshot, record.writer(), value),
+        subject: write_subject(view, record),
         ..Banner::new(Tone::Alarm, [IncidentKind::LostWrite.word()])
     };
     Some(DatedVerdict {
