@@ -57,6 +57,7 @@ pub(super) struct Card {
     /// The name of the key, if the picture has several.
     pub(super) key: Option<CardKey>,
     pub(super) is_crashed: bool,
+    pub(super) is_frozen: bool,
     /// True if the replica runs a user's program, of which nothing survives a crash.
     pub(super) is_diskless: bool,
     /// Why the replica answers no reads of this key although it may hold it.
@@ -318,6 +319,15 @@ pub(super) fn draw_cards(
     }
 }
 
+/// Returns the dimmed fill of a value at a frozen replica.
+pub(super) fn frozen_fill(colour: &str, styles: Styles<'_>) -> Style {
+    if styles.has_fills() {
+        styles.faded_chip(colour, "").style
+    } else {
+        styles.fill(colour)
+    }
+}
+
 /// The name above a card.
 pub(super) struct CardName<'a> {
     pub(super) name: &'a str,
@@ -439,7 +449,24 @@ impl CardWidget<'_> {
         if matches!(self.card.face, Face::NoCopy) {
             self.styles.style(ColourRole::Dim)
         } else {
-            self.styles.fill(&self.card.colour)
+            self.fill_of(&self.card.colour)
+        }
+    }
+
+    /// Returns the fill of a value, which is dimmed on a frozen card.
+    fn fill_of(&self, colour: &str) -> Style {
+        if self.card.is_frozen {
+            frozen_fill(colour, self.styles)
+        } else {
+            self.styles.fill(colour)
+        }
+    }
+
+    fn footer_fill(&self) -> Style {
+        if self.card.is_frozen {
+            self.fill()
+        } else {
+            self.styles.footer(&self.card.colour)
         }
     }
 
@@ -526,7 +553,7 @@ impl CardWidget<'_> {
 
     fn render_footer(&self, area: Rect, buffer: &mut Buffer) {
         if self.is_filled() {
-            buffer.set_style(area, self.styles.footer(&self.card.colour));
+            buffer.set_style(area, self.footer_fill());
         }
         let inner = area.inner(Margin::new(1, 0));
         let room = usize::from(inner.width);
@@ -562,7 +589,7 @@ impl CardWidget<'_> {
     /// Draws the badges as further rows of the footer.
     fn render_badges(&self, area: Rect, buffer: &mut Buffer) {
         let is_filled = self.is_filled() && !self.card.is_crashed;
-        let footer = self.styles.footer(&self.card.colour).not_bold();
+        let footer = self.footer_fill().not_bold();
         if is_filled {
             buffer.set_style(area, footer);
         }
@@ -620,7 +647,7 @@ impl CardWidget<'_> {
         let bands = layout.split(area);
 
         for (sibling, band) in siblings.iter().take(shown).zip(bands.iter()) {
-            let style = self.styles.fill(&sibling.colour);
+            let style = self.fill_of(&sibling.colour);
             buffer.set_style(*band, style);
             let row = LabelledRow {
                 text: &sibling.text,

@@ -206,6 +206,7 @@ impl KeyView {
             }
         };
         card.is_crashed = self.snapshot.replica(node).status == NodeStatus::Crashed;
+        card.is_frozen = self.snapshot.replica(node).status == NodeStatus::Frozen;
         card.is_diskless = self.snapshot.runs_program();
         card.badges = self.badges(node, styles);
         self.show_expiry(node, &mut card, styles);

@@ -19,6 +19,7 @@ use super::square::{Cell, Square};
 use crate::{
     cluster::{
         canvas::middle,
+        card::frozen_fill,
         marks::{self, ReplicaMark},
         placement::Placement,
         quorum::Quorums,
@@ -96,10 +97,13 @@ impl Cells<'_> {
     }
 
     fn fill(&self, node: NodeId) -> Style {
-        if self.is_crashed(node) {
-            return Style::new();
+        let styles = self.scene.styles;
+        let group = self.value_groups.group_of(node);
+        match self.value_groups.statuses[node.index()] {
+            NodeStatus::Up => group.fill(styles),
+            NodeStatus::Frozen => frozen_fill(group.value.as_deref().unwrap_or_default(), styles),
+            NodeStatus::Crashed => Style::new(),
         }
-        self.value_groups.group_of(node).fill(self.scene.styles)
     }
 
     /// Returns the style of a card's name. Above a card that is an outline or has several colours,
