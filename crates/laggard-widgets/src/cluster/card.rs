@@ -24,7 +24,7 @@ use super::{
 use crate::spacing::split_top;
 
 /// The columns of a sibling in a card of one row.
-const MIN_SIBLING_WIDTH: u16 = 8;
+const MIN_SIBLING_WIDTH: u16 = 5;
 /// An outlined card needs this many rows above its footer for block letters.
 const MIN_ROWS_FOR_OUTLINED_LETTERS: u16 = 6;
 /// From this width on, the name of the selected card has blanks around it.
@@ -37,6 +37,8 @@ const MAX_LETTERED_CARDS: usize = 12;
 const MAX_BADGES: usize = 2;
 /// A name that is clipped to fewer columns is hard to recognise.
 const MIN_NAME_WIDTH: usize = 4;
+/// A clipped value keeps at least its first letter and the ellipsis.
+const MIN_VALUE_WIDTH: usize = 2;
 pub(super) const MAX_KEY_WIDTH: usize = 9;
 /// From this width on, the footer spells out `version`.
 const WIDE_CARD: u16 = 20;
@@ -132,25 +134,28 @@ pub(super) enum NonServingRole {
     Copying,
     /// It still has the data from the time when it owned the key.
     FormerOwner,
+    /// It keeps a write as a hint for an owner. The card shows that write.
+    StandIn,
 }
 
 impl NonServingRole {
     /// Returns the forms of the lines below the value, the longest first.
-    fn forms(self) -> [&'static [&'static str]; 4] {
+    fn forms(self) -> &'static [&'static [&'static str]] {
         match self {
-            Self::FutureOwner => [
+            Self::FutureOwner => &[
                 &["takes writes,", "no reads yet"],
                 &["writes,", "no reads"],
                 &["no reads yet"],
                 &["no reads"],
             ],
-            Self::Copying => [
+            Self::Copying => &[
                 &["copies first,", "no reads yet"],
                 &["copies,", "no reads"],
                 &["no reads yet"],
                 &["no reads"],
             ],
-            Self::FormerOwner => [
+            Self::StandIn => &[&["stand-in"]],
+            Self::FormerOwner => &[
                 &["old copy,", "no longer read"],
                 &["old copy,", "not read"],
                 &["old copy, not read"],
@@ -211,7 +216,8 @@ impl Card {
         };
         let name_room = width
             .saturating_sub(sign.len() + value.width())
-            .max(width / 2);
+            .max(width / 2)
+            .min(width.saturating_sub(sign.len() + value.width().min(MIN_VALUE_WIDTH)));
         let name = clip(&key.name, name_room, "…");
         let value = clip(&value, width.saturating_sub(name.width() + sign.len()), "…");
         let mark = if key.is_chosen {
@@ -426,17 +432,18 @@ impl CardWidget<'_> {
         if self.card.is_crashed {
             self.render_crashed(area, buffer);
         } else if let Some(non_serving_role) = self.card.non_serving_role {
-            return self.render_non_serving(non_serving_role, area, buffer);
+            self.render_non_serving(non_serving_role, area, buffer);
         } else if let Face::Siblings(siblings) = &self.card.face {
-            self.render_siblings(siblings, area, buffer);
+            let spare = area.height.saturating_sub(cells(siblings.len()));
+            let [bands, badges] = split_top(area, area.height - badge_rows.min(spare));
+            self.render_siblings(siblings, bands, buffer);
+            self.render_badges(badges, buffer);
         } else if area.height == 1 || self.card.key.as_ref().is_some_and(|key| key.is_compact) {
             self.render_one_row(area, buffer);
         } else {
             self.render_background(area, buffer);
             self.render_face(face, buffer);
             self.render_footer(footer, buffer);
-        }
-        if !matches!(self.card.face, Face::Siblings(_)) {
             self.render_badges(badges, buffer);
         }
     }
@@ -588,9 +595,8 @@ impl CardWidget<'_> {
 
     /// Draws the badges as further rows of the footer.
     fn render_badges(&self, area: Rect, buffer: &mut Buffer) {
-        let is_filled = self.is_filled() && !self.card.is_crashed;
         let footer = self.footer_fill().not_bold();
-        if is_filled {
+        if self.is_filled() {
             buffer.set_style(area, footer);
         }
         for (row, forms) in area.inner(Margin::new(1, 0)).rows().zip(&self.card.badges) {
@@ -670,8 +676,8 @@ impl CardWidget<'_> {
     /// Draws a crashed replica: a dashed outline around the value on its disk.
     fn render_crashed(&self, area: Rect, buffer: &mut Buffer) {
         let inner = self.render_outline(ColourRole::Trouble, area, buffer);
-        let mut lines = vec![self.value_chip(inner.width)];
-        if inner.height > 1 && !matches!(self.card.face, Face::NoCopy) {
+        let mut lines = self.outlined_lines(inner);
+        if inner.height > cells(lines.len()) && !matches!(self.card.face, Face::NoCopy) {
             let label = if self.card.is_diskless {
                 "keeps"
             } else {
@@ -691,21 +697,39 @@ impl CardWidget<'_> {
         buffer: &mut Buffer,
     ) {
         let inner = self.render_outline(ColourRole::Dim, area, buffer);
+        let mut lines = self.outlined_lines(inner);
         let fits = |form: &&[&str]| {
-            form.len() < usize::from(inner.height)
+            cells(lines.len() + form.len()) <= inner.height
                 && form.iter().all(|text| cells(text.width()) <= inner.width)
         };
-        let mut lines = vec![self.value_chip(inner.width)];
-        for text in non_serving_role
-            .forms()
-            .into_iter()
-            .find(fits)
-            .unwrap_or_default()
-        {
+        let form = non_serving_role.forms().iter().copied().find(fits);
+        for text in form.unwrap_or_default() {
             lines.push(Line::from(self.styles.span(*text, ColourRole::Dim)));
         }
         let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
         Paragraph::new(lines).centered().render(place, buffer);
+    }
+
+    /// Returns the value or the siblings inside an outline, and then the badges that have room.
+    fn outlined_lines(&self, inner: Rect) -> Vec<Line<'static>> {
+        let mut lines = match &self.card.face {
+            Face::Siblings(siblings) if cells(siblings.len()) <= inner.height => siblings
+                .iter()
+                .map(|sibling| {
+                    self.chip(
+                        &sibling.colour,
+                        &sibling.text,
+                        &sibling.version,
+                        inner.width,
+                    )
+                })
+                .collect(),
+            _ => vec![self.value_chip(inner.width)],
+        };
+        let badges = self.card.badges.iter().take(MAX_BADGES);
+        lines.extend(badges.filter_map(|forms| first_fitting(forms.iter().cloned(), inner.width)));
+        lines.truncate(inner.height.into());
+        lines
     }
 
     /// Draws a dashed outline if the card is high enough. Returns the area inside it.
@@ -713,7 +737,7 @@ impl CardWidget<'_> {
         let outline = Block::bordered()
             .border_type(BorderType::LightDoubleDashed)
             .border_style(self.styles.style(role));
-        let mut inner = area;
+        let mut inner = area.inner(Margin::new(1, 0));
         if area.height > 2 {
             inner = outline.inner(area);
             outline.render(area, buffer);
@@ -736,11 +760,26 @@ impl CardWidget<'_> {
         } else {
             String::new()
         };
-        let padding = if version.is_empty() { 2 } else { 3 };
-        let room = usize::from(width).saturating_sub(version.width() + padding);
-        let label = format!("{} {version}", clip(&self.card.summary(), room, "…"));
-        Line::from(self.styles.chip(&self.card.colour, label.trim()))
+        self.chip(&self.card.colour, &self.card.summary(), &version, width)
     }
+
+    fn chip(&self, colour: &str, text: &str, version: &str, width: u16) -> Line<'static> {
+        let (text, version) = share_row(text, version, width.saturating_sub(2));
+        Line::from(self.styles.chip(colour, format!("{text} {version}").trim()))
+    }
+}
+
+/// Fits a value and its version into `width` columns. If too little of the value would remain, the
+/// version's number gives way, and then the name of the key before it.
+fn share_row<'a>(text: &str, version: &'a str, width: u16) -> (String, &'a str) {
+    let key = version.rsplit_once(' ').map_or(version, |(key, _)| key);
+    for (label, least) in [(version, MIN_NAME_WIDTH), (key, MIN_VALUE_WIDTH)] {
+        let room = usize::from(width).saturating_sub(label.width() + 1);
+        if !label.is_empty() && room >= text.width().min(least) {
+            return (clip(text, room, "…"), label);
+        }
+    }
+    (clip(text, width.into(), "…"), "")
 }
 
 /// One row with a value on the left and its version on the right.
@@ -759,11 +798,9 @@ impl Widget for LabelledRow<'_> {
             Line::from("]").right_aligned().render(area, buffer);
         }
         let inner = area.inner(Margin::new(1, 0));
-        let room = usize::from(inner.width).saturating_sub(self.version.width() + 1);
-        Line::from(Span::styled(clip(self.text, room, "…"), Modifier::BOLD)).render(inner, buffer);
-        Line::from(self.version)
-            .right_aligned()
-            .render(inner, buffer);
+        let (text, version) = share_row(self.text, self.version, inner.width);
+        Line::from(Span::styled(text, Modifier::BOLD)).render(inner, buffer);
+        Line::from(version).right_aligned().render(inner, buffer);
     }
 }
 

@@ -176,6 +176,9 @@ impl KeyView {
                 ..Card::default()
             };
         }
+        if let Some(card) = self.stand_in_card(node, styles) {
+            return card;
+        }
         let mut card = if self.is_owner(node) {
             Card {
                 note: self.note(node),
@@ -211,6 +214,32 @@ impl KeyView {
         card.badges = self.badges(node, styles);
         self.show_expiry(node, &mut card, styles);
         card
+    }
+
+    /// Returns the card of a running replica that does not own the key, but keeps a hint of it.
+    fn stand_in_card(&self, node: NodeId, styles: Styles<'_>) -> Option<Card> {
+        let snapshot = &self.snapshot;
+        if self.takes_writes(node) || !snapshot.is_up(node) {
+            return None;
+        }
+        let hints = &snapshot.replica(node).hints;
+        let version = hints
+            .iter()
+            .filter_map(|hint| find_version(snapshot, hint.write))
+            .filter(|version| version.key == self.key())
+            .max_by_key(|version| version.id)?;
+        let badges = hints
+            .iter()
+            .filter(|hint| hint.write == version.id)
+            .map(|hint| hint_forms(snapshot.replica_name(hint.target), styles));
+        Some(Card {
+            colour: colour_of(&version.value),
+            face: self.face(&version.value),
+            version: CardVersion::Number(version.number.into()),
+            badges: badges.collect(),
+            non_serving_role: Some(NonServingRole::StandIn),
+            ..Card::default()
+        })
     }
 
     /// Adds the time that the replica's version has left by the replica's clock. Once that is over,
@@ -470,7 +499,6 @@ impl KeyView {
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
         let replica = snapshot.replica(node);
-        let text = |text: String| styles.span(text, ColourRole::Text);
         let mut badges = Vec::new();
         badges.extend(self.uncommitted_badge(node, styles));
         for hint in &replica.hints {
@@ -478,8 +506,7 @@ impl KeyView {
             let leads = [format!("hint for {target} "), format!("hint→{target} ")];
             if let Some(mut forms) = self.write_badge(hint.write, &leads, styles) {
                 // The replica that the hint is for matters more than its value.
-                let plain = [format!("hint→{target}"), "hint".to_owned()];
-                forms.extend(plain.map(|form| Line::from(text(form))));
+                forms.extend(hint_forms(target, styles));
                 badges.push(forms);
             }
         }
@@ -563,6 +590,18 @@ impl KeyView {
         }
         Some(forms)
     }
+}
+
+/// Returns the forms of a badge that names only the replica for which a hint is kept.
+fn hint_forms(target: &str, styles: Styles<'_>) -> Vec<Line<'static>> {
+    let forms = [
+        format!("hint for {target}"),
+        format!("hint→{target}"),
+        "hint".to_owned(),
+    ];
+    forms
+        .map(|form| Line::from(styles.span(form, ColourRole::Text)))
+        .into()
 }
 
 /// Returns true if `held` has `version` itself or, for a counter or a set, its effect.

@@ -476,7 +476,13 @@ impl<'a> Legend<'a> {
         let caption_width = captions.max().unwrap_or(0);
         let room = usize::from(entries.width).saturating_sub(caption_width + digits + 2);
         for (index, group) in valued.into_iter().rev().chain(grey).enumerate() {
-            let value = group.value.as_deref().unwrap_or_default();
+            // The colour of one sibling would make it look like the winner.
+            let colour = if group.siblings.is_empty() {
+                group.value.as_deref()
+            } else {
+                None
+            };
+            let value = colour.unwrap_or_default();
             let caption = group.caption();
             let count = group.count;
             let line = if has_bars {
@@ -485,7 +491,7 @@ impl<'a> Legend<'a> {
                     + self.span(format!("{count:>width$} "), ColourRole::Title)
                     + Span::styled(bar(count, total, room), styles.bar(value))
             } else {
-                let chip = match &group.value {
+                let chip = match colour {
                     Some(value) => styles.chip(value, caption),
                     None => styles.grey_chip(caption),
                 };

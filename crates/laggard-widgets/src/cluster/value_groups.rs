@@ -33,6 +33,8 @@ enum Content {
 pub(super) struct ValueGroup {
     /// The value that gives the group its colour, or `None` for a grey group.
     pub(super) value: Option<String>,
+    /// The colour of each sibling. The list is empty for a single value.
+    pub(super) siblings: Vec<String>,
     /// The words of the legend before the version.
     name: String,
     /// The text of a tile: `v2`, or `v2+` for siblings.
@@ -131,6 +133,7 @@ impl ValueGroup {
     fn grey(name: &str, label: &str, count: usize) -> Self {
         Self {
             value: None,
+            siblings: Vec::new(),
             name: name.to_owned(),
             label: label.to_owned(),
             has_version: false,
@@ -161,6 +164,13 @@ impl ValueGroup {
         };
         Self {
             value: Some(value),
+            siblings: match held.versions() {
+                [_] => Vec::new(),
+                all => all
+                    .iter()
+                    .map(|sibling| colour_of(&sibling.value))
+                    .collect(),
+            },
             name,
             label,
             has_version: number.is_some(),

@@ -129,8 +129,21 @@ impl Cells<'_> {
         }
     }
 
+    /// Divides the columns of a running replica's cell among the colours of its siblings.
+    fn draw_siblings(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
+        let siblings = &self.value_groups.group_of(node).siblings;
+        if siblings.is_empty() || !self.scene.snapshot.is_up(node) {
+            return;
+        }
+        for (index, column) in area.columns().enumerate() {
+            let colour = &siblings[index * siblings.len() / usize::from(area.width)];
+            buffer.set_style(column, self.scene.styles.fill(colour));
+        }
+    }
+
     fn draw_tile(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
         buffer.set_style(area, self.fill(node));
+        self.draw_siblings(node, area, buffer);
         let label = &self.value_groups.group_of(node).label;
         let first_row = Rect { height: 1, ..area };
         if area.height == 1 && area.width >= MIN_WIDTH_FOR_NAME {
@@ -255,6 +268,9 @@ impl Cells<'_> {
         let is_crashed = cell.nodes.iter().any(|node| self.is_crashed(*node));
         let trouble = styles.style(ColourRole::Trouble);
         buffer.set_style(cell.area, if is_crashed { trouble } else { fill });
+        if let [node] = cell.nodes[..] {
+            self.draw_siblings(node, cell.area, buffer);
+        }
 
         let sign = cell.nodes.iter().find_map(|node| self.sign(*node));
         if sign.is_none() && cells(group.label.width()) < cell.area.width {
