@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! A bad day on the network  milk, key 1 of 3                      running  5.2 s
-//! 5 copies · write waits for 3 · read asks 1 · loss 20%        latency - 0.4 s +
+//! 5 copies · write waits for 3 · read for 1 · loss 20%        latency - 0.4 s +
 //! ```
 
 mod rules;

@@ -270,7 +270,7 @@ fn gossip_is_drawn_only_if_it_will_change_a_replica() {
         (0..16).any(|_| {
             driver.wait(500);
             driver.frame();
-            driver.text(80, 24).contains("gossip v2")
+            driver.text(80, 24).contains("anti-entropy v2")
         })
     };
     assert!(!shows_gossip("||w") && !shows_gossip("pw"));

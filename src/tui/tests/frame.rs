@@ -31,11 +31,11 @@ fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
     assert_eq!(row(&mut driver, 80, 24, 0), "Favourite colour PAUSED 1.0 s");
     assert_eq!(
         row(&mut driver, 80, 24, 1),
-        "3 copies · write waits for 1 · read asks 1 · anti-entropy latency - 2 s +"
+        "3 copies · write waits for 1 · read for 1 · anti-entropy latency - 2 s +"
     );
     assert_eq!(
         row(&mut driver, 40, 28, 1),
-        "N 3 · W 1 · R 1 latency - 2 s +"
+        "3 copies · W 1 · R 1 latency - 2 s +"
     );
     driver.keys(",");
     assert!(row(&mut driver, 80, 24, 0).contains(" past "));
@@ -44,7 +44,7 @@ fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
 #[test]
 fn the_header_states_the_rules_of_each_protocol() {
     for (name, rules) in [
-        ("favorite-color", "read asks 1 latency - 2–3 s +"),
+        ("favorite-color", "read waits for 1 latency - 2–3 s +"),
         ("redis-failover", "Redis · write waits for the primary only"),
         (
             "postgres-saved-profile",

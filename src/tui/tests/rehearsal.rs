@@ -157,7 +157,7 @@ fn a_write_on_each_side_is_lost_when_a_copy_has_crossed_the_healed_link() {
 fn a_copy_sets_out_at_the_heal() {
     let mut driver = opening();
     driver.keys("3p1w||||P|·");
-    driver.assert_shows(&["green v2 ►", "reaches tokyo in 1 s"]);
+    driver.assert_shows(&["anti-entropy v2 ►", "reaches tokyo in 1 s"]);
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn the_countdown_can_be_held_and_skipped() {
         driver.keys(story);
         let start = now(&driver);
         driver.keys("|||| |||");
-        driver.assert_shows(&["repair in 6 s", "Press g to skip ahead."]);
+        driver.assert_shows(&["anti-entropy in 6 s", "Press g to skip ahead."]);
         driver.keys(" g");
         assert_eq!(now(&driver).since(start), SimDuration::secs(10));
         driver.wait_secs(4);
@@ -214,7 +214,7 @@ fn the_countdown_can_be_held_and_skipped() {
 #[test]
 fn the_header_names_only_periodic_anti_entropy() {
     assert!(!opening().text(80, 24).contains("anti-entropy"));
-    Driver::after(3, "").assert_shows(&["read asks 1 · anti-entropy"]);
+    Driver::after(3, "").assert_shows(&["read for 1 · anti-entropy"]);
 }
 
 #[test]

@@ -189,7 +189,7 @@ fn at_quorum_only_the_larger_side_of_the_tutorial_gets_an_acknowledgement() {
         driver.keys_slowly("K▼▼►▼►⎋2pw3w", pace);
         driver.wait(7_000);
         driver.assert_shows(&[
-            "write waits for 2 · read asks 2",
+            "write waits for 2 · read waits for 2",
             "Ben wrote  red  OK",
             "but Ann got no OK for green.",
         ]);

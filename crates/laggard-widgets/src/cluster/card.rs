@@ -565,9 +565,16 @@ impl CardWidget<'_> {
         let inner = area.inner(Margin::new(1, 0));
         let room = usize::from(inner.width);
         let forms = self.card.version.forms();
+        // The gap keeps "no version" from running into "1 behind".
+        let gap = if area.width < WIDE_CARD { 1 } else { 2 };
+        let crowds_note = |form: &String| {
+            let note = self.card.note.last();
+            matches!(self.card.version, CardVersion::Number(_))
+                && note.is_some_and(|note| form.width() + gap + note.width() > room)
+        };
         // A narrow card skips the longest form, unless that is the only one.
         let candidates = match &forms[..] {
-            [_, shorter @ ..] if area.width < WIDE_CARD && !shorter.is_empty() => shorter,
+            [long, _, ..] if area.width < WIDE_CARD || crowds_note(long) => &forms[1..],
             all => all,
         };
         let mut versions = candidates.iter();
@@ -582,8 +589,6 @@ impl CardWidget<'_> {
         };
         Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
             .render(inner, buffer);
-        // The gap keeps "no version" from running into "1 behind".
-        let gap = if area.width < WIDE_CARD { 1 } else { 2 };
         let fits = |note: &&String| version.width() + gap + note.width() <= room;
         if let Some(note) = self.card.note.iter().find(fits) {
             let plain = Style::new().remove_modifier(Modifier::BOLD);

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use laggard_live::{DroppedMessage, SeveredCopy, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
-    action::AntiEntropySchedule, data::Value, protocol::MessageKind,
+    action::{AntiEntropySchedule, WritePropagation},
+    data::Value,
+    protocol::MessageKind,
 };
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
@@ -343,17 +345,26 @@ impl Chip {
         let purpose = match self.message.kind {
             MessageKind::Hint => Some("hint"),
             MessageKind::ReadReply | MessageKind::ForwardReply => Some("answer"),
-            MessageKind::Repair | MessageKind::Sync | MessageKind::SyncReply => Some("repair"),
+            MessageKind::Repair => Some("read repair"),
+            MessageKind::Sync | MessageKind::SyncReply => {
+                match snapshot.view.settings.propagation {
+                    WritePropagation::Gossip => Some("gossip"),
+                    WritePropagation::Direct => Some("anti-entropy"),
+                }
+            }
             _ => None,
         };
-        if self.payload() == Payload::Gossip {
-            let word = match snapshot.view.settings.anti_entropy.periodic() {
-                Some(_) => "gossip",
-                None => "repair",
-            };
-            forms = vec![format!("{word} {}", forms[1]), word.to_owned()];
-        } else if let Some(purpose) = purpose {
-            forms.insert(0, format!("{purpose}: {}", forms[0]));
+        if let Some(purpose) = purpose {
+            let short = format!("{purpose} {}", forms[1]);
+            match self.payload() {
+                Payload::Gossip => forms[0] = short,
+                // The colour tells the value, but only the word tells why the copy was sent.
+                Payload::Write if !view.is_one_of_several => {
+                    let long = format!("{purpose}: {}", forms[0]);
+                    forms.splice(0..0, [long, short]);
+                }
+                _ => forms.insert(0, format!("{purpose}: {}", forms[0])),
+            }
         }
         ChipLabel {
             colour: colour_of(&version.value),

@@ -406,7 +406,7 @@ impl KeyView {
             .versions()
             .iter()
             .any(|version| unconfirmed.contains(&version.id));
-        let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
+        let unconfirmed_note = vec!["no OK".to_owned()];
         if let Some(note) = self.commit_note(node) {
             return note;
         }
@@ -449,7 +449,7 @@ impl KeyView {
         let forms: &[&str] = if self.committed_state(node).is_some() {
             &["last committed", "committed"]
         } else if self.is_uncommitted(node) {
-            &["not committed", "uncommitted", "pending"]
+            &["uncommitted"]
         } else {
             return None;
         };
@@ -462,9 +462,9 @@ impl KeyView {
         let version = self.held(node).versions().last()?;
         let value = self.labels.short(&version.value, NOTE_VALUE_WIDTH);
         let forms = [
-            format!("not committed: {value}"),
-            format!("pending: {value}"),
-            format!("v{} pending", version.number),
+            format!("uncommitted: {value}"),
+            format!("v{} uncommitted", version.number),
+            format!("hides v{}", version.number),
         ];
         let line = |form| Line::from(styles.span(form, ColourRole::Text));
         Some(forms.map(line).into())

@@ -20,7 +20,6 @@ use laggard_sim::{
     cache::{CachePolicy, FillRule, LoadSource, WriteRule},
     data::ValueKind,
     protocol::{
-        leaderless::policy::ReadTargets,
         primary::policy::{PrimaryPolicy, ReadPreference},
         sql::policy::{SqlPolicy, SynchronousCommit},
     },
@@ -44,7 +43,11 @@ const SEARCHED_COMMANDS: usize = 64;
 const SEPARATOR: &str = " · ";
 
 /// The statements about a cluster, in the order in which they are shown.
-pub(super) struct Rules(Vec<Rule>);
+pub(super) struct Rules {
+    list: Vec<Rule>,
+    /// True if every replica has a copy, so that the picture shows the number of copies too.
+    is_fully_replicated: bool,
+}
 
 /// A statement about the cluster, or a part of one, in a long and a short form.
 #[derive(PartialEq, Eq)]
@@ -69,7 +72,10 @@ struct NextRequest {
 impl Rules {
     pub(super) fn of(snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
-        let mut rules = Self(Vec::new());
+        let mut rules = Self {
+            list: Vec::new(),
+            is_fully_replicated: usize::from(settings.copies) == snapshot.view.replicas.len(),
+        };
         if let Some(cache) = &settings.cache {
             rules.add_cache(cache, snapshot);
             // The rules of a single replica say nothing.
@@ -131,9 +137,9 @@ impl Rules {
                 .map(|regions| regions.names.len())
         };
         let other_rules = Self::of(other, &selection.in_other_run(other, this_run));
-        self.0
-            .retain(|rule| regions(this_run) == regions(other) && other_rules.0.contains(rule));
-        self.0.insert(
+        self.list
+            .retain(|rule| regions(this_run) == regions(other) && other_rules.list.contains(rule));
+        self.list.insert(
             0,
             Rule {
                 long: "two runs on one clock".into(),
@@ -174,14 +180,20 @@ impl Rules {
     }
 
     /// Returns the statements that fit `width` columns, each with the fullest form that does.
-    fn fitting(&self, width: usize) -> Vec<(&Rule, &str)> {
-        let fits = |shown: &[(&Rule, &str)]| {
+    fn fitting(&self, width: usize) -> Vec<(&Rule, String)> {
+        let fits = |shown: &[(&Rule, String)]| {
             join(shown.iter().map(|(_, text)| text), SEPARATOR).width() <= width
         };
-        let mut shown: Vec<_> = self.0.iter().map(|rule| (rule, &*rule.long)).collect();
+        let mut shown: Vec<_> = self
+            .list
+            .iter()
+            .map(|rule| (rule, rule.long.clone()))
+            .collect();
         loop {
-            if fits(&shown) {
-                return shown;
+            for form in [shown.clone(), without_repeated_verb(shown.clone())] {
+                if fits(&form) {
+                    return form;
+                }
             }
             match shown.iter().rposition(|(rule, _)| rule.short.is_empty()) {
                 Some(optional) => shown.remove(optional),
@@ -189,15 +201,19 @@ impl Rules {
             };
         }
 
-        // The first rule changes least often, so it is the first to be abbreviated.
+        // The first rule changes least often, so it is the first to be abbreviated or left out.
         if let Some((rule, text)) = shown.first_mut() {
-            *text = &rule.short;
+            text.clone_from(&rule.short);
         }
-        if fits(&shown) {
-            return shown;
+        let mut in_words = without_repeated_verb(shown.clone());
+        if !fits(&in_words) && self.is_fully_replicated {
+            in_words.retain(|(rule, _)| rule.setting != Some(&COPIES));
+        }
+        if fits(&in_words) {
+            return in_words;
         }
         for (rule, text) in &mut shown {
-            *text = &rule.short;
+            text.clone_from(&rule.short);
         }
         while shown.len() > 1 && !fits(&shown) {
             shown.pop();
@@ -211,7 +227,7 @@ impl Rules {
         long: impl Into<String>,
         short: impl Into<String>,
     ) {
-        self.0.push(Rule {
+        self.list.push(Rule {
             long: long.into(),
             short: short.into(),
             setting: Some(setting),
@@ -293,9 +309,9 @@ impl Rules {
                 "{} copies",
                 join(holders.iter().map(|(_, copies)| copies), " + ")
             ),
-            _ => total,
+            _ => total.clone(),
         };
-        self.add(&COPIES, copies, format!("N {}", settings.copies));
+        self.add(&COPIES, copies, total);
     }
 
     fn add_leaderless(
@@ -355,7 +371,7 @@ impl Rules {
         let settings = &snapshot.view.settings;
         if let Some(left) = snapshot.time_until_catch_up() {
             let countdown = format!(
-                "repair in {}",
+                "anti-entropy in {}",
                 countdown_text(left.max(SimDuration::secs(1)))
             );
             self.add(&ANTI_ENTROPY, &countdown, &countdown);
@@ -372,15 +388,10 @@ impl Rules {
         read: &NextRequest,
         zone: Option<ZoneId>,
     ) {
-        // With read repair, a read asks more replicas than it waits for, and their answers matter
-        // too.
-        let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
-            && settings.protocol.has_read_repair();
-        let verb = if asks_more { "waits for" } else { "asks" };
         let Rule { long, short, .. } = counted_replicas(settings, read.level, zone);
         self.add(
             &READ_LEVEL,
-            format!("{} {verb} {long}", read.subject),
+            format!("{} waits for {long}", read.subject),
             format!("R {short}"),
         );
     }
@@ -512,6 +523,19 @@ impl NextRequest {
             },
         }
     }
+}
+
+/// Leaves out the second verb in "write waits for 2 · read waits for 1".
+fn without_repeated_verb(mut shown: Vec<(&Rule, String)>) -> Vec<(&Rule, String)> {
+    const VERB: &str = " waits for ";
+    for (_, text) in shown
+        .iter_mut()
+        .filter(|(_, text)| text.contains(VERB))
+        .skip(1)
+    {
+        *text = text.replace(VERB, " for ");
+    }
+    shown
 }
 
 /// Returns the level that the latest operation of this kind has asked for, as long as it waits for
