@@ -1,5 +1,5 @@
-//! The page of all changes: a row of figures for each tested one, and below them the settings of
-//! the chosen one.
+//! The page of all changes: a row of figures for each tested one, and on a tall screen the
+//! settings of the chosen one.
 
 use laggard_explain::{
     fixes::{FixFigures, TestedFix},
@@ -35,7 +35,7 @@ const MIN_NAME_WIDTH: usize = 24;
 /// its `--set` options.
 const SETTINGS_HEIGHT: u16 = 8;
 /// The settings are left out unless the list keeps this many rows.
-const MIN_LIST_HEIGHT: u16 = 4;
+const MIN_LIST_HEIGHT: u16 = 14;
 
 pub(crate) struct FixesPage<'a> {
     pub(crate) list: &'a FilterList,
@@ -151,10 +151,6 @@ impl StatefulWidget for FixesPage<'_> {
             let padding = " ".repeat(name_width.saturating_sub(name.width()));
             Line::from(styles.span(format!(" {name}{padding}{figures}"), role))
         };
-        let notes = flow(
-            &[styles.span(table.notes.join(" "), ColourRole::Dim)],
-            area.width,
-        );
         let filter = format!("/ {}", self.list.filter());
         let head = vec![
             row(&filter, &table.heading[0], ColourRole::Dim),
@@ -162,10 +158,8 @@ impl StatefulWidget for FixesPage<'_> {
             row("no change", &table.rows[0], ColourRole::Text),
         ];
 
-        let [head_area, list_area, notes_area, settings_area] =
-            divide_page(inner, cells(head.len()), cells(notes.len()));
+        let [head_area, list_area, settings_area] = divide_page(inner, cells(head.len()));
         Paragraph::new(head).render(head_area, buffer);
-        Paragraph::new(notes).render(notes_area, buffer);
 
         let shown = self.list.filtered();
         let items = shown.iter().enumerate().map(|(index, entry)| {
@@ -197,21 +191,16 @@ impl StatefulWidget for FixesPage<'_> {
     }
 }
 
-/// Returns the areas of the table's head, the list, the notes and the chosen change. The notes get
-/// at most a third of the rows that they share with the list.
-fn divide_page(area: Rect, head_rows: u16, note_rows: u16) -> [Rect; 4] {
+/// Returns the areas of the table's head, the list and the chosen change, with a blank row between
+/// each two.
+fn divide_page(area: Rect, head_rows: u16) -> [Rect; 3] {
     let below_head = area.height.saturating_sub(head_rows);
     let settings_rows = if below_head >= SETTINGS_HEIGHT + MIN_LIST_HEIGHT {
         SETTINGS_HEIGHT
     } else {
         0
     };
-    let note_rows = note_rows.min((below_head - settings_rows) / 3);
-    Layout::vertical([
-        Length(head_rows),
-        Fill(1),
-        Length(note_rows),
-        Length(settings_rows),
-    ])
-    .areas(area)
+    Layout::vertical([Length(head_rows), Fill(1), Length(settings_rows)])
+        .spacing(1)
+        .areas(area)
 }

@@ -301,8 +301,11 @@ fn a_gap_divides_cause_and_fixes_and_the_caveats_follow_on_enter() {
     while driver.snapshot().explanation.fixes.figures.is_none() {
         driver.settle();
     }
-    driver.assert_shows(&[
+    let screen = driver.text(80, 28);
+    for caveat in [
         "Cost: Operations fail without a majority.",
         "Does not prevent: Write",
-    ]);
+    ] {
+        assert!(screen.contains(caveat), "{screen}");
+    }
 }
