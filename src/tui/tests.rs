@@ -34,6 +34,7 @@ mod incidents;
 mod joining;
 mod key_scenes;
 mod keys;
+mod label_laws;
 mod last_action;
 mod live;
 mod long_runs;

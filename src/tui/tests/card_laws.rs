@@ -18,6 +18,7 @@ use ratatui::{
 
 use super::{
     driver::{Driver, rows},
+    label_laws::check_labels,
     network_laws::{Extra, SYSTEMS, Verdict, require, scenario},
     traffic::MORE_TRAFFIC,
 };
@@ -212,6 +213,7 @@ fn check(mut driver: Driver, size: (u16, u16), phrases: &[String]) -> Verdict {
             frame.shows_the_touched_keys_in_their_rows(&before),
             frame.keeps_the_colours(&before, &driver),
             frame.has_one_event_on_at_most_half_a_card(&driver),
+            check_labels(&driver, &frame.buffer),
             before.has_marked_the_client_that_acts(&frame.snapshot),
         ];
         if let Some(why) = verdicts.into_iter().find_map(Result::err) {

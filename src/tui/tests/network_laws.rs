@@ -24,6 +24,7 @@ use ratatui::{
 use super::{
     contrast::{MEASURABLE_THEMES, check_contrast},
     driver::{Driver, rows},
+    label_laws::check_labels,
 };
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
@@ -529,6 +530,7 @@ fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
             frame.has_no_chip_at_a_card_of_its_colour(),
             frame.keeps_the_layers_apart(),
             frame.has_a_band_for_the_latest_anomaly(&before),
+            check_labels(&driver, &frame.buffer),
             check_contrast(&frame.buffer, driver.ui.theme),
             no_client_has_crossed(&before, &snapshot),
             require(may_move || frame.cards == cards, || {
