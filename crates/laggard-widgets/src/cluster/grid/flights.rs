@@ -18,6 +18,7 @@ use ratatui::{
 use super::{cell::is_card, square::Square};
 use crate::{
     cluster::{
+        chips::is_severed,
         key_view::{colour_of, find_version},
         scene::Scene,
         value_groups::ValueGroups,
@@ -112,7 +113,7 @@ fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
         // A message that its link will lose does not say whether it is also cut off.
         let is_cut_off = message.is_blocked()
             || (message.is_lost() && scene.snapshot.blocks(message.from, message.to));
-        if is_cut_off || message.from == message.to {
+        if is_cut_off || is_severed(scene.snapshot, message) || message.from == message.to {
             continue;
         }
         let Some((node, purpose)) = purpose_of(scene, message, &waiting) else {
