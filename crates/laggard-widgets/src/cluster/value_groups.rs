@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use laggard_sim::{NodeId, NodeStatus, WriteId, data::KeyState};
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
-use ratatui::style::Style;
+use ratatui::{layout::Rect, style::Style};
 
 use super::{
     key_view::{KeyView, colour_of},
@@ -128,6 +128,21 @@ impl ValueGroup {
             Some(value) => styles.fill(value),
             None => styles.grey_chip("").style,
         }
+    }
+
+    /// Returns each column of `area` with its fill. Siblings divide the columns among them.
+    pub(super) fn column_fills(
+        &self,
+        area: Rect,
+        styles: Styles<'_>,
+    ) -> impl Iterator<Item = (Rect, Style)> {
+        let whole = self.fill(styles);
+        area.columns().enumerate().map(move |(index, column)| {
+            let sibling = self
+                .siblings
+                .get(index * self.siblings.len() / usize::from(area.width));
+            (column, sibling.map_or(whole, |colour| styles.fill(colour)))
+        })
     }
 
     fn grey(name: &str, label: &str, count: usize) -> Self {

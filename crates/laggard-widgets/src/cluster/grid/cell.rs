@@ -131,13 +131,11 @@ impl Cells<'_> {
 
     /// Divides the columns of a running replica's cell among the colours of its siblings.
     fn draw_siblings(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
-        let siblings = &self.value_groups.group_of(node).siblings;
-        if siblings.is_empty() || !self.scene.snapshot.is_up(node) {
-            return;
-        }
-        for (index, column) in area.columns().enumerate() {
-            let colour = &siblings[index * siblings.len() / usize::from(area.width)];
-            buffer.set_style(column, self.scene.styles.fill(colour));
+        let group = self.value_groups.group_of(node);
+        if !group.siblings.is_empty() && self.scene.snapshot.is_up(node) {
+            for (column, fill) in group.column_fills(area, self.scene.styles) {
+                buffer.set_style(column, fill);
+            }
         }
     }
 

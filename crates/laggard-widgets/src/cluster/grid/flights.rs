@@ -66,8 +66,15 @@ pub(super) fn draw(
         let has_row = square.gap.height > wall_rows && below.y < square.area.bottom();
         let has_lip = has_row && !is_card(area) && styles.has_half_blocks();
         if has_lip && scene.snapshot.is_up(node) {
-            let own = value_groups.group_of(node).fill(styles).bg;
-            fill_with(below, "▀", Style::new().fg(own.unwrap_or_default()), buffer);
+            let group = value_groups.group_of(node);
+            for (column, fill) in group.column_fills(below, styles) {
+                fill_with(
+                    column,
+                    "▀",
+                    Style::new().fg(fill.bg.unwrap_or_default()),
+                    buffer,
+                );
+            }
         }
 
         let Some(flight) = flights[node.index()] else {
