@@ -5,7 +5,7 @@
 #   Your notes, in a second terminal:    laggard notes
 
 title: The photo that was not there
-about: Mia changes her photo. Leo looks at once, and sees the old one.
+about: Mia changes her photo, and Leo looks at once. Which photo does he see?
 lesson:
   minutes: 3
   # The last page says "You can predict", and then this.

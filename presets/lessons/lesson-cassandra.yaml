@@ -4,7 +4,7 @@
 # (Cassandra manual, "Hints".)
 
 title: "Real systems: Cassandra"
-about: A replica is down for an hour and misses a write. What does it answer right after it restarts?
+about: The replica in Rome is down for an hour and misses Ann's order. What does it answer right after it restarts?
 lesson:
   minutes: 3
   predict: what a Cassandra node answers right after a restart, and how it catches up

@@ -4,7 +4,7 @@
 # (DeCandia et al. 2007, §4.6, "sloppy quorum".)
 
 title: "Real systems: Dynamo"
-about: Two of a key's three replicas are down, and other nodes stand in for them. Does R + W > N still prevent stale reads?
+about: Ann orders tea while two of her order's three replicas are down, so other nodes stand in. Does R + W > N still prevent stale reads?
 lesson:
   minutes: 3
   predict: whether R + W > N still prevents stale reads when healthy nodes stand in for failed replicas

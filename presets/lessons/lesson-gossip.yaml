@@ -4,7 +4,7 @@
 # (Demers et al. 1987; DeCandia et al. 2007, §4.7.)
 
 title: Gossip
-about: Each of 64 replicas talks to one peer at a time. How soon does a write reach all of them, and how much data do they send?
+about: Ann posts news of the weather, and each replica talks to one peer at a time. How soon do all of them have it, and at what cost?
 lesson:
   minutes: 6
   predict: how the number of gossip rounds grows with the number of replicas, and how much a Merkle tree saves

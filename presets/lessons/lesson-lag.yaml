@@ -3,7 +3,7 @@
 # `laggard lesson lag`: how long it takes until all agree, and that nothing limits it.
 
 title: Lag, and the time to consistency
-about: Four replicas are at different distances. How long does a write take to reach all of them?
+about: A shop keeps a price on four replicas at different distances. How long does a new price take to reach all of them?
 lesson:
   minutes: 4
   predict: how long a write takes to reach every replica, and whether you can rely on "usually within a second"

@@ -3,7 +3,7 @@
 # `laggard lesson quorum`: what R + W > N promises, what it costs, and that it does not prevent a lost update.
 
 title: ONE, QUORUM, ALL
-about: Reads and writes each wait for more than half of the replicas. What does that guarantee?
+about: A bank keeps a balance on three replicas, and each request waits for more than half of them. What does that guarantee?
 lesson:
   minutes: 6
   predict: whether a read can miss an acknowledged write, and what happens when two people read, change and write the same value

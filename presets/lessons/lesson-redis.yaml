@@ -4,7 +4,7 @@
 # availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)
 
 title: "Real systems: Redis"
-about: The primary acknowledges a write and then fails, and a replica takes over. What happens to the write?
+about: Ann orders tea and gets an OK from the primary, which then fails. What happens to her order when a replica takes over?
 lesson:
   minutes: 3
   predict: what happens to a write that a Redis primary has acknowledged if that primary fails

@@ -3,7 +3,7 @@
 # `laggard lesson retries`: a write that is sent again may be applied again.
 
 title: Retries
-about: A write times out, so the app sends it again. How many times does it take effect?
+about: Ann likes a post, but her request times out, so her app sends it again. How many times is her like counted?
 lesson:
   minutes: 6
   predict: what a counter or a plain value holds after a write is sent twice, and when an idempotency key helps

@@ -4,7 +4,7 @@
 # (Karger et al. 1997; DeCandia et al. 2007, §4.2; Cassandra manual, "Adding, replacing, moving and removing nodes".)
 
 title: The ring
-about: A hash ring decides which replicas own each key. What happens when a replica joins, or when a partition separates two data centres?
+about: A shop keeps each key on only some of its replicas. Which keys move when a replica joins, and what does a second data centre add?
 lesson:
   minutes: 6
   predict: which replicas own a key, which keys move when a replica joins, and what a local quorum reads in another data centre

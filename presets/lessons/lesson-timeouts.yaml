@@ -3,7 +3,7 @@
 # `laggard lesson timeouts`: quorums promise nothing about a write that is not acknowledged.
 
 title: Writes without an OK
-about: One write ends in an error, and another is still in flight. What do reads at QUORUM return?
+about: Carol changes a balance and gets an error, and Alice's new price is still in flight. What do reads at QUORUM return?
 lesson:
   minutes: 4
   predict: what a timeout tells you about a write, and whether a read at QUORUM can return an older value than the read before it

@@ -51,6 +51,13 @@ pub fn minutes(lessons: &[String]) -> u32 {
     lessons.iter().filter_map(minutes_of).sum()
 }
 
+/// Returns the story with which a lesson opens, which is its `about` in one line.
+pub fn opening_story(scenario: &Scenario) -> Option<String> {
+    let is_lesson = scenario.lesson.is_some() && !scenario.is_saved_session();
+    let words: Vec<&str> = scenario.about.split_whitespace().collect();
+    (is_lesson && !words.is_empty()).then(|| words.join(" "))
+}
+
 /// Returns all sentences and questions of a lesson, and then its rule.
 pub fn sentences(lesson: &Scenario) -> Vec<&str> {
     let mut sentences: Vec<&str> = lesson

@@ -30,6 +30,7 @@ use super::{
     keys::{self, Action},
     state::{Effect, Overlay, SidePanel, StatusLine},
 };
+use crate::course::lessons::opening_story;
 use commands::ReplCommand;
 use output::{LineOutput, to_plain_text};
 pub use state::Repl;
@@ -65,6 +66,7 @@ impl Repl {
             clients.join(", "),
             snapshot.seed.0
         )];
+        lines.extend(opening_story(&snapshot.scenario));
         lines.extend(commands::describe_name_conflicts(&snapshot));
         if snapshot.end.time > snapshot.view.position.time {
             lines.push(

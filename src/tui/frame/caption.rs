@@ -1,8 +1,8 @@
 //! The caption: a bold lead that says what has just happened, then what follows or what to try
 //! next.
 //!
-//! The caption shows the sentence or the goal of a lesson, or else the latest event of the run. The
-//! response to a key and the countdown of a wait take its second row.
+//! The caption shows the story, a sentence or the goal of a lesson, or else the latest event of the
+//! run. The response to a key and the countdown of a wait take its second row.
 
 use std::slice::from_ref;
 
@@ -28,9 +28,12 @@ use super::{
     coach, lab_stage,
     notice::{self, Notice},
 };
-use crate::tui::{
-    keys::{Action, View, main_key},
-    state::Ui,
+use crate::{
+    course::lessons::opening_story,
+    tui::{
+        keys::{Action, View, main_key},
+        state::Ui,
+    },
 };
 
 /// The rows that are kept for a caption, even if it needs fewer.
@@ -48,13 +51,22 @@ const CODE_INDENT: &str = "    ";
 pub(crate) struct Caption<'a> {
     styles: Styles<'a>,
     pub(crate) headline: Headline,
-    /// True if the lead is the failure of a program, and the rest is its line of code.
-    quotes_code: bool,
+    layout: CaptionLayout,
     /// What to try next. It is left out if it would need an extra row.
     pub(crate) advice: Option<String>,
     /// The response to a key, or what the clock waits for. It replaces the advice, and also the
     /// second sentence if that does not fit beside the lead.
     status: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy)]
+enum CaptionLayout {
+    /// All parts share the usual rows.
+    Compact,
+    /// The headline is the story of a lesson, and the advice has a row below it.
+    Story,
+    /// The lead is the failure of a program, and the rest is its line of code.
+    Failure,
 }
 
 impl<'a> Caption<'a> {
@@ -110,6 +122,13 @@ impl<'a> Caption<'a> {
         if status.is_none() && !latest.kind.is_trouble() {
             status = coach::second_writer(ui, snapshot);
         }
+        if let Some(opening) = Self::of_opening(snapshot, styles) {
+            return Self {
+                advice,
+                status,
+                ..opening
+            };
+        }
         let mut headline = fault_scores(ui, snapshot, latest.kind).unwrap_or_else(|| latest.into());
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
@@ -120,6 +139,17 @@ impl<'a> Caption<'a> {
             status,
             ..Self::of_headline(styles, headline)
         }
+    }
+
+    /// Returns the story of a lesson in which nothing has happened yet.
+    fn of_opening(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
+        let story = opening_story(&snapshot.scenario)?;
+        let is_untouched =
+            coach::is_before_script(snapshot) && snapshot.caption().kind == CaptionKind::Start;
+        is_untouched.then(|| Self {
+            layout: CaptionLayout::Story,
+            ..Self::of_headline(styles, split_first_sentence(&story))
+        })
     }
 
     /// Returns the caption of a program that keeps the run waiting, or that has failed.
@@ -144,7 +174,7 @@ impl<'a> Caption<'a> {
             headline.lead = format!("{}: {}", result.word(), headline.lead);
         }
         Some(Self {
-            quotes_code: true,
+            layout: CaptionLayout::Failure,
             advice: has_free_row.then(|| {
                 format!("The run has stopped at {replica}. {remedy}, or press , to step back.")
             }),
@@ -199,7 +229,7 @@ impl<'a> Caption<'a> {
         Self {
             styles,
             headline,
-            quotes_code: false,
+            layout: CaptionLayout::Compact,
             advice: None,
             status: None,
         }
@@ -241,9 +271,33 @@ impl<'a> Caption<'a> {
     }
 
     pub(crate) fn lines(&self, width: u16) -> Vec<Line<'static>> {
-        if self.quotes_code {
-            return self.failure_lines(width);
+        match self.layout {
+            CaptionLayout::Compact => self.compact_lines(width),
+            CaptionLayout::Story => self.story_lines(width),
+            CaptionLayout::Failure => self.failure_lines(width),
         }
+    }
+
+    /// Returns the story and the advice. A long story is cut, so that the picture keeps its room.
+    fn story_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let story = Self::of_headline(self.styles, self.headline.clone());
+        let rows = usize::from(min_height(width)) + 1;
+        let mut lines = story.compact_lines(width);
+        if lines.len() > rows {
+            // The ellipsis needs a column.
+            lines = story.compact_lines(width.saturating_sub(1));
+            shorten(&mut lines, rows);
+        }
+        if let Some(last) = self.status.as_ref().or(self.advice.as_ref()) {
+            let last = flow(&[self.styles.span(last, ColourRole::Dim)], width);
+            if lines.len() + last.len() <= rows + 1 {
+                lines.extend(last);
+            }
+        }
+        lines
+    }
+
+    fn compact_lines(&self, width: u16) -> Vec<Line<'static>> {
         let styles = self.styles;
         let lead = styles.span(&self.headline.lead, ColourRole::Title);
         let rest = styles.span(&self.headline.rest, ColourRole::Text);

@@ -113,6 +113,34 @@ fn a_lesson_reads_as_well_if_the_class_gives_other_answers() {
     }
 }
 
+#[test]
+fn any_lesson_shows_its_story_until_something_happens_and_keeps_its_picture() {
+    let with_story = |sentences: usize| {
+        let about = "  Ida books a seat.\n".repeat(sentences);
+        Driver::new(scenario(&format!(
+            "title: T\nabout: |\n{about}lesson: {{minutes: 1, predict: P, rule: R}}\n\
+             data: {{seat: free}}\nscript: [say: Hello.]"
+        )))
+    };
+    let mut plain = with_story(0);
+    plain.assert_shows(&["hold free", "Press n to begin"]);
+    for sentences in [1, 8, 40] {
+        let mut driver = with_story(sentences);
+        for (keys, has_story) in [
+            ("", true),
+            ("2", true),
+            ("n", false),
+            ("N", true),
+            ("w", false),
+        ] {
+            driver.keys(keys);
+            let text = driver.text(80, 24);
+            assert_eq!(text.contains("Ida books"), has_story, "{keys}\n{text}");
+            assert_eq!(driver.ui.frame.cards, plain.ui.frame.cards, "{text}");
+        }
+    }
+}
+
 struct AskedQuestion {
     /// The index of the right choice.
     right_choice: usize,
@@ -149,6 +177,11 @@ fn play_to_the_rule(driver: &mut Driver, name: &str, answer: &str) -> Vec<AskedQ
         if presses > 0 {
             let said = in_one_line(before.script.said.as_ref().expect("a sentence").text());
             assert!(in_one_line(&text).contains(&said), "{name}: {said}\n{text}");
+        } else {
+            let story = in_one_line(&before.scenario.about);
+            assert!(!story.is_empty(), "{name} has no story");
+            let opening = format!("{story} Press n to begin");
+            assert!(in_one_line(&text).contains(&opening), "{name}\n{text}");
         }
 
         go_on(driver, answer);
