@@ -1,5 +1,7 @@
 //! Chooses the values that need colours of their own: those that a frame shows.
 
+use std::sync::Arc;
+
 use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
@@ -20,6 +22,8 @@ pub(crate) struct ColourAssignment {
     pub(crate) colours: ValueColours,
     /// The shown keys in the order in which they appeared, which is the order of their rows.
     keys: Vec<KeyId>,
+    /// The preset of the last update. A frame may still show it after another one was requested.
+    scenario: Option<Arc<Scenario>>,
 }
 
 impl ColourAssignment {
@@ -40,12 +44,14 @@ impl ColourAssignment {
         let has_bars = snapshot.drawing() == Drawing::Operations;
         let shows_new_scripted_keys = keys.iter().all(|key| !self.keys.contains(key))
             && scripted_values(&snapshot.scenario, keys).next().is_some();
-        if self.keys.is_empty() || (shows_new_scripted_keys && !has_bars) {
-            self.colours = ValueColours::default();
-            // The script's values get their colours first, so that they do not depend on which
-            // frame is drawn first.
+        let previous = self.scenario.replace(Arc::clone(&snapshot.scenario));
+        let has_new_script = previous.is_some_and(|previous| {
+            !Arc::ptr_eq(&previous, &snapshot.scenario)
+                && !scripted_values(&previous, keys).eq(scripted_values(&snapshot.scenario, keys))
+        });
+        if self.keys.is_empty() || has_new_script || (shows_new_scripted_keys && !has_bars) {
             let scripted = scripted_values(&snapshot.scenario, keys);
-            self.colours.assign(scripted.map(ToString::to_string));
+            self.colours = ValueColours::planned(scripted.map(ToString::to_string));
         }
         self.keys = self.in_rows(keys.to_vec());
         self.assign_by_priority(snapshot, keys);

@@ -2,7 +2,7 @@
 
 use laggard_practice::{Homework, LessonProblems, Question, Syllabus, letter};
 use laggard_sim::{Seed, scenario::ScriptStep};
-use laggard_testkit::{built_in, runs, sample};
+use laggard_testkit::{built_in, runs, sample, seeds};
 
 use super::{course::in_one_line, driver::Driver};
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
     presets::{lesson_names, problems_of},
     tui::{
         keys::KeymapLayer,
-        state::{Assignment, Exercise, SummaryPage},
+        state::{Assignment, ColourAssignment, Exercise, SummaryPage},
     },
 };
 
@@ -87,6 +87,34 @@ fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
             assert_shows(
                 &mut driver,
                 &format!("You solved {right} of {}.", results.len()),
+            );
+        }
+    }
+}
+
+/// The first problem on clocks may have more values than the palette has colours.
+#[test]
+fn a_value_has_the_same_colour_in_a_question_and_in_its_answer() {
+    let colours = |driver: &mut Driver| {
+        driver.buffer(80, 24);
+        driver.ui.colours.colours.css_colours(driver.ui.theme.kind)
+    };
+    for seed in seeds(runs(4, 40)) {
+        let mut driver = Driver::launched("lesson-clocks");
+        let lesson = driver.snapshot();
+        driver.ui.options.practice_seed = seed;
+        driver.run("practice");
+        // A frame may be drawn before the run of the question has been loaded.
+        driver.ui.colours = ColourAssignment::default();
+        driver.ui.colours.update(&lesson, &lesson.shown_keys());
+        let in_question = colours(&mut driver);
+        driver.keys("a⏎");
+        driver.wait_for_script();
+        for (value, colour) in colours(&mut driver) {
+            let mut earlier = in_question.iter().filter(|(other, _)| *other == value);
+            assert!(
+                earlier.all(|(_, old)| *old == colour),
+                "{value}, seed {seed}"
             );
         }
     }

@@ -142,6 +142,9 @@ fn takes_ink(background: Rgb) -> bool {
     background.contrast(INK) > background.contrast(Rgb::WHITE)
 }
 
+/// Planned values are searched one by one, so a long script plans only its first ones.
+const MAX_PLANNED_VALUES: usize = 64;
+
 /// Which value has which colour. A value keeps its colour until another value needs it.
 #[derive(Debug, Clone, Default)]
 pub struct ValueColours {
@@ -149,6 +152,8 @@ pub struct ValueColours {
     owners: [Option<ColourOwner>; PALETTE.len()],
     /// Values that name a colour outside the palette.
     named: Vec<(String, &'static Swatch)>,
+    /// Values that take the palette's colours in turn, whenever those colours are free.
+    planned: Vec<String>,
     /// The value that is highlighted on a terminal without colours.
     newest: Option<String>,
     /// The number of calls of [`Self::assign`].
@@ -163,6 +168,20 @@ struct ColourOwner {
 }
 
 impl ValueColours {
+    /// Returns the colours for values that are known in advance. They take the palette's colours in
+    /// turn, so that a value's colour does not depend on which frames were drawn before.
+    pub fn planned(values: impl IntoIterator<Item = String>) -> Self {
+        let mut planned = Vec::new();
+        for value in values {
+            if planned.len() < MAX_PLANNED_VALUES && !planned.contains(&value) {
+                planned.push(value);
+            }
+        }
+        let mut colours = Self::default();
+        colours.assign(planned.iter().cloned());
+        Self { planned, ..colours }
+    }
+
     /// Gives colours to `values`, of which the first ones matter most.
     ///
     /// A value without a colour takes the first free one, or else the colour whose value has been
@@ -274,9 +293,13 @@ impl ValueColours {
     fn take_free_colour(&mut self, value: String) {
         let last_seen =
             |owner: &Option<ColourOwner>| owner.as_ref().map_or(0, |owner| owner.last_seen);
-        let oldest = self.owners.iter_mut().min_by_key(|owner| last_seen(owner));
-        if let Some(owner) = oldest {
-            *owner = Some(ColourOwner {
+        let turn = self.planned.iter().position(|planned| *planned == value);
+        let planned = turn
+            .map(|turn| turn % PALETTE.len())
+            .filter(|index| last_seen(&self.owners[*index]) < self.round);
+        let oldest = (0..PALETTE.len()).min_by_key(|index| last_seen(&self.owners[*index]));
+        if let Some(index) = planned.or(oldest) {
+            self.owners[index] = Some(ColourOwner {
                 value,
                 last_seen: self.round,
             });
