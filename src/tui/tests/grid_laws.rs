@@ -154,7 +154,7 @@ impl Frame<'_> {
         let anomaly = latest
             .filter(has_gone_wrong)
             .filter(|operation| operation.returned >= last_fault);
-        if anomaly.is_none() && snapshot.rival_primaries().is_empty() {
+        if anomaly.is_none() && snapshot.split_brain_primaries().is_empty() {
             return Ok(());
         }
         let is_amber = |at: Position| Some(self.buffer[at].bg) == self.alarm;

@@ -100,6 +100,15 @@ impl Snapshot {
         leaders.iter().copied().filter(has_rival).collect()
     }
 
+    /// Returns the rival primaries that can split the data. Under consensus there are none, because
+    /// the leader of an older term can commit nothing.
+    pub fn split_brain_primaries(&self) -> Vec<NodeId> {
+        match self.view.settings.regions() {
+            Some(_) => Vec::new(),
+            None => self.rival_primaries(),
+        }
+    }
+
     pub(super) fn leaders_among(&self, nodes: &[NodeId]) -> Vec<NodeId> {
         let leads = |node: &NodeId| self.replica(*node).role.is_some_and(ReplicaRole::is_leader);
         nodes.iter().copied().filter(leads).collect()

@@ -407,6 +407,10 @@ impl KeyView {
             .iter()
             .any(|version| unconfirmed.contains(&version.id));
         let unconfirmed_note = vec!["no OK".to_owned()];
+        // Only their terms tell the old leader from the new one.
+        if self.committed_state(node).is_some() && snapshot.rival_primaries().contains(&node) {
+            return term_note.unwrap_or_default();
+        }
         if let Some(note) = self.commit_note(node) {
             return note;
         }

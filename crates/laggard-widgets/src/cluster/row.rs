@@ -463,7 +463,7 @@ impl<'a> CardRow<'a> {
     /// Returns the labels of the replicas that lead, are in both `quorums`, or have changed since
     /// they answered.
     fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
-        let rivals = self.scene.snapshot.rival_primaries();
+        let rivals = self.scene.snapshot.split_brain_primaries();
         let mut labels = CardLabels::new();
         for &Placement { node, area } in &self.columns {
             if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {

@@ -191,21 +191,17 @@ fn of_program_failure(view: &KeyView) -> Option<Verdict> {
 
 fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
     let snapshot = &view.snapshot;
-    let mut rivals = snapshot.rival_primaries();
+    let mut rivals = snapshot.split_brain_primaries();
     if snapshot.has_question() {
         rivals.clear();
     }
     let count = rivals.len();
-    // Under consensus, an old leader can commit nothing, so the data does not split.
-    let banner = match snapshot.view.settings.regions() {
-        Some(_) => Banner::new(Tone::Alarm, [format!("{count} LEADERS")]),
-        None => Banner {
-            subject: vec!["split brain:".to_owned(), "split brain".to_owned()],
-            ..Banner::new(
-                Tone::Alarm,
-                [format!("{count} PRIMARIES"), "PRIMARY".to_owned()],
-            )
-        },
+    let banner = Banner {
+        subject: vec!["split brain:".to_owned(), "split brain".to_owned()],
+        ..Banner::new(
+            Tone::Alarm,
+            [format!("{count} PRIMARIES"), "PRIMARY".to_owned()],
+        )
     };
     let verdict = |node| Verdict::new(view, VerdictPlace::Replica(node), banner.clone());
     rivals.into_iter().map(verdict).collect()
