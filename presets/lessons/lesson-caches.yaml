@@ -78,8 +78,8 @@ script:
   - pause: 200ms
   - judge: {a: {cache: price, holds: null}, b: {cache: price, holds: 20}}
     answer: b
-  - say: It holds the old 20, loaded from db2 (4). Ben got his lease (3) after the delete (2), so it was still valid for his fill (5).
-    claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}]}
+  - say: It holds the stale 20 that Ben loaded from db2 (4). He got his lease (3) after the delete (2), so it was still valid for his fill (5).
+    claim: {all: [{cache: price, holds: 20}, {replica: db2, key: price, holds: 20}, {replica: db1, key: price, holds: 25}, {read: last, stale: true}]}
   - until: converged
   - set: {cache: {ttl: 10s}}
   - write: {by: ann, key: price, value: 30}
@@ -87,7 +87,7 @@ script:
   - read: {by: ben, key: price}
   - pause: 200ms
   - say: db2 lags again, so Ben has filled the cache with the old 25. This time, however, the entry has a time to live (TTL) of 10 s.
-    claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 25}, {replica: db1, key: price, holds: 30}]}
+    claim: {all: [{cache: price, holds: 25}, {replica: db2, key: price, holds: 25}, {replica: db1, key: price, holds: 30}, {read: last, stale: true}]}
   - pause: 11s
   - say: The entry has expired, so the next read will load 30. A TTL does not prevent the race, but it limits how long the old price is served.
     claim: {all: [{cache: price, holds: null}, {replica: db2, key: price, holds: 30}]}

@@ -25,12 +25,12 @@ data: {gate: A1}
 script:
   - isolate: perth
   - write: {by: ann, key: gate, value: B7}
-  - read: {by: ann, key: gate}
+  - pause: 160ms
   - say: A partition, the P in CAP, cuts Perth off. Ann changes the gate from A1 to B7, and a quorum acknowledges her write.
     claim: {all: [{write: last, outcome: ok}, {replica: bonn, key: gate, holds: B7}, {replica: perth, key: gate, holds: A1}]}
   - read: {by: zoe, key: gate}
-  - say: "Zoe's read in Perth fails instead of returning the old gate. This choice, CP, aims for consistency (C): behaving like a single copy."
-    claim: {all: [{read: last, by: zoe, outcome: error}, {history: linearizable}]}
+  - say: "Zoe's read in Perth times out instead of returning the old gate. This choice, CP, aims for consistency (C): behaving like a single copy."
+    claim: {all: [{read: last, by: zoe, outcome: error}, {timed_out: 1}, {stale_reads: 0}]}
   - say: In CAP, availability (A) means that every running replica serves every request. This store lacks it, even though the majority still works.
     claim: {read: last, by: zoe, outcome: error}
   - set: {write: one, read: one}
@@ -42,8 +42,8 @@ script:
     answer: b
   - say: It gives up consistency. Zoe reads A1, even though Ann has already received an OK for B7. This choice is called AP.
     claim: {all: [{read: last, returns: A1}, {read: last, stale: true}]}
-  - say: You cannot choose whether partitions happen. During a partition, a store can keep either C or A, but not both.
-    claim: {replica: perth, key: gate, holds: A1}
+  - say: Zoe got either a timeout or a stale gate. You cannot rule out partitions, and during one, a store can keep C or A, but not both.
+    claim: {all: [{replica: perth, key: gate, holds: A1}, {read: last, stale: true}, {timed_out: 1}]}
     note: Somebody will say that their network never splits, so they can have both C and A. Ask what their store would do if it did split.
   - heal: all
   - until: converged
@@ -58,7 +58,7 @@ script:
   - judge: {a: {write: last, took: {at_most: 1ms}}, b: {write: last, took: {at_most: 140ms}}, c: {write: last, took: {at_most: 280ms}}}
     answer: c
   - say: "Every write waits 280 ms for the round trip. PACELC sums this up: in a partition (P), choose A or C; else (E), choose low latency (L) or C."
-    claim: {all: [{write: last, took: 280ms}, {timed_out: 1}, {stale_reads: 1}]}
+    claim: {all: [{write: last, took: {at_least: 280ms, at_most: 280ms}}, {timed_out: 1}, {stale_reads: 1}]}
   - set: {write: one, read: one}
     show: metrics
   - traffic: {level: heavy, values: [D2, E5, F9]}
@@ -67,8 +67,8 @@ script:
   - pause: 9s
   - heal: all
   - pause: 2s
-  - say: Ann and Zoe now read all the time. At ONE, a partition made their reads stale, and no further request failed.
-    claim: {all: [{stale_reads: {at_least: 20}}, {timed_out: 1}]}
+  - say: Ann and Zoe now read and write all the time. At ONE, a partition means stale reads and lost writes, but no further request fails.
+    claim: {all: [{stale_reads: {at_least: 20}}, {timed_out: 1}, {lost_writes: {at_least: 1}}]}
   - set: {write: quorum, read: quorum}
   - pause: 5500ms
   - isolate: perth

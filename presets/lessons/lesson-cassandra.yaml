@@ -38,7 +38,7 @@ script:
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
   - pause: 100ms
-  - say: Seconds later, the hint has reached Rome. A read at QUORUM would have found the tea sooner and copied it to Rome. This is read repair.
+  - say: Seconds later, the hint has reached Rome. A read at QUORUM would have copied the tea to Rome sooner, which is called read repair.
     claim: {replica: rome, key: order, holds: tea}
 
 expect: [{lost_writes: 0}]

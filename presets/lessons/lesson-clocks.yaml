@@ -67,6 +67,7 @@ script:
   - say: Red and lilac. Green is before lilac, so it is dropped. Red and lilac are concurrent, so both are kept. Such values are called siblings.
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
   - write: {by: ann, key: color, value: plum}
+  - pause: 500ms
   - write: {by: cleo, key: color, value: ice}
   - predict: Ann has read both siblings and writes plum. Cleo has read only red and writes ice. Which of these two writes is before the other?
     choices: {a: ice, b: plum, c: neither}
@@ -80,7 +81,7 @@ script:
   - say: Neither. Plum has the higher counts for Oslo and Lima, but ice has the higher count for Tokyo. The writes are concurrent, so both are kept.
     claim: {replica: tokyo, key: color, siblings: [plum, ice]}
   - compare: {set: [cluster.conflicts=last_write_wins], words: timestamps}
-  - say: The simpler design on the right keeps only the write with the latest timestamp. It cannot tell when writes are concurrent, so it loses some.
+  - say: The simpler design on the right loses plum, because ice has the later timestamp. Timestamps cannot show that two writes are concurrent.
     claim: {replica: lima, key: color, siblings: [plum, ice]}
     note: Timestamps put any two writes in an order, and so do Lamport clocks. Only vectors show that neither writer knew of the other.
 

@@ -34,9 +34,9 @@ script:
   - write: {by: ben, key: list, value: eggs}
   - say: During a partition, Ann sets the list to "milk" and then Ben sets it to "eggs". Neither sees the other's write, so the two are concurrent.
     claim: {all: [{replica: home, key: list, holds: milk}, {replica: shop, key: list, holds: eggs}]}
-  - say: This is a conflict. Each write has a timestamp from its replica's clock (0 s and 0.5 s). Under last write wins, the later write is kept.
+  - say: This is a conflict. Each write has a timestamp from its replica's clock, and Ben's is 0.5 s later. Last write wins keeps the later write.
     show: operations
-    claim: {replica: shop, key: list, holds: eggs}
+    claim: {all: [{replica: shop, key: list, holds: eggs}, {elapsed: {at_least: 500ms, at_most: 500ms}}]}
   - predict: Both received an OK. Now the partition will end, and the replicas will repair their data. What will Ann get when she reads the list?
     choices: {a: milk, b: eggs, c: a warning}
     note: Some choose c, because they expect the loser to be notified. Ask when that could happen, since Ann already has her OK.
@@ -54,12 +54,12 @@ script:
     claim: {replica: shop, key: list, holds: tea}
   - read: {by: ben, key: list}
   - write: {by: ben, key: list, value: jam}
-  - predict: Just 0.2 s after Ann's write, Ben sees the tea, changes it to jam and gets an OK. What will he read next?
+  - predict: Right after Ann's write, Ben sees the tea, changes it to jam and gets an OK. What will he read next?
     choices: {a: tea, b: jam}
     note: Nearly everybody chooses b, because jam was written last. Ask whose clock decides that.
   - read: {by: ben, key: list}
     answer: a
-  - say: He reads tea, because the fast clock gave it the timestamp 5.7 s. Jam was written later, but its timestamp is only 0.9 s, so it loses.
-    claim: {replica: shop, key: list, holds: tea}
+  - say: He reads tea and misses his own write. The fast clock gave tea the timestamp 5.7 s. Jam came later, but has only 0.9 s, so it is lost.
+    claim: {all: [{replica: shop, key: list, holds: tea}, {violated: read_your_writes, by: ben}, {lost_writes: 2}]}
 
 expect: [{lost_writes: 2}]

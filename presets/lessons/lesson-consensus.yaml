@@ -4,7 +4,7 @@
 # (Ongaro and Ousterhout 2014, §5 for the log and §8 for reads.)
 
 title: Consensus
-about: Ann and Ben book the last seat on opposite sides of a partition. What does it take to sell the seat only once?
+about: Cleo gives up her seat on a full flight. Ann and Ben book it on opposite sides of a partition. How can it be sold only once?
 lesson:
   minutes: 7
   predict: who gets the last seat during a partition, and why a leader must ask a majority before it answers a read
@@ -21,16 +21,18 @@ cluster:
   replicas: [oslo, lima, rome]
   replication: {multi_region: {read: strong, timeout: 1500ms, election: {timeout: 3s}}}
 network: {latency: 40ms}
-clients: [{name: ann, at: oslo}, {name: ben, at: lima}]
-data: {seat: free}
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
+data: {seat: Cleo}
 
 script:
+  - write: {by: cleo, key: seat, value: free}
+  - pause: 1s
+  - say: In consensus, the replicas elect a leader, which puts all writes in one log. Cleo's "free" is committed (●), because a majority has it.
+    claim: {all: [{primary: oslo}, {replica: lima, key: seat, holds: free}, {write: last, outcome: ok}]}
   - read: {by: ann, key: seat}
   - read: {by: ben, key: seat}
   - say: Ann and Ben both see that the last seat is free. Each will book it with a conditional write, which fails if the value has changed.
     claim: {read: last, returns: free}
-  - say: In consensus, the replicas elect a primary, or leader, which puts all writes in one log. A write is committed once a majority has it.
-    claim: {primary: oslo}
   - pause: 10ms
   - isolate: oslo
   - predict: A partition cuts off Oslo, the leader. The seat is still free, and Ann is about to book it in Oslo. What does she get?
@@ -46,13 +48,9 @@ script:
   - pause: 200ms
   - write: {by: ben, key: seat, value: Ben, if_version: last}
   - until: {write: last, by: ben, outcome: ok}
-  - say: Lima and Rome form a majority, so they elect a leader for term 2. Ben's booking reaches both logs, so it is committed and he gets an OK.
-    claim: {all: [{replica: lima, key: seat, holds: Ben}, {replica: rome, key: seat, holds: Ben}, {write: last, took: 80ms}]}
-  - compare: {set: ["cluster.replication.multi_region.regions={a: [oslo], b: [lima], c: [rome]}"], words: no consensus}
-  - say: In the run on the right, every replica accepts writes and checks only its own copy. Ann and Ben both get an OK, so the seat is sold twice.
-    claim: {replica: lima, key: seat, holds: Ben}
-    note: After the partition, the last write would win, and nobody would tell Ann. Ask whether an airline would prefer errors or double bookings.
-  - predict: Back to consensus. Oslo has not heard of the election. If it answers a read by itself, with its last committed value, what does Ann get?
+  - say: "Lima and Rome elect a leader for term 2 and commit Ben's booking. Oslo still leads term 1, which is harmless for writes: it has no majority."
+    claim: {all: [{replica: lima, key: seat, holds: Ben}, {replica: rome, key: seat, holds: Ben}, {write: last, took: 80ms}, {primary: oslo}]}
+  - predict: Oslo has not heard of the election. If it answers a read by itself, with its last committed value, what does Ann get?
     choices: {a: free, b: Ann, c: Ben}
     note: Some students choose b, but Ann's booking was never committed. Ask how Oslo could learn of Ben's booking.
   - read: {by: ann, key: seat, level: eventual}
@@ -76,5 +74,11 @@ script:
     answer: a
   - say: An error, because the value has changed since Ann read it. Consensus caused delays and errors, but the seat was sold only once.
     claim: {all: [{write: last, by: ann, outcome: error}, {replica: oslo, key: seat, holds: Ben}, {lost_writes: 0}]}
+  - read: {by: ann, key: seat}
+  - pause: 2s
+  - compare: {set: ["cluster.replication.multi_region.regions={a: [oslo], b: [lima], c: [rome]}"], words: no consensus}
+  - say: Without consensus (right), Ann and Ben both got an OK, so the seat was sold twice. Ann's booking was lost when the partition ended.
+    claim: {all: [{replica: lima, key: seat, holds: Ben}, {lost_writes: 0}]}
+    note: On the right, each replica checked only its own copy. The last write wins, and nobody tells Ann. Ask whether an airline would prefer errors or double bookings.
 
 expect: [converged, {lost_writes: 0}]

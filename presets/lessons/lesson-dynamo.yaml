@@ -40,8 +40,8 @@ script:
     answer: a
   - say: Ben finds no order, even though R + W > N (2 + 2 > 3). Rome and Lima answered first, and neither of them has Ann's write.
     claim: {all: [{read: last, returns: none}, {read: last, stale: true}]}
-  - say: Oslo and the stand-in Bern acknowledged the write, so the two quorums do not overlap. A stand-in stores the write only as a hint.
-    claim: {all: [{replica: oslo, key: order, holds: tea}, {replica: rome, key: order, lacks: tea}, {replica: lima, key: order, lacks: tea}]}
+  - say: The read is stale because the quorums do not overlap. Oslo and the stand-in Bern acknowledged the write, and Bern keeps it only as a hint.
+    claim: {all: [{replica: oslo, key: order, holds: tea}, {replica: rome, key: order, lacks: tea}, {replica: lima, key: order, lacks: tea}, {read: last, stale: true}]}
   - until: converged
   - say: When Oslo's answer arrives, the coordinator, Rome, copies the tea to the stale replicas. This is a read repair, and nothing was lost.
     claim: {all: [{replica: rome, key: order, holds: tea}, {replica: lima, key: order, holds: tea}]}

@@ -4,12 +4,12 @@
 # (Demers et al. 1987; DeCandia et al. 2007, §4.7.)
 
 title: Gossip
-about: Ann posts news of the weather, and each replica talks to one peer at a time. How soon do all of them have it, and at what cost?
+about: Ann posts a weather report, and each replica talks to one peer at a time. How soon do all replicas have it, and at what cost?
 lesson:
   minutes: 6
-  predict: how the number of gossip rounds grows with the number of replicas, and how much a Merkle tree saves
+  predict: how the number of anti-entropy rounds grows with the number of replicas, and how much a Merkle tree saves
   terms: [anti-entropy, Merkle tree, hash]
-  rule: The number of gossip rounds grows only logarithmically with the number of replicas. A Merkle tree lets two replicas find a difference without sending all their keys.
+  rule: The number of anti-entropy rounds grows only logarithmically with the number of replicas. A Merkle tree lets two replicas find a difference without sending all their keys.
   beyond: Comparing trees takes one message for each layer. If most keys differ, the tree saves nothing.
   problems: [gossip]
   goal:
@@ -17,7 +17,7 @@ lesson:
     actions: 2
     reached: {lost_writes: {at_least: 1}}
     hints:
-      - Gossip spreads both of two concurrent writes, but the last write still wins.
+      - Anti-entropy spreads both of two concurrent writes, but the last write still wins.
       - While the clock is paused, let Ann write at n1 (1, w) and Ben at n2 (i, 2, w). Then let the clock run (Space).
     solution: [write: {by: ann, key: news, value: rain}, write: {by: cleo, key: news, value: snow}, until: converged]
 
@@ -35,11 +35,11 @@ data:
 
 script:
   - write: {by: ann, key: news, value: rain}
-  - say: Only 1 of 64 replicas has the new value, rain. Instead of broadcasting, each replica sends to one random peer per round. This is gossip.
+  - say: Only 1 of 64 replicas has the new value, rain. In each round, every replica sends to one random peer. This is anti-entropy, or gossip.
     claim: {all: [{replica: n1, key: news, holds: rain}, {replica: n64, key: news, holds: fog}]}
   - pause: 1200ms
     show: rounds
-  - say: If all replicas sent simultaneously, a round could at most double the count. Here they take turns, so three rounds reach 15 replicas.
+  - say: The first three rounds reach 15 replicas. The count can more than double in a round, because the replicas send one after another.
     claim: diverged
   - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds will these 64 replicas need in total?
     choices: {a: about 5, b: about 10, c: about 26}
@@ -53,11 +53,11 @@ script:
     show: replicas
   - write: {by: ann, key: news, value: snow}
   - pause: 4750ms
-  - say: The last replica, n64, is down (×) and has missed the next write, snow. The other 63 replicas have received it.
+  - say: The next write, snow, has reached 63 replicas. The last one, n64, is down (×) and has missed it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
   - predict: n64 will restart, and nobody will write again. What will n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}
-    note: Some choose b, remembering the lesson "One write, many replicas". Ask whether these replicas ever stop gossiping.
+    note: Some choose b, remembering the lesson "One write, many replicas". Ask whether these replicas ever stop sending.
   - restart: n64
   - pause: 2s
   - judge:
@@ -65,7 +65,7 @@ script:
       b: {replica: n64, key: news, holds: rain}
       c: {replica: n64, key: news, holds: fog}
     answer: a
-  - say: All 64 have snow. A single broadcast from n1 would have missed n64, but gossip never stops. Such continuous repair is called anti-entropy.
+  - say: All 64 have snow. A single broadcast from n1 would have missed n64, but anti-entropy never stops, so it also repairs what was missed.
     claim: {replica: n64, key: news, holds: snow}
   - write: {by: ann, key: news, value: sun}
   - say: Anti-entropy has a cost. Only one key has changed, but n1 sends all 32 keys, because it does not know which ones its peer is missing.

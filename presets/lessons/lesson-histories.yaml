@@ -4,7 +4,7 @@
 # (Herlihy and Wing 1990; Ahamad et al. 1995.)
 
 title: Judge a history
-about: You will see four records of what clients wrote and read. Is each one linearizable, only causal, or neither?
+about: You will see four records of what Ann, Ben and Cleo wrote and read. Could a single copy of the data have given those answers?
 lesson:
   minutes: 7
   predict: the strongest consistency model that a history of reads and writes satisfies
@@ -38,7 +38,8 @@ script:
     claim: {replica: oslo, key: x, holds: 1}
   - say: The causal model is weaker. Once a client has made or seen a write, it must keep seeing it, and all that the writer had written or read.
     claim: {replica: lima, key: x, holds: 1}
-  - predict: Ann writes x = 1 at 0 s and gets her OK at 1.4 s. Ben reads 0 at 0.2 s. Cleo reads 1 at 1.6 s. Which is the strongest model that fits?
+  - predict: Ann writes x = 1. Ben reads 0 before she gets her OK, and Cleo reads 1 after it. Which is the strongest model that fits?
+    claim: {all: [{read: last, returns: 1}, {read: last, by: ben, outcome: ok}, {stale_reads: 0}]}
     choices: {a: linearizable, b: causal, c: neither}
     note: Many students choose b, because Ben read after Ann had started. Ask at which moment her write took effect.
   - judge:
@@ -62,8 +63,8 @@ script:
       b: {history: causal, keys: ["y"]}
       c: {not: {history: causal, keys: ["y"]}}
     answer: b
-  - say: Causal. A single copy would have returned 1. But Ben has seen nothing that depends on Ann's write, so he is allowed to miss it.
-    claim: {all: [{history: causal, keys: ["y"]}, {not: {history: linearizable, keys: ["y"]}}]}
+  - say: Causal. Ben's read is stale, as a single copy would have returned 1. But he has seen nothing that depends on the write, so he may miss it.
+    claim: {all: [{history: causal, keys: ["y"]}, {not: {history: linearizable, keys: ["y"]}}, {replica: oslo, key: "y", holds: 1}]}
   - until: converged
   - write: {by: ann, key: p, value: 1}
   - write: {by: ben, key: q, value: 1}
@@ -80,7 +81,7 @@ script:
       b: {history: causal, keys: [p, q]}
       c: {not: {history: causal, keys: [p, q]}}
     answer: b
-  - say: Causal. No single order of the writes explains both reads, but the writes are concurrent, so each client may see them in a different order.
+  - say: Causal. No single order of the writes explains both stale reads. But the writes are concurrent, so each client may see its own order.
     claim: {all: [{history: causal, keys: [p, q]}, {not: {history: sequential, keys: [p, q]}}]}
   - until: converged
   - write: {by: ann, key: post, value: lost my cat}

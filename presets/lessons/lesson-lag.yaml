@@ -35,7 +35,7 @@ script:
   - judge: {a: {time_to_consistency: {max: 40ms}}, b: {time_to_consistency: {max: 130ms}}, c: {time_to_consistency: {max: 250ms}}}
     answer: c
   - say: It takes 250 ms. This is called the time to consistency. It depends on the slowest replica, not on the average.
-    claim: {all: [{replica: perth, key: price, holds: 12}, converged]}
+    claim: {all: [{replica: perth, key: price, holds: 12}, converged, {time_to_consistency: {max: {at_least: 250ms, at_most: 250ms}}}]}
   - write: {by: ann, key: price, value: 13}
   - pause: 150ms
   - say: Ann writes 13. After 150 ms, only Perth still has the old price. How far a replica is behind is called its lag.
@@ -53,6 +53,6 @@ script:
   - read: {by: dora, key: price}
     answer: a
   - say: She still reads 13. "Usually" describes the common case, but sets no limit. The lag keeps growing for as long as the partition lasts.
-    claim: {read: last, returns: 13}
+    claim: {all: [{read: last, returns: 13}, {read: last, stale: true}]}
 
 expect: [{stale_reads: 1}]

@@ -38,7 +38,7 @@ script:
   - judge: {a: {not: {replica: oslo, key: likes, holds: 12}}, b: {available: {at_most: 99%}}, c: {stale_reads: {at_least: 1}}}
     answer: c
   - say: The cost is an old count. Both read 11, but every replica now holds 12. A stale count of likes is harmless, so ONE is good enough.
-    claim: {all: [{read: last, returns: 11}, {replica: perth, key: likes, holds: 12}, {lost_writes: 0}]}
+    claim: {all: [{read: last, returns: 11}, {replica: perth, key: likes, holds: 12}, {lost_writes: 0}, {read: last, stale: true}]}
   - isolate: perth
   - predict: The cart is a CRDT set. Zoe wants to add a pen in Perth while Perth is cut off. At which level will she get an OK?
     choices: {a: only ONE, b: ONE or QUORUM, c: any level}
@@ -70,10 +70,11 @@ script:
     answer: b
   - say: QUORUM is enough, because any two majorities overlap. Ann writes 60 and gets an OK, and then Zoe reads 60.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
-  - say: The cost is that Ann waited 80 ms for her write and Zoe 280 ms for her read. If Perth were cut off, Zoe's requests would fail.
+  - say: ONE was stale but immediate. At QUORUM, Ann waited 80 ms and Zoe 280 ms, and Zoe's requests would fail if Perth were cut off.
     show: operations
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}
-  - say: To change the balance safely, Ann also needs a conditional write, as in the lesson "Consensus". No level prevents a lost update.
+  - say: Even quorums that overlap do not prevent a lost update. To change the balance, Ann needs the conditional write of the lesson "Consensus".
+    show: replicas
     claim: {replica: oslo, key: balance, holds: 60}
 
 expect: [converged, {timed_out: 2}]

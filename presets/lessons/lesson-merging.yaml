@@ -93,7 +93,7 @@ script:
     show: merge
   - judge: {a: {replica: oslo, key: note, holds: null}, b: {replica: oslo, key: note, holds: hello}}
     answer: b
-  - say: The note is back. Without the tombstone, Oslo had no record of the delete, so Lima's old version looked like a write that Oslo had missed.
-    claim: {replica: oslo, key: note, holds: hello}
+  - say: The note is back, so Ann's delete is lost. Without the tombstone, Lima's old version looked like a write that Oslo had missed.
+    claim: {all: [{replica: oslo, key: note, holds: hello}, {lost_writes: 1}]}
 
 expect: [converged]

@@ -32,7 +32,7 @@ script:
     note: Many choose b, because of the guarantee. Ask what Ben has written.
   - read: {by: ben, at: far, key: points}
     answer: a
-  - say: He sees 0. Read-your-writes does not help, because Ben wrote nothing. The guarantee that reads never go back is called monotonic reads.
+  - say: Ben's score goes back to 0. Read-your-writes does not help, as he wrote nothing. The guarantee that reads never go back is monotonic reads.
     show: operations
     claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged
@@ -40,7 +40,7 @@ script:
   - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
   - write: {by: ann, key: points, value: 20}
   - read: {by: ben, key: points}
-  - say: Now Ben's token records what he has read. Ann reports 20 points, and Ben still reads 10. His read is stale, but it does not go back.
+  - say: Ann reports 20 points, and Ben reads a stale 10. His token now records what he has read, so his reads may be stale but never go back.
     claim: {all: [{read: last, returns: 10}, {read: last, stale: true}]}
   - pause: 200ms
   - read: {by: ben, key: points}

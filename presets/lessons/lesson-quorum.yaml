@@ -3,7 +3,7 @@
 # `laggard lesson quorum`: what R + W > N promises, what it costs, and that it does not prevent a lost update.
 
 title: ONE, QUORUM, ALL
-about: A bank keeps a balance on three replicas, and each request waits for more than half of them. What does that guarantee?
+about: A bank keeps a balance on three replicas. How many of them must a request wait for, and what does that guarantee?
 lesson:
   minutes: 6
   predict: whether a read can miss an acknowledged write, and what happens when two people read, change and write the same value
@@ -23,7 +23,7 @@ data: {balance: 100, savings: 100}
 
 script:
   - set: {read: one}
-  - say: The replica that a client contacts is called the coordinator. For a read, it collects R answers (here only one) and returns the newest.
+  - say: Alice contacts Amsterdam, so that replica is her coordinator. For a read, it collects R answers (here only one) and returns the newest.
     claim: {replica: ams, key: balance, holds: 100}
   - predict: Two of the three replicas must acknowledge each write. What is the smallest R that guarantees that a later read sees the write?
     choices: {a: one, b: two, c: all three}
@@ -36,7 +36,7 @@ script:
   - judge: {a: {stale_reads: 0}, b: {read: last, stale: false}}
     answer: b
   - say: R must be two. After Alice wrote 150, Carol read at ONE and got the old 100. Bob read from two replicas and got 150.
-    claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
+    claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}, {replica: nyc, key: balance, holds: 100}]}
   - say: Two replicas acknowledged the write, and two answered Bob. These groups overlap in London. They must overlap if R + W > N (2 + 2 > 3).
     claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
   - read: {by: carol, key: balance}
@@ -45,7 +45,7 @@ script:
   - pause: 2s
   - isolate: nyc
   - read: {by: carol, key: balance}
-  - say: Quorums have a cost. When a partition cuts New York off, Carol's read reaches only one of the two replicas it needs, so it fails.
+  - say: Quorums have a cost. When a partition cuts New York off, Carol's read reaches only one of the two replicas it needs, so it times out.
     claim: {read: last, by: carol, outcome: error}
   - heal: all
   - read: {by: alice, key: savings}
@@ -64,7 +64,7 @@ script:
     answer: c
   - say: The savings are 120. Bob read before Alice wrote, so his total overwrote hers and her extra 50 is gone. This is called a lost update.
     show: operations
-    claim: {all: [{lost_updates: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}]}
+    claim: {all: [{lost_updates: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}, {read: last, returns: 120}]}
   - say: A quorum does not stop others from writing between your read and your write. The lesson "Consensus" shows a write that detects this.
     claim: {lost_updates: 1}
 

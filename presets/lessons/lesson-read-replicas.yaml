@@ -21,10 +21,10 @@ clients: [{name: ann, at: db2, route: round_robin}]
 data: {photo: cat}
 
 script:
-  - say: The primary, db1, accepts all writes and records them in order in its log. Two read replicas, also called standbys, copy that log.
-    claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
   - write: {by: ann, key: photo, value: dog}
-  - predict: Ann changes her photo from a cat to a dog. Both standbys receive it in 1 ms, but are busy for 400 ms. What will she read there after 50 ms?
+  - say: The primary, db1, accepts all writes, such as Ann's dog, and records them in its log. Two read replicas, or standbys, copy that log.
+    claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: dog}]}
+  - predict: Ann has replaced her cat with a dog. Both standbys receive it in 1 ms, but are busy for 400 ms. What will she read there after 50 ms?
     choices: {a: dog, b: cat}
     note: Most choose a, because the write has arrived. Ask what a server still has to do after it receives a write.
   - pause: 50ms
@@ -45,12 +45,12 @@ script:
   - read: {by: ann, key: photo}
     answer: b
   - say: She still sees the dog. The fox is safely stored on three disks, but neither standby has applied it yet.
-    claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}]}
+    claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}, {read: last, stale: true}]}
   - until: converged
   - set: {synchronous_commit: remote_apply}
   - write: {by: ann, key: photo, value: owl}
   - read: {by: ann, key: photo}
-  - say: One remedy is to make the primary wait until both standbys have applied the write. Ann sees her owl, but every write now takes 400 ms.
+  - say: One remedy is to make the primary wait until both standbys have applied the write. Ann sees her owl, but every write now takes over 400 ms.
     claim: {all: [{read: last, returns: owl}, {write: last, took: 400ms}]}
     note: The setting is `synchronous_commit = remote_apply`. Ask what happens to writes when one of the two standbys is down.
   - set: {synchronous_commit: local, reads_from: primary}

@@ -21,9 +21,9 @@ clients: [{name: ann, at: redis1}, {name: ben, at: redis2}]
 data: {order: none}
 
 script:
-  - say: Redis has one primary, which accepts all writes and sends them to the replicas. Monitors (Redis Sentinel) replace the primary if it fails.
+  - say: Redis has one primary, here redis1. It accepts all writes and sends them to the replicas.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
-  - say: Replacing the primary is called a failover. Each failover begins a new term, so the cards will show term 2 after the first failover.
+  - say: Three monitors (Redis Sentinel) report that redis1 is up. If it fails, they replace it with a replica, which is called a failover.
     claim: {primary: redis1}
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
@@ -36,11 +36,11 @@ script:
   - until: {primary: redis2}
   - read: {by: ben, key: order}
     answer: b
-  - say: Ben finds no order. Only redis1 had it, in memory, so the crash erased it. By default, an OK means only that the primary has the write.
-    claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}]}
+  - say: Ben finds no order, because Ann's tea is lost. Only redis1 had it, in memory. By default, an OK means only that the primary has the write.
+    claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}, {lost_writes: 1}]}
   - pause: 2s
-  - say: The monitors saw that redis1 was down and made redis2 the primary for term 2. At first redis3 still followed redis1, but it has switched.
+  - say: The tea stays lost, because the new primary, redis2, never had it. Each failover begins a new term, and redis3 now follows redis2 in term 2.
     note: In this lesson, a monitor reports the primary as down after 3 s of silence. The default is 30 s.
-    claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}]}
+    claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}, {lost_writes: 1}]}
 
 expect: [{lost_writes: 1}]

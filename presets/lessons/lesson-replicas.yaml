@@ -20,7 +20,7 @@ data: {color: blue}
 script:
   - say: Ann's favorite color, blue, is stored on N = 3 replicas. Each write to a key creates a new version, and blue is version 1.
     claim: {replica: oslo, key: color, holds: blue}
-  - say: A replica acknowledges a write once it has stored it. Here the client gets an OK after W = 1 acknowledgement, and a read asks R = 1 replica.
+  - say: A replica acknowledges a write once it has stored it. Here a client gets an OK after W = 1 acknowledgement. A read waits for R = 1 answer.
     claim: {replica: rome, key: color, holds: blue}
   - write: {by: ann, key: color, value: green}
   - predict: Ann writes green in Oslo and gets an OK. Immediately afterwards, Ben reads the color in Lima. What does he get?
@@ -48,8 +48,8 @@ script:
   - pause: 1d
   - read: {by: cleo, key: color}
     answer: b
-  - say: Cleo still reads green. This store never resends the message, and it does not compare the replicas with each other.
-    claim: {all: [{replica: rome, key: color, holds: green}, {replica: oslo, key: color, holds: red}]}
+  - say: Cleo still reads the stale green. This store never resends the message, and it does not compare the replicas with each other.
+    claim: {all: [{replica: rome, key: color, holds: green}, {replica: oslo, key: color, holds: red}, {read: last, stale: true}]}
   - repair: all
   - until: converged
   - say: A repair compares the replicas and copies red to Rome. Most stores detect and resend missed writes automatically.

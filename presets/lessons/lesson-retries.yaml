@@ -40,9 +40,9 @@ script:
   - drop_answer: ann
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - say: Her next like has a unique ID, called an idempotency key. It identifies the request, not the data, and every attempt carries the same ID.
+  - say: Her next like times out too, but it has a unique ID, called an idempotency key. Every attempt of this request carries the same key.
     claim: {replica: ams, key: likes, holds: 13}
-  - predict: The answer to this like was lost too, but Amsterdam has stored the idempotency key. What will the counter show after Ann's retry?
+  - predict: Amsterdam has counted this like and has stored the idempotency key. What will the counter show after Ann's retry?
     choices: {a: 13, b: 14}
   - pause: 1200ms
   - until: converged
@@ -73,7 +73,7 @@ script:
   - pause: 400ms
   - write: {by: ben, key: price, value: 7}
   - pause: 800ms
-  - say: Is it safe to retry a plain write without an idempotency key? Ann sets a price to 6, but her OK is lost. Ben then changes the price to 7.
+  - say: Ann sets a price to 6, but her OK is lost, and Ben then changes it to 7. Is it safe to retry this plain write without an idempotency key?
     claim: {all: [{replica: ams, key: price, holds: 7}, {replica: nyc, key: price, holds: 7}]}
   - pause: 1200ms
   - say: Ann's retry gets a new timestamp, so her old 6 overwrites Ben's 7. Such a retry is harmless only if nobody else has written in between.

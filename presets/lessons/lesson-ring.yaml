@@ -37,12 +37,12 @@ clients: [{name: ann, at: par}, {name: ben, at: nyc}]
 data: {cart: tea, name: ann, price: 10}
 
 script:
-  - write: {by: ann, key: price, value: 12}
-  - pause: 1s
   - say: "The replicas of the data centre in Europe (eu) form a ring: ams, ber, par and back to ams. The one in America (us) stores nothing yet."
     claim: converged
   - say: The hash of a key gives its position on the ring (▲). The next N replicas along the ring own the key (●). Here N is 2.
-    claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
+    claim: {all: [{replica: par, key: price, holds: 10}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
+  - write: {by: ann, key: price, value: 12}
+  - pause: 1s
   - say: The key "price" lies between ber and par, so the next two replicas are par and, wrapping around, ams. Only these two have Ann's 12.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}, {replica: nyc, key: price, lacks: 12}]}
   - predict: The keys "cart" and "name" lie between ams and ber. A new replica, rom, will join the ring between par and ams. Which keys will it own?
@@ -64,7 +64,7 @@ script:
     answer: c
   - say: Only the price moves, from ams to rom (○), because its next two replicas are now par and rom. Ann's new write of 15 already reaches rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
-  - say: This is consistent hashing. If owners were chosen by the hash modulo the number of replicas, going from 3 to 4 would move most keys.
+  - say: This is consistent hashing. If owners were chosen by the hash modulo the number of replicas, one more replica would move most keys.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: name, lacks: anna}]}
   - say: "rom answers no reads until it has copied the older data from ams. Until then, a write waits for 2 + 1 replicas: the two owners and rom."
     claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
@@ -88,6 +88,6 @@ script:
   - read: {by: ben, key: price}
     answer: c
   - say: He gets the old 18, even though Ann got an OK. Both sides keep working, but their local quorums have no replica in common.
-    claim: {all: [{read: last, stale: true}, {write: last, outcome: ok}]}
+    claim: {all: [{read: last, stale: true}, {write: last, outcome: ok}, {read: last, returns: 18}]}
 
 expect: [{lost_writes: 0}, {stale_reads: 1}]

@@ -45,8 +45,8 @@ script:
   - crash: web1
   - read: {by: ann, key: photo}
     answer: a
-  - say: She sees the fox. The load balancer sent her to another server, which has not received the owl.
-    claim: {read: last, returns: fox}
+  - say: She sees the stale fox. The load balancer sent her to another server, which has not received the owl.
+    claim: {all: [{read: last, returns: fox}, {read: last, stale: true}]}
   - restart: web1
   - until: converged
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}

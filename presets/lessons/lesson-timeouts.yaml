@@ -27,7 +27,8 @@ script:
   - pause: 1500ms
   - say: A partition cuts New York off, and Carol writes 200 there at QUORUM. No second replica acknowledges in time, so she gets a timeout.
     claim: {all: [{timed_out: 1}, {replica: nyc, key: balance, holds: 200}, {replica: ams, key: balance, holds: 100}]}
-  - predict: The partition will end, and the replicas will compare their data. What will Alice read afterwards?
+  - predict: Carol's write has timed out. The partition will end, and the replicas will compare their data. What will Alice read afterwards?
+    claim: {timed_out: 1}
     choices: {a: 100, b: 200}
     note: Most choose a, because the databases they know roll back a failed write. Ask who would roll it back here.
   - heal: all
@@ -50,14 +51,14 @@ script:
   - read: {by: bob, key: price}
   - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
     answer: a
-  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol read from Amsterdam and London, but Bob read from London and New York.
+  - say: Yes, the price went back. Only Amsterdam has 12 so far. Carol read from Amsterdam and London, but Bob read from London and New York.
     show: operations
-    claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
+    claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}, {not: {history: linearizable, keys: [price]}}]}
   - drop_answer: alice
   - pause: 300ms
   - read: {by: bob, key: price}
   - pause: 400ms
-  - say: Now a quorum has 12, so Bob reads it. R + W > N protects a write only from this point on. Alice still gets a timeout, as her OK is lost.
+  - say: Alice gets a timeout, because her OK is lost. But a quorum now has 12, so Bob reads it. R + W > N protects a write only from this point on.
     claim: {all: [{read: last, returns: 12}, {replica: lon, key: price, holds: 12}, {replica: nyc, key: price, holds: 12}, {timed_out: 2}]}
 
 expect: [converged, {stale_reads: 0}, {lost_writes: 0}]

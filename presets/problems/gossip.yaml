@@ -41,7 +41,7 @@
         say: Only $Replica has it. Of $Asked, only $Replica met a replica that already had the write.
     - choice: neither
       say: Neither has it. $Asked met only replicas that had not received the write yet.
-  rule: A replica can pass on a write only after it has received it. Gossip works because the exchanges are repeated.
+  rule: A replica can pass on a write only after it has received it. Anti-entropy works because the exchanges are repeated.
 
 - title: Compare two Merkle trees
   vary:
@@ -81,7 +81,7 @@
   vary:
     method:
       - {words: "A write is sent once to each replica, and no repair runs", policy: {n: 4}}
-      - {words: "Writes spread only by gossip, which never stops", policy: {n: 4, replicate: gossip, anti_entropy: {every: 1s}}}
+      - {words: "Writes spread only by anti-entropy, which never stops", policy: {n: 4, replicate: gossip, anti_entropy: {every: 1s}}}
     down: [lima, rome, bern]
     rest: {all: [lima, rome, bern], except: $down}
     loss:
@@ -105,7 +105,7 @@
   outcome:
     - choice: 3
       when: {replica: $down, key: news, holds: rain}
-      say: All three hold rain. Gossip goes on without new writes, so $Down gets the write from another replica.
+      say: All three hold rain. Anti-entropy goes on without new writes, so $Down gets the write from another replica.
     - choice: 2
       when: {replica: $rest.1, key: news, holds: rain}
       say: Two hold rain. $Down was down when the write was sent, and nothing ever sends it again.

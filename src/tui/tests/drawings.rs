@@ -149,21 +149,24 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
                 "[1 2 0]",
                 &["[1 0 0] write, before", "[0 0 1] write, concurrent"],
             ),
-            ("version vector", &["lilac v4 1 1 0"]),
+            ("version vector", &["lilac 1 1 0"]),
             (
                 "siblings",
                 &[
-                    "green v2 1 0 lower 0 before v4",
-                    "red v3 0 lower 0 lower 1 higher concurrent with v4",
+                    "green 1 0 lower 0 before lilac",
+                    "red 0 lower 0 lower 1 higher concurrent with lilac",
                     "2 siblings",
                 ],
             ),
-            ("these two writes", &["plum v5 2 1 1 ice v6 0 0 2"]),
+            ("these two writes", &["plum 2 1 1 ice 0 0 2"]),
             (
                 "Neither",
-                &["before v5", "2 higher 1 higher 1 lower concurrent"],
+                &["before plum", "2 higher 1 higher 1 lower concurrent"],
             ),
-            ("simpler design", &["with timestamps", "LOST"]),
+            (
+                "simpler design",
+                &["with timestamps", "5.3 s", "5.8 s", "LOST"],
+            ),
         ],
     );
 }
@@ -194,8 +197,10 @@ fn the_lesson_on_consensus_draws_a_stale_read_at_a_leader_that_was_replaced() {
     assert_drawn(
         "lesson-consensus",
         &[
-            ("sold twice", &["with no consensus", "failed after 1.5 s"]),
+            ("in one log", &["log free ●"]),
+            ("is harmless", &["term 1", "term 2"]),
             ("must not answer", &["oslo LEADER", "lima LEADER", "STALE"]),
+            ("sold twice", &["with no consensus", "LOST", "lost writes"]),
         ],
     );
 }
@@ -203,7 +208,7 @@ fn the_lesson_on_consensus_draws_a_stale_read_at_a_leader_that_was_replaced() {
 #[test]
 fn the_commit_point_is_drawn_in_logs_and_on_cards_with_and_without_colours() {
     let mut pictures = Vec::new();
-    for words in ["cannot commit", "reaches both logs"] {
+    for words in ["cannot commit", "is harmless"] {
         let mut driver = Driver::built_in("lesson-consensus");
         picture_at(&mut driver, words);
         pictures.push(driver.text(80, 24));
@@ -231,6 +236,11 @@ fn each_question_of_the_lesson_on_histories_draws_only_its_own_history() {
 }
 
 #[test]
+fn the_lesson_on_read_replicas_draws_the_log_that_it_introduces() {
+    assert_drawn("lesson-read-replicas", &[("in its log", &["log dog"])]);
+}
+
+#[test]
 fn the_lesson_on_replicas_marks_the_message_that_it_calls_dropped() {
     assert_drawn("lesson-replicas", &[("is dropped", &["×"])]);
 }
@@ -247,7 +257,7 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
                 &[" 2.6", " 6.4", "64 ?"],
             ),
             ("2.6, 6.4, 9.6 and 12.1", &["8 9 10 ", " 9.6", " 12.1"]),
-            ("other 63", &["snow v3 63", "1 down"]),
+            ("reached 63", &["snow v3 63", "1 down"]),
             ("All 64", &["snow v3 64"]),
             ("all 32 keys", &["0 hashes and 32 of 32 keys"]),
             ("11 hashes and 1 key", &["11 hashes and 1 of 32 keys"]),

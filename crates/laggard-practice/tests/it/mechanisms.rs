@@ -129,7 +129,7 @@ fn hashes_compared(first: i32, last: i32, different: [i32; 2]) -> i32 {
 pub(crate) fn survivors_with_write(words: Words) -> String {
     if words.either("before the write can leave", "has the write") {
         "0"
-    } else if words.either("gossip", "no repair") {
+    } else if words.either("anti-entropy", "no repair") {
         "3"
     } else {
         "2"

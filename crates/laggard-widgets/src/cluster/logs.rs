@@ -3,7 +3,8 @@
 //! dot marks the commit point that the replica knows, and the entries after it are in brackets.
 //! Notes below say what the replica waits for, and what its monitor believes.
 //!
-//! While the entries would only repeat the cards, just the notes are drawn.
+//! While the entries would only repeat the cards, just the notes are drawn, except in a lesson that
+//! introduces the log.
 //!
 //! ```text
 //! log  free   bob            log  free  [bob]       log  free  ● [bob]
@@ -132,6 +133,7 @@ impl<'a> ReplicaLogs<'a> {
         };
 
         let has_entries = token.is_some()
+            || self.is_taught()
             || (0..logs.len()).any(has_branch)
             || logs.iter().flatten().any(|log| self.adds_to_card(log));
         let mut columns = Vec::new();
@@ -179,6 +181,12 @@ impl<'a> ReplicaLogs<'a> {
             columns.push(column);
         }
         columns
+    }
+
+    /// Returns true in a lesson that introduces the log.
+    fn is_taught(&self) -> bool {
+        let lesson = self.snapshot.scenario.lesson.as_ref();
+        lesson.is_some_and(|lesson| lesson.terms.iter().any(|term| term == "log"))
     }
 
     /// Returns true if the entries of `log` show something that its card does not.

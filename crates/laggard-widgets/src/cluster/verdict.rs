@@ -375,8 +375,11 @@ fn subject(view: &KeyView, operation: &RunOperation, contact: NodeId) -> Vec<Str
 
 /// Returns `text` with its client, and without: `Ann's green` and `green`.
 fn owned_by(snapshot: &Snapshot, client: Option<ClientId>, text: String) -> Vec<String> {
-    let owner = client.map(|client| possessive(&snapshot.client_name(client)));
-    let with_owner = owner.map(|owner| format!("{owner} {text}"));
+    // A client may write its own name, as in a booking.
+    let owner = client.map(|client| snapshot.client_name(client));
+    let with_owner = owner
+        .filter(|owner| !owner.eq_ignore_ascii_case(&text))
+        .map(|owner| format!("{} {text}", possessive(&owner)));
     with_owner.into_iter().chain([text]).collect()
 }
 

@@ -2,9 +2,9 @@
 //!
 //! ```text
 //! writes at   oslo   lima   tokyo
-//! green v2    1      0 <    0       before lilac: nowhere higher
-//! red v3      0 <    0 <    1 >     concurrent with lilac
-//! lilac v4    1      1      0
+//! green       1      0 <    0       before lilac: nowhere higher
+//! red         0 <    0 <    1 >     concurrent with lilac
+//! lilac       1      1      0
 //! ```
 
 use std::cmp::Ordering;
@@ -14,7 +14,7 @@ use laggard_sim::data::{CausalOrder, Version};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
-use super::{table, version_chip};
+use super::{MAX_VALUE_WIDTH, clip, table};
 
 /// The number of writes in the table.
 const MAX_WRITES: usize = 3;
@@ -36,7 +36,9 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
         let other = shown.iter().copied().rfind(is_successor).unwrap_or(newest);
         // During a question, the class makes the comparison.
         let is_compared = version.id != newest.id && !snapshot.has_question();
-        let mut row = vec![Line::from(version_chip(version, styles))];
+        let mut row = vec![Line::from(
+            styles.chip(&version.value.to_string(), name(version, shown)),
+        )];
         for node in snapshot.node_ids() {
             let count = version.history().get(node);
             let mut cell = Line::from(styles.span(count.to_string(), ColourRole::Title));
@@ -50,7 +52,7 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
         if is_compared {
             row.push(
                 styles
-                    .span(relation(version, other), ColourRole::Title)
+                    .span(relation(version, other, shown), ColourRole::Title)
                     .into(),
             );
         }
@@ -59,15 +61,27 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     Some(table(rows))
 }
 
+/// Names a write by its value. Its version number would suggest an order that concurrent writes do
+/// not have, so it is added only if another of the `shown` writes has the same name.
+fn name(version: &Version, shown: &[&Version]) -> String {
+    let text = |version: &Version| clip(&version.value.to_string(), MAX_VALUE_WIDTH, "…");
+    let own = text(version);
+    if shown.iter().filter(|other| text(other) == own).count() > 1 {
+        format!("{own} v{}", version.number)
+    } else {
+        own
+    }
+}
+
 /// Says how `version` is related to the newer version `later`.
-fn relation(version: &Version, later: &Version) -> String {
-    let number = later.number;
+fn relation(version: &Version, later: &Version, shown: &[&Version]) -> String {
+    let name = name(later, shown);
     if version.relation(later) == CausalOrder::Before {
-        format!("before v{number}")
+        format!("before {name}")
     } else if later.history().includes(&version.history()) {
         // A dotted version does not claim to have seen its coordinator's earlier writes.
-        format!("not read by v{number}")
+        format!("not read by {name}")
     } else {
-        format!("concurrent with v{number}")
+        format!("concurrent with {name}")
     }
 }
