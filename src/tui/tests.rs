@@ -36,6 +36,7 @@ mod key_scenes;
 mod keys;
 mod label_laws;
 mod last_action;
+mod lesson_claims;
 mod live;
 mod long_runs;
 mod members;

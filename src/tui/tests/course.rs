@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{built_in, sample, scenario};
 
-use super::{driver::Driver, key_scenes::GOAL_KEYS};
+use super::{driver::Driver, key_scenes::GOAL_KEYS, lesson_claims::unclaimed};
 use crate::{
     course::parts::{CLOSING, Part},
     presets::lesson_names,
@@ -67,13 +67,16 @@ pub(super) fn go_on(driver: &mut Driver, answer: &str) -> Option<String> {
 #[test]
 fn every_lesson_reads_well_and_hides_its_answers() {
     let mut questions = Vec::new();
+    let mut faults = Vec::new();
     for name in lesson_names() {
         questions.extend(play_to_the_rule(
             &mut Driver::new(lesson(&name)),
             &name,
             "a",
+            |driver| faults.extend(unclaimed(driver, &name)),
         ));
     }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
 
     let total = questions.len();
     let about_a_stale_read = questions
@@ -109,7 +112,7 @@ fn every_lesson_reads_well_and_hides_its_answers() {
 #[test]
 fn a_lesson_reads_as_well_if_the_class_gives_other_answers() {
     for name in sample(lesson_names(), 7) {
-        play_to_the_rule(&mut Driver::new(lesson(&name)), &name, "b");
+        play_to_the_rule(&mut Driver::new(lesson(&name)), &name, "b", |_| {});
     }
 }
 
@@ -151,7 +154,12 @@ struct AskedQuestion {
 
 /// Plays a lesson up to the page with its rule, gives `answer` to each question, and checks each
 /// frame. Returns the questions.
-fn play_to_the_rule(driver: &mut Driver, name: &str, answer: &str) -> Vec<AskedQuestion> {
+fn play_to_the_rule(
+    driver: &mut Driver,
+    name: &str,
+    answer: &str,
+    mut at_prompt: impl FnMut(&mut Driver),
+) -> Vec<AskedQuestion> {
     let write_id = regex_lite::Regex::new(r"\bw[0-9]+\b").expect("a pattern");
     let mut questions = Vec::new();
     let mut presses = 0;
@@ -177,6 +185,7 @@ fn play_to_the_rule(driver: &mut Driver, name: &str, answer: &str) -> Vec<AskedQ
         if presses > 0 {
             let said = in_one_line(before.script.said.as_ref().expect("a sentence").text());
             assert!(in_one_line(&text).contains(&said), "{name}: {said}\n{text}");
+            at_prompt(driver);
         } else {
             let story = in_one_line(&before.scenario.about);
             assert!(!story.is_empty(), "{name} has no story");
