@@ -32,7 +32,7 @@ pub fn single_bar(
     let [inline, flat] = [Form::Inline, Form::Flat].map(|form| {
         let mut bar = Bar::new(snapshot, operation, shown, form);
         bar.verdict.clone_from(&verdict);
-        bar.body(bar.body_width(), styles)
+        bar.body(bar.body_width(), None, styles)
     });
     if inline.width() <= width {
         inline

@@ -1,24 +1,26 @@
 //! The timeline. Each replica has a ribbon, coloured by the value that it held at each time, and
-//! each client has a lane with its operations.
+//! each client may have a lane with its operations. The strip below the cards is the same widget
+//! without the lanes.
 //!
 //! ```text
-//! Ann    ·········[write green]·······················      clients, chosen_bars
-//! Ben    ·········│················[read blue] STALE ·
-//!                 ▼                     ▲                   stems
-//! oslo    blue v1 ▓ green v2 ▓▓▓▓▓▓▓▓▓▓▓│▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
+//! Ann             ▼ wrote green                             clients, chosen_bars
+//! Ben             │                ▼ read blue STALE        bar_shape
+//!                 │                │                        stems
+//! oslo    blue v1 ▓ green v2 ▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
 //!                 ╰──────────────────────────────────►      wires, walls, marks
-//! lima    blue v1 ░░░░░░░░░░░░░░░░░░░░░░●░░░░░░░░░░░░░
-//!        ┬────────└───────────┘────└────────────────┘─      axis, ruler
-//!        0           at 1 s             at 1.5 s   now
+//! lima    blue v1 ░░░░░░░░░░░░░░░░░●░░░░░░░░░░░░░░░░░░
+//!        ┬────────────────┬────────────▲ heal ────────      axis, window, commands
+//!        0                2 s                      now      ruler
 //! ```
 
 mod axis;
 mod bands;
+mod bar_shape;
 mod chosen_bars;
 mod clients;
 mod clocks;
+mod commands;
 mod grid;
-mod lag;
 mod marks;
 mod rows;
 mod ruler;
@@ -26,6 +28,7 @@ mod scene;
 mod stems;
 mod time_row;
 mod walls;
+mod window;
 mod wires;
 
 use std::{collections::BTreeMap, ops::Range, sync::Arc};
@@ -35,9 +38,7 @@ use laggard_live::{
     Snapshot,
     chart::{CausalPast, Cut, Holding, KeyChart, MAX_CHARTS, MarkKind, OperationMark, Wire},
 };
-use laggard_sim::{
-    ClientId, KeyId, NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape,
-};
+use laggard_sim::{ClientId, KeyId, NodeId, RunPosition, SharedSort, SimTime, net::PartitionShape};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -53,14 +54,15 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use axis::TimeAxis;
-use chosen_bars::ChosenBars;
+use chosen_bars::ChosenBar;
 use clients::Clients;
 use clocks::ClockLabels;
+use commands::Named;
 use grid::{Content, Grid};
-use lag::LagBars;
+use window::Extent;
+
 use rows::{Lane, Rows};
-pub use scene::RibbonsLayout;
+pub use scene::{BarPlace, RibbonsLayout};
 use scene::{Scene, shown_failure};
 use stems::Stem;
 pub use time_row::{TimeRow, TimeRowLayout};
@@ -69,14 +71,10 @@ const MIN_AXIS_WIDTH: u16 = 12;
 const MIN_NAMES_WIDTH: u16 = 5;
 /// The free columns after the longest name.
 const NAME_GAP: u16 = 2;
+/// The siblings among this many of the latest states of a replica get rows of their own.
+const RECENT_HOLDINGS: usize = 16;
 /// The legend gives way until this many replicas have a row.
 const MIN_RIBBON_ROWS: u16 = 3;
-/// While the clock runs, the axis makes room for messages that arrive within this time.
-const LOOKAHEAD: SimDuration = SimDuration::secs(10);
-/// While a workload runs, the axis reaches at least this far.
-const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).as_nanos());
-/// Under traffic, the axis moves on by this span, and only the last two spans are shown in detail.
-const TRAFFIC_SPAN: SimDuration = SimDuration::secs(10);
 
 /// The ribbons of the shown key. Their state receives their layout, which the mouse needs.
 pub struct Ribbons<'a> {
@@ -183,12 +181,21 @@ impl<'a> Ribbons<'a> {
     fn rows(&self, chart: &KeyChart, keys: usize, room: Range<u16>) -> Rows {
         let height = room.end - room.start;
         let mut nodes = self.replicas(chart, height);
+        let end = self.end();
         let first_entry = chart.cache.iter().find(|holding| holding.held.is_some());
-        let has_cache = first_entry.is_some_and(|first| first.from.step <= self.end().step);
+        let has_cache = first_entry.is_some_and(|first| first.from.step <= end.step);
         if has_cache && nodes.len() < usize::from(height) && !self.shows_causes {
             nodes.insert(0, KeyChart::CACHE);
         }
-        let mut rows = Rows::new(&nodes, keys, room.clone());
+        let recent = chart
+            .holdings
+            .iter()
+            .flat_map(|holdings| holdings.iter().rev().take(RECENT_HOLDINGS));
+        let held = recent
+            .filter(|holding| holding.from.step <= end.step)
+            .filter_map(|holding| holding.held.as_ref());
+        let siblings = held.map(|held| held.versions().len()).max().unwrap_or(1);
+        let mut rows = Rows::new(&nodes, keys, siblings, room.clone());
         rows.open_for_walls(room.end, |upper, lower| {
             self.walls(chart).any(|cut| cut.shape.blocks(upper, lower))
         });
@@ -204,132 +211,84 @@ impl<'a> Ribbons<'a> {
             .filter(move |cut| cut.shape.is_wall() && cut.from.step <= end.step)
     }
 
-    /// Returns the time from which a run with traffic is shown in detail, or `None` for another run.
-    fn recent_traffic(&self) -> Option<SimTime> {
-        let mut operations = self.snapshot.operations.operations.iter();
-        let latest = operations.rfind(|operation| operation.by_workload)?;
-        let span = TRAFFIC_SPAN.as_nanos();
-        Some(SimTime(
-            (latest.invoked.time().as_nanos() / span).saturating_sub(1) * span,
-        ))
-    }
-
-    /// Returns the last time of the axis, and the periods that it must not compress.
-    fn extent(
-        &self,
-        keys: &[ChartedKey],
-        chosen_bars: Option<&ChosenBars<'_>>,
-    ) -> (SimTime, Vec<Range<SimTime>>) {
-        let end = self.end();
-        let mut last = end.time;
-        let mut busy: Vec<_> = keys.iter().flat_map(|key| key.chart.busy.clone()).collect();
-        let looks_ahead = self.snapshot.is_running() && !self.snapshot.is_in_past();
-        let has_workload = self.snapshot.run.simulation().workload_running();
-        // The messages of a workload come and go too quickly to fit the axis to them.
-        if looks_ahead && has_workload && end.time < WORKLOAD_SPAN {
-            last = WORKLOAD_SPAN;
-            busy.push(SimTime::ZERO..last);
-        }
-        let in_flight = keys.iter().flat_map(|key| &key.chart.in_flight);
-        for wire in in_flight.filter(|wire| wire.sent.step <= end.step) {
-            if looks_ahead && !has_workload {
-                last = last.max(wire.due.min(end.time + LOOKAHEAD));
-            }
-            busy.push(wire.sent.time..last);
-        }
-        if let Some(chosen_bars) = chosen_bars {
-            if let Some(from) = self.recent_traffic() {
-                let to = from + TRAFFIC_SPAN + TRAFFIC_SPAN;
-                busy.retain(|period| period.start > to && !has_workload);
-                busy.push(from..to);
-            }
-            if shown_failure(self.snapshot).is_some() {
-                busy.clear();
-                let first = chosen_bars.operations().map(|it| it.invoked.time()).min();
-                busy.extend(first.map(|first| first..last));
-            }
-            for operation in chosen_bars.operations() {
-                let points = operation.returned.into_iter().chain([operation.invoked]);
-                busy.extend(points.map(|point| point.time()..point.time()));
-            }
-        }
-        busy.retain(|period| period.start <= last);
-        busy.shared_sort_by_key(|period| period.start);
-        (last, busy)
-    }
-
     /// Returns the keys that should have a row in each ribbon. Each chart repeats the run, so a busy run
     /// has only one.
-    fn wanted_keys(&self, chart: &KeyChart, chosen_bars: &ChosenBars<'_>) -> Vec<KeyId> {
-        let mut keys = chosen_bars.keys(self.snapshot.focus);
-        keys.retain(|key| key.index() < self.snapshot.view.keys.len());
-        if keys.len() > MAX_CHARTS || chart.marks.is_none() || self.recent_traffic().is_some() {
-            return vec![self.snapshot.focus];
+    fn wanted_keys(&self, chart: &Arc<KeyChart>, clients: Option<&Clients<'_>>) -> Vec<ChartedKey> {
+        let snapshot = self.snapshot;
+        let mut keys = clients.map_or_else(Vec::new, |clients| clients.keys(snapshot.focus));
+        keys.retain(|key| key.index() < snapshot.view.keys.len());
+        if !(2..=MAX_CHARTS).contains(&keys.len())
+            || chart.is_thinned
+            || snapshot.run.simulation().has_had_workload()
+        {
+            return vec![ChartedKey {
+                snapshot: snapshot.clone(),
+                chart: Arc::clone(chart),
+            }];
         }
-        keys
+        let snapshots = keys.into_iter().map(|key| snapshot.with_focus(key));
+        snapshots
+            .map(|snapshot| ChartedKey {
+                chart: snapshot.chart(),
+                snapshot,
+            })
+            .collect()
     }
 
-    /// Divides `room` among the lanes and the ribbons. Also returns the keys that the ribbons show.
+    /// Divides `plot` among the lanes and the ribbons. Also returns the keys that the ribbons show.
     fn arrange(
         &self,
         chart: &Arc<KeyChart>,
-        clients: Option<&mut Clients<'_>>,
-        room: Range<u16>,
-    ) -> (Rows, Vec<ChartedKey>) {
+        mut clients: Option<&mut Clients<'_>>,
+        plot: Rect,
+    ) -> (RibbonsLayout, Vec<ChartedKey>) {
+        let extent = |charts: &[&KeyChart]| Extent::new(self.snapshot, self.end(), charts);
+        let mut axis = extent(&[chart]).fit(plot.width, clients.as_deref_mut());
+        let mut keys = self.wanted_keys(chart, clients.as_deref());
+        if keys.len() > 1 {
+            let charts: Vec<_> = keys.iter().map(|key| &*key.chart).collect();
+            axis = extent(&charts).fit(plot.width, clients.as_deref_mut());
+        }
+
+        let room = plot.top()..plot.bottom();
         let mut rows = self.rows(chart, 1, room.clone());
+        let mut bars = BTreeMap::new();
         if let Some(clients) = clients {
-            let keys = self.wanted_keys(chart, &clients.chosen_bars);
             let nodes: Vec<NodeId> = rows.lanes.iter().map(|lane| lane.nodes[0]).collect();
             let wall = self.walls(chart).next_back();
             rows = clients.arrange(room, &nodes, wall, |room| {
                 self.rows(chart, keys.len(), room)
             });
-            if rows.is_split_by_key {
-                let snapshots = keys.into_iter().map(|key| self.snapshot.with_focus(key));
-                let charted = snapshots.map(|snapshot| ChartedKey {
-                    chart: snapshot.chart(),
-                    snapshot,
-                });
-                return (rows, charted.collect());
-            }
+            bars = clients.places(plot.x);
         }
-        let focus = ChartedKey {
-            snapshot: self.snapshot.clone(),
-            chart: Arc::clone(chart),
+        if !rows.is_split_by_key {
+            keys = self.wanted_keys(chart, None);
+        }
+        let area = Rect {
+            height: rows.all.end - plot.y + ruler::HEIGHT,
+            ..plot
         };
-        (rows, vec![focus])
+        (
+            RibbonsLayout {
+                area,
+                axis,
+                rows,
+                bars,
+            },
+            keys,
+        )
     }
 
-    /// Draws the wires and the marks of one key beside `chosen_bars`.
-    fn draw_details(&self, scene: Scene<'_>, chosen_bars: &ChosenBars<'_>, grid: &mut Grid<'_>) {
-        let has_bar = |wire: &Wire| {
-            chosen_bars
-                .operations()
-                .any(|operation| operation.write() == Some(wire.version.id))
-        };
-        let since = self.recent_traffic().unwrap_or(SimTime::ZERO);
-        if shown_failure(self.snapshot).is_some()
-            || !wires::draw_wires(scene, grid, |wire| wire.sent.time >= since || has_bar(wire))
-        {
-            wires::draw_wires(scene, grid, has_bar);
-        }
-        let is_extra = |mark: &OperationMark| {
-            matches!(mark.kind, MarkKind::Repeated(_) | MarkKind::Invalidated)
-        };
-        marks::draw(scene, is_extra, grid);
-    }
-
-    /// Draws everything on the axis of time. `scene` is that of the focused key.
+    /// Draws everything above the axis of time. `scene` is that of the focused key.
     fn draw_plot(
         &self,
         scene: Scene<'_>,
         keys: &[ChartedKey],
         clients: Option<&Clients<'_>>,
         buffer: &mut Buffer,
-    ) {
-        let chosen_bars = clients.map(|clients| &clients.chosen_bars);
-        let names_keys =
-            chosen_bars.is_some_and(|chosen_bars| chosen_bars.keys(self.snapshot.focus).len() > 1);
+    ) -> Named {
+        let bars = clients.map_or(&[][..], |clients| &clients.bars);
+        let names_keys = clients.is_some_and(|clients| clients.keys(self.snapshot.focus).len() > 1);
         let scenes: Vec<Scene<'_>> = keys
             .iter()
             .map(|ChartedKey { snapshot, chart }| Scene {
@@ -340,48 +299,84 @@ impl<'a> Ribbons<'a> {
             })
             .collect();
         let ids: Vec<KeyId> = keys.iter().map(|key| key.snapshot.focus).collect();
-        let stems = chosen_bars.map_or_else(Vec::new, |chosen_bars| {
-            stems::stems(scene, chosen_bars, &ids)
-        });
+        let stems = stems::stems(scene, bars, &ids);
         let mut notes = draw_ribbons(&scenes, &stems, buffer);
 
         let mut grid = Grid::new(scene.layout.area, &scene.layout.rows, buffer);
         if let Some(clients) = clients {
             clients.draw(scene, &mut grid);
-            notes.extend(clients.notes());
+            notes.extend(clients.note());
         }
         let walls = walls::walls(scene);
         for wall in &walls {
             wall.draw(scene, &mut grid);
         }
         let clocks = ClockLabels::of(scene);
-        match (&clocks, chosen_bars) {
+        let mut named = Named::default();
+        named.operations.extend(scene.layout.bars.keys());
+        let mut drawn = Vec::new();
+        match &clocks {
             _ if scene.layout.rows.gap == 0 => {}
-            (Some(clocks), _) => clocks.draw(&mut grid),
-            (None, Some(chosen_bars)) => {
-                for scene in scenes {
-                    self.draw_details(scene, chosen_bars, &mut grid);
+            Some(clocks) => clocks.draw(&mut grid),
+            None => {
+                for &scene in &scenes {
+                    drawn.push(wires::draw_wires(scene, &mut grid, |wire| {
+                        is_wire_wanted(scene, wire, bars)
+                    }));
+                }
+                for &scene in &scenes {
+                    named.operations.extend(marks::draw(
+                        scene,
+                        |mark| is_mark_wanted(scene, mark),
+                        &mut grid,
+                    ));
                 }
             }
-            (None, None) => {
-                wires::draw_wires(scene, &mut grid, |_| true);
-                marks::draw(scene, |_| true, &mut grid);
-            }
+        }
+        for wires in &drawn {
+            wires.draw_remarks(&mut grid);
         }
         for stem in &stems {
             stem.draw(scene, &walls, &mut grid);
         }
         for wall in &walls {
-            wall.label(wall.name(scene), scene, &mut grid);
+            if wall.label(walls::NAME, scene, &mut grid) {
+                named.partitions.push(wall.cut.from.step);
+            }
         }
+        let omitted: usize = drawn.iter().map(|wires| wires.omitted).sum();
         notes.extend(match clocks {
             Some(clocks) => Some(clocks.note()),
-            None if chosen_bars.is_none() && scene.chart.marks.is_none() => {
-                Some("too much has happened to mark each operation".to_owned())
-            }
+            None if omitted > 0 => Some("older copies not shown".to_owned()),
+            None if scene.has_traffic() => Some("traffic not marked".to_owned()),
             None => disagreement_note(scene),
         });
         draw_note(scene, notes, &mut grid);
+        named
+    }
+
+    /// Returns the list of the links that are cut at the playhead. It is empty if there is none, or if
+    /// the strip has no row to spare.
+    fn cut_links(&self, chart: &KeyChart, area: Rect) -> String {
+        let now = self.snapshot.run.position().step;
+        let standing = chart
+            .cuts
+            .iter()
+            .filter(|cut| cut.from.step <= now && cut.to.is_none_or(|to| to.step > now));
+        let links: Vec<_> = standing
+            .filter_map(|cut| walls::link_name(&cut.shape, self.snapshot))
+            .collect();
+        let has_room =
+            self.has_lanes || area.height > cells(2 * chart.holdings.len()) + ruler::HEIGHT;
+        if links.is_empty() || !has_room {
+            return String::new();
+        }
+        let list = format!("Cut now: {}", links.join(", "));
+        if cells(list.width()) <= area.width {
+            list
+        } else {
+            format!("Links cut now: {}", links.len())
+        }
     }
 
     fn name(&self, lane: &Lane) -> String {
@@ -454,7 +449,13 @@ impl StatefulWidget for Ribbons<'_> {
         let snapshot = self.snapshot;
         let chart = snapshot.chart();
         let Causes { past, legend } = self.causes(&chart);
-        let height = ribbons_height(&chart, &legend, area);
+        let legend = if legend.is_empty() {
+            self.styles
+                .span(self.cut_links(&chart, area), ColourRole::Trouble)
+        } else {
+            self.styles.span(legend, ColourRole::Dim)
+        };
+        let height = ribbons_height(&chart, &legend.content, area);
         if height == 0 {
             return;
         }
@@ -466,8 +467,7 @@ impl StatefulWidget for Ribbons<'_> {
             None
         };
         let source = future.as_ref().unwrap_or(snapshot);
-        let room = area.y..area.y + height;
-        let alone = self.rows(&chart, 1, room.clone());
+        let alone = self.rows(&chart, 1, area.y..area.y + height);
         let names_width = self.names_width(&alone, source, area);
         let [names, plot] =
             Layout::horizontal([Length(names_width), Fill(1)]).areas(Rect { height, ..area });
@@ -478,28 +478,8 @@ impl StatefulWidget for Ribbons<'_> {
         if self.has_lanes {
             clients = Clients::new(snapshot, source, self.acting, alone.lanes.len(), plot);
         }
-        let (rows, keys) = self.arrange(&chart, clients.as_mut(), room);
-        let [drawn, legend_area] =
-            Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
-
-        let (last, busy) = self.extent(&keys, clients.as_ref().map(|clients| &clients.chosen_bars));
-        let axis_of = |width| TimeAxis::new(width, chart.beginning()..last, &busy);
-        let (axis, bars, instants) = match &clients {
-            Some(clients) => {
-                let (axis, columns) = clients.chosen_bars.fit(plot.width, last, axis_of);
-                (axis, clients.areas(&columns.bars, plot.x), columns.instants)
-            }
-            None => (axis_of(plot.width), BTreeMap::new(), Vec::new()),
-        };
-        let mut layout = RibbonsLayout {
-            area: Rect {
-                height: drawn.height,
-                ..plot
-            },
-            axis,
-            rows,
-            bars,
-        };
+        let (mut layout, keys) = self.arrange(&chart, clients.as_mut(), plot);
+        let [_, legend_area] = Layout::vertical([Length(layout.area.height), Fill(1)]).areas(area);
         let scene = Scene {
             snapshot,
             styles: self.styles,
@@ -515,19 +495,40 @@ impl StatefulWidget for Ribbons<'_> {
             key_name: None,
         };
 
-        if let Some(clients) = &mut clients {
-            clients.fade(scene);
+        if let Some(clients) = &clients {
             clients.draw_names(self.styles, names, buffer);
         }
         self.draw_names(&layout.rows, names, buffer);
-        self.draw_plot(scene, &keys, clients.as_ref(), buffer);
-        ruler::draw(scene, &instants, buffer);
-        Paragraph::new(self.styles.span(legend, ColourRole::Dim))
+        let named = self.draw_plot(scene, &keys, clients.as_ref(), buffer);
+        ruler::draw(scene, &named, buffer);
+        Paragraph::new(legend)
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);
         // The mouse and the keys select only replicas.
         layout.rows.lanes.retain(|lane| !lane.is_cache());
         *state = Some(layout);
+    }
+}
+
+/// Returns false for the copies of a workload, and for those that the failure of a stage does not
+/// concern, unless their write has one of the `bars`.
+fn is_wire_wanted(scene: Scene<'_>, wire: &Wire, bars: &[ChosenBar<'_>]) -> bool {
+    let write = wire.version.id;
+    let is_own = !scene.has_traffic() || scene.chart.is_commanded(write);
+    (is_own && shown_failure(scene.snapshot).is_none())
+        || bars
+            .iter()
+            .any(|chosen| chosen.operation.write() == Some(write))
+}
+
+/// Returns true for what a command has caused and no bar shows.
+fn is_mark_wanted(scene: Scene<'_>, mark: &OperationMark) -> bool {
+    if scene.layout.bars.contains_key(&mark.op) {
+        return matches!(mark.kind, MarkKind::Repeated(_) | MarkKind::Invalidated);
+    }
+    match shown_failure(scene.snapshot) {
+        Some(failure) => failure.operations.contains(&mark.op),
+        None => scene.snapshot.run.logged_op(mark.op).is_some(),
     }
 }
 
@@ -559,13 +560,6 @@ fn draw_ribbons(scenes: &[Scene<'_>], stems: &[Stem], buffer: &mut Buffer) -> Ve
             stem.draw_foot(buffer);
         }
     };
-    if let [scene] = scenes
-        && let Some(lag) = LagBars::of(*scene)
-    {
-        lag.draw(buffer);
-        draw_feet(buffer);
-        return lag.notes();
-    }
     draw_feet(buffer);
     for lane in &rows.lanes {
         for (y, scene) in lane.rows.clone().zip(scenes) {

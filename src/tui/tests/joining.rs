@@ -30,7 +30,7 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     let text = driver.text(120, 40);
     assert!(
         text.lines()
-            .any(|row| row.contains("► Ann") && row.contains("write green")),
+            .any(|row| row.contains("► Ann") && row.contains("wrote green")),
         "{text}"
     );
     driver.ui.view = View::Replicas;

@@ -8,7 +8,10 @@ use laggard_sim::action::KeyOperation;
 use laggard_testkit::{proptest_config, scenario};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use super::driver::rows;
+use super::{
+    course::go_on,
+    driver::{Driver, rows},
+};
 use crate::print::illustration::Illustrator;
 
 const NAMES: [&str; 4] = ["Ann", "Ben", "Cleo", "Dan"];
@@ -180,4 +183,24 @@ fn a_key_that_the_script_is_done_with_gives_way_to_the_details() {
     let text = picture(&snapshot);
     assert!(bars_of("Ann", &text).is_empty(), "{text}");
     assert!(text.contains("read via b+a+c · took 200 ms"), "{text}");
+}
+
+#[test]
+fn a_claim_of_linearizability_shows_where_each_operation_takes_effect() {
+    let mut driver = Driver::built_in("lesson-histories");
+    for _ in 0..12 {
+        go_on(&mut driver, "a");
+        let text = driver.text(80, 24);
+        let point = |name| {
+            let lane = text
+                .lines()
+                .find(|row| row.contains(&format!("{name} ·")))?;
+            lane.chars().position(|sign| sign == '●')
+        };
+        if let [Some(ben), Some(ann), Some(cleo)] = ["Ben", "Ann", "Cleo"].map(point) {
+            assert!(ben < ann && ann < cleo, "{text}");
+            return;
+        }
+    }
+    panic!("no step has the points");
 }

@@ -100,5 +100,5 @@ fn an_increment_has_the_same_verb_above_its_card_and_on_its_bar() {
     driver.wait(500);
     assert_shows(&mut driver, &["Ann incremented by 1"]);
     driver.keys("⇥");
-    assert_shows(&mut driver, &["increment by 1"]);
+    assert_shows(&mut driver, &["incremented by 1"]);
 }

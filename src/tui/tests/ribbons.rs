@@ -41,7 +41,7 @@ fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
     ui.assign_colours(&snapshot);
     let (buffer, layout) = render(&ui, &snapshot, Rect::new(0, 0, 100, 40));
     let layout = layout.expect("ribbons");
-    let is_thinned = snapshot.chart().marks.is_none();
+    let is_thinned = snapshot.chart().is_thinned;
     let mut replay = timeline.restarted();
     let mut compared = 0;
     for column in 0..=layout.axis.column(timeline.end().time) {
@@ -73,6 +73,14 @@ fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
             }
             let expected = match simulation.held(node, key).versions() {
                 _ if simulation.status(node) == NodeStatus::Crashed => None,
+                [version]
+                    if timeline.simulation().has_had_workload()
+                        && !version.value.is_tombstone() =>
+                {
+                    ui.styles()
+                        .past_fill(&version.value.to_string(), version.number)
+                        .bg
+                }
                 [version] => ui.styles().fill(&version.value.to_string()).bg,
                 _ => continue,
             };
@@ -104,7 +112,7 @@ fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
     let words = [
         "blue v1",
         "green v2",
-        "write green",
+        "▼ wrote green",
         "read blue  STALE",
         "breaks \"read your writes\"",
         "●",
@@ -114,7 +122,7 @@ fn a_stale_read_is_shown_by_bars_a_wire_and_a_note() {
     assert!(driver.text(100, 24).contains("have differed for 1 s"));
     driver.assert_shows(&words);
     driver.keys("⎋");
-    assert!(driver.text(120, 36).contains("read, STALE"));
+    assert!(driver.text(120, 36).contains("STALE"));
 }
 
 #[test]
@@ -141,7 +149,7 @@ fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
         .find(|row| row.starts_with(" ams"))
         .expect("a ribbon");
     assert!(
-        ribbon.contains("v1") && ribbon.contains("green v2"),
+        ribbon.contains("blue") && ribbon.contains("green v2"),
         "{text}"
     );
 }
@@ -332,34 +340,69 @@ fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
 }
 
 #[test]
-fn the_ribbons_of_a_busy_run_show_which_replica_lags() {
-    let preset = "title: Busy
-cluster: {replicas: [a, b, c]}
-network: {latency: 20ms}
-data: {x: 0}
-workload: {rate: 100/s, reads: 10%}
-";
-    let mut driver = Driver::new(scenario(preset));
-    driver.keys("3z||·⇥");
+fn under_traffic_the_users_write_keeps_its_mark_and_its_wires() {
+    let preset =
+        "{title: Busy, network: {latency: 1s}, data: {x: 0}, workload: {rate: 100/s, reads: 10%}}";
+    let mut driver = Driver::played(scenario(preset), "|||Wmine⏎||·⇥");
+    assert!(driver.snapshot().chart().is_thinned);
+    driver.assert_shows(&["wrote mine", "╰", "traffic not marked"]);
+}
+
+#[test]
+fn the_strip_and_the_timeline_tell_stories_without_an_anomaly() {
+    for (keys, words) in [
+        ("1l3++⎋1w|||2w", &["green ignored", "latency"][..]),
+        (":write level⏎►►⎋|3c|1w|r", &["REFUSED", "read blue"]),
+        (":primary⏎⎋3c|1w||3C", &["restart", "resync"]),
+    ] {
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(keys);
+        driver.wait_secs(13);
+        let strip = driver.text(120, 36);
+        let area = layout(&driver).area;
+        let strip: Vec<_> = strip
+            .lines()
+            .skip(area.y.into())
+            .take(area.height.into())
+            .collect();
+        let strip = strip.join("\n");
+        assert!(words.iter().all(|word| strip.contains(word)), "{strip}");
+        driver.keys("⇥");
+        driver.assert_shows(words);
+    }
+}
+
+#[test]
+fn siblings_lie_above_each_other_for_as_long_as_they_are_held() {
+    let mut driver = Driver::built_in("favorite-color");
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
+    driver.keys(":siblings⏎⎋1wi3w");
+    driver.wait_secs(15).keys("⇥");
+    let buffer = driver.buffer(80, 24);
+    let (ribbons, snapshot) = (layout(&driver), driver.snapshot());
+    for lane in &ribbons.rows.lanes {
+        let since = snapshot
+            .chart()
+            .holdings_of(lane.nodes[0])
+            .last()
+            .expect("a state")
+            .from;
+        for x in ribbons.x_at(since)..=ribbons.x_at(snapshot.end) {
+            assert_ne!(
+                buffer[(x, lane.rows.start)].bg,
+                buffer[(x, lane.rows.end - 1)].bg
+            );
+        }
+    }
+}
+
+#[test]
+fn cut_links_are_listed_and_part_no_ribbons() {
+    let mut driver = Driver::after(5, "1l4x⎋1l5x⎋2l4x⎋2l5x⎋1w|||·⇥");
     let text = driver.text(80, 24);
-    assert!(text.contains("height: versions behind"), "{text}");
-    let lanes = &driver
-        .ui
-        .frame
-        .ribbons
-        .as_ref()
-        .expect("ribbons")
-        .rows
-        .lanes;
-    let tallest = |lane: usize| {
-        let bottom = text.lines().nth(usize::from(lanes[lane].rows.end - 1));
-        bottom
-            .expect("a ribbon")
-            .chars()
-            .filter(|sign| ('▁'..='█').contains(sign))
-            .max()
-    };
-    assert!(tallest(0) <= Some('▂') && tallest(2) >= Some('▅'), "{text}");
+    let list = text.lines().find(|row| row.contains("Cut now"));
+    assert_eq!(list.map(|row| row.matches('↔').count()), Some(4), "{text}");
+    assert!(!text.contains(['╌', '━']), "{text}");
 }
 
 #[test]
@@ -375,7 +418,7 @@ data: {x: blue}
 #[test]
 fn each_key_has_a_row_in_the_ribbons_and_is_named_on_its_bars() {
     let mut driver = Driver::after(3, "W1 key=x⏎|W2 key=y⏎|||·⇥");
-    driver.assert_shows(&["write x = 1", "write y = 2"]);
+    driver.assert_shows(&["wrote x = 1", "wrote y = 2"]);
     let text = driver.text(120, 36);
     let lines: Vec<_> = text.lines().collect();
     let first = usize::from(layout(&driver).rows.lanes[0].rows.start);

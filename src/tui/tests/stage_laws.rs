@@ -315,7 +315,7 @@ fn a_wire_of_a_program_shows_only_a_write_that_its_message_carries() {
         // A failure may have moved the playhead back, but the chart goes to the end.
         let mut run = snapshot.run.copy(None);
         run.seek(snapshot.run.end());
-        for wire in snapshot.chart().wires.iter().flatten() {
+        for wire in &snapshot.chart().wires {
             let is_sent = run.fact_log().facts().any(|fact| {
                 fact.position == wire.sent
                     && matches!(fact.kind, EventKind::Sent { carries, .. } if carries == Some(wire.version.id))
@@ -342,7 +342,7 @@ script:
     let chart = ended(&with_program(scenario(preset), Gossip::default()))
         .snapshot()
         .chart();
-    let mut ends = chart.wires.iter().flatten().filter_map(|wire| wire.end);
+    let mut ends = chart.wires.iter().filter_map(|wire| wire.end);
     assert!(ends.any(|end| end.has_effect));
 }
 

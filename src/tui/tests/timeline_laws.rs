@@ -3,8 +3,12 @@
 use std::ops::Range;
 
 use laggard_live::Snapshot;
-use laggard_run::check::run_history::FaultKind;
-use laggard_sim::{DropReason, EventKind, NodeId, net::PartitionShape};
+use laggard_run::check::run_history::{FaultKind, Point};
+use laggard_sim::{
+    DropReason, EventKind, MessageView, NodeId, action::Command, net::PartitionShape,
+    protocol::MessageKind,
+};
+use laggard_term::theme::{ColourDepth, Styles, ThemeKind};
 use laggard_testkit::{proptest_config, runs, scenario};
 use laggard_widgets::ribbons::RibbonsLayout;
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::TestCaseResult};
@@ -16,12 +20,13 @@ use super::{
 };
 use crate::tui::state::View;
 
-const SYSTEMS: [&str; 5] = [
+const SYSTEMS: [&str; 6] = [
     "leaderless: {write: one, read: one, timeout: 4s, anti_entropy: {every: 3s}}",
     "leaderless: {write: quorum, read: quorum, timeout: 4s}",
     "primary: {}",
     "postgres: {}",
     "chain: {}",
+    "leaderless: {write: one, read: one, anti_entropy: after_fault}",
 ];
 const EXTRAS: [&str; 6] = [
     "",
@@ -31,6 +36,8 @@ const EXTRAS: [&str; 6] = [
     "workload: {rate: 1/s}",
     "workload: {rate: 20/s}",
 ];
+/// The signs with which marks and wires point at a ribbon.
+const TIPS: [char; 5] = ['▼', '▲', '○', '×', '►'];
 const SIZES: [(u16, u16); 5] = [(80, 24), (80, 24), (120, 36), (60, 18), (40, 28)];
 
 fn open(replicas: usize, system: &str, extra: &str) -> Driver {
@@ -61,12 +68,15 @@ fn phrase() -> impl Strategy<Value = String> {
         "W7 key=size⏎",
         MORE_TRAFFIC,
         "a",
+        "+",
+        "-",
+        ":quorum⏎⎋",
     ];
     prop_oneof![
         6 => (1..=4, select(vec!["w", "w", "r", "r", "p"])).prop_map(|(digit, key)| format!("{digit}{key}")),
         1 => (1..=3, 1..=3, select(vec!["x", "o", "++"])).prop_map(|(from, to, keys)| format!("{from}l{to}{keys}⎋")),
         3 => select(others.to_vec()).prop_map(str::to_owned),
-        4 => select(vec!["|·", "|·", "|||·"]).prop_map(str::to_owned),
+        4 => select(vec!["|·", "|·", "|||·", "---||||||||·"]).prop_map(str::to_owned),
     ]
 }
 
@@ -98,9 +108,12 @@ impl Frame {
         let Some(incident) = self.snapshot.latest_incident() else {
             return Ok(());
         };
+        if incident.position.time < self.layout.axis.start() {
+            return Ok(());
+        }
         let mut missing = 0;
         for op in &incident.operations {
-            let Some(bar) = self.layout.bars.get(op) else {
+            let Some(bar) = self.layout.bars.get(op).map(|place| place.whole) else {
                 missing += 1;
                 continue;
             };
@@ -110,11 +123,11 @@ impl Frame {
                 .operation(*op)
                 .expect("a known operation");
             let name = self.snapshot.client_name(operation.client);
-            let lane = self.text(Rect::new(0, bar.y - 1, self.buffer.area.width, 2));
+            let lane = self.text(Rect::new(0, bar.y, self.buffer.area.width, 1));
             prop_assert!(lane.contains(&name), "{op:?} lacks its client");
             if let [version] = operation.versions() {
                 prop_assert!(
-                    self.text(*bar).contains(&version.value.to_string()),
+                    self.text(bar).contains(&version.value.to_string()),
                     "{op:?} lacks its value"
                 );
             }
@@ -146,21 +159,209 @@ impl Frame {
         Ok(())
     }
 
-    fn bars_overlap_exactly_if_their_operations_did(&self) -> TestCaseResult {
-        let history = &self.snapshot.operations;
-        let bars = self
-            .layout
-            .bars
-            .iter()
-            .filter_map(|(op, bar)| Some((history.operation(*op)?, bar)));
-        for (one, left) in bars.clone() {
-            prop_assert!(left.right() <= self.layout.area.right());
-            for (other, right) in bars.clone() {
-                prop_assert_eq!(
-                    one.returned.is_some_and(|end| end < other.invoked),
-                    left.right() <= right.x
-                );
+    fn bars_run_from_request_to_answer(&self) -> TestCaseResult {
+        if self.snapshot.is_in_past() {
+            return Ok(());
+        }
+        let incident = self.snapshot.latest_incident();
+        for (op, place) in &self.layout.bars {
+            let operation = self
+                .snapshot
+                .operations
+                .operation(*op)
+                .expect("a known operation");
+            let end = operation
+                .returned
+                .map_or(self.snapshot.end.time, Point::time);
+            prop_assert_eq!(place.span.x, self.layout.x(operation.invoked.time()));
+            let last = self.layout.x(end);
+            prop_assert!((last..=last + 1).contains(&place.span.right()));
+            let is_closed_bar = operation.returned.is_some() && place.span.width > 1;
+            prop_assert!(
+                !is_closed_bar || place.span.right() == last,
+                "it overlaps what follows"
+            );
+            prop_assert!(place.whole.right() <= self.layout.area.right());
+            let covered = self
+                .layout
+                .bars
+                .values()
+                .filter(|other| other.whole.intersects(place.whole));
+            prop_assert_eq!(covered.count(), 1);
+            let is_in_anomaly = incident
+                .iter()
+                .any(|incident| incident.operations.contains(op));
+            prop_assert!(!operation.by_workload || is_in_anomaly, "traffic in a lane");
+        }
+        Ok(())
+    }
+
+    fn axis_row(&self) -> u16 {
+        self.layout.area.bottom() - 2
+    }
+
+    fn equal_times_have_equal_widths(&self) -> TestCaseResult {
+        let axis = &self.layout.axis;
+        let mut durations = Vec::new();
+        for column in axis.column(axis.start())..self.layout.area.width {
+            let period = axis.period(column);
+            let symbol = self.buffer[(self.layout.area.x + column, self.axis_row())].symbol();
+            if !axis.is_gap(column) {
+                prop_assert_ne!(symbol, "·");
+                durations.push(period.end.since(period.start));
+                continue;
             }
+            prop_assert_ne!(symbol, "─", "a gap without a mark");
+            let mut facts = self.snapshot.run.fact_log().facts();
+            let event = facts.find(|fact| {
+                period.contains(&fact.position.time)
+                    && match fact.kind {
+                        EventKind::Stored { key, .. } => {
+                            key == self.snapshot.focus && fact.position.step > 0
+                        }
+                        EventKind::Asked { .. }
+                        | EventKind::ConfigChanged(_)
+                        | EventKind::NodeFault { .. }
+                        | EventKind::PartitionStarted { .. }
+                        | EventKind::PartitionHealed { .. } => true,
+                        _ => false,
+                    }
+            });
+            prop_assert!(event.is_none(), "in a gap: {event:?}");
+        }
+        durations.dedup();
+        prop_assert!(durations.len() <= 1, "an uneven axis: {durations:?}");
+        Ok(())
+    }
+
+    fn each_command_has_a_mark(&self) -> TestCaseResult {
+        let layout = &self.layout;
+        let above = layout.area.y..self.axis_row();
+        let applied = &self.snapshot.run.log()[..self.snapshot.run.applied_commands()];
+        prop_assert!(
+            applied
+                .last()
+                .is_none_or(|last| last.position.time >= layout.axis.start())
+        );
+        for logged in applied
+            .iter()
+            .filter(|logged| logged.position.time >= layout.axis.start())
+        {
+            let x = layout.x_at(logged.position);
+            let is_marked_above = match &logged.command {
+                Command::AddKey(_) | Command::Join(_) | Command::Leave(_) => continue,
+                Command::Submit(_) if layout.bars.contains_key(&logged.op) => {
+                    !self.text(layout.bars[&logged.op].whole).trim().is_empty()
+                }
+                Command::Submit(operation) => {
+                    let chart = self.snapshot.with_focus(operation.key).chart();
+                    let mut marks = chart.marks.iter().filter(|mark| mark.op == logged.op);
+                    marks.any(|mark| {
+                        self.column(layout.x_at(mark.position), &above)
+                            .contains(TIPS)
+                    })
+                }
+                Command::Partition { shape, .. } => {
+                    shape.is_wall() && self.text(layout.area).contains(['━', '×'])
+                }
+                _ => false,
+            };
+            let has_pin = self.buffer[(x, self.axis_row())].symbol() == "▲";
+            prop_assert!(
+                is_marked_above || has_pin,
+                "no mark for {:?}",
+                logged.command
+            );
+        }
+        Ok(())
+    }
+
+    /// Each of the `copies` that the cards have shown has a wire with its write.
+    fn each_copy_has_a_wire(&self, copies: &[MessageView]) -> TestCaseResult {
+        let chart = self.snapshot.chart();
+        for copy in copies {
+            let Some(record) = copy
+                .carries
+                .and_then(|write| self.snapshot.run.ledger().find(write))
+            else {
+                continue;
+            };
+            if record.version.key != self.snapshot.focus
+                || self.snapshot.run.logged_op(record.op).is_none()
+            {
+                continue;
+            }
+            // A log may be sent twice, and an exchange may bring a newer write than it set out with.
+            let is_plain = copy.kind == MessageKind::Write
+                && self.snapshot.view.settings.protocol.has_no_leader();
+            let has_wire = chart.wires.iter().chain(&chart.in_flight).any(|wire| {
+                wire.to == copy.to
+                    && if is_plain {
+                        wire.from == copy.from && wire.version.id == record.version.id
+                    } else {
+                        wire.version.id >= record.version.id
+                    }
+            });
+            prop_assert!(
+                has_wire || (chart.is_thinned && !is_plain),
+                "no wire for {copy:?}"
+            );
+        }
+        Ok(())
+    }
+
+    /// Each wire that has arrived ends beside its receiver, in the colour of what it carried.
+    fn each_wire_has_a_tip(&self, styles: Styles<'_>) -> TestCaseResult {
+        let (chart, layout) = (self.snapshot.chart(), &self.layout);
+        let lanes = &layout.rows.lanes;
+        let is_crowded = layout.rows.gap == 0
+            || chart.wires.len() + chart.in_flight.len() > usize::from(layout.area.width / 2);
+        if is_crowded || self.snapshot.is_in_past() {
+            return Ok(());
+        }
+        let rows_of = |node| {
+            lanes
+                .iter()
+                .find(|lane| lane.nodes == [node])
+                .map(|lane| &lane.rows)
+        };
+        for wire in chart
+            .wires
+            .iter()
+            .filter(|wire| chart.is_commanded(wire.version.id))
+        {
+            let (Some(end), Some(from), Some(to)) =
+                (wire.end, rows_of(wire.from), rows_of(wire.to))
+            else {
+                continue;
+            };
+            let x = layout.x_at(end.position);
+            let is_at_wall = self
+                .true_walls()
+                .iter()
+                .any(|wall| (wall.first..=wall.last).contains(&x));
+            if end.position.time < layout.axis.start() || is_at_wall || from == to {
+                continue;
+            }
+            let tip = &self.buffer[(
+                x,
+                if from.start < to.start {
+                    to.start - 1
+                } else {
+                    to.end
+                },
+            )];
+            prop_assert!(tip.symbol().contains(TIPS), "no tip for {wire:?}");
+            let mut in_column = chart
+                .wires
+                .iter()
+                .filter(|other| other.end.is_some_and(|end| layout.x_at(end.position) == x));
+            let has_colour = in_column
+                .any(|other| styles.ink(&other.version.value.to_string()).fg == Some(tip.fg));
+            prop_assert!(
+                has_colour || tip.symbol() == "×" || self.snapshot.view.keys.len() > 1,
+                "another colour for {wire:?}"
+            );
         }
         Ok(())
     }
@@ -284,29 +485,71 @@ fn check(
     (width, height): (u16, u16),
     phrases: &[impl AsRef<str>],
 ) -> TestCaseResult {
+    driver.theme(ThemeKind::Dark, ColourDepth::True);
+    let mut copies: Vec<MessageView> = Vec::new();
     for phrase in phrases {
         driver.keys(phrase.as_ref());
-        driver.ui.view = View::Timeline;
-        let snapshot = driver.ui.picture_throttle.shown(&driver.snapshot()).clone();
-        let buffer = driver.buffer(width, height);
-        let layout = driver.ui.frame.ribbons.clone().expect("ribbons");
-        let frame = Frame {
-            snapshot,
-            buffer,
-            layout,
-        };
-        let verdict = frame
-            .shows_or_counts_the_latest_anomaly()
-            .and_then(|()| frame.bars_overlap_exactly_if_their_operations_did())
-            .and_then(|()| frame.walls_and_copies_agree_with_the_network());
-        if let Err(why) = verdict {
-            return Err(TestCaseError::fail(format!(
-                "{why}\n{}\n",
-                rows(&frame.buffer).join("\n")
-            )));
+        if phrase.as_ref() == "u" || driver.snapshot().is_in_past() {
+            copies.clear();
+        }
+        for view in [View::Replicas, View::Timeline] {
+            driver.ui.view = view;
+            let buffer = driver.buffer(width, height);
+            let snapshot = driver.ui.picture_throttle.shown(&driver.snapshot()).clone();
+            if !snapshot.is_in_past() {
+                copies.extend(drawn_copies(&driver, &snapshot));
+            }
+            let Some(layout) = driver.ui.frame.ribbons.clone() else {
+                prop_assert_eq!(view, View::Replicas);
+                continue;
+            };
+            let snapshot = if view == View::Timeline {
+                snapshot
+            } else {
+                Snapshot::clone(&driver.snapshot())
+            };
+            let frame = Frame {
+                snapshot,
+                buffer,
+                layout,
+            };
+            let check_frame = || {
+                frame.equal_times_have_equal_widths()?;
+                frame.each_command_has_a_mark()?;
+                frame.each_copy_has_a_wire(&copies)?;
+                frame.each_wire_has_a_tip(driver.ui.styles())?;
+                if view == View::Timeline {
+                    frame.shows_or_counts_the_latest_anomaly()?;
+                    frame.bars_run_from_request_to_answer()?;
+                    frame.walls_and_copies_agree_with_the_network()?;
+                }
+                TestCaseResult::Ok(())
+            };
+            check_frame().map_err(|why| {
+                TestCaseError::fail(format!("{why}\n{}\n", rows(&frame.buffer).join("\n")))
+            })?;
         }
     }
     Ok(())
+}
+
+/// Returns the copies that have a chip in the last frame.
+fn drawn_copies(driver: &Driver, snapshot: &Snapshot) -> Vec<MessageView> {
+    use MessageKind::{Hint, PartialResync, Repair, Stream, Sync, SyncReply, Write};
+    let chips = &driver.ui.frame.network.chips;
+    let is_drawn = |message: &&MessageView| {
+        matches!(
+            message.kind,
+            Write | Hint | Repair | Stream | PartialResync | Sync | SyncReply
+        ) && chips.iter().any(|(id, _)| *id == message.id)
+    };
+    snapshot
+        .view
+        .messages
+        .iter()
+        .filter(is_drawn)
+        .cloned()
+        .collect()
 }
 
 #[test]
@@ -314,6 +557,7 @@ fn the_laws_hold_for_a_dropped_copy_a_quick_heal_and_a_read_that_goes_back() {
     for keys in [
         "3p w |· 1w |· |· P |||·",
         "3p w |· P |||·",
+        "1l3++⎋ 1w ||· 2w |||· |||·",
         "1w 1r 2r 1l3x⎋ w |||·",
     ] {
         for size in [SIZES[0], SIZES[4]] {

@@ -176,7 +176,7 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
 
         driver.keys_slowly("V⇥", pace);
         assert!(driver.snapshot().comparison.is_none());
-        driver.assert_shows(&["v2 LOST"]);
+        driver.assert_shows(&["green LOST"]);
         driver.keys_slowly("q", pace);
         assert!(matches!(driver.effects[..], [Effect::Quit]));
     }

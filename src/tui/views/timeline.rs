@@ -42,7 +42,7 @@ impl Ui {
         match chart.events.iter().rfind(is_before) {
             Some(event) => self.go_to_event(*event),
             // The chart of a busy run does not keep its older events.
-            None if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::StepBack)],
+            None if chart.is_thinned => vec![Effect::Request(LaboratoryRequest::StepBack)],
             None => vec![seek(snapshot.run.beginning())],
         }
     }
@@ -56,7 +56,7 @@ impl Ui {
             .position(|event| event.position.step > playhead.step)
         {
             // The chart of a busy run may have dropped events between the playhead and its first one.
-            Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
+            Some(0) if chart.is_thinned => vec![Effect::Request(LaboratoryRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
             None if snapshot.is_in_past() => vec![Effect::Request(LaboratoryRequest::ToEnd)],
             None => self.refuse_action("this is the latest moment; Space resumes the clock"),
@@ -120,10 +120,7 @@ impl Ui {
         };
         let column = at.x.saturating_sub(layout.area.x);
         let period = layout.axis.period(column);
-        // One instant may be stretched over many columns.
-        let is_inside = |position: &RunPosition| {
-            position.time >= period.start && layout.axis.column_at(*position) <= column
-        };
+        let is_inside = |position: &RunPosition| period.contains(&position.time);
         let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
         let chart = snapshot.chart();
         let event = chart

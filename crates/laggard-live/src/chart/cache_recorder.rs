@@ -60,11 +60,13 @@ impl CacheRecorder {
             return;
         };
         let arrived = WireEnd {
+            is_ignored: false,
             position,
             dropped: None,
             has_effect: false,
         };
         let dropped = |reason| WireEnd {
+            is_ignored: false,
             dropped: Some(reason),
             ..arrived
         };
@@ -86,6 +88,7 @@ impl CacheRecorder {
                 return;
             }
             CacheEventKind::Stored { .. } => WireEnd {
+                is_ignored: false,
                 has_effect: true,
                 ..arrived
             },

@@ -120,6 +120,8 @@ struct Flight {
     due: SimTime,
     /// The version that the message carries, if it belongs to the chart's key.
     version: Option<Arc<Version>>,
+    /// True if the message gets a wire even if it changes nothing.
+    is_copy: bool,
     /// The writes that a program's message is known to carry. `None` under a built-in protocol.
     known_writes: Option<Vec<WriteId>>,
 }
@@ -201,6 +203,8 @@ impl Follower {
         let mut facts = Vec::new();
         for step in self.simulation.position().step..end.step {
             facts.clear();
+            let before = self.simulation.position().time;
+            let has_traffic = self.simulation.workload_running();
             match timeline.log().get(self.cursor) {
                 Some(logged) if logged.position.step == step => {
                     self.simulation.advance_clock(logged.position.time);
@@ -212,16 +216,17 @@ impl Follower {
                     self.simulation.step(&mut facts);
                 }
             }
+            if has_traffic {
+                chart.add_busy_period(before..self.simulation.position().time);
+            }
             self.record_step(&facts, chart);
         }
 
         self.last_command = timeline.log()[..self.cursor].last().cloned();
-        if chart.wires.is_none() {
-            self.flights.clear();
-        }
+
         let in_flight = self.flights.values();
         chart.in_flight = in_flight
-            .filter_map(|flight| self.wire_if_new(flight))
+            .filter_map(|flight| self.wire_of_copy(flight))
             .chain(self.cache.in_flight(&self.simulation))
             .collect();
     }
@@ -257,8 +262,7 @@ impl Follower {
         chart.add_busy_period(from.time..to.time);
         chart.disagreements.clear();
         chart.events.clear();
-        chart.wires = None;
-        chart.marks = None;
+        chart.thin();
         *self = Self::new(start, timeline, self.key);
         self.record_everything(chart);
     }
@@ -288,12 +292,38 @@ impl Follower {
                 self.record_cache_event(event, fact.position, chart);
             }
             self.services.record(fact, chart);
+            self.record_origin(fact, chart);
             if let Some(mark) = self.follow_operation(fact) {
                 chart.add_mark(mark);
             }
-            if chart.wires.is_some() {
-                self.record_message(fact, facts, &changed, chart);
+            self.record_message(fact, facts, &changed, chart);
+        }
+    }
+
+    /// Notes which operations come from commands, and keeps the versions whose copies get wires.
+    fn record_origin(&mut self, fact: &Fact, chart: &mut KeyChart) {
+        match &fact.kind {
+            EventKind::Asked {
+                op,
+                by_workload: false,
+                ..
+            } => chart.add_commanded(*op),
+            // An operation on another key is drawn too, so its answer must not fall into a gap.
+            EventKind::Answered { op, .. } if chart.commanded.contains_key(op) => {
+                chart.add_busy_period(fact.position.time..fact.position.time);
             }
+            EventKind::Accepted { op, version, .. } if version.key == self.key => {
+                match chart.commanded.get_mut(op) {
+                    Some(writes) => writes.push(version.id),
+                    None if chart.is_thinned => return,
+                    None => {}
+                }
+                self.versions.insert(version.id, Arc::clone(version));
+                if self.versions.len() > MAX_VERSIONS {
+                    self.versions.pop_first();
+                }
+            }
+            _ => {}
         }
     }
 
@@ -461,10 +491,6 @@ impl Follower {
                 Some(request.mark(*op, MarkKind::Repeated(*attempt), fact.position))
             }
             EventKind::Accepted { op, node, version } if version.key == self.key => {
-                self.versions.insert(version.id, Arc::clone(version));
-                if self.versions.len() > MAX_VERSIONS {
-                    self.versions.pop_first();
-                }
                 let request = Request {
                     node: *node,
                     ..*self.requests.get(op)?
@@ -505,13 +531,20 @@ impl Follower {
                 arrives,
                 ..
             } => {
+                let version = carries.and_then(|write| self.versions.get(&write).cloned());
+                if chart.is_thinned && version.is_none() {
+                    return;
+                }
                 let flight = Flight {
+                    is_copy: version
+                        .as_ref()
+                        .is_some_and(|version| self.is_copy(kind, version, to)),
                     from,
                     to,
                     kind,
                     sent: fact.position,
                     due: arrives,
-                    version: carries.and_then(|write| self.versions.get(&write).cloned()),
+                    version,
                     known_writes: (kind == MessageKind::Program)
                         .then(|| self.writes_in(message, carries)),
                 };
@@ -524,15 +557,15 @@ impl Follower {
                 let was_stored = step.iter().any(|other| other.kind.changes_data());
                 if was_stored && changed.contains(&to) {
                     self.record_stored(&flight, to, fact.position, chart);
-                } else if !flight.kind.is_gossip() {
-                    self.record_first_attempt(&flight, None, chart);
+                } else if !self.is_background(flight.kind) || self.is_rejected(step) {
+                    self.record_first_attempt(&flight, None, step, chart);
                 }
             }
             EventKind::Dropped {
                 message, reason, ..
             } => {
                 if let Some(flight) = self.flights.remove(&message) {
-                    self.record_first_attempt(&flight, Some(reason), chart);
+                    self.record_first_attempt(&flight, Some(reason), step, chart);
                 }
             }
             _ => {}
@@ -578,6 +611,7 @@ impl Follower {
                 position,
                 dropped: None,
                 has_effect: true,
+                is_ignored: false,
             };
             chart.add_wire(flight.wire(Arc::clone(version)), end);
         }
@@ -589,9 +623,10 @@ impl Follower {
         &self,
         flight: &Flight,
         dropped: Option<DropReason>,
+        step: &[Fact],
         chart: &mut KeyChart,
     ) {
-        let Some(wire) = self.wire_if_new(flight) else {
+        let Some(wire) = self.wire_of_copy(flight) else {
             return;
         };
         let is_same = |other: &Wire| {
@@ -600,7 +635,11 @@ impl Follower {
                 && other.version.id == wire.version.id
                 && other.end.is_some_and(|end| end.dropped == dropped)
         };
-        if !chart.wires.iter().flatten().any(is_same) {
+        if !chart.wires.iter().any(is_same) {
+            let held = self.simulation.held(wire.to, self.key);
+            let is_ignored = dropped.is_none()
+                && !held.contains(&wire.version)
+                && (self.is_rejected(step) || held.covers(&wire.version));
             let position = self.simulation.position();
             chart.add_wire(
                 wire,
@@ -608,30 +647,59 @@ impl Follower {
                     position,
                     dropped,
                     has_effect: false,
+                    is_ignored,
                 },
             );
         }
     }
 
-    /// Returns the wire of a message that copies a version to a replica which lacks it.
-    fn wire_if_new(&self, flight: &Flight) -> Option<Wire> {
-        let version = flight.version.as_ref()?;
-        let is_answer = matches!(
-            flight.kind,
-            MessageKind::ReadReply | MessageKind::ForwardReply | MessageKind::Digest
-        );
-        let held = self.simulation.held(flight.to, self.key);
-        let is_superseded = || {
-            held.as_crdt().is_none()
-                && held
-                    .all_versions()
-                    .iter()
-                    .any(|known| known.covers(version))
-        };
-        if is_answer || held.contains(version) || is_superseded() {
-            return None;
+    /// Returns true if a replica has rejected a version of the key in `step`.
+    fn is_rejected(&self, step: &[Fact]) -> bool {
+        step.iter()
+            .any(|fact| matches!(fact.kind, EventKind::Rejected { key, .. } if key == self.key))
+    }
+
+    /// Returns true for messages that flow all the time, whether or not anything has happened.
+    fn is_background(&self, kind: MessageKind) -> bool {
+        match kind {
+            MessageKind::Sync | MessageKind::SyncReply => {
+                self.simulation.settings().anti_entropy.is_periodic()
+            }
+            _ => kind.is_gossip(),
         }
-        Some(flight.wire(Arc::clone(version)))
+    }
+
+    /// Returns true if a message that is sent now copies `version` to the replica `to`. An answer
+    /// does not, and nor does a repetition of what that replica has already.
+    fn is_copy(&self, kind: MessageKind, version: &Version, to: NodeId) -> bool {
+        match kind {
+            MessageKind::ReadReply
+            | MessageKind::ForwardReply
+            | MessageKind::Digest
+            | MessageKind::WriteAck
+            | MessageKind::HintAck
+            | MessageKind::RepairAck => false,
+            MessageKind::Write | MessageKind::Hint | MessageKind::Repair
+                if self.simulation.settings().protocol.has_no_leader() =>
+            {
+                true
+            }
+            _ => self.lacks(to, version),
+        }
+    }
+
+    /// Returns true if `node` holds neither `version` nor one that descends from it.
+    fn lacks(&self, node: NodeId, version: &Version) -> bool {
+        let held = self.simulation.held(node, self.key);
+        !held.contains(version) && (held.as_crdt().is_some() || !held.covers(version))
+    }
+
+    /// Returns the wire of a copy. A background message has one only while its receiver lacks its data.
+    fn wire_of_copy(&self, flight: &Flight) -> Option<Wire> {
+        let version = flight.version.as_ref()?;
+        let matters =
+            flight.is_copy && (!self.is_background(flight.kind) || self.lacks(flight.to, version));
+        matters.then(|| flight.wire(Arc::clone(version)))
     }
 }
 

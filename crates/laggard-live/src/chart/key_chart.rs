@@ -7,7 +7,7 @@ use std::{
 };
 
 use laggard_sim::{
-    ClientId, DropReason, NodeId, OperationId, PartitionId, RunPosition, SimTime,
+    ClientId, DropReason, NodeId, OperationId, PartitionId, RunPosition, SimTime, WriteId,
     action::{NodeStatus, OperationKind},
     data::{KeyState, Value, Version},
     net::PartitionShape,
@@ -19,7 +19,7 @@ const MAX_DETAILS: usize = 256;
 const MAX_EVENTS: usize = 4_096;
 /// A replica with more holdings than this keeps only the last one of each short period.
 const MAX_HOLDINGS: usize = 1_024;
-/// This many of the latest holdings are always kept, because the timeline magnifies them.
+/// This many of the latest holdings are always kept, because the timeline may show only them.
 const EXACT_HOLDINGS: usize = 256;
 
 /// The history of one key, from the beginning of a branch to its end.
@@ -31,12 +31,16 @@ pub struct KeyChart {
     /// The states of the cache, oldest first. A state holds `None` while the cache was off. The
     /// list is empty if the run never had a cache.
     pub cache: Vec<Holding>,
-    /// The messages that delivered data or were dropped, or `None` if there were too many.
-    pub wires: Option<Vec<Wire>>,
+    /// The latest messages with data that were delivered or dropped.
+    pub wires: Vec<Wire>,
     /// The messages with new data that are still in flight at the end.
     pub in_flight: Vec<Wire>,
-    /// The operations of clients. `None` if there were too many.
-    pub marks: Option<Vec<OperationMark>>,
+    /// The latest operations of clients.
+    pub marks: Vec<OperationMark>,
+    /// True if there were too many wires or marks. Those of the workload are then left out.
+    pub is_thinned: bool,
+    /// The latest operations that commands have submitted, each with the writes that it has made.
+    pub(super) commanded: BTreeMap<OperationId, Vec<WriteId>>,
     /// What the replicas did for the latest operations on any key.
     pub services: BTreeMap<OperationId, Vec<Service>>,
     /// The latest partitions.
@@ -91,6 +95,8 @@ pub struct WireEnd {
     pub dropped: Option<DropReason>,
     /// True if the message changed the receiver's state.
     pub has_effect: bool,
+    /// True if the receiver kept its own version, which is newer or has won a conflict.
+    pub is_ignored: bool,
 }
 
 /// What a client did at a replica.
@@ -186,8 +192,7 @@ impl KeyChart {
     pub(super) fn new(replicas: usize) -> Self {
         Self {
             holdings: vec![Vec::new(); replicas],
-            wires: Some(Vec::new()),
-            marks: Some(Vec::new()),
+
             ..Self::default()
         }
     }
@@ -212,6 +217,32 @@ impl KeyChart {
         let event =
             events.find(|event| event.node == Some(node) && event.position.step <= now.step)?;
         Some(event.position)
+    }
+
+    /// Returns true if one of the latest commands has made `write`, and not the workload.
+    pub fn is_commanded(&self, write: WriteId) -> bool {
+        self.commanded
+            .values()
+            .any(|writes| writes.contains(&write))
+    }
+
+    pub(super) fn add_commanded(&mut self, op: OperationId) {
+        self.commanded.insert(op, Vec::new());
+        if self.commanded.len() > MAX_DETAILS {
+            self.commanded.pop_first();
+        }
+    }
+
+    /// Removes the wires and marks of the workload, and the older ones of commands.
+    pub(super) fn thin(&mut self) {
+        self.is_thinned = true;
+        let mut wires = std::mem::take(&mut self.wires);
+        wires.retain(|wire| self.is_commanded(wire.version.id));
+        self.wires = wires.split_off(wires.len().saturating_sub(MAX_DETAILS / 2));
+        self.marks
+            .retain(|mark| self.commanded.contains_key(&mark.op));
+        self.marks
+            .drain(..self.marks.len().saturating_sub(MAX_DETAILS / 2));
     }
 
     pub(super) fn add_holding(&mut self, node: NodeId, holding: Holding) {
@@ -245,12 +276,22 @@ impl KeyChart {
         self.add_busy_period(wire.sent.time..end.position.time);
         self.add_event(end.position, Some(wire.to));
         let end = Some(end);
-        push_or_give_up(&mut self.wires, Wire { end, ..wire });
+        if !self.is_thinned || self.is_commanded(wire.version.id) {
+            self.wires.push(Wire { end, ..wire });
+        }
+        if self.wires.len() > MAX_DETAILS {
+            self.thin();
+        }
     }
 
     pub(super) fn add_mark(&mut self, mark: OperationMark) {
         self.add_event(mark.position, Some(mark.node));
-        push_or_give_up(&mut self.marks, mark);
+        if !self.is_thinned || self.commanded.contains_key(&mark.op) {
+            self.marks.push(mark);
+        }
+        if self.marks.len() > MAX_DETAILS {
+            self.thin();
+        }
     }
 
     pub(super) fn add_cut(&mut self, cut: Cut) {
@@ -314,14 +355,6 @@ impl KeyChart {
 
 fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
     one.from.time.as_nanos() / resolution == other.from.time.as_nanos() / resolution
-}
-
-/// Appends an item, or drops the whole list if it has too many items to draw.
-fn push_or_give_up<T>(list: &mut Option<Vec<T>>, item: T) {
-    match list {
-        Some(items) if items.len() < MAX_DETAILS => items.push(item),
-        _ => *list = None,
-    }
 }
 
 fn push_latest<T>(list: &mut VecDeque<T>, item: T, limit: usize) {

@@ -130,11 +130,11 @@ fn the_chart_has_values_operations_stopped_messages_and_the_partition() {
     for node in 0..3 {
         assert_eq!(values(&chart, node), ["blue", "green", "red"]);
     }
-    assert_eq!(chart.marks.as_ref().map(Vec::len), Some(4));
+    assert_eq!(chart.marks.len(), 4);
     let cut = &chart.cuts[0];
     assert_eq!(cut.from.time, seconds(2));
     assert_eq!(cut.to.map(|end| end.time), Some(seconds(6)));
-    let wires = chart.wires.iter().flatten();
+    let wires = chart.wires.iter();
     let stopped = wires
         .filter(|wire| wire.end.and_then(|end| end.dropped) == Some(DropReason::Partition(cut.id)));
     let mut receivers: Vec<NodeId> = stopped.map(|wire| wire.to).collect();
@@ -195,7 +195,7 @@ fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
     for (second, detail) in looks.chain([(21, Detail::Samples), (120, Detail::EveryStep)]) {
         timeline.advance_to(seconds(second));
         let chart = cache.of(&timeline, KEY, detail);
-        assert!(chart.wires.is_none() && chart.marks.is_none() && chart.busy.len() <= 256);
+        assert!(chart.wires.is_empty() && chart.marks.is_empty() && chart.busy.len() <= 256);
         for (node, holdings) in timeline.simulation().node_ids().zip(&chart.holdings) {
             assert!(holdings.len() <= 1_024);
             let last = holdings.last().and_then(|holding| holding.held.as_ref());

@@ -63,9 +63,12 @@ pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
         lamport: 0,
         vector: VersionVector::default(),
     };
+    if chart.is_thinned {
+        return None;
+    }
     let mut events = Vec::new();
     // The cache keeps no clock.
-    let wires = chart.wires.as_ref()?.iter();
+    let wires = chart.wires.iter();
     for wire in wires.filter(|wire| wire.to != KeyChart::CACHE) {
         if let Some(end) = wire.end.filter(|end| end.dropped.is_none()) {
             let action = EventAction::Receive {
@@ -75,7 +78,7 @@ pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
             events.push(event(end.position, wire.to, action));
         }
     }
-    for mark in chart.marks.as_ref()? {
+    for mark in &chart.marks {
         if matches!(mark.kind, MarkKind::Wrote(_)) {
             events.push(event(mark.position, mark.node, EventAction::Write));
         }

@@ -11,7 +11,7 @@ use super::{
     ascii::replace_with_ascii,
     colour::{ColourDepth, MIN_CONTRAST, Rgb},
     glyphs::Glyphs,
-    palette::{ALARM, Fill, GREY, Swatch, ValueColours},
+    palette::{ALARM, Fill, GREY, PALETTE, Swatch, ValueColours},
     roles::{ColourRole, Theme, ThemeKind},
 };
 
@@ -70,6 +70,22 @@ impl Styles<'_> {
         } else {
             Style::new()
         }
+    }
+
+    /// Returns the fill of a value in the past of a busy run. If no colour is left for the value, it
+    /// gets a muted one by its `version` number, which only tells it from its neighbours.
+    pub fn past_fill(self, value: &str, version: u32) -> Style {
+        if !self.has_fills()
+            || self.theme.depth != ColourDepth::True
+            || self.colours.swatch_of(value).is_some()
+        {
+            return self.fill(value);
+        }
+        let fill = self.shade(&PALETTE[version as usize % PALETTE.len()]);
+        // Each round through the palette has another shade than the one before it.
+        let percent = [42, 68][version as usize / PALETTE.len() % 2];
+        let rgb = fill.rgb.mixed_with(self.theme.ground(), percent);
+        Fill { rgb, ..fill }.true_style()
     }
 
     /// Returns the style of a card's footer: bold, on another shade of the value's fill.

@@ -5,22 +5,22 @@
 //! Ann   [          1           ]
 //!              read                 read
 //! Ben          [   0   ]            [   1   ]
-//! time ·│······└───────┘·······│····└───────┘·►
-//!       0 s    200 ms        1.4 s  1.6 s
+//! time ─────────────────────────────────────────►
 //! ```
 //!
 //! The axis keeps only the order of events, so two bars share a column exactly if their operations
-//! overlapped. A bracket on the axis is one instant.
+//! overlapped. It has no times, because equal widths are not equal durations.
 
-use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, class::participants::OperationBar};
+use std::ops::Range;
+
+use laggard_live::{Snapshot, class::participants::OperationBar, drawings::linearization};
 use laggard_run::{
     check::run_history::RunOperation,
     script::{LessonPrompt, submitted},
 };
 use laggard_sim::{
-    KeyId, SharedSort, SimTime,
-    action::Condition,
+    KeyId, SharedSort,
+    action::{Condition, HistoryModel},
     scenario::{Drawing, ScriptStep, StepAction},
 };
 use laggard_support::text::join;
@@ -33,8 +33,8 @@ use unicode_width::UnicodeWidthStr;
 
 use super::GAP;
 use crate::lanes::{
-    bar::{self, Bar, Form},
-    columns::{Columns, instant_mark},
+    bar::{self, Bar, Form, POINT},
+    columns::{points, spread},
     lane::{Lane, lanes},
     verdict::Verdict,
 };
@@ -43,9 +43,9 @@ const MAX_BARS: usize = 16;
 /// The number of recent requests among which the latest answers are looked for.
 const SEARCHED_OPERATIONS: usize = 64;
 const FORMS: [Form; 4] = [Form::Detailed, Form::Full, Form::Brief, Form::Flat];
-const WIDE_BRACKET: usize = 9;
+
 const AXIS_NAME: &str = "time";
-/// The line of the axis, and its times.
+/// The line of the axis, and the names of its points.
 const AXIS_ROWS: usize = 2;
 /// The rows that are left to the cards before the clients get blank rows between them.
 const CARD_ROWS: usize = 4;
@@ -186,11 +186,31 @@ pub(super) fn lines(
     area: Rect,
 ) -> Option<Vec<Line<'static>>> {
     let latest = latest_operations(snapshot);
-    let chart = (0..latest.len()).find_map(|first| {
+    let mut chart = (0..latest.len()).find_map(|first| {
         let mut forms = FORMS.into_iter();
         forms.find_map(|form| Chart::new(snapshot, styles, &latest[first..], form, area))
     })?;
+    if claims_linearizability(snapshot)
+        && chart.left_out() == 0
+        && let Some(order) = linearization(&chart.operations)
+    {
+        chart.points = points(&chart.columns, &order).unwrap_or_default();
+    }
     Some(chart.lines())
+}
+
+/// Returns true if the present step of the script says that the history is linearizable.
+fn claims_linearizability(snapshot: &Snapshot) -> bool {
+    let focus = snapshot.script.focus.as_ref();
+    let claim = focus.and_then(|focus| snapshot.scenario.script.get(focus.step)?.claim.as_ref());
+    !snapshot.has_question()
+        && matches!(
+            claim,
+            Some(Condition::History {
+                model: HistoryModel::Linearizable,
+                ..
+            })
+        )
 }
 
 /// Some operations, arranged in an area that they fit.
@@ -198,9 +218,13 @@ struct Chart<'a> {
     snapshot: &'a Snapshot,
     styles: Styles<'a>,
     form: Form,
-    bars: Vec<Bar<'a>>,
+    /// The operation of each bar.
+    operations: Vec<&'a RunOperation>,
+    bars: Vec<Bar>,
     lanes: Vec<Lane>,
-    columns: Columns,
+    columns: Vec<Range<usize>>,
+    /// The column in which each operation takes effect. It is empty unless the script speaks of that.
+    points: Vec<usize>,
     width: usize,
     height: usize,
 }
@@ -214,10 +238,12 @@ impl<'a> Chart<'a> {
         form: Form,
         area: Rect,
     ) -> Option<Self> {
-        let bar = |operation: &&'a RunOperation| Bar::new(snapshot, operation, operations, form);
-        let mut bars: Vec<_> = operations.iter().map(bar).collect();
-        bars.shared_sort_by_key(|bar| (bar.operation.client, bar.start));
-        let lanes = lanes(snapshot, &bars);
+        let mut sorted = operations.to_vec();
+        sorted
+            .shared_sort_by_key(|operation| (operation.client, operation.start_among(operations)));
+        let bar = |operation: &&RunOperation| Bar::new(snapshot, operation, operations, form);
+        let bars: Vec<_> = sorted.iter().map(bar).collect();
+        let lanes = lanes(&bars, |client| snapshot.client_name(client));
         let has_room_for_captions = 2 * lanes.len() + AXIS_ROWS < area.height.into();
         if form == Form::Flat && has_room_for_captions {
             return None;
@@ -225,10 +251,12 @@ impl<'a> Chart<'a> {
         let names = lanes.iter().map(|lane| lane.name.width());
         let left = names.fold(AXIS_NAME.len(), usize::max) + GAP;
         let width = usize::from(area.width);
-        let now = snapshot.view.position;
+
         let chart = Self {
             // The last column is for the arrow of the axis.
-            columns: Columns::new(&bars, &lanes, now, left..width.checked_sub(1)?)?,
+            columns: spread(&bars, &lanes, left..width.checked_sub(1)?)?,
+            operations: sorted,
+            points: Vec::new(),
             snapshot,
             styles,
             form,
@@ -269,7 +297,7 @@ impl<'a> Chart<'a> {
             }
             lines.push(self.bars_of(lane));
         }
-        lines.extend([self.axis(), self.times()]);
+        lines.extend([self.axis(), self.point_names()]);
         lines.resize(lines.len().max(usual_rows), Line::default());
         lines
     }
@@ -277,10 +305,7 @@ impl<'a> Chart<'a> {
     /// Returns as many of the sentences above the bars as fit.
     fn note(&self) -> String {
         let beginning = match self.left_out() {
-            0 => {
-                let operations: Vec<_> = self.bars.iter().map(|bar| bar.operation).collect();
-                initial_values(self.snapshot, &operations)
-            }
+            0 => initial_values(self.snapshot, &self.operations),
             1 => Some("1 earlier operation is not shown.".to_owned()),
             count => Some(format!("{count} earlier operations are not shown.")),
         };
@@ -288,6 +313,8 @@ impl<'a> Chart<'a> {
         let sentences = [
             beginning.as_deref(),
             legend,
+            (!self.points.is_empty())
+                .then_some("A single copy could have served each operation at its ●."),
             Some("Time is not to scale."),
             Some("A bar runs from request to answer."),
         ];
@@ -303,13 +330,13 @@ impl<'a> Chart<'a> {
     fn captions(&self, lane: &Lane) -> Line<'static> {
         let mut row = Line::default();
         for (place, &index) in lane.bars.iter().enumerate() {
-            let start = self.columns.bars[index].start;
+            let start = self.columns[index].start;
             let next = lane.bars.get(place + 1);
-            let end = next.map_or(self.width, |next| self.columns.bars[*next].start - 1);
+            let end = next.map_or(self.width, |next| self.columns[*next].start - 1);
             row += gap_to(start, &row, " ");
             let bar = &self.bars[index];
             // No room is kept for the verdict, so that no bar moves when a question is answered.
-            let verdict = verdict(self.snapshot, bar.operation);
+            let verdict = verdict(self.snapshot, self.operations[index]);
             row.extend(bar.caption(verdict.as_ref(), end - start, self.styles));
         }
         row
@@ -320,49 +347,49 @@ impl<'a> Chart<'a> {
         let mut row = Line::from(self.styles.span(name, ColourRole::Title));
         let border = self.styles.style(ColourRole::Border);
         for &index in &lane.bars {
-            let columns = &self.columns.bars[index];
+            let columns = &self.columns[index];
             row += gap_to(columns.start, &row, "·").style(border);
-            row.extend(self.bars[index].body(columns.len(), self.styles));
+            let point = self.points.get(index).map(|point| point - columns.start);
+            row.extend(self.bars[index].body(columns.len(), point, self.styles));
         }
         row += gap_to(self.width, &row, "·").style(border);
         row
     }
 
+    /// Returns the points from left to right, each with its operation.
+    fn ordered_points(&self) -> Vec<(usize, &RunOperation)> {
+        let mut points: Vec<_> = self
+            .points
+            .iter()
+            .copied()
+            .zip(self.operations.iter().copied())
+            .collect();
+        points.shared_sort_by_key(|(column, _)| *column);
+        points
+    }
+
     fn axis(&self) -> Line<'static> {
-        let dim = |text: String| self.styles.span(text, ColourRole::Dim);
         let border = self.styles.style(ColourRole::Border);
-        let mut line = Line::from(dim(format!("{AXIS_NAME} ")));
-        for (_, columns) in &self.columns.instants {
-            line += gap_to(columns.start, &line, "·").style(border);
-            line += dim(instant_mark(columns.len()));
+        let mut line = Line::from(self.styles.span(format!("{AXIS_NAME} "), ColourRole::Dim));
+        for (column, _) in self.ordered_points() {
+            line += gap_to(column, &line, "─").style(border);
+            line += self.styles.span(POINT, ColourRole::Accent);
         }
-        line += gap_to(self.width - 1, &line, "·").style(border);
+        line += gap_to(self.width - 1, &line, "─").style(border);
         line + Span::styled("►", border)
     }
 
-    /// Returns the time of each instant under which there is room. If rounding would make it equal
-    /// to the time before it, the difference is written instead.
-    fn times(&self) -> Line<'static> {
-        let rounded = |time: SimTime| short_duration(time.since(SimTime::ZERO));
+    /// Returns the verb of each point under which there is room.
+    fn point_names(&self) -> Line<'static> {
         let mut line = Line::default();
-        let mut previous = None;
-        for (time, columns) in &self.columns.instants {
-            let text = match previous {
-                Some(previous) if rounded(previous) == rounded(*time) => {
-                    format!("+{}", short_duration(time.since(previous)))
-                }
-                // Under a wide bracket, a bare time would be read as a duration.
-                _ if columns.len() >= WIDE_BRACKET => format!("at {}", rounded(*time)),
-                _ => rounded(*time),
-            };
-            let centred = (columns.start + columns.end).saturating_sub(text.width()) / 2;
-            let start = centred
-                .max(line.width() + GAP)
-                .min(self.width.saturating_sub(text.width()));
-            if start > line.width() && start + text.width() / 2 <= columns.end {
+        for (column, operation) in self.ordered_points() {
+            let verb = operation.act.verb();
+            let start = column
+                .saturating_sub(verb.width() / 2)
+                .max(line.width() + 1);
+            if start <= column && start + verb.width() <= self.width {
                 line += gap_to(start, &line, " ");
-                line += self.styles.span(text, ColourRole::Dim);
-                previous = Some(*time);
+                line += self.styles.span(verb, ColourRole::Accent);
             }
         }
         line

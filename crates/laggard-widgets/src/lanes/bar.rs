@@ -3,7 +3,7 @@
 use laggard_live::{IncidentKind, Snapshot};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
-    OperationOutcome,
+    ClientId, OperationOutcome,
     action::KeyOperation,
     data::{Operand, Verb},
 };
@@ -15,6 +15,8 @@ use unicode_width::UnicodeWidthStr;
 use super::verdict::{Verdict, failure_word};
 use crate::cluster::waiting_time;
 
+/// The moment at which an operation takes effect.
+pub(crate) const POINT: &str = "●";
 /// A longer value is clipped before an older operation gives way.
 const LONG_VALUE_WIDTH: usize = 20;
 /// The columns of a bar beside its text.
@@ -31,27 +33,28 @@ pub(crate) enum Form {
     Full,
     /// Long values are clipped, and a successful operation has no consistency level.
     Brief,
-    /// Everything is on the bar: `write x = 1`.
+    /// Everything is on the bar: `wrote x = 1`.
     Inline,
     /// Without a caption, for a low area: `W x=1`.
     Flat,
 }
 
-pub(crate) struct Bar<'a> {
-    pub(crate) operation: &'a RunOperation,
+/// One operation as plain data, so that a history can be drawn without its run.
+pub(crate) struct Bar {
+    pub(crate) client: ClientId,
     /// The bar begins just before the point of the history with this number.
     pub(crate) start: u64,
     /// The number of the point of the answer. An open bar has none.
     pub(crate) end: Option<u64>,
     /// The value that decides the colour. It is empty for a grey bar.
-    colour: String,
-    text: String,
+    pub(crate) colour: String,
+    pub(crate) text: String,
     /// What the client waits for. It follows the text if the bar is long enough.
-    wait: Option<String>,
+    pub(crate) wait: Option<String>,
     caption: Option<Caption>,
     /// The verdict for which room is kept, in the caption or else at the end of the bar.
     pub(crate) verdict: Option<Verdict>,
-    pub(crate) is_faded: bool,
+    is_stale: bool,
 }
 
 struct Caption {
@@ -98,11 +101,11 @@ impl Caption {
     }
 }
 
-impl<'a> Bar<'a> {
+impl Bar {
     /// Returns the bar of `operation`, which is one of the `shown` operations.
     pub(crate) fn new(
         snapshot: &Snapshot,
-        operation: &'a RunOperation,
+        operation: &RunOperation,
         shown: &[&RunOperation],
         form: Form,
     ) -> Self {
@@ -112,9 +115,9 @@ impl<'a> Bar<'a> {
             Form::Detailed | Form::Full => value_text(operation),
             Form::Brief => short_value_text(operation),
             Form::Inline if does_level_matter(operation, shown, form) => {
-                format!("{} at {}", inline_text(operation, key), operation.level)
+                format!("{} at {}", outcome_text(operation, key), operation.level)
             }
-            Form::Inline => inline_text(operation, key),
+            Form::Inline => outcome_text(operation, key),
             Form::Flat => flat_text(operation, key),
         };
         let caption = match form {
@@ -128,7 +131,7 @@ impl<'a> Bar<'a> {
             None => failure_word(operation, snapshot).map(Verdict::alarm),
         };
         Self {
-            operation,
+            client: operation.client,
             start: operation.start_among(shown),
             end: operation.returned.map(|point| point.order),
             colour: colour(operation),
@@ -140,7 +143,7 @@ impl<'a> Bar<'a> {
             },
             verdict,
             caption,
-            is_faded: false,
+            is_stale: operation.staleness.is_some(),
         }
     }
 
@@ -152,15 +155,6 @@ impl<'a> Bar<'a> {
         self.text.width() + PADDING + self.tip().width() + verdict
     }
 
-    /// Returns the least width of the bar in a lane. A verdict in the caption must stand above its own
-    /// bar, or it would seem to belong to the lane above.
-    pub(crate) fn least_width(&self) -> usize {
-        match self.verdict {
-            Some(_) => self.body_width().max(self.caption_width()),
-            None => self.body_width(),
-        }
-    }
-
     fn verdict_on_body(&self) -> Option<&Verdict> {
         match self.caption {
             Some(_) => None,
@@ -169,31 +163,39 @@ impl<'a> Bar<'a> {
     }
 
     fn tip(&self) -> &'static str {
-        if self.operation.answer.is_none() {
-            " ►"
-        } else {
-            ""
-        }
+        if self.end.is_none() { " ►" } else { "" }
     }
 
-    /// Returns the bar in `width` columns, which must be at least [`Self::body_width`].
-    pub(crate) fn body(&self, width: usize, styles: Styles<'_>) -> Line<'static> {
-        let mut spare = width - self.body_width();
-        let wait = self
-            .wait
-            .as_deref()
-            .filter(|wait| wait.width() <= spare)
-            .unwrap_or_default();
-        spare -= wait.width();
-        // The text of a bar without a caption stays in place while the bar grows.
-        let indent = if self.caption.is_some() { spare / 2 } else { 0 };
-        let [left, right] = [indent, spare - indent].map(|count| " ".repeat(count));
-        let label = [left.as_str(), &self.text, wait, &right, self.tip()].concat();
-        let mut line = Line::from(if self.is_faded {
-            styles.faded_chip(&self.colour, label)
-        } else {
-            styles.chip(&self.colour, label)
-        });
+    /// Returns the bar in `width` columns, which must be at least [`Self::body_width`]. The column
+    /// `point` of the bar gets a dot, if the text has room beside it.
+    pub(crate) fn body(
+        &self,
+        width: usize,
+        point: Option<usize>,
+        styles: Styles<'_>,
+    ) -> Line<'static> {
+        let room = width - self.body_width() + self.text.width();
+        let placed = |room: usize| {
+            let spare = room - self.text.width();
+            let indent = if self.caption.is_some() { spare / 2 } else { 0 };
+            format!(
+                "{}{}{}",
+                " ".repeat(indent),
+                self.text,
+                " ".repeat(spare - indent)
+            )
+        };
+        let sides = point.and_then(|point| point.checked_sub(1).zip(room.checked_sub(point)));
+        let label = match sides {
+            Some((left, right)) if left > self.text.width() => {
+                format!("{}{POINT}{}", placed(left), " ".repeat(right))
+            }
+            Some((left, right)) if right > self.text.width() => {
+                format!("{}{POINT} {}", " ".repeat(left), placed(right - 1))
+            }
+            _ => placed(room),
+        };
+        let mut line = Line::from(styles.chip(&self.colour, label + self.tip()));
         line.extend(
             self.verdict_on_body()
                 .map(|verdict| verdict.span(" ", styles)),
@@ -235,16 +237,12 @@ impl<'a> Bar<'a> {
         else {
             return Line::default();
         };
-        let role = if self.is_faded {
-            ColourRole::Dim
-        } else {
-            ColourRole::Text
-        };
+        let role = ColourRole::Text;
         let plain = Line::from(styles.span(format!("{verb}{details}"), role));
         let mut words = Vec::new();
         if let Some(verdict) = verdict {
             words.push(verdict.span("", styles));
-            if self.operation.staleness.is_some() {
+            if self.is_stale {
                 words.push(Verdict::alarm(IncidentKind::StaleRead.word()).span("", styles));
             }
         }
@@ -269,7 +267,7 @@ impl<'a> Bar<'a> {
 }
 
 /// Returns the value that decides the colour of an operation. It is empty if it was refused.
-pub(crate) fn colour(operation: &RunOperation) -> String {
+fn colour(operation: &RunOperation) -> String {
     if operation
         .answer
         .as_ref()
@@ -330,16 +328,31 @@ pub(crate) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String 
 /// Returns the text of a bar that has no lane, such as `Ann: write x = 5`.
 pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
     let client = snapshot.client_name(operation.client);
-    let text = inline_text(operation, Some(snapshot.key_name(operation.key)));
+    let text = inline_text(
+        operation,
+        operation.act.verb(),
+        Some(snapshot.key_name(operation.key)),
+    );
     match failure(operation, snapshot) {
         Some(failure) => format!("{client}: {text} ({failure})"),
         None => format!("{client}: {text}"),
     }
 }
 
-/// Returns the text of a bar in [`Form::Inline`], without the level.
-fn inline_text(operation: &RunOperation, key: Option<&str>) -> String {
-    let verb = operation.act.verb();
+/// Returns the text of a bar in [`Form::Inline`], without the level. Only an operation that has
+/// succeeded is told in the past tense.
+fn outcome_text(operation: &RunOperation, key: Option<&str>) -> String {
+    let verb = operation.act.verb_forms();
+    if has_succeeded(operation) {
+        inline_text(operation, verb.past, key)
+    } else if operation.act.is_read() {
+        join([verb.base].into_iter().chain(key), " ")
+    } else {
+        inline_text(operation, verb.base, key)
+    }
+}
+
+fn inline_text(operation: &RunOperation, verb: &str, key: Option<&str>) -> String {
     if let KeyOperation::Update(update) = &*operation.act {
         let prefix = key.map_or_else(String::new, |key| format!("{key}: "));
         let object = clip(&update.words().short_object(), LONG_VALUE_WIDTH, "…");

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use laggard_sim::{RunPosition, SharedSort, SimTime};
+use laggard_sim::SharedSort;
 
 use super::{bar::Bar, lane::Lane};
 
@@ -11,103 +11,72 @@ const MIN_STEP: usize = 2;
 /// Spare room adds at most this many columns between two edges.
 const MAX_STRETCH: usize = 12;
 
-/// The places of the bars and of the marks on the axis.
-pub(crate) struct Columns {
-    pub(crate) bars: Vec<Range<usize>>,
-    /// Each instant with a request or an answer, and the columns from its first to its last.
-    pub(crate) instants: Vec<(SimTime, Range<usize>)>,
-    /// The column after the last bar or caption.
-    pub(crate) end: usize,
-}
-
 /// The first or the last column of a bar.
 struct Edge {
     /// The number of its point in the history. The end of an open bar has none.
     order: Option<u64>,
     is_end: bool,
     bar: usize,
-    position: RunPosition,
     column: usize,
 }
 
-impl Columns {
-    /// Spreads the bars over `room`. Returns `None` if their texts need more. Open bars end `now`.
-    pub(crate) fn new(
-        bars: &[Bar<'_>],
-        lanes: &[Lane],
-        now: RunPosition,
-        room: Range<usize>,
-    ) -> Option<Self> {
-        let mut edges = edges(bars, now);
-        let needed = pack(&mut edges, bars, lanes, |_, least| least);
-        let steps = edges.len().checked_sub(1)?;
-        let spare = room.len().checked_sub(needed)?.min(steps * MAX_STRETCH);
+/// Spreads the bars over `room`, and returns the columns of each. Returns `None` if their texts need
+/// more room.
+pub(crate) fn spread(
+    bars: &[Bar],
+    lanes: &[Lane],
+    room: Range<usize>,
+) -> Option<Vec<Range<usize>>> {
+    let mut edges = edges(bars);
+    let needed = pack(&mut edges, bars, lanes);
+    let steps = edges.len().checked_sub(1)?;
+    let spare = room.len().checked_sub(needed)?.min(steps * MAX_STRETCH);
 
-        for (step, edge) in edges.iter_mut().enumerate() {
-            edge.column += room.start + spare * step / steps;
+    let mut columns = vec![Range::default(); bars.len()];
+    for (step, edge) in edges.iter().enumerate() {
+        let column = edge.column + room.start + spare * step / steps;
+        if edge.is_end {
+            columns[edge.bar].end = column + 1;
+        } else {
+            columns[edge.bar].start = column;
         }
-        Some(Self::from_edges(&edges, bars, needed + room.start + spare))
     }
-
-    /// Lets `place` choose the column of each request and answer, in the order of time. It gets the
-    /// position, and the least column that the texts allow.
-    pub(crate) fn placed(
-        bars: &[Bar<'_>],
-        lanes: &[Lane],
-        now: RunPosition,
-        place: impl FnMut(RunPosition, usize) -> usize,
-    ) -> Self {
-        let mut edges = edges(bars, now);
-        let end = pack(&mut edges, bars, lanes, place);
-        Self::from_edges(&edges, bars, end)
-    }
-
-    fn from_edges(edges: &[Edge], bars: &[Bar<'_>], end: usize) -> Self {
-        let mut columns = Self {
-            end,
-            bars: vec![Range::default(); bars.len()],
-            instants: Vec::new(),
-        };
-        for edge in edges {
-            let column = edge.column;
-            let after = column + 1;
-            if edge.is_end {
-                columns.bars[edge.bar].end = after;
-            } else {
-                columns.bars[edge.bar].start = column;
-            }
-            match columns.instants.last_mut() {
-                Some((time, stretch)) if *time == edge.position.time => stretch.end = after,
-                _ => columns.instants.push((edge.position.time, column..after)),
-            }
-        }
-        columns
-    }
+    Some(columns)
 }
 
-/// Returns the mark on the axis for an instant that takes `width` columns.
-pub(crate) fn instant_mark(width: usize) -> String {
-    match width {
-        0 | 1 => "│".to_owned(),
-        _ => format!("└{}┘", "─".repeat(width - 2)),
+/// Returns a column within each of `bars`, such that the columns increase in `order`. That has the
+/// index of each bar once. Returns `None` if there are no such columns.
+pub(crate) fn points(bars: &[Range<usize>], order: &[usize]) -> Option<Vec<usize>> {
+    let mut points = vec![0; bars.len()];
+    let mut earliest = 0;
+    for &bar in order {
+        points[bar] = bars[bar].start.max(earliest);
+        earliest = points[bar] + 1;
     }
+    // Each point moves to the middle between its earliest and its latest column.
+    let mut end = bars.iter().map(|bar| bar.end).max()?;
+    for &bar in order.iter().rev() {
+        end = end.min(bars[bar].end).checked_sub(1)?;
+        points[bar] += end.checked_sub(points[bar])? / 2;
+    }
+    Some(points)
 }
 
 /// Returns the edges of all bars in the order of time.
-fn edges(bars: &[Bar<'_>], now: RunPosition) -> Vec<Edge> {
+fn edges(bars: &[Bar]) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (index, bar) in bars.iter().enumerate() {
         let request = Edge {
             order: Some(bar.start),
             is_end: false,
             bar: index,
-            position: bar.operation.invoked.position,
+
             column: 0,
         };
         let answer = Edge {
             order: bar.end,
             is_end: true,
-            position: bar.operation.returned.map_or(now, |end| end.position),
+
             ..request
         };
         edges.extend([request, answer]);
@@ -117,13 +86,8 @@ fn edges(bars: &[Bar<'_>], now: RunPosition) -> Vec<Edge> {
     edges
 }
 
-/// Puts each edge as far to the left as the texts and `place` allow. Returns the columns used.
-fn pack(
-    edges: &mut [Edge],
-    bars: &[Bar<'_>],
-    lanes: &[Lane],
-    mut place: impl FnMut(RunPosition, usize) -> usize,
-) -> usize {
+/// Puts each edge as far to the left as the texts allow. Returns the columns used.
+fn pack(edges: &mut [Edge], bars: &[Bar], lanes: &[Lane]) -> usize {
     let neighbours = || lanes.iter().flat_map(|lane| lane.bars.windows(2));
     let mut starts = vec![0; bars.len()];
     let mut next = 0;
@@ -131,7 +95,7 @@ fn pack(
     for edge in edges {
         let bar = &bars[edge.bar];
         if edge.is_end {
-            edge.column = next.max(starts[edge.bar] + bar.least_width() - 1);
+            edge.column = next.max(starts[edge.bar] + bar.body_width() - 1);
             let next_point = bar.end.map(|end| end + 1);
             if neighbours()
                 .any(|pair| pair[0] == edge.bar && Some(bars[pair[1]].start) == next_point)
@@ -140,7 +104,7 @@ fn pack(
                 let caption_end = starts[edge.bar] + bar.caption_width();
                 edge.column = edge.column.max(caption_end.saturating_sub(1));
             }
-            edge.column = place(edge.position, edge.column);
+
             used = used.max(edge.column + 1);
         } else {
             // A caption may be longer than its bar, but must end before the next one in its lane.
@@ -150,7 +114,7 @@ fn pack(
             let free = before.map_or(0, |earlier| {
                 starts[earlier] + bars[earlier].caption_width() + 1
             });
-            edge.column = place(edge.position, next.max(free));
+            edge.column = next.max(free);
             starts[edge.bar] = edge.column;
             used = used.max(edge.column + bar.caption_width());
         }

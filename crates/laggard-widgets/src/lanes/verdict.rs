@@ -67,7 +67,7 @@ impl Verdict {
     }
 
     /// Returns the word on its background, with `padding` on both sides.
-    pub(super) fn span(&self, padding: &str, styles: Styles<'_>) -> Span<'static> {
+    pub(crate) fn span(&self, padding: &str, styles: Styles<'_>) -> Span<'static> {
         let style = match self.tone {
             Tone::Alarm => styles.alarm(),
             Tone::Mitigation => styles.style(ColourRole::Selected),
@@ -78,6 +78,6 @@ impl Verdict {
 }
 
 /// Returns the word for an answer that is not a success.
-pub(super) fn failure_word(operation: &RunOperation, snapshot: &Snapshot) -> Option<&'static str> {
+pub(crate) fn failure_word(operation: &RunOperation, snapshot: &Snapshot) -> Option<&'static str> {
     Failure::from_outcome(operation.answer.as_ref()?, snapshot).map(Failure::word)
 }

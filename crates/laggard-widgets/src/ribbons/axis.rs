@@ -1,10 +1,9 @@
-//! The time axis of the ribbons. It covers the whole run and compresses long idle stretches. Its
-//! scale grows in a few large steps, so that the past rarely moves on the screen. Where a bar
-//! needs more room than its duration gives it, the axis is stretched.
+//! The time axis of the ribbons. Equal times have equal widths, except across a *gap*, which stands
+//! for a long pause. The scale grows in a few large steps, so that the past rarely moves on the screen.
 
 use std::{cmp::Reverse, ops::Range};
 
-use laggard_sim::{RunPosition, SharedSort, SimTime};
+use laggard_sim::{SharedSort, SimTime};
 
 use crate::scale::{SECOND, tick_label, tick_step};
 
@@ -12,72 +11,18 @@ use crate::scale::{SECOND, tick_label, tick_step};
 const FIRST_SPAN: u64 = 5 * SECOND;
 /// The minimum and the maximum number of columns of a compressed stretch.
 const IDLE_COLUMNS: Range<u64> = 4..12;
-/// If something happens in the first instant, up to this many columns show the state before it.
+/// If something happens early, up to this many columns before the axis show the state at its start.
 const LEAD_COLUMNS: u16 = 10;
+/// Up to this many columns stay free at the end, to name a value that has only just arrived.
+const TAIL_COLUMNS: u64 = 7;
+/// A pause becomes a gap if it is this many times as long as all time outside the gaps.
+const GAP_RATIO: u64 = 4;
 /// The minimum number of columns between two ticks.
 const TICK_DISTANCE: u64 = 10;
 
-/// The mapping between the positions of a run and columns. It keeps their order.
+/// The mapping between times and columns.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TimeAxis {
-    /// One extra entry marks the end of the last column.
-    columns: Vec<Column>,
-    /// The duration of an even column, in nanoseconds.
-    scale: u64,
-    tick_times: Vec<u64>,
-    /// What [`Self::place`] has placed last.
-    placed: Option<Placed>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Column {
-    start: Moment,
-    pace: Pace,
-}
-
-/// How fast time passes in a column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Pace {
-    Even,
-    Compressed,
-    Stretched,
-}
-
-/// A position that is ordered by its time first, so that it need not belong to the run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Moment {
-    nanos: u64,
-    step: u64,
-}
-
-impl Moment {
-    fn at(position: RunPosition) -> Self {
-        Self {
-            nanos: position.time.as_nanos(),
-            step: position.step,
-        }
-    }
-
-    fn start_of(nanos: u64) -> Self {
-        Self { nanos, step: 0 }
-    }
-
-    fn next(self) -> Self {
-        Self {
-            step: self.step + 1,
-            ..self
-        }
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Placed {
-    moment: Moment,
-    column: usize,
-}
-
-/// The columns of an axis before anything is stretched.
-struct Division {
     /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last
     /// column.
     starts: Vec<u64>,
@@ -94,14 +39,45 @@ pub(super) struct Tick {
 }
 
 impl TimeAxis {
-    /// Fits `period`, including its end, into `width` columns. The `busy` periods are never
-    /// compressed, and must be sorted by their starts.
-    pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
-        Self::from_division(&Division::new(width, period, busy))
+    /// Returns the column of a time. A time outside the axis gets the nearest column.
+    pub fn column(&self, at: SimTime) -> u16 {
+        let after = self.starts.partition_point(|start| *start <= at.as_nanos());
+        to_column(after.saturating_sub(1)).min(self.width() - 1)
     }
 
-    /// Divides `period`, including its end, into `width` equal columns.
-    pub(super) fn even(width: u16, period: Range<SimTime>) -> Self {
+    /// Returns the period of a column, without its end. It is empty before the start of the axis.
+    pub fn period(&self, column: u16) -> Range<SimTime> {
+        let index = usize::from(column.min(self.width() - 1));
+        SimTime(self.starts[index])..SimTime(self.starts[index + 1])
+    }
+
+    /// Returns the first time on the axis.
+    pub fn start(&self) -> SimTime {
+        SimTime(self.starts[0])
+    }
+
+    /// Returns true if `column` belongs to a gap.
+    pub fn is_gap(&self, column: u16) -> bool {
+        self.idle
+            .iter()
+            .any(|gap| gap.contains(&usize::from(column)))
+    }
+
+    pub(super) fn width(&self) -> u16 {
+        to_column(self.starts.len() - 1)
+    }
+
+    pub(super) fn ticks(&self) -> Vec<Tick> {
+        let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
+        let tick = |time| Tick {
+            column: self.column(SimTime(time)),
+            label: tick_label(time, step),
+        };
+        self.tick_times().into_iter().map(tick).collect()
+    }
+
+    /// Divides `period`, including its end, into `width` columns without any gap.
+    pub(super) fn without_gaps(width: u16, period: Range<SimTime>) -> Self {
         let width = u64::from(width.max(1));
         let scale = period.end.since(period.start).as_nanos() / width + 1;
         let start = |column: u64| {
@@ -110,136 +86,37 @@ impl TimeAxis {
                 .as_nanos()
                 .saturating_add(column.saturating_mul(scale))
         };
-        Self::from_division(&Division {
+        Self {
             starts: (0..=width).map(start).collect(),
             idle: Vec::new(),
             scale,
-        })
-    }
-
-    fn from_division(division: &Division) -> Self {
-        let even = |nanos: &u64| Column {
-            start: Moment::start_of(*nanos),
-            pace: Pace::Even,
-        };
-        let mut columns: Vec<Column> = division.starts.iter().map(even).collect();
-        for idle in &division.idle {
-            for column in columns.iter_mut().take(idle.end).skip(idle.start) {
-                column.pace = Pace::Compressed;
-            }
-        }
-        Self {
-            columns,
-            scale: division.scale,
-            tick_times: division.tick_times(),
-            placed: None,
         }
     }
 
-    /// Returns the column of `position`, which is made to be at least `least` by stretching the time
-    /// since the last call. The axis grows by that. Positions must come in their order, and one that
-    /// is repeated stands for the moment just after its step.
-    pub(super) fn place(&mut self, position: RunPosition, least: usize) -> usize {
-        let from = self.placed.unwrap_or(Placed {
-            moment: self.columns[0].start,
-            column: 0,
-        });
-        let to = Moment::at(position).max(from.moment.next());
-        let natural = self.index_of(to).max(from.column);
-        if natural < least {
-            let count = (least - from.column) as u64;
-            let length = (to.nanos - from.moment.nanos) / count;
-            let between = (1..count).map(|part| {
-                Moment::start_of(from.moment.nanos + part * length).max(from.moment.next())
-            });
-            let stretched = between.chain([to]).map(|start| Column {
-                start,
-                pace: Pace::Stretched,
-            });
-            self.columns.splice(from.column + 1..=natural, stretched);
+    /// Fits `period`, including its end, into `width` columns. No gap covers any of the `busy` periods,
+    /// which must be sorted by their starts.
+    pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
+        let axis = Self::without_lead(width, &period, busy);
+        let lead = (width / 10).min(LEAD_COLUMNS);
+        let first = busy.iter().find(|busy| busy.end >= period.start);
+        if first.is_none_or(|first| axis.column(first.start) >= lead) {
+            return axis;
         }
-        let column = natural.max(least);
-        self.placed = Some(Placed {
-            moment: Moment::at(position),
-            column,
-        });
-        column
+        let mut axis = Self::without_lead(width - lead, &period, busy);
+        axis.prepend(usize::from(lead), period.start.as_nanos());
+        axis
     }
 
-    /// Removes columns at the end, or adds even ones.
-    pub(super) fn resize(&mut self, width: u16) {
-        self.columns.truncate(usize::from(width) + 1);
-        let mut nanos = self.columns[self.columns.len() - 1].start.nanos;
-        self.tick_times.retain(|time| *time < nanos);
-        self.columns.resize_with(usize::from(width) + 1, || {
-            nanos = nanos.saturating_add(self.scale);
-            Column {
-                start: Moment::start_of(nanos),
-                pace: Pace::Even,
-            }
-        });
-    }
-
-    pub(super) fn width(&self) -> u16 {
-        to_column(self.columns.len() - 1)
-    }
-
-    fn index_of(&self, moment: Moment) -> usize {
-        let after = self
-            .columns
-            .partition_point(|column| column.start <= moment);
-        after.saturating_sub(1).min(self.columns.len() - 2)
-    }
-
-    /// Returns the last column of a time. A time outside the axis gets the nearest column.
-    pub fn column(&self, at: SimTime) -> u16 {
-        self.column_at(RunPosition {
-            step: u64::MAX,
-            time: at,
-        })
-    }
-
-    /// Returns the column of a position. The steps of one instant may have different columns.
-    pub fn column_at(&self, position: RunPosition) -> u16 {
-        to_column(self.index_of(Moment::at(position)))
-    }
-
-    /// Returns true if `position` lies in `column` or before it.
-    pub(super) fn has_reached(&self, column: u16, position: RunPosition) -> bool {
-        Moment::at(position) < self.columns[usize::from(column) + 1].start
-    }
-
-    /// Returns the period of a column, without its end. It is empty within a stretched instant.
-    pub fn period(&self, column: u16) -> Range<SimTime> {
-        let index = usize::from(column.min(self.width() - 1));
-        SimTime(self.columns[index].start.nanos)..SimTime(self.columns[index + 1].start.nanos)
-    }
-
-    pub(super) fn pace(&self, column: u16) -> Pace {
-        self.columns[usize::from(column)].pace
-    }
-
-    pub(super) fn ticks(&self) -> Vec<Tick> {
-        let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
-        let tick = |time: &u64| Tick {
-            column: self.column(SimTime(*time)),
-            label: tick_label(*time, step),
-        };
-        self.tick_times.iter().map(tick).collect()
-    }
-}
-
-impl Division {
-    fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
+    /// Like [`Self::new`], but never keeps columns for the state before the start.
+    pub(super) fn without_lead(
+        width: u16,
+        period: &Range<SimTime>,
+        busy: &[Range<SimTime>],
+    ) -> Self {
         let is_busy_at_once = busy
             .first()
             .is_some_and(|first| first.start <= period.start);
-        let lead = if is_busy_at_once {
-            (width / 8).min(LEAD_COLUMNS)
-        } else {
-            0
-        };
-        let width = u64::from(width.max(1) - lead);
+        let width = u64::from(width.max(1));
         let first = period.start.as_nanos();
         let last = period.end.as_nanos().max(first);
 
@@ -251,11 +128,14 @@ impl Division {
             .clamp(IDLE_COLUMNS.start, IDLE_COLUMNS.end);
         let idle_time: u64 = pauses.iter().map(|pause| pause.end - pause.start).sum();
         let mut span = round_span(last - first - idle_time);
-        if busy.is_empty() {
+        if busy.is_empty() || first == last {
             span = span.max(FIRST_SPAN);
         }
         // Each stretch between two pauses may need one more column for its last instant.
-        let free = width.saturating_sub(count * (idle_columns + 1) + 1).max(1);
+        let tail = (width / 9).min(TAIL_COLUMNS);
+        let free = width
+            .saturating_sub(count * (idle_columns + 1) + 1 + tail)
+            .max(1);
         let mut axis = Self {
             starts: Vec::new(),
             idle: Vec::new(),
@@ -287,7 +167,7 @@ impl Division {
         }
         axis.starts
             .truncate(usize::try_from(width).unwrap_or(0) + 1);
-        axis.prepend(usize::from(lead), first);
+
         axis
     }
 
@@ -347,8 +227,7 @@ fn to_column(index: usize) -> u16 {
     u16::try_from(index).unwrap_or(u16::MAX)
 }
 
-/// Returns the idle stretches to compress: at most `limit`, sorted by time. Each is more than twice
-/// as long as all uncompressed time together.
+/// Returns the idle stretches to compress: at most `limit`, sorted by time.
 fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<Range<u64>> {
     let mut pauses = Vec::new();
     let mut time = period.start;
@@ -371,7 +250,7 @@ fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<R
     // If all events took no time, any pause would count as long, so compare with a fixed span.
     let min_kept = if kept == 0 { FIRST_SPAN } else { 0 };
     while let Some(shortest) = pauses.last() {
-        let is_long = kept > 0 && length(shortest) / 2 > kept.max(min_kept);
+        let is_long = kept > 0 && length(shortest) / GAP_RATIO > kept.max(min_kept);
         if is_long && pauses.len() as u64 <= limit {
             break;
         }
@@ -412,7 +291,7 @@ mod tests {
         let axis = TimeAxis::new(100, millis(0..2_900), &[millis(700..2_900)]);
         let expected = ["0", "0.5 s", "1 s", "1.5 s", "2 s", "2.5 s", "3 s"];
         assert_eq!(labels(&axis), expected);
-        let axis = TimeAxis::new(60, millis(0..600_000), &[millis(1..600_000)]);
+        let axis = TimeAxis::new(70, millis(0..600_000), &[millis(1..600_000)]);
         assert_eq!(labels(&axis)[..3], ["0", "2 min", "4 min"]);
     }
 
@@ -447,26 +326,12 @@ mod tests {
                 times.push(SimTime(end));
             }
             let busy: Vec<_> = times.chunks_exact(2).map(|pair| pair[0]..pair[1]).collect();
-            let mut axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
+            let axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
             prop_assert_eq!(axis.width(), width);
-            prop_assert!(axis.columns.is_sorted_by_key(|column| column.start));
+            prop_assert!(axis.starts.is_sorted());
             prop_assert!(axis.ticks().len() <= usize::from(width));
             for &time in &times {
                 prop_assert!(axis.period(axis.column(time)).contains(&time), "{time:?}");
-            }
-
-            let mut placed: Vec<(RunPosition, usize)> = Vec::new();
-            let mut least = 0;
-            for (step, time) in (1..).zip(times) {
-                let position = RunPosition { step, time };
-                let column = axis.place(position, least);
-                prop_assert!(column >= least);
-                placed.push((position, column));
-                least = axis.place(position, column + 3) + 1;
-            }
-            prop_assert!(axis.columns.is_sorted_by_key(|column| column.start));
-            for (position, column) in placed {
-                prop_assert_eq!(usize::from(axis.column_at(position)), column);
             }
         }
     }

@@ -15,9 +15,9 @@ use laggard_term::{
 };
 use ratatui::{
     buffer::Buffer,
-    layout::{Constraint, Layout, Rect},
+    layout::{Constraint, Layout, Margin, Rect},
     style::Style,
-    text::{Line, Span},
+    text::Line,
     widgets::Widget,
 };
 use unicode_width::UnicodeWidthStr;
@@ -33,9 +33,9 @@ const MAX_SIBLINGS: usize = 3;
 const MAX_VALUE_WIDTH: usize = 28;
 
 /// A run of columns in which a ribbon shows the same value and status.
-pub(super) struct Stretch<'a> {
-    pub(super) columns: Range<u16>,
-    pub(super) holding: &'a Holding,
+struct Stretch<'a> {
+    columns: Range<u16>,
+    holding: &'a Holding,
 }
 
 pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
@@ -80,7 +80,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     }
 
     if let Some(last) = stretches.last()
-        && scene.chart.marks.is_some()
+        && !scene.snapshot.has_fast_workload()
     {
         let free = area_of(&(columns.end..layout.axis.width()));
         draw_label_behind(scene, last, free, buffer);
@@ -130,23 +130,21 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
             .max(),
         None => Some(scene.playhead()),
     };
-    last.map_or(0, |last| scene.last_column_of(last) + 1)
+    last.map_or(0, |last| scene.layout.axis.column(last.time) + 1)
 }
 
 /// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
 /// among them.
-pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
+fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.view.replicas.len();
     for node in &lane.nodes {
         let all = scene.chart.holdings_of(*node);
         let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
-        let mut index = 0;
         for (column, oldest) in (0..).zip(&mut shown) {
-            let has_begun = |holding: &Holding| scene.layout.axis.has_reached(column, holding.from);
-            while holdings.get(index + 1).is_some_and(has_begun) {
-                index += 1;
-            }
+            let end = scene.layout.axis.period(column).end;
+            let has_begun = |holding: &Holding| holding.from.time < end;
+            let index = holdings.partition_point(has_begun).saturating_sub(1);
             let Some(holding) = holdings.get(index) else {
                 break;
             };
@@ -185,7 +183,7 @@ fn look_alike(one: &Holding, other: &Holding, lane: &Lane) -> bool {
     one.held == other.held && (has_same_status || is_group)
 }
 
-pub(super) fn newest_number(holding: &Holding) -> Option<u32> {
+fn newest_number(holding: &Holding) -> Option<u32> {
     let versions = holding.held.as_ref()?.versions();
     versions.iter().map(|version| version.number).max()
 }
@@ -222,10 +220,8 @@ fn draw_label<'a>(
     let row = label_row(area);
     for label in labels {
         let width = cells(label.width());
-        // A foot may stand in the padding with which the stretch begins.
-        let is_free = |x: &u16| {
-            ((*x).max(row.x + 1)..x + width).all(|x| !is_foot(buffer[(x, row.y)].symbol()))
-        };
+
+        let is_free = |x: &u16| (*x..x + width).all(|x| !is_foot(buffer[(x, row.y)].symbol()));
         if let Some(x) = (row.x..(row.right() + 1).saturating_sub(width)).find(is_free) {
             label.render(Rect { x, width, ..row }, buffer);
             return true;
@@ -289,10 +285,11 @@ fn draw_values(
     }
 
     let value = versions[0].value.to_string();
-    let fill = styles.fill(&value);
+    let fill = fill_of(scene, &versions[0]);
+    let has_stripes = versions.len() > 1 && styles.has_fills();
     if !styles.is_filled(&value) {
         paint(area, "░", fill, buffer);
-    } else if versions.len() > 1 && styles.has_fills() {
+    } else if has_stripes {
         draw_sibling_stripes(styles, held, area, buffer);
     } else if status == NodeStatus::Frozen {
         paint(area, "╌", fill, buffer);
@@ -302,14 +299,25 @@ fn draw_values(
 
     let mut is_labelled = false;
     if area.width >= 4 {
-        let labels = label_forms(scene).map(|form| label(styles, held, form));
-        is_labelled = draw_label(labels, area, buffer);
+        let labels = label_forms(scene).map(|form| label(scene, held, form));
+        // The stripes show on both sides of their label.
+        let margin = Margin::new(if has_stripes { 2 } else { 0 }, 0);
+        is_labelled = draw_label(labels, area.inner(margin), buffer);
     }
     // A thin line separates neighbouring values that have the same colour, or none.
     let first = Rect { width: 1, ..area };
     let continues = area.x > 0 && Some(buffer[(area.x - 1, area.y)].bg) == fill.bg;
-    if continues || (!is_labelled && !styles.has_fills()) {
+    if (continues && !has_stripes && area.width > 1) || (!is_labelled && !styles.has_fills()) {
         paint(first, "▏", fill, buffer);
+    }
+}
+
+fn fill_of(scene: Scene<'_>, version: &Version) -> Style {
+    let value = version.value.to_string();
+    if scene.has_traffic() && !version.value.is_tombstone() {
+        scene.styles.past_fill(&value, version.number)
+    } else {
+        scene.styles.fill(&value)
     }
 }
 
@@ -348,22 +356,38 @@ enum LabelForm<'a> {
 
 /// Returns the forms of a label, the longest first.
 fn label_forms(scene: Scene<'_>) -> [LabelForm<'_>; 3] {
+    // Version numbers would suggest an order of the writes, which the clocks may deny.
+    if scene.snapshot.drawing().has_clocks() {
+        return [LabelForm::Value; 3];
+    }
     let longest = scene.key_name.map_or(LabelForm::Full, LabelForm::Keyed);
     [longest, LabelForm::Value, LabelForm::Short]
 }
 
-fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm<'_>) -> Line<'static> {
+/// Returns the label of a stretch. Siblings share one, because chips side by side would look as if
+/// one value had followed the other.
+fn label(scene: Scene<'_>, held: &KeyState, form: LabelForm<'_>) -> Line<'static> {
     let versions = held.versions();
-    let chip = |version: &Version| {
-        let text = label_text(version, held, form);
-        styles.chip(&version.value.to_string(), text)
+    if let [version] = versions {
+        let chip = scene
+            .styles
+            .chip(&version.value.to_string(), label_text(version, held, form));
+        return chip.patch_style(fill_of(scene, version)).into();
+    }
+    // A short label covers less of the stripes.
+    let form = if form == LabelForm::Full {
+        LabelForm::Value
+    } else {
+        form
     };
     let shown = versions.iter().take(MAX_SIBLINGS);
-    let mut chips: Vec<Span<'_>> = shown.map(|version| chip(version)).collect();
+    let mut texts: Vec<_> = shown
+        .map(|version| label_text(version, held, form))
+        .collect();
     if versions.len() > MAX_SIBLINGS {
-        chips.push(styles.grey_chip(format!("+{} more", versions.len() - MAX_SIBLINGS)));
+        texts.push(format!("{} more", versions.len() - MAX_SIBLINGS));
     }
-    Line::from(chips)
+    scene.styles.grey_chip(texts.join(" + ")).into()
 }
 
 /// Returns the text on a ribbon. A counter or a set combines many writes, so it has no version
@@ -396,8 +420,8 @@ fn draw_label_behind(scene: Scene<'_>, last: &Stretch<'_>, free: Rect, buffer: &
     let [version] = held.versions() else {
         return;
     };
-    let short = label_text(version, held, LabelForm::Short);
-    let has_label = cells(short.width() + 2).max(4) <= last.columns.end - last.columns.start;
+    let value = label_text(version, held, LabelForm::Value);
+    let has_label = cells(value.width() + 2).max(4) <= last.columns.end - last.columns.start;
     if has_label || last.holding.status == NodeStatus::Crashed {
         return;
     }

@@ -1,10 +1,7 @@
 //! The lanes of the clients. They stand above the ribbons, except for clients that a wall has
 //! separated from the first ribbon.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Range,
-};
+use std::{collections::BTreeMap, ops::Range};
 
 use laggard_explain::{
     sentences::{guarantee_text, possessive},
@@ -14,62 +11,69 @@ use laggard_live::{
     Incident, MitigationKind, Snapshot,
     chart::{Cut, KeyChart},
 };
-use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{ClientId, NodeId, OperationId, SharedSort};
-use laggard_support::text::{clip, pluralize};
+
+use laggard_run::check::run_history::Point;
+use laggard_sim::{ClientId, KeyId, NodeId, OperationId, SharedSort, SimTime};
+use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use ratatui::{
-    buffer::Buffer,
-    layout::{Position, Rect},
-    text::Line,
-};
+use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    chosen_bars::{ChosenBars, Room},
-    grid::{Content, Grid},
+    axis::TimeAxis,
+    bar_shape::BarShape,
+    chosen_bars::{self, ChosenBar},
+    grid::Grid,
     rows::Rows,
-    scene::{Scene, shown_failure},
+    scene::{BarPlace, Scene, shown_failure},
     walls,
 };
-use crate::lanes::{
-    bar::{self, Form},
-    lane::Lane,
-    verdict::Verdict,
-};
+use crate::lanes::lane::lane_name;
 
 const ACTING_MARK: &str = "► ";
 /// The clients get this many rows even if the ribbons lose their gaps for it.
-const MIN_ROWS: usize = 3;
+const MIN_ROWS: usize = 2;
 /// The rows that the ribbons keep in any case, with the free rows above and below them.
 const MIN_RIBBON_ROWS: usize = 5;
 
 pub(super) struct Clients<'a> {
     /// The snapshot from which the operations are taken. After a rewind, it may lie in the future.
     pub(super) source: &'a Snapshot,
-    pub(super) chosen_bars: ChosenBars<'a>,
-    incident: Option<Incident>,
+    /// The operations that should be drawn, the most important first.
+    pub(super) bars: Vec<ChosenBar<'a>>,
+    pub(super) incident: Option<Incident>,
     acting: Option<ClientId>,
-    /// The number of clients that have operations but no lane.
-    hidden: usize,
-    /// The row of the bars of each lane.
-    rows: Vec<u16>,
+    /// The rows that the ribbons can spare.
+    spare_rows: usize,
+    /// The rows that the ribbons give up for important bars.
+    max_rows: usize,
+    /// Clients without a bar get lanes up to this number of rows.
+    idle_rows: usize,
+    lanes: Vec<Lane>,
+}
+
+/// One row of a client. A client has several if its operations or their labels overlap.
+struct Lane {
+    client: ClientId,
+    /// The index of each bar, with its columns.
+    bars: Vec<(usize, BarShape)>,
+    y: u16,
 }
 
 /// Returns the columns that the longest name of a client needs.
 pub(super) fn name_width(source: &Snapshot) -> usize {
     let clients = (0..source.view.clients.len()).map(ClientId::at);
     let longest = clients
-        .map(|client| Lane::empty(source, client).name.width())
+        .map(|client| lane_name(&source.client_name(client)).width())
         .max();
     longest.unwrap_or(0) + ACTING_MARK.width()
 }
 
 impl<'a> Clients<'a> {
-    /// Chooses the lanes that share `area` with this many ribbons. Returns `None` if none fits.
+    /// Chooses the bars that share `area` with this many ribbons. Returns `None` if no lane fits.
     pub(super) fn new(
         snapshot: &Snapshot,
         source: &'a Snapshot,
@@ -82,69 +86,131 @@ impl<'a> Clients<'a> {
         let max_rows = height
             .checked_sub(MIN_RIBBON_ROWS)
             .filter(|rows| *rows > 0)?;
-        let rows = height
+        let spare_rows = height
             .saturating_sub(2 * ribbons + 1)
             .max(MIN_ROWS)
             .min(max_rows);
-        let room = Room {
-            width: area.width.into(),
-            rows,
-            max_rows,
+        let failure = shown_failure(snapshot);
+        let idle_rows = if failure.is_some() {
+            0
+        } else if snapshot.run.simulation().workload_running() {
+            // The latest anomaly passes from client to client, which should not move the ribbons.
+            spare_rows
+        } else {
+            height.saturating_sub(Rows::full_height(ribbons) + 1)
         };
-        if let Some(failure) = shown_failure(snapshot) {
-            return Some(Self {
-                source,
-                chosen_bars: ChosenBars::of_failure(source, failure, room),
-                incident: None,
-                acting: None,
-                hidden: 0,
-                rows: Vec::new(),
-            });
-        }
-        let incident = if snapshot.has_question() {
+        let incident = if snapshot.has_question() || failure.is_some() {
             None
         } else {
             snapshot.latest_incident()
         };
-        let mut chosen_bars = ChosenBars::choose(snapshot, source, incident.as_ref(), room);
-
-        let mut add = |client: ClientId, limit: usize| {
-            if chosen_bars.rows() < limit
-                && chosen_bars.lanes.iter().all(|lane| lane.client != client)
-            {
-                chosen_bars.lanes.push(Lane::empty(source, client));
-            }
+        let (bars, acting) = match failure {
+            Some(failure) => (chosen_bars::of_failure(source, failure), None),
+            None => (
+                chosen_bars::choose(snapshot, source, incident.as_ref()),
+                acting,
+            ),
         };
-        if let Some(client) = acting {
-            add(client, max_rows);
-        }
-        let mut users = BTreeSet::new();
-        users.extend(
-            source
-                .operations
-                .operations
-                .iter()
-                .map(|operation| operation.client),
-        );
-        for client in &users {
-            add(*client, rows);
-        }
-        for (client, _) in source.view.active_clients() {
-            add(
-                client,
-                height.saturating_sub(Rows::full_height(ribbons) + 1),
-            );
-        }
-        chosen_bars.lanes.shared_sort_by_key(|lane| lane.client);
-        users.retain(|client| chosen_bars.lanes.iter().all(|lane| lane.client != *client));
         Some(Self {
             source,
-            chosen_bars,
+            bars,
             incident,
             acting,
-            hidden: users.len(),
-            rows: Vec::new(),
+            spare_rows,
+            max_rows,
+            idle_rows,
+            lanes: Vec::new(),
         })
+    }
+
+    /// Sorts the bars on `axis` into lanes. Open bars end `now`. Returns false if some have no room.
+    pub(super) fn pack(&mut self, axis: &TimeAxis, now: SimTime) -> bool {
+        self.lanes.clear();
+        let mut is_complete = true;
+        for index in 0..self.bars.len() {
+            let operation = self.bars[index].operation;
+            let end = operation.returned.map_or(now, Point::time);
+            if end >= axis.start() {
+                // The column of the answer is left out, so that the next request does not seem to overlap.
+                let first = axis.column(operation.invoked.time());
+                let after = axis.column(end) + u16::from(operation.returned.is_none());
+                let span = first..after.max(first + 1);
+                is_complete &= self.place(
+                    index,
+                    &BarShape::all(&self.bars[index].bar, &span, axis.width()),
+                );
+            }
+        }
+        if let Some(client) = self.acting {
+            self.add_empty_lane(client, self.max_rows);
+        }
+        for (client, _) in self.source.view.active_clients() {
+            self.add_empty_lane(client, self.idle_rows);
+        }
+        self.lanes.shared_sort_by_key(|lane| {
+            let first = lane
+                .bars
+                .iter()
+                .map(|(index, _)| self.bars[*index].operation.op)
+                .min();
+            (lane.client, first)
+        });
+        is_complete
+    }
+
+    /// Gives a bar the first of `shapes` that fits a lane of its client, or else a new lane.
+    fn place(&mut self, index: usize, shapes: &[BarShape]) -> bool {
+        let ChosenBar {
+            bar, is_important, ..
+        } = &self.bars[index];
+        for shape in shapes {
+            let has_room = |lane: &&mut Lane| {
+                lane.client == bar.client
+                    && lane.bars.iter().all(|(_, other)| shape.is_clear_of(other))
+            };
+            if let Some(lane) = self.lanes.iter_mut().find(has_room) {
+                lane.bars.push((index, shape.clone()));
+                return true;
+            }
+        }
+        let limit = if *is_important {
+            self.max_rows
+        } else {
+            self.spare_rows
+        };
+        match shapes.first() {
+            Some(shape) if self.lanes.len() < limit => {
+                self.lanes.push(Lane {
+                    client: bar.client,
+                    bars: vec![(index, shape.clone())],
+                    y: 0,
+                });
+                true
+            }
+            _ => false,
+        }
+    }
+
+    fn add_empty_lane(&mut self, client: ClientId, limit: usize) {
+        if self.lanes.len() < limit && self.lanes.iter().all(|lane| lane.client != client) {
+            self.lanes.push(Lane {
+                client,
+                bars: Vec::new(),
+                y: 0,
+            });
+        }
+    }
+
+    /// Returns `focus` and the keys of the bars in the lanes, in the order of their ids.
+    pub(super) fn keys(&self, focus: KeyId) -> Vec<KeyId> {
+        let placed = self.lanes.iter().flat_map(|lane| &lane.bars);
+        let mut keys: Vec<_> = placed
+            .map(|(index, _)| self.bars[*index].operation.key)
+            .chain([focus])
+            .collect();
+        keys.shared_sort_by_key(|key| *key);
+        keys.dedup();
+        keys
     }
 
     /// Gives each lane its row in `room`, and returns the rows of the ribbons between them. `wall` is
@@ -156,20 +222,18 @@ impl<'a> Clients<'a> {
         wall: Option<&Cut>,
         ribbons_in: impl Fn(Range<u16>) -> Rows,
     ) -> Rows {
-        let lanes = &self.chosen_bars.lanes;
-        let has_blank_rows = self.chosen_bars.form != Form::Brief
-            && 2 * lanes.len() + Rows::full_height(nodes.len()) <= room.len();
+        let lanes = &self.lanes;
+        let has_blank_rows = 2 * lanes.len() + Rows::full_height(nodes.len()) <= room.len();
         let (below, above): (Vec<usize>, Vec<usize>) = (0..lanes.len()).partition(|lane| {
             wall.is_some_and(|wall| self.is_beyond(lanes[*lane].client, wall, nodes))
         });
 
-        let mut rows = vec![0; lanes.len()];
         let mut stack = |group: &[usize], mut y: u16| {
             for (place, &lane) in group.iter().enumerate() {
-                y += u16::from(
-                    self.chosen_bars.has_captions(&lanes[lane]) || (has_blank_rows && place > 0),
-                );
-                rows[lane] = y;
+                let is_next_client =
+                    place > 0 && self.lanes[group[place - 1]].client != self.lanes[lane].client;
+                y += u16::from(has_blank_rows && is_next_client);
+                self.lanes[lane].y = y;
                 y += 1;
             }
             y
@@ -179,20 +243,24 @@ impl<'a> Clients<'a> {
         let mut ribbons = ribbons_in(top..room.end - stack(&below, gap));
         let bottom = ribbons.lanes.last().map_or(top, |lane| lane.rows.end);
         ribbons.all = room.start..stack(&below, bottom + gap).max(ribbons.all.end);
-        self.rows = rows;
+
         ribbons
     }
 
     /// Returns true if `wall` has stood between a client and the first of `nodes`.
     fn is_beyond(&self, client: ClientId, wall: &Cut, nodes: &[NodeId]) -> bool {
-        let latest = self.source.operations.operations.iter().rfind(|operation| {
-            let began = operation.invoked.position;
-            operation.client == client
-                && !operation.by_workload
-                && began > wall.from
-                && wall.to.is_none_or(|end| began < end)
-        });
-        let place = match latest {
+        let during = self
+            .bars
+            .iter()
+            .map(|chosen| chosen.operation)
+            .filter(|operation| {
+                let began = operation.invoked.position;
+                operation.client == client
+                    && !operation.by_workload
+                    && began > wall.from
+                    && wall.to.is_none_or(|end| began < end)
+            });
+        let place = match during.max_by_key(|operation| operation.op) {
             Some(operation) => self.source.replica_of_operation(operation),
             None => self.source.replica_of_client(client),
         };
@@ -202,76 +270,75 @@ impl<'a> Clients<'a> {
             .is_some_and(|(first, place)| wall.shape.blocks(*first, place))
     }
 
-    /// Returns the area of each bar, given their columns from `left` on.
-    pub(super) fn areas(&self, columns: &[Range<usize>], left: u16) -> BTreeMap<OperationId, Rect> {
-        let mut areas = BTreeMap::new();
-        for (lane, y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
-            for &index in &lane.bars {
-                let area = Rect::new(
-                    left + cells(columns[index].start),
-                    *y,
-                    cells(columns[index].len()),
-                    1,
+    /// Returns the place of each bar on an axis that begins in column `left`.
+    pub(super) fn places(&self, left: u16) -> BTreeMap<OperationId, BarPlace> {
+        let mut places = BTreeMap::new();
+        for lane in &self.lanes {
+            let area = |columns: &Range<u16>| {
+                Rect::new(left + columns.start, lane.y, columns.end - columns.start, 1)
+            };
+            for (index, shape) in &lane.bars {
+                places.insert(
+                    self.bars[*index].operation.op,
+                    BarPlace {
+                        span: area(&shape.span),
+                        whole: area(&shape.whole),
+                    },
                 );
-                areas.insert(self.chosen_bars.bars[index].operation.op, area);
             }
         }
-        areas
+        places
     }
 
-    /// Fades the bars that begin after the playhead, or outside the highlighted causal past.
-    pub(super) fn fade(&mut self, scene: Scene<'_>) {
-        for bar in &mut self.chosen_bars.bars {
-            let mut contacts = bar.operation.contacts.iter();
-            bar.is_faded =
-                contacts.all(|node| scene.is_faded(*node, bar.operation.invoked.position));
-        }
+    fn lanes_by_client(&self) -> impl Iterator<Item = &[Lane]> {
+        self.lanes.chunk_by(|one, other| one.client == other.client)
     }
 
     pub(super) fn draw_names(&self, styles: Styles<'_>, area: Rect, buffer: &mut Buffer) {
-        for (lane, y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
-            let (mark, role) = if self.acting == Some(lane.client) {
-                (ACTING_MARK, ColourRole::Accent)
-            } else {
-                ("", ColourRole::Title)
+        for (place, lane) in self
+            .lanes_by_client()
+            .flat_map(|lanes| lanes.iter().enumerate())
+        {
+            let (mark, role) = match (place, self.acting == Some(lane.client)) {
+                (0, true) => (ACTING_MARK, ColourRole::Accent),
+                (0, false) => ("", ColourRole::Title),
+                (_, true) => ("  ", ColourRole::Dim),
+                (_, false) => ("", ColourRole::Dim),
             };
-            let name = clip(
-                &format!("{mark}{}", lane.name),
-                usize::from(area.width) - 1,
-                "…",
+            let name = format!("{mark}{}", lane_name(&self.source.client_name(lane.client)));
+            buffer.set_string(
+                area.x,
+                lane.y,
+                clip(&name, usize::from(area.width) - 1, "…"),
+                styles.style(role),
             );
-            buffer.set_string(area.x, *y, name, styles.style(role));
         }
     }
 
     pub(super) fn draw(&self, scene: Scene<'_>, grid: &mut Grid<'_>) {
         let Scene { layout, styles, .. } = scene;
-        let mut first_rows = BTreeMap::new();
-        for (lane, &y) in self.chosen_bars.lanes.iter().zip(&self.rows) {
-            first_rows.entry(lane.client).or_insert(y);
-            for x in layout.area.x..=layout.x(scene.end.time) {
-                grid.put(
-                    Position::new(x, y),
-                    "·",
-                    styles.style(ColourRole::Border),
-                    Content::Free,
-                );
-            }
-            for bar in lane.bars.iter().map(|index| &self.chosen_bars.bars[*index]) {
-                let area = layout.bars[&bar.operation.op];
-                grid.text(area.x, y, &bar.body(area.width.into(), styles));
+        for lane in &self.lanes {
+            let is_below = layout
+                .rows
+                .lanes
+                .iter()
+                .any(|ribbon| ribbon.rows.start < lane.y);
+            let pin = if is_below { "▲" } else { "▼" };
+            for (index, shape) in &lane.bars {
+                let ChosenBar { operation, bar, .. } = &self.bars[*index];
+                let is_faded = operation
+                    .contacts
+                    .iter()
+                    .all(|node| scene.is_faded(*node, operation.invoked.position));
                 grid.text(
-                    area.x,
-                    y - 1,
-                    &bar.caption(bar.verdict.as_ref(), bar.caption_width(), styles),
+                    layout.area.x + shape.whole.start,
+                    lane.y,
+                    &shape.line(bar, pin, is_faded, styles),
                 );
             }
         }
-        if shown_failure(scene.snapshot).is_none() {
-            self.draw_letters(scene, &first_rows, grid);
-        }
-        for (client, y) in first_rows {
-            walls::draw_client_cuts(scene, client, y, grid);
+        for lanes in self.lanes_by_client() {
+            walls::draw_client_cuts(scene, lanes[0].client, lanes[0].y, grid);
         }
         if let Some(heading) = self.heading(scene) {
             grid.text(
@@ -291,12 +358,9 @@ impl<'a> Clients<'a> {
     /// Returns the guarantee for which the latest operation with a bar was redirected or had to wait.
     fn mitigation_heading(&self, scene: Scene<'_>) -> Option<String> {
         let snapshot = scene.snapshot;
-        let latest = snapshot.operations.operation(
-            self.chosen_bars
-                .operations()
-                .map(|operation| operation.op)
-                .max()?,
-        )?;
+        let latest = snapshot
+            .operations
+            .operation(*scene.layout.bars.keys().next_back()?)?;
         let (MitigationKind::Redirected(guarantee) | MitigationKind::Waited(guarantee)) =
             snapshot.mitigation_of(latest)?.kind
         else {
@@ -311,44 +375,6 @@ impl<'a> Clients<'a> {
         (!snapshot.has_question() && cells(text.width()) <= scene.layout.area.width).then_some(text)
     }
 
-    /// Draws each operation without a bar as one letter, at the time of its request. Of several in one
-    /// cell, one that went wrong is preferred, and then a write.
-    fn draw_letters(&self, scene: Scene<'_>, rows: &BTreeMap<ClientId, u16>, grid: &mut Grid<'_>) {
-        let rank =
-            |operation: &RunOperation| (self.went_wrong(operation), !operation.act.is_read());
-        let mut letters = BTreeMap::new();
-        for operation in self.source.operations.operations.iter() {
-            if let Some(y) = rows.get(&operation.client) {
-                let at = Position::new(scene.layout.x_at(operation.invoked.position), *y);
-                let shown = letters.entry(at).or_insert(operation);
-                if rank(operation) > rank(shown) {
-                    *shown = operation;
-                }
-            }
-        }
-        letters.retain(|_, operation| !scene.layout.bars.contains_key(&operation.op));
-        for (at, operation) in letters {
-            let letter = if operation.act.is_read() { "r" } else { "w" };
-            let (symbol, style) = if operation.invoked.position > scene.playhead() {
-                (letter, scene.styles.style(ColourRole::Dim))
-            } else if self.went_wrong(operation) {
-                ("!", scene.styles.alarm())
-            } else {
-                (letter, scene.styles.fill(&bar::colour(operation)))
-            };
-            grid.put(at, symbol, style, Content::Solid);
-        }
-    }
-
-    fn went_wrong(&self, operation: &RunOperation) -> bool {
-        operation
-            .answer
-            .as_ref()
-            .is_some_and(|answer| !answer.is_ok())
-            || (operation.staleness.is_some() && !self.source.has_question())
-            || Verdict::of_loss(self.source, operation).is_some()
-    }
-
     /// Returns the guarantee that the latest anomaly breaks, and the number of its operations that
     /// have no bar.
     fn heading(&self, scene: Scene<'_>) -> Option<String> {
@@ -359,13 +385,13 @@ impl<'a> Clients<'a> {
         };
         if let Some(failure) = shown_failure(scene.snapshot) {
             let forms = match (
-                failure.operations.len() - self.chosen_bars.bars.len(),
+                failure.operations.len() - scene.layout.bars.len(),
                 failure.kind,
             ) {
                 (0, Requirement::History(model)) => [
                     format!(
                         "These {} operations are not {}",
-                        self.chosen_bars.bars.len(),
+                        scene.layout.bars.len(),
                         model.name()
                     ),
                     format!("not {}", model.name()),
@@ -379,6 +405,9 @@ impl<'a> Clients<'a> {
             return first_fitting(forms);
         }
         let incident = self.incident.as_ref()?;
+        if !scene.shows(incident.position) {
+            return None;
+        }
         let word = incident.kind.word();
         let missing = incident
             .operations
@@ -402,19 +431,10 @@ impl<'a> Clients<'a> {
         first_fitting(forms)
     }
 
-    /// Returns the notes on what has no bar or no lane, the most complete first.
-    pub(super) fn notes(&self) -> Vec<String> {
-        let legend = match shown_failure(self.source) {
-            Some(_) => "other operations hidden",
-            None => "r read · w write · ! went wrong",
-        };
-        if self.hidden > 0 {
-            let hidden = format!("{} not shown", pluralize(self.hidden as u64, "client"));
-            vec![format!("{legend} · {hidden}"), hidden]
-        } else if self.source.operations.operations.len() > self.chosen_bars.bars.len() {
-            vec![legend.to_owned()]
-        } else {
-            Vec::new()
-        }
+    /// Returns the note on the operations that are left out on purpose.
+    pub(super) fn note(&self) -> Option<String> {
+        let has_others = self.source.operations.operations.len() > self.bars.len();
+        (has_others && shown_failure(self.source).is_some())
+            .then(|| "other operations hidden".to_owned())
     }
 }

@@ -109,14 +109,6 @@ impl<'a> Grid<'a> {
         }
     }
 
-    /// Draws a vertical line across a ribbon, in the ribbon's colours, unless a label is in the way.
-    pub(super) fn cross_ribbon(&mut self, at: Position) {
-        let mut around = at.x - 1..(at.x + 2).min(self.area.right());
-        if around.all(|x| matches!(self.buffer[(x, at.y)].symbol(), " " | "░")) {
-            self.buffer[at].set_symbol(symbol_of(UP | DOWN));
-        }
-    }
-
     /// Writes a text over lines. The caller has checked that no solid cell is in the way.
     pub(super) fn text(&mut self, x: u16, y: u16, text: &Line<'_>) {
         let width = u16::try_from(text.width()).unwrap_or(0);

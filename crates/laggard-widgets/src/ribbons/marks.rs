@@ -8,7 +8,7 @@ use laggard_explain::sentences::{possessive, times_label};
 use laggard_live::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
-    NodeId, RunPosition, SharedSort,
+    NodeId, OperationId, RunPosition, SharedSort,
     action::{NodeStatus, OperationKind},
     data::{Value, Verb},
 };
@@ -20,32 +20,37 @@ use super::{
     grid::{Content, Grid, padded},
     scene::Scene,
 };
+use crate::lanes::{
+    bar::{Bar, Form},
+    verdict::failure_word,
+};
 
 /// A longer name or operand is clipped.
 const MAX_WORD_WIDTH: usize = 12;
 
 struct RibbonMark {
+    op: Option<OperationId>,
     position: RunPosition,
     node: NodeId,
     /// The name of the client. It is empty for a mark without a client.
     who: String,
-    /// What happened, such as `wrote`.
+    /// What happened, such as `read green`.
     what: String,
     /// The word for what went wrong, such as `STALE`.
     trouble: Option<&'static str>,
 }
 
 /// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the
-/// newest marks.
+/// newest marks. Returns the operations that have got a mark.
 pub(super) fn draw(
     scene: Scene<'_>,
     is_wanted: impl Fn(&OperationMark) -> bool,
     grid: &mut Grid<'_>,
-) {
-    let operations = scene.chart.marks.as_deref().unwrap_or_default();
+) -> Vec<OperationId> {
+    let operations = &scene.chart.marks;
     let mut marks: Vec<RibbonMark> = Vec::new();
     for (index, mark) in operations.iter().enumerate() {
-        if !is_wanted(mark) {
+        if !scene.shows(mark.position) || !is_wanted(mark) {
             continue;
         }
         // An attempt that is accepted at once has one mark, which gives its number.
@@ -61,24 +66,23 @@ pub(super) fn draw(
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
     marks.extend(promotions(&scene.snapshot.run).map(|promotion| RibbonMark {
+        op: None,
         position: promotion.position,
         node: promotion.node,
         who: String::new(),
         what: "promoted".to_owned(),
         trouble: None,
     }));
-    marks.retain(|mark| scene.has_happened(mark.position));
-    let limit = scene.capacity();
-    if marks.len() > limit {
-        marks.retain(|mark| mark.trouble.is_some());
-    }
-    if marks.len() > limit {
-        return;
-    }
+    marks.retain(|mark| scene.shows(mark.position));
     marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.position.step)));
+    marks.truncate(scene.capacity());
+    let mut marked = Vec::new();
     for (index, mark) in marks.iter().enumerate() {
-        place(scene, mark, &marks[index + 1..], grid);
+        if place(scene, mark, &marks[index + 1..], grid) {
+            marked.extend(mark.op);
+        }
     }
+    marked
 }
 
 fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
@@ -91,7 +95,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         MAX_WORD_WIDTH,
         "…",
     );
-    let (what, trouble) = match &mark.kind {
+    let (mut what, mut trouble) = match &mark.kind {
         MarkKind::Wrote(value) => (write_verb(value), None),
         MarkKind::Repeated(attempt) => (
             format!("attempt {attempt}"),
@@ -103,6 +107,22 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         MarkKind::Refused(kind) => (noun(*kind), Some("REFUSED")),
         MarkKind::Unanswered(kind) => (noun(*kind), Some("NO ANSWER")),
     };
+    // The mark of an answer has the words that the operation has in a lane.
+    if let Some(operation) = scene.snapshot.operations.operation(mark.op)
+        && operation
+            .returned
+            .is_some_and(|end| end.position == mark.position)
+        && matches!(
+            mark.kind,
+            MarkKind::Read | MarkKind::Refused(_) | MarkKind::Unanswered(_)
+        )
+        && !scene.snapshot.has_question()
+    {
+        if mark.kind == MarkKind::Read {
+            what = Bar::new(scene.snapshot, operation, &[], Form::Inline).text;
+        }
+        trouble = failure_word(operation, scene.snapshot).or(trouble);
+    }
     if matches!(
         mark.kind,
         MarkKind::Refused(_) | MarkKind::Unanswered(_) | MarkKind::Repeated(_)
@@ -110,6 +130,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         who = possessive(&who);
     }
     RibbonMark {
+        op: Some(mark.op),
         position: mark.position,
         node: mark.node,
         who,
@@ -157,20 +178,28 @@ fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
     let snapshot = scene.snapshot;
     let anomalies = snapshot.run.known_anomalies();
     let has_losses = anomalies.of(AnomalyKind::LostWrite).is_some();
-    if !has_losses || snapshot.has_question() || scene.chart.marks.is_none() {
+    if !has_losses || snapshot.has_question() || scene.chart.is_thinned {
         return Vec::new();
     }
     let mut marks = Vec::new();
     for anomaly in anomalies.iter() {
-        if anomaly.kind == AnomalyKind::LostWrite && anomaly.key == snapshot.focus {
-            let number = anomaly
+        if anomaly.kind == AnomalyKind::LostWrite
+            && anomaly.key == snapshot.focus
+            && !snapshot.run.is_by_workload(anomaly)
+        {
+            let record = anomaly
                 .write
-                .and_then(|write| snapshot.version_number(write));
+                .and_then(|write| snapshot.run.ledger().find(write));
+            let what = match record.map(|record| &record.version.value) {
+                None | Some(Value::Tombstone) => "a write".to_owned(),
+                Some(value) => clip(&value.to_string(), MAX_WORD_WIDTH, "…"),
+            };
             marks.push(RibbonMark {
+                op: None,
                 position: anomaly.position,
                 node: anomaly.node,
                 who: String::new(),
-                what: number.map_or_else(|| "a write".to_owned(), |number| format!("v{number}")),
+                what,
                 trouble: Some("LOST"),
             });
         }
@@ -185,6 +214,7 @@ fn freezes(scene: Scene<'_>) -> Vec<RibbonMark> {
         for pair in scene.chart.holdings_of(node).windows(2) {
             if pair[1].status == NodeStatus::Frozen && pair[0].status != NodeStatus::Frozen {
                 marks.push(RibbonMark {
+                    op: None,
                     position: pair[1].from,
                     node,
                     who: String::new(),
@@ -210,24 +240,29 @@ fn texts(scene: Scene<'_>, mark: &RibbonMark) -> [Vec<Span<'static>>; 3] {
     }
     full.push(span(&mark.what, ColourRole::Text));
     let Some(trouble) = mark.trouble else {
-        return [full, vec![span(&mark.what, ColourRole::Text)], Vec::new()];
+        let verb = mark.what.split(' ').next().unwrap_or_default();
+        return [
+            full,
+            vec![span(&mark.what, ColourRole::Text)],
+            vec![span(verb, ColourRole::Text)],
+        ];
     };
-    if !mark.who.is_empty() {
-        full.push(span(", ", ColourRole::Text));
-    } else if !mark.what.is_empty() {
+    if !mark.what.is_empty() {
         full.push(span(" ", ColourRole::Text));
     }
     let trouble = span(trouble, ColourRole::Trouble);
     full.push(trouble.clone());
-    [full, vec![trouble], Vec::new()]
+    let without_client = full[usize::from(!mark.who.is_empty())..].to_vec();
+    [full, without_client, vec![trouble]]
 }
 
 /// Draws a mark above or below its ribbon. Each further attempt uses a shorter text, or may cover
 /// more of the wires. A text leaves room for the arrows of the marks that are still `waiting`.
-fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut Grid<'_>) {
+/// Returns false if not even its arrow has room.
+fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut Grid<'_>) -> bool {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
-        return;
+        return false;
     };
     let ribbon = &rows.lanes[lane].rows;
     let mut sides = vec![(ribbon.start - 1, "▼")];
@@ -236,7 +271,8 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
         sides.push((ribbon.end, "▲"));
     }
     let x = scene.layout.x_at(mark.position);
-    let [full, short, none] = texts(scene, mark);
+    let [full, medium, short] = texts(scene, mark);
+    let none = Vec::new();
     let role = match mark.trouble {
         _ if scene.is_faded(mark.node, mark.position) => ColourRole::Dim,
         Some(_) => ColourRole::Trouble,
@@ -251,6 +287,10 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
         .filter(|column| *column != x)
         .collect();
 
+    // The text turns away from the nearest of them, which needs room for its own.
+    let nearest = reserved.iter().min_by_key(|column| column.abs_diff(x));
+    let prefers_left = nearest.is_some_and(|column| *column > x);
+
     // Each attempt is a text, a test for the cells that it may cover, and the columns to avoid.
     let is_free: fn(Content) -> bool = |content| content == Content::Free;
     let is_crossable: fn(Content) -> bool = Content::is_crossable;
@@ -258,6 +298,7 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
     let mut attempts = vec![
         (&full, is_free, &reserved[..]),
         (&full, is_crossable, &reserved[..]),
+        (&medium, is_crossable, &reserved[..]),
         (&short, is_crossable, &reserved[..]),
     ];
     match mark.trouble {
@@ -265,7 +306,7 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
             (&short, is_not_solid, &reserved[..]),
             (&short, is_not_solid, &[]),
         ]),
-        None => attempts.push((&none, is_crossable, &[])),
+        None => attempts.push((&short, is_not_solid, &reserved[..])),
     }
     attempts.push((&none, is_not_solid, &[]));
 
@@ -275,7 +316,7 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
         if text.is_empty() && mark.trouble.is_some() {
             let above = ribbon.start - 1;
             if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {
-                return;
+                return true;
             }
         }
         for (y, arrow) in sides.iter().copied() {
@@ -283,15 +324,21 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
                 Some(_) if text.is_empty() => scene.styles.span("×", role),
                 _ => scene.styles.span(arrow, role),
             };
-            for (start, line) in arrangements(x, arrow, text) {
+            let mut arrangements = arrangements(x, arrow, text);
+            if prefers_left {
+                arrangements.reverse();
+            }
+            for (start, line) in arrangements {
                 let columns = start..start + cells(line.width());
                 let covers_mark = avoided.iter().any(|column| columns.contains(column));
                 if !covers_mark && grid.all(columns, y, has_room) {
-                    return grid.text(start, y, &line);
+                    grid.text(start, y, &line);
+                    return true;
                 }
             }
         }
     }
+    false
 }
 
 /// Draws a text next to column `x`. Returns false if neither side has room.

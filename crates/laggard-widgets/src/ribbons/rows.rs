@@ -32,7 +32,7 @@ pub struct Rows {
     /// The ribbons, from top to bottom.
     pub lanes: Vec<Lane>,
     /// The number of free rows between two ribbons.
-    pub(super) gap: u16,
+    pub gap: u16,
     /// True if each row of a ribbon shows another key.
     pub(super) is_split_by_key: bool,
     /// The rows of all ribbons, with their marks and the lanes of the clients.
@@ -41,8 +41,9 @@ pub struct Rows {
 
 impl Rows {
     /// Arranges `nodes` from the top of `room`, which must not be empty. If there are several `keys`
-    /// and enough rows, a ribbon has one row for each.
-    pub(super) fn new(nodes: &[NodeId], keys: usize, room: Range<u16>) -> Self {
+    /// and enough rows, a ribbon has one row for each. Otherwise it tries to have a row for each of its
+    /// `siblings`.
+    pub(super) fn new(nodes: &[NodeId], keys: usize, siblings: usize, room: Range<u16>) -> Self {
         let height = room.end - room.start;
         // If replicas must share ribbons, one row is kept for the note that explains this.
         let group_size = if nodes.len() <= usize::from(height) {
@@ -60,7 +61,13 @@ impl Rows {
         // Spare rows first widen the gaps, then thicken the ribbons, then widen the gaps again.
         let mut gap = 0;
         let is_split_by_key = keys > 1 && group_size == 1 && fits(1, cells(keys));
-        let mut thickness = if is_split_by_key { cells(keys) } else { 1 };
+        let mut thickness = if is_split_by_key {
+            cells(keys)
+        } else {
+            (1..=cells(siblings).min(MAX_THICKNESS))
+                .rfind(|rows| fits(1, *rows))
+                .unwrap_or(1)
+        };
         while group_size == 1 && gap < FULL_GAP && fits(gap + 1, thickness) {
             gap += 1;
         }

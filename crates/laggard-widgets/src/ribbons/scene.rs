@@ -22,19 +22,28 @@ pub struct RibbonsLayout {
     pub axis: TimeAxis,
     /// The rows of each ribbon.
     pub rows: Rows,
-    /// The bar of each operation that has one.
-    pub bars: BTreeMap<OperationId, Rect>,
+    /// The place of each operation in a lane.
+    pub bars: BTreeMap<OperationId, BarPlace>,
+}
+
+/// The cells of an operation in its lane.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct BarPlace {
+    /// The cells from the request to the answer. A single cell is drawn as a pin.
+    pub span: Rect,
+    /// The cells of the span and of its label.
+    pub whole: Rect,
 }
 
 impl RibbonsLayout {
-    /// Returns the last screen column of a time.
+    /// Returns the screen column of a time.
     pub fn x(&self, at: SimTime) -> u16 {
         self.area.x + self.axis.column(at)
     }
 
     /// Returns the screen column of a position.
     pub fn x_at(&self, position: RunPosition) -> u16 {
-        self.area.x + self.axis.column_at(position)
+        self.x(position.time)
     }
 
     /// Returns the replica whose ribbon is at a position.
@@ -71,24 +80,20 @@ impl Scene<'_> {
         self.snapshot.run.position()
     }
 
-    /// Returns the last column in which nothing after `position` has happened, or else its own.
-    pub(super) fn last_column_of(&self, position: RunPosition) -> u16 {
-        let axis = &self.layout.axis;
-        if position == self.end {
-            return axis.column(position.time);
-        }
-        let next = axis.column_at(RunPosition {
-            step: position.step + 1,
-            ..position
-        });
-        axis.column_at(position).max(next.saturating_sub(1))
+    /// Returns true if `at` lies in the part of the run that is drawn.
+    pub(super) fn shows(&self, at: RunPosition) -> bool {
+        self.has_happened(at) && at.time >= self.layout.axis.start()
     }
 
-    /// Returns how many marks, or wires, can be drawn before they become too dense to read.
+    pub(super) fn has_traffic(&self) -> bool {
+        self.snapshot.run.simulation().has_had_workload()
+    }
+
+    /// Returns how many marks can be drawn before they become too dense to read.
     pub(super) fn capacity(&self) -> usize {
         const COLUMNS_FOR_EACH: u16 = 3;
         const MIN_CAPACITY: u16 = 8;
-        let columns = self.layout.axis.column(self.end.time);
+        let columns = self.layout.axis.width();
         usize::from((columns / COLUMNS_FOR_EACH).max(MIN_CAPACITY))
     }
 

@@ -7,7 +7,7 @@ use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Position};
 
 use super::{
-    chosen_bars::ChosenBars,
+    chosen_bars::ChosenBar,
     grid::{Content, Grid},
     scene::Scene,
     walls::Wall,
@@ -29,17 +29,17 @@ pub(super) struct Stem {
 }
 
 /// Returns the stems of all bars. `keys` has the key of each row of a ribbon.
-pub(super) fn stems(scene: Scene<'_>, chosen_bars: &ChosenBars<'_>, keys: &[KeyId]) -> Vec<Stem> {
+pub(super) fn stems(scene: Scene<'_>, bars: &[ChosenBar<'_>], keys: &[KeyId]) -> Vec<Stem> {
     let mut stems = Vec::new();
-    for operation in chosen_bars.operations() {
+    for ChosenBar { operation, .. } in bars {
         let services = scene
             .chart
             .services
             .get(&operation.op)
             .into_iter()
             .flatten();
-        let counted = services
-            .filter(|service| scene.has_happened(service.position) && counts(service, operation));
+        let counted =
+            services.filter(|service| scene.shows(service.position) && counts(service, operation));
         stems.extend(counted.filter_map(|service| Stem::new(scene, operation, *service, keys)));
     }
     stems
@@ -68,18 +68,14 @@ impl Stem {
         keys: &[KeyId],
     ) -> Option<Self> {
         let layout = scene.layout;
-        let bar = layout.bars[&operation.op];
+        let bar = layout.bars.get(&operation.op)?.span;
         let ribbon = &layout.rows.lanes[layout.rows.lane_of(service.node)?].rows;
-        let is_one_step = operation
-            .returned
-            .is_some_and(|end| end.position == operation.invoked.position);
-        let x = if is_one_step && service.kind == ServiceKind::Answered {
-            bar.x + bar.width / 2
-        } else {
-            layout.x_at(service.position)
-        };
+        let x = layout.x_at(service.position);
         // A replica may accept a write after its client has given up.
-        if x >= bar.right() {
+        if operation
+            .returned
+            .is_some_and(|end| end.position < service.position)
+        {
             return None;
         }
         let (edge, rows) = if bar.y < ribbon.start {
@@ -123,26 +119,15 @@ impl Stem {
         let role = if scene.is_faded(node, position) {
             ColourRole::Border
         } else {
-            ColourRole::Text
+            ColourRole::Dim
         };
         let style = scene.styles.style(role);
-        for (index, y) in self.rows.iter().enumerate() {
+        for y in &self.rows {
             let at = Position::new(self.foot.x, *y);
-            if walls.iter().any(|wall| wall.is_whole() && wall.covers(at)) {
+            if walls.iter().any(|wall| wall.covers(at)) {
                 return;
             }
-            let [to_ribbon, to_bar] = if at.y < self.foot.y {
-                ["▼", "▲"]
-            } else {
-                ["▲", "▼"]
-            };
-            if kind != ServiceKind::Answered && index == 0 {
-                grid.put(at, to_ribbon, style, Content::Solid);
-            } else if kind == ServiceKind::Answered && index + 1 == self.rows.len() {
-                grid.put(at, to_bar, style, Content::Solid);
-            } else if scene.layout.rows.is_ribbon(at.y) {
-                grid.cross_ribbon(at);
-            } else if grid.content(at.x, at.y) == Content::Free {
+            if grid.content(at.x, at.y) == Content::Free {
                 grid.join(at.x, at.y, UP | DOWN, style);
             }
         }

@@ -25,7 +25,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::axis::TimeAxis;
+use super::{axis::TimeAxis, commands::moves_wall};
 
 /// The number of the latest commands, and of the latest anomalies, that may get a mark.
 const MAX_MARKS: usize = 64;
@@ -47,7 +47,8 @@ pub struct TimeRow<'a> {
 pub struct TimeRowLayout {
     /// The cells of the track.
     pub area: Rect,
-    axis: TimeAxis,
+    /// The first time of each column. The columns of a word have the time of its mark.
+    times: Vec<SimTime>,
     marks: Vec<TrackMark>,
 }
 
@@ -92,23 +93,27 @@ impl TimeRowLayout {
             }
         }
         let left = time_columns(&marks);
-        let mut axis = TimeAxis::even(left.unwrap_or(area.width), period);
+        let axis = TimeAxis::without_gaps(left.unwrap_or(area.width), period.clone());
+        let mut times: Vec<_> = (0..axis.width())
+            .map(|column| axis.period(column).start)
+            .collect();
         for mark in &mut marks {
-            let mut start = usize::from(axis.column_at(mark.position));
+            let time = mark.position.time;
+            let mut start = usize::from(axis.column(time));
             if left.is_some() {
-                start = axis.place(mark.position, start + 1);
-                axis.place(mark.position, start + mark.text.width());
+                start = times.partition_point(|earlier| *earlier <= time);
+                times.splice(start..start, vec![time; mark.text.width() + 1]);
             }
             mark.columns = cells(start)..cells(start + mark.text.width());
         }
-        axis.resize(area.width);
-        Self { area, axis, marks }
+        times.resize(area.width.into(), period.end);
+        Self { area, times, marks }
     }
 
     /// Returns the request that moves the playhead to the screen column `x`. The run ends at `end`.
     pub fn request_at(&self, x: u16, end: SimTime) -> LaboratoryRequest {
         let column = x.saturating_sub(self.area.x);
-        let time = self.axis.period(column).start;
+        let time = self.times[usize::from(column.min(self.area.width - 1))];
         let passed = self.marks.iter().rfind(|mark| mark.columns.start <= column);
         match passed {
             _ if column + 1 >= self.area.width || time > end => LaboratoryRequest::ToEnd,
@@ -122,8 +127,8 @@ impl TimeRowLayout {
     fn playhead_column(&self, playhead: RunPosition) -> u16 {
         let passed = self.marks.iter().rfind(|mark| mark.position <= playhead);
         let least = passed.map_or(0, |mark| mark.columns.end);
-        self.axis
-            .column_at(playhead)
+        let earlier = self.times.partition_point(|time| *time < playhead.time);
+        cells(earlier.saturating_sub(1))
             .max(least)
             .min(self.area.width - 1)
     }
@@ -161,11 +166,7 @@ impl TimeRow<'_> {
                 Command::Set(_) | Command::SetLink { .. } => {
                     next.is_none_or(|next| next.command.name() != name)
                 }
-                // A wall is moved by healing it and setting another at once.
-                Command::Heal(_) => !next.is_some_and(|next| {
-                    next.position.time == logged.position.time
-                        && matches!(next.command, Command::Partition { .. })
-                }),
+                Command::Heal(_) => !next.is_some_and(|next| moves_wall(logged, next)),
                 _ => true,
             };
             if has_mark {

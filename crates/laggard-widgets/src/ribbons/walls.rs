@@ -1,11 +1,11 @@
-//! Draws partitions. A wall is a solid line between its sides. The cut of one link or one direction
-//! is a dashed line with its name, and a client's cut lies on that client's lane.
+//! Draws partitions. A wall is a solid line between its sides, and a client's cut lies on that
+//! client's lane. The cut of a link has no line, because it would part replicas whose link works.
 
 use std::ops::Range;
 
-use laggard_live::chart::{Cut, KeyChart};
+use laggard_live::{Snapshot, chart::Cut};
 use laggard_sim::{
-    ClientId, NodeId, SharedSort,
+    ClientId, NodeId,
     net::{ClientCut, ClientMessage, PartitionShape},
 };
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -16,7 +16,8 @@ use super::{
     scene::Scene,
 };
 
-const SOLID: &str = "━";
+pub(super) const NAME: &str = "partition";
+pub(super) const SOLID: &str = "━";
 const DASHED: &str = "╌";
 
 /// The line of a cut in one gap between the ribbons.
@@ -26,19 +27,17 @@ pub(super) struct Wall<'a> {
     pub(super) columns: Range<u16>,
 }
 
-/// Returns the lines of the cuts that have begun. Whole walls come last, so that they cover others.
+/// Returns the lines of the partitions that have begun.
 pub(super) fn walls(scene: Scene<'_>) -> Vec<Wall<'_>> {
     let mut walls = Vec::new();
-    for cut in cuts(scene) {
+    for cut in cuts(scene).filter(|cut| cut.shape.is_wall()) {
         let rows = &scene.layout.rows;
         let uppers = lanes_above(scene, cut).into_iter();
         let mut lines: Vec<u16> = uppers.map(|upper| rows.wall_row(upper)).collect();
-        let has_gaps = cut.shape.is_wall()
-            && !lines.is_empty()
-            && !lines.iter().any(|row| rows.is_ribbon(*row));
+        let has_gaps = !lines.is_empty() && !lines.iter().any(|row| rows.is_ribbon(*row));
         // Without gaps between the ribbons, the line lies on the axis.
         if rows.gap == 0 && !has_gaps && separates_replicas(scene, cut) {
-            lines.retain(|row| cut.shape.is_wall() && !rows.is_ribbon(*row));
+            lines.retain(|row| !rows.is_ribbon(*row));
             lines.push(rows.all.end);
         }
         walls.extend(lines.into_iter().map(|row| Wall {
@@ -47,24 +46,19 @@ pub(super) fn walls(scene: Scene<'_>) -> Vec<Wall<'_>> {
             columns: columns(scene, cut),
         }));
     }
-    walls.shared_sort_by_key(Wall::is_whole);
+
     walls
 }
 
 fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
-    scene
-        .chart
-        .cuts
-        .iter()
-        .filter(move |cut| scene.has_happened(cut.from))
+    scene.chart.cuts.iter().filter(move |cut| {
+        scene.has_happened(cut.from) && cut.to.is_none_or(|to| to.time >= scene.layout.axis.start())
+    })
 }
 
 /// Returns false for a cut that concerns only clients.
 fn separates_replicas(scene: Scene<'_>, cut: &Cut) -> bool {
-    matches!(
-        cut.shape,
-        PartitionShape::Link(..) | PartitionShape::OneWay { .. }
-    ) || scene
+    scene
         .snapshot
         .node_ids()
         .any(|node| cut.shape.blocks(NodeId(0), node))
@@ -82,14 +76,6 @@ fn columns(scene: Scene<'_>, cut: &Cut) -> Range<u16> {
 /// Returns the indexes of the lanes below which the line of a cut is drawn.
 fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
     let rows = &scene.layout.rows;
-    if let PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } = cut.shape {
-        // The line lies beside the receiver.
-        return match (rows.lane_of(from), rows.lane_of(to)) {
-            (Some(from), Some(to)) if from < to => vec![to - 1],
-            (Some(_), Some(to)) => vec![to],
-            _ => Vec::new(),
-        };
-    }
     let node = |lane: usize| rows.lanes[lane].nodes[0];
     let is_cut = |upper: &usize| {
         !rows.lanes[*upper].is_cache() && cut.shape.blocks(node(*upper), node(upper + 1))
@@ -100,34 +86,12 @@ fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
 }
 
 impl Wall<'_> {
-    pub(super) fn is_whole(&self) -> bool {
-        self.cut.shape.is_wall()
-    }
-
     pub(super) fn covers(&self, at: Position) -> bool {
         at.y == self.row && self.columns.contains(&at.x)
     }
 
-    /// Returns true if this cut drops the messages from one ribbon to another.
-    pub(super) fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        to != KeyChart::CACHE && self.cut.shape.blocks(from, to)
-    }
-
-    pub(super) fn symbol(&self) -> &'static str {
-        if self.is_whole() { SOLID } else { DASHED }
-    }
-
-    pub(super) fn name(&self, scene: Scene<'_>) -> String {
-        let name = |node: NodeId| scene.snapshot.replica_name(node);
-        match self.cut.shape {
-            PartitionShape::Link(from, to) => format!("{} ↔ {} cut", name(from), name(to)),
-            PartitionShape::OneWay { from, to } => format!("{} → {} cut", name(from), name(to)),
-            _ => "partition".to_owned(),
-        }
-    }
-
     pub(super) fn draw(&self, scene: Scene<'_>, grid: &mut Grid<'_>) {
-        self.draw_line(self.symbol(), scene, grid);
+        self.draw_line(SOLID, scene, grid);
     }
 
     fn draw_line(&self, symbol: &str, scene: Scene<'_>, grid: &mut Grid<'_>) {
@@ -141,20 +105,46 @@ impl Wall<'_> {
         }
     }
 
-    /// Writes `text` as far to the right on the line as possible, or else beside the line.
-    pub(super) fn label(&self, text: String, scene: Scene<'_>, grid: &mut Grid<'_>) {
+    /// Writes `text` on or below the line, or after the present if the cut still stands. Anywhere else
+    /// it would stand over a healthy time. Returns false if there is no room.
+    pub(super) fn label(&self, text: &str, scene: Scene<'_>, grid: &mut Grid<'_>) -> bool {
         let Range { start, end } = self.columns;
-        let label = padded([scene.styles.span(text, ColourRole::Trouble)]);
+        let word = scene.styles.span(text, ColourRole::Trouble);
+        let label = padded([word.clone()]);
         let width = cells(label.width());
-        let is_wall =
-            |x: &u16| grid.all(*x..x + width, self.row, |content| content == Content::Wall);
-        let is_free = |x: &u16| grid.all(*x..x + width, self.row, Content::is_crossable);
-        let on_line = (start + 1..end.saturating_sub(width + 1)).rfind(is_wall);
-        let beside = [start.saturating_sub(width), end].into_iter().find(is_free);
-        if let Some(x) = on_line.or(beside) {
-            grid.text(x, self.row, &label);
+        let centred = |width: u16, y: u16, test: fn(Content) -> bool| {
+            let starts = (start..(end + 1).saturating_sub(width))
+                .filter(|x| grid.all(*x..x + width, y, test));
+            starts.min_by_key(|x| (2 * x + width).abs_diff(start + end))
+        };
+        if let Some(x) = centred(width + 2, self.row, |content| content == Content::Wall) {
+            grid.text(x + 1, self.row, &label);
+        } else if end > scene.layout.x(scene.end.time)
+            && grid.all(end..end + width, self.row, Content::is_crossable)
+        {
+            grid.text(end, self.row, &label);
+        } else if let Some(x) = centred(width - 2, self.row + 1, |content| content == Content::Free)
+        {
+            grid.text(x, self.row + 1, &word.into());
+        } else {
+            return false;
         }
+        true
     }
+}
+
+/// Returns `oslo ↔ lima` for the cut of a link, and `None` for any other shape.
+pub(super) fn link_name(shape: &PartitionShape, snapshot: &Snapshot) -> Option<String> {
+    let (from, arrow, to) = match *shape {
+        PartitionShape::Link(from, to) => (from, '↔', to),
+        PartitionShape::OneWay { from, to } => (from, '→', to),
+        _ => return None,
+    };
+    Some(format!(
+        "{} {arrow} {}",
+        snapshot.view.names.node(from),
+        snapshot.view.names.node(to)
+    ))
 }
 
 /// Draws the cuts that concern only the messages of `client`, on its lane in `row`.
@@ -185,7 +175,7 @@ pub(super) fn draw_client_cuts(scene: Scene<'_>, client: ClientId, row: u16, gri
             columns: columns(scene, cut),
         };
         wall.draw_line(symbol, scene, grid);
-        wall.label(text, scene, grid);
+        wall.label(&text, scene, grid);
     }
 }
 

@@ -1,9 +1,13 @@
 //! Draws messages as wires between the ribbons. The network checks a cut when a message is due, so a
 //! wire stays on its sender's side of a wall until it is dropped there or passes after the heal.
 
-use laggard_live::chart::Wire;
+use laggard_live::chart::{Wire, WireEnd};
 use laggard_sim::protocol::MessageKind;
-use laggard_sim::{DropReason, SharedSort};
+use laggard_sim::{
+    DropReason, SharedSort,
+    data::{Value, Verb},
+};
+use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{layout::Position, style::Style, text::Span};
 
@@ -15,28 +19,41 @@ use super::{
 };
 use crate::junction::{DOWN, LEFT, RIGHT, UP};
 
-/// Draws the wires for which `is_wanted` returns true. Of two that would overlap, the first is drawn.
-/// Returns false if they are too many to be drawn.
+/// A longer value is clipped in a remark.
+const MAX_VALUE_WIDTH: usize = 12;
+
+/// The wires that have been drawn.
+pub(super) struct DrawnWires {
+    routes: Vec<Route>,
+    /// The number of older wires that were left out, because there are too many.
+    pub(super) omitted: usize,
+}
+
+impl DrawnWires {
+    /// Writes the words beside the tips, the newest first.
+    pub(super) fn draw_remarks(&self, grid: &mut Grid<'_>) {
+        for route in self.routes.iter().rev() {
+            route.draw_remark(grid);
+        }
+    }
+}
+
+/// Draws the wires for which `is_wanted` returns true. Those without a free row share one.
 pub(super) fn draw_wires(
     scene: Scene<'_>,
     grid: &mut Grid<'_>,
     is_wanted: impl Fn(&Wire) -> bool,
-) -> bool {
-    let Some(ended) = &scene.chart.wires else {
-        return false;
-    };
-
-    let all = ended.iter().chain(&scene.chart.in_flight);
+) -> DrawnWires {
+    let all = scene.chart.wires.iter().chain(&scene.chart.in_flight);
     let wires: Vec<&Wire> = all
         .filter(|wire| is_shown(scene, wire) && is_wanted(wire))
         .collect();
-    if wires.len() > scene.capacity() {
-        return false;
-    }
+    let omitted = wires.len().saturating_sub(2 * scene.capacity());
     let walls = walls(scene);
     let mut routes: Vec<Route> = Vec::new();
     for route in wires
         .into_iter()
+        .skip(omitted)
         .filter_map(|wire| Route::of(scene, wire, &walls))
     {
         match routes.iter_mut().find(|other| other.can_carry(&route)) {
@@ -44,19 +61,19 @@ pub(super) fn draw_wires(
             None => routes.push(route),
         }
     }
-    routes.retain(|route| route.draw(grid));
-    if !scene.snapshot.drawing().has_clocks() {
-        for route in &routes {
-            route.draw_remark(grid);
-        }
+    for route in &routes {
+        route.draw(grid);
     }
-    true
+    DrawnWires { routes, omitted }
 }
 
 /// Returns true if a message has been sent, and neither of its ends is hidden by a question.
 fn is_shown(scene: Scene<'_>, wire: &Wire) -> bool {
     let is_hidden = scene.hidden == Some(wire.to) || scene.hidden == Some(wire.from);
-    scene.has_happened(wire.sent) && !is_hidden
+    let is_over = wire
+        .end
+        .is_some_and(|end| end.position.time < scene.layout.axis.start());
+    scene.has_happened(wire.sent) && !is_over && !is_hidden
 }
 
 /// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then
@@ -74,6 +91,8 @@ struct Route {
     style: Style,
     /// `None` for a message in flight.
     tip: Option<Tip>,
+    /// The forms of the words beside the tip, the longest first.
+    remarks: Vec<String>,
     /// The names after the arrow of a message in flight, if clocks are drawn.
     destinations: Vec<String>,
 }
@@ -84,8 +103,6 @@ struct Tip {
     symbol: &'static str,
     style: Style,
     is_dropped: bool,
-    /// The word beside the tip, for a message that is not a plain copy.
-    remark: Option<&'static str>,
 }
 
 /// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path`
@@ -103,15 +120,24 @@ fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
     tracks
 }
 
-fn remark(kind: Option<MessageKind>, has_effect: bool) -> Option<&'static str> {
-    match kind? {
-        _ if !has_effect => None,
-        MessageKind::Hint => Some("hint"),
-        MessageKind::Repair => Some("repair"),
-        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare => Some("anti-entropy"),
-        MessageKind::FullResync => Some("resync"),
-        _ => None,
+/// Returns the forms of the words for a message that has arrived, but not as a plain copy.
+fn remarks(wire: &Wire, end: WireEnd) -> Vec<String> {
+    if end.is_ignored {
+        let value = match &wire.version.value {
+            Value::Tombstone => Verb::DELETE.noun.to_owned(),
+            value => clip(&value.to_string(), MAX_VALUE_WIDTH, "…"),
+        };
+        return vec![format!("{value} ignored"), "ignored".to_owned()];
     }
+    let mechanism = match wire.kind {
+        _ if !end.has_effect => return Vec::new(),
+        Some(MessageKind::Hint) => "hint",
+        Some(MessageKind::Repair) => "read repair",
+        Some(MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare) => "anti-entropy",
+        Some(MessageKind::PartialResync | MessageKind::FullResync) => "resync",
+        _ => return Vec::new(),
+    };
+    vec![mechanism.to_owned()]
 }
 
 impl Route {
@@ -162,7 +188,6 @@ impl Route {
                     symbol: "×",
                     style: scene.styles.style(ColourRole::Trouble),
                     is_dropped: true,
-                    remark: None,
                 };
             }
             let arrow = if is_downward { "▼" } else { "▲" };
@@ -171,7 +196,6 @@ impl Route {
                 symbol,
                 style,
                 is_dropped: false,
-                remark: remark(wire.kind, end.has_effect),
             }
         });
         let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
@@ -191,25 +215,26 @@ impl Route {
             last_column: end.map_or(layout.x(scene.end.time), |end| layout.x_at(end.position)),
             tracks,
             destinations,
+            remarks: end.map_or_else(Vec::new, |end| remarks(wire, end)),
             rows,
             back,
             ahead,
             style,
             tip,
         };
-        route.avoiding(walls, wire)
+        route.avoiding(walls)
     }
 
     /// Removes the tracks on which the wire would cross a wall, or wait beyond one that may still drop
     /// it. Returns `None` if even its tip would lie on a wall that it has passed.
-    fn avoiding(mut self, walls: &[Wall<'_>], wire: &Wire) -> Option<Self> {
+    fn avoiding(mut self, walls: &[Wall<'_>]) -> Option<Self> {
         for wall in walls {
             let Some(index) = self.rows.iter().position(|row| *row == wall.row) else {
                 continue;
             };
             let is_meanwhile =
                 wall.columns.start <= self.last_column && self.first_column < wall.columns.end;
-            if !is_meanwhile || !(wall.is_whole() || wall.blocks(wire.from, wire.to)) {
+            if !is_meanwhile {
                 continue;
             }
             self.tracks.retain(|track| *track < index);
@@ -234,45 +259,42 @@ impl Route {
             && start(self) == start(other)
     }
 
-    /// Writes the remark on whichever side of the tip is free.
+    /// Writes the remark on whichever side of the tip is free, or else on the wire itself.
     fn draw_remark(&self, grid: &mut Grid<'_>) {
-        let Some(Tip {
-            remark: Some(word),
-            style,
-            ..
-        }) = self.tip
-        else {
-            return;
-        };
-        let label = padded([Span::styled(word, style)]);
-        let width = cells(label.width());
         let y = self.rows[self.rows.len() - 1];
-        let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);
-        let sides = [self.last_column + 1, self.last_column.saturating_sub(width)];
-        if let Some(x) = sides.into_iter().find(is_free) {
-            grid.text(x, y, &label);
+        for remark in &self.remarks {
+            let label = padded([Span::styled(remark.clone(), self.style)]);
+            let width = cells(label.width());
+            let before = self.last_column.saturating_sub(width);
+            let is_free = |x: &u16| grid.all(*x..x + width, y, Content::is_crossable);
+            let fits_wire = before > self.first_column + 2
+                && grid.all(before..self.last_column, y, |content| {
+                    matches!(content, Content::Free | Content::Lines(_))
+                });
+            if let Some(x) = [self.last_column + 1, before]
+                .into_iter()
+                .find(is_free)
+                .or(fits_wire.then_some(before))
+            {
+                return grid.text(x, y, &label);
+            }
         }
     }
 
-    /// Returns false if there was no room for the wire.
-    fn draw(&self, grid: &mut Grid<'_>) -> bool {
+    /// Draws only the tip if a wall leaves no row for the line.
+    fn draw(&self, grid: &mut Grid<'_>) {
         let first = self.first_column;
         let last = self.last_column;
         let is_free =
             |track: &&usize| grid.all(first + 1..last, self.rows[**track], Content::is_crossable);
         let tip_index = self.rows.len() - 1;
-        if let Some(&track) = self.tracks.iter().find(is_free) {
+        if let Some(&track) = self.tracks.iter().find(is_free).or(self.tracks.first()) {
             self.draw_line(track, grid);
-        } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
-            // There is no room for the wire. The only tip that is worth drawing without its wire is
-            // the cross of a dropped message.
-            return false;
         }
         if let Some(Tip { symbol, style, .. }) = self.tip {
             let at = Position::new(last, self.rows[tip_index]);
             grid.put(at, symbol, style, Content::Solid);
         }
-        true
     }
 
     fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {
@@ -286,7 +308,10 @@ impl Route {
             grid.join(first, track_row, self.back | RIGHT, self.style);
         }
         for x in first + 1..last {
-            grid.join(x, track_row, LEFT | RIGHT, self.style);
+            // On a shared row, the wire that arrives first keeps its colour.
+            if grid.content(x, track_row).is_crossable() {
+                grid.join(x, track_row, LEFT | RIGHT, self.style);
+            }
         }
         if self.tip.is_none() {
             if !self.destinations.is_empty() {

@@ -1,0 +1,243 @@
+//! Pins on the axis for the commands that have no mark above it, such as a heal or a new setting.
+
+use laggard_live::Snapshot;
+use laggard_preset::settings::ChangeWords;
+use laggard_run::LoggedCommand;
+use laggard_sim::{
+    OperationId, RunPosition,
+    action::{Command, SettingChange, WorkloadSwitch},
+    net::{LinkChange, LinkSelector, PartitionShape},
+};
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{buffer::Buffer, style::Style};
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    scene::{Scene, shown_failure},
+    walls::link_name,
+};
+use crate::lanes::{
+    bar::{Bar, Form},
+    verdict::Verdict,
+};
+
+/// Commands within this many columns may count as repetitions.
+const REPETITION_COLUMNS: u16 = 3;
+/// Only this many of the latest commands are drawn.
+const MAX_COMMANDS: usize = 256;
+
+/// What has been named above the axis.
+#[derive(Default)]
+pub(super) struct Named {
+    pub(super) operations: Vec<OperationId>,
+    /// The steps in which the named partitions began.
+    pub(super) partitions: Vec<u64>,
+}
+
+/// Returns the latest commands before `end`, oldest first.
+pub(super) fn latest(snapshot: &Snapshot, end: RunPosition) -> &[LoggedCommand] {
+    let log = snapshot.run.log();
+    let count = log.partition_point(|logged| logged.position.step < end.step);
+    &log[count.saturating_sub(MAX_COMMANDS)..count]
+}
+
+/// Draws the pins, and their labels beside them or else below them. The newest gets its room first.
+pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
+    let Scene {
+        snapshot,
+        layout,
+        styles,
+        ..
+    } = scene;
+    let needs_pin = |logged: &&LoggedCommand| match logged.command {
+        _ if logged.position.time < layout.axis.start() => false,
+        Command::Submit(_) => {
+            !named.operations.contains(&logged.op)
+                && shown_failure(snapshot).is_none()
+                && !snapshot.drawing().has_clocks()
+        }
+        Command::Partition { .. } => {
+            let step = logged.position.step;
+            !named.partitions.contains(&(step + 1))
+                || snapshot
+                    .run
+                    .logged_at(step)
+                    .is_some_and(|earlier| moves_wall(earlier, logged))
+        }
+        // These only prepare an operation.
+        Command::AddKey(_) | Command::Join(_) | Command::Leave(_) => false,
+        _ => true,
+    };
+    let commands: Vec<_> = latest(snapshot, scene.end)
+        .iter()
+        .filter(needs_pin)
+        .collect();
+    let x_of = |logged: &LoggedCommand| layout.x_at(logged.position);
+    let pins = || {
+        commands
+            .chunk_by(|one, other| x_of(one) == x_of(other))
+            .rev()
+    };
+    let style_of = |pin: &[&LoggedCommand]| {
+        let role = match pin[pin.len() - 1].command {
+            _ if pin[0].position.step >= scene.playhead().step => ColourRole::Dim,
+            Command::Partition { .. } => ColourRole::Trouble,
+            _ => ColourRole::Text,
+        };
+        Style::reset().patch(styles.style(role))
+    };
+
+    let y = layout.rows.all.end;
+    for pin in pins() {
+        buffer.set_string(x_of(pin[0]), y, "▲", style_of(pin));
+    }
+    let mut later: Option<&LoggedCommand> = None;
+    for pin in pins() {
+        let x = x_of(pin[0]);
+        // A key that is pressed several times in a row has one label.
+        let is_repeated = |later: &LoggedCommand| {
+            x_of(later) - x <= REPETITION_COLUMNS
+                && pin
+                    .iter()
+                    .all(|logged| later.command.replaces(&logged.command))
+        };
+        if later.replace(pin[0]).is_some_and(is_repeated) {
+            continue;
+        }
+        let labels = labels(pin, snapshot);
+        let is_line = |x: &u16| matches!(buffer[(*x, y)].symbol(), "─" | "┬");
+        let right = (x + 1..layout.area.right()).take_while(is_line).count();
+        let left = (layout.area.x..x).rev().take_while(is_line).count();
+        let place = labels.iter().find_map(|label| {
+            let label = format!(" {label} ");
+            match label.width() {
+                width if width <= right => Some((x + 1, label)),
+                // A label that began at the pin before would seem to belong to that one.
+                width if width + 2 <= left => Some((x - cells(width), label)),
+                _ => None,
+            }
+        });
+        if let Some((start, label)) = place {
+            buffer.set_string(start, y, label, style_of(pin));
+        } else {
+            let [_, short] = labels;
+            let width = cells(short.width());
+            let mut starts = [width / 2, 0, width - 1]
+                .into_iter()
+                .map(|indent| x.saturating_sub(indent));
+            if let Some(start) = starts.find(|start| has_room_below(scene, *start, &short, buffer))
+            {
+                buffer.set_string(start, y + 1, short, style_of(pin));
+            }
+        }
+    }
+}
+
+/// Returns true if `text` can begin at `x` in the row of the times without touching another text.
+pub(super) fn has_room_below(scene: Scene<'_>, x: u16, text: &str, buffer: &Buffer) -> bool {
+    let area = scene.layout.area;
+    let end = x.saturating_add(cells(text.width()));
+    x >= area.x
+        && end <= area.right()
+        && (x - 1..(end + 1).min(area.right()))
+            .all(|x| buffer[(x, area.bottom() - 1)].symbol() == " ")
+}
+
+/// Returns true if a partition is healed only to set another at once. The network was never whole.
+pub(super) fn moves_wall(earlier: &LoggedCommand, later: &LoggedCommand) -> bool {
+    earlier.position.time == later.position.time
+        && matches!(
+            (&earlier.command, &later.command),
+            (Command::Heal(_), Command::Partition { .. })
+        )
+}
+
+/// Returns the forms of the label for the commands of one column, the longest first.
+fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [String; 2] {
+    let mut kept: Vec<&LoggedCommand> = Vec::new();
+    for logged in pin {
+        kept.retain(|earlier| {
+            !logged.command.replaces(&earlier.command) && !moves_wall(earlier, logged)
+        });
+        kept.push(logged);
+    }
+    let (long, short): (Vec<_>, Vec<_>) = kept
+        .iter()
+        .map(|logged| long_and_short(logged, snapshot))
+        .unzip();
+    [long, short].map(|mut texts| {
+        texts.dedup();
+        texts.join(", ")
+    })
+}
+
+/// Returns two labels for a command. An operation that the run remembers comes with its outcome.
+fn long_and_short(logged: &LoggedCommand, snapshot: &Snapshot) -> (String, String) {
+    let command = &logged.command;
+    if matches!(command, Command::Submit(_))
+        && let Some(operation) = snapshot.operations.operation(logged.op)
+    {
+        let text = Bar::new(snapshot, operation, &[operation], Form::Inline).text;
+        return match Verdict::of(snapshot, operation) {
+            Some(verdict) => (format!("{text} {}", verdict.word), verdict.word),
+            None => (text, command.name().to_owned()),
+        };
+    }
+    (describe(command, snapshot), abbreviate(command, snapshot))
+}
+
+fn describe(command: &Command, snapshot: &Snapshot) -> String {
+    let name = command.name();
+    match command {
+        Command::Partition { shape, .. } => match link_name(shape, snapshot) {
+            Some(link) => format!("cut {link}"),
+            None => abbreviate(command, snapshot),
+        },
+        Command::Fault(_, node) | Command::Promote(node, _) | Command::Repair(Some(node)) => {
+            format!("{name} {}", snapshot.view.names.node(*node))
+        }
+        Command::Skew { node, .. } | Command::Admin(node, _) => {
+            format!("{name} at {}", snapshot.view.names.node(*node))
+        }
+        Command::Set(change) => ChangeWords::new(change, &snapshot.view.names).label(),
+        Command::SetLink { scope, change } => {
+            let link = match *scope {
+                LinkSelector::All => None,
+                LinkSelector::Between(one, other) => {
+                    link_name(&PartitionShape::Link(one, other), snapshot)
+                }
+                LinkSelector::OneWay { from, to } => {
+                    link_name(&PartitionShape::OneWay { from, to }, snapshot)
+                }
+            };
+            let link = link.unwrap_or_else(|| "all links".to_owned());
+            format!("{link}: {}", link_property(change))
+        }
+        Command::Workload(WorkloadSwitch::Start) => "traffic on".to_owned(),
+        Command::Workload(WorkloadSwitch::Stop) => "traffic off".to_owned(),
+        _ => name.to_owned(),
+    }
+}
+
+fn abbreviate(command: &Command, snapshot: &Snapshot) -> String {
+    match command {
+        Command::Partition { shape, .. } if !shape.is_wall() => "cut",
+        Command::Set(SettingChange::WriteLevel(level) | SettingChange::ReadLevel(level)) => {
+            return level.to_string();
+        }
+        Command::Set(change) => ChangeWords::new(change, &snapshot.view.names).setting.label,
+        Command::SetLink { change, .. } => link_property(change),
+        Command::Workload(_) => "traffic",
+        _ => command.name(),
+    }
+    .to_owned()
+}
+
+fn link_property(change: &LinkChange) -> &'static str {
+    match change {
+        LinkChange::Delay(_) => "latency",
+        LinkChange::Loss(_) => "loss",
+        LinkChange::Duplicate(_) => "duplication",
+        LinkChange::Order(_) => "order",
+    }
+}
