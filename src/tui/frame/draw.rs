@@ -17,7 +17,8 @@ mod client_areas;
 mod hidden_names;
 
 use laggard_live::Snapshot;
-use laggard_term::paint::cells;
+use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use laggard_widgets::{
     cluster::ClusterPicture,
     drawings::ScriptDrawing,
@@ -252,6 +253,9 @@ impl Canvas<'_> {
             self.draw_cluster(cards);
             area = rest;
         }
+        if view != View::Replicas {
+            area = self.draw_run_name(area);
+        }
         self.frame.views.push((area, view));
         match view {
             View::Replicas => self.draw_replicas_tab(area),
@@ -259,6 +263,24 @@ impl Canvas<'_> {
             View::Events => self.draw_events(area),
             View::Metrics => self.draw_metrics(area),
         }
+    }
+
+    /// During a comparison, names the run that a tab shows. Returns the rest of `area`.
+    fn draw_run_name(&mut self, area: Rect) -> Rect {
+        let Some(comparison) = &self.snapshot.comparison else {
+            return area;
+        };
+        let [row, rest] = Layout::vertical([Length(1), Fill(1)]).areas(area);
+        let name = clip(
+            &ComparisonPicture::shown_run(self.snapshot, comparison),
+            row.width.into(),
+            "…",
+        );
+        self.ui
+            .styles()
+            .span(name, ColourRole::Title)
+            .render(row, self.buffer);
+        rest
     }
 
     fn draw_replicas_tab(&mut self, area: Rect) {

@@ -406,6 +406,15 @@ fn cut_links_are_listed_and_part_no_ribbons() {
 }
 
 #[test]
+fn during_a_comparison_each_other_tab_names_its_run() {
+    let mut driver = Driver::comparable(3, "Vread level all⏎");
+    for _ in 0..3 {
+        driver.keys("⇥");
+        driver.assert_shows(&["Shown: read level one"]);
+    }
+}
+
+#[test]
 fn a_repaired_read_is_named_on_its_bar() {
     let preset = "title: Repair
 cluster: {replicas: [a, b], replication: {leaderless: {read: all, read_repair: blocking}}}

@@ -75,6 +75,12 @@ struct Figure {
 }
 
 impl<'a> ComparisonPicture<'a> {
+    /// Returns the line that names the run on a tab which has room for only one of the two.
+    pub(crate) fn shown_run(snapshot: &Snapshot, comparison: &Comparison) -> String {
+        let [this, other] = titles(snapshot, comparison);
+        format!("Shown: {this}. Not shown: {other}.")
+    }
+
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, comparison: &'a Comparison) -> Self {
         let [title, other_title] = titles(snapshot, comparison);
         let [figures, other_figures] = key_figures(snapshot, &comparison.other);
