@@ -163,9 +163,9 @@ impl Screen {
     }
 }
 
-/// Returns true for the signs that fill a half or some quarters of a cell.
+/// Returns true for the signs that fill half of a cell.
 pub(crate) fn is_part_block(sign: char) -> bool {
-    matches!(sign, '▀' | '▄' | '▌' | '▐' | '▖'..='▟')
+    matches!(sign, '▀' | '▄' | '▌')
 }
 
 #[cfg(test)]

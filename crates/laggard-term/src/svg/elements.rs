@@ -476,6 +476,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "▆" => Bars(&[(45, 135)]),
         "▇" => Bars(&[(22, 158)]),
         "▒" | "░" => Bars(&[(0, 30), (60, 30), (120, 30)]),
+        "▌" => Filled("m0 0h4.5v18h-4.5z"),
         "▲" => Filled("m.5 13.5l4-8 4 8z"),
         "▼" => Filled("m.5 5l4 8 4-8z"),
         "►" => Filled("m.5 5l8 4-8 4z"),
@@ -505,7 +506,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "╎" => Stroked("m4.5 2v5m0 4v5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
-        _ => return braille(symbol).or_else(|| quadrants(symbol)),
+        _ => return braille(symbol),
     })
 }
 
@@ -532,26 +533,6 @@ fn dots(corner: Point, bits: u8) -> String {
         .map(|(_, (x, y))| format!("M{} {}h2v2h-2z", corner.x + x, corner.y + y))
         .collect();
     paths.concat()
-}
-
-/// Returns the outline of a quadrant block. The narrow form of the large letters is made of these
-/// blocks.
-fn quadrants(symbol: &str) -> Option<GlyphOutline> {
-    Some(GlyphOutline::Filled(match symbol {
-        "▘" => "m0 0h4.5v9h-4.5z",
-        "▝" => "m4.5 0h4.5v9h-4.5z",
-        "▖" => "m0 9h4.5v9h-4.5z",
-        "▗" => "m4.5 9h4.5v9h-4.5z",
-        "▌" => "m0 0h4.5v18h-4.5z",
-        "▐" => "m4.5 0h4.5v18h-4.5z",
-        "▚" => "m0 0h4.5v18h4.5v-9h-9z",
-        "▞" => "m0 18h4.5v-18h4.5v9h-9z",
-        "▛" => "m0 0h9v9h-4.5v9h-4.5z",
-        "▜" => "m0 0h9v18h-4.5v-9h-4.5z",
-        "▙" => "m0 0h4.5v9h4.5v9h-9z",
-        "▟" => "m4.5 0h4.5v18h-9v-9h4.5z",
-        _ => return None,
-    }))
 }
 
 /// Returns the path of a horizontal bar. Its offset `top` from `corner` and its `height` are in
