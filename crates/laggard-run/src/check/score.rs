@@ -144,8 +144,8 @@ pub struct Phase {
 pub struct ScoreColumn {
     /// The operations that were requested in the period.
     pub score: Score,
-    /// The largest replication lag in the period. The lag is the age of the oldest write that has
-    /// reached some replicas but not yet all.
+    /// The largest replication lag in the period. The lag is the age of the oldest write that one
+    /// replica has and another one still needs.
     pub lag: SimDuration,
 }
 

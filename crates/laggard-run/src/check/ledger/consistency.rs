@@ -136,7 +136,7 @@ impl Ledger {
                     history.writes[index].consistent = Some(now);
                 }
             }
-            if let Some(since) = history.open.update_lag() {
+            if let Some(since) = history.open.update_lag(&history.owners, simulation) {
                 self.series.end_lag(since, now);
             }
         }

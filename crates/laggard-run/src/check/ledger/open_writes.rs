@@ -4,7 +4,7 @@
 use std::{iter, sync::Arc};
 
 use laggard_sim::{
-    NodeId, NodeSet, OperationId, RunPosition, SimTime, WriteId,
+    NodeId, NodeSet, OperationId, RunPosition, SimTime, Simulation, WriteId,
     data::{Version, VersionVector},
 };
 
@@ -26,6 +26,23 @@ pub(super) struct OpenWrite {
     pub(super) holders: NodeSet,
 }
 
+impl OpenWrite {
+    /// Returns true if `node` lags behind this write. A node that holds the winner of their conflict
+    /// does not, unless a partition keeps it from all that have the write.
+    fn is_awaited_by(&self, node: NodeId, simulation: &Simulation) -> bool {
+        if self.holders.contains(node) {
+            return false;
+        }
+        let key = self.version.key;
+        let rule = simulation.settings().conflict_resolution(key);
+        let mut holders = simulation
+            .node_ids()
+            .filter(|holder| self.holders.contains(*holder));
+        !simulation.held(node, key).reflects(&self.version, rule)
+            || holders.all(|holder| simulation.partitions().blocks(holder, node))
+    }
+}
+
 /// The writes of one key that have no time to consistency.
 #[derive(Debug, Clone, Default)]
 pub(super) struct OpenWrites {
@@ -35,7 +52,7 @@ pub(super) struct OpenWrites {
     pub(super) disappeared: u64,
     /// The number of writes that were given up because of [`MAX_WRITES`].
     pub(super) untracked: u64,
-    /// When the oldest of `writes` that some node has was accepted.
+    /// When the oldest of `writes` was accepted that some node has and some owner awaits.
     pub(super) lagging_since: Option<SimTime>,
 }
 
@@ -50,8 +67,17 @@ impl OpenWrites {
     }
 
     /// Brings `lagging_since` up to date. Returns its old value if that has changed.
-    pub(super) fn update_lag(&mut self) -> Option<SimTime> {
-        let oldest = self.writes.iter().find(|write| !write.holders.is_empty());
+    pub(super) fn update_lag(
+        &mut self,
+        owners: &[NodeId],
+        simulation: &Simulation,
+    ) -> Option<SimTime> {
+        let oldest = self.writes.iter().find(|write| {
+            !write.holders.is_empty()
+                && owners
+                    .iter()
+                    .any(|node| write.is_awaited_by(*node, simulation))
+        });
         let since = oldest.map(|write| write.accepted.time);
         if since == self.lagging_since {
             return None;
