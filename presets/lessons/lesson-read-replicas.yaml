@@ -21,11 +21,11 @@ clients: [{name: ann, at: db2, route: round_robin}]
 data: {photo: cat}
 
 script:
-  - write: {by: ann, key: photo, value: dog}
-  - say: The primary, db1, accepts all writes, such as Ann's dog, and records them in its log. Two read replicas, or standbys, copy that log.
-    claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: dog}]}
-  - predict: Ann has replaced her cat with a dog. Both standbys receive it in 1 ms, but are busy for 400 ms. What will she read there after 50 ms?
-    choices: {a: dog, b: cat}
+  - write: {by: ann, key: photo, value: cow}
+  - say: The primary, db1, accepts all writes, such as Ann's cow, and records them in its log. Two read replicas, or standbys, copy that log.
+    claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cow}]}
+  - predict: Ann has replaced her cat with a cow. Both standbys receive it in 1 ms, but are busy for 400 ms. What will she read there after 50 ms?
+    choices: {a: cow, b: cat}
     note: Most choose a, because the write has arrived. Ask what a server still has to do after it receives a write.
   - pause: 50ms
   - read: {by: ann, key: photo}
@@ -36,16 +36,16 @@ script:
   - until: converged
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
   - say: To commit a write is to make it final. So far, the primary has said OK on its own. From now on, each commit waits for both standbys.
-    claim: {replica: db2, key: photo, holds: dog}
+    claim: {replica: db2, key: photo, holds: cow}
   - predict: The primary says OK only when both standbys have the write on disk. Ann will save a fox. What will she read from a standby 50 ms later?
-    choices: {a: fox, b: dog}
+    choices: {a: fox, b: cow}
     note: Most choose a, because this is called synchronous replication. The setting is `synchronous_commit = on`, with both standbys listed as synchronous.
   - write: {by: ann, key: photo, value: fox}
   - pause: 50ms
   - read: {by: ann, key: photo}
     answer: b
-  - say: She still sees the dog. The fox is safely stored on three disks, but neither standby has applied it yet.
-    claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}, {read: last, stale: true}]}
+  - say: She still sees the cow. The fox is safely stored on three disks, but neither standby has applied it yet.
+    claim: {all: [{read: last, returns: cow}, {replica: db1, key: photo, holds: fox}, {read: last, stale: true}]}
   - until: converged
   - set: {synchronous_commit: remote_apply}
   - write: {by: ann, key: photo, value: owl}

@@ -237,7 +237,7 @@ fn each_question_of_the_lesson_on_histories_draws_only_its_own_history() {
 
 #[test]
 fn the_lesson_on_read_replicas_draws_the_log_that_it_introduces() {
-    assert_drawn("lesson-read-replicas", &[("in its log", &["log dog"])]);
+    assert_drawn("lesson-read-replicas", &[("in its log", &["log cow"])]);
 }
 
 #[test]
