@@ -202,6 +202,13 @@ impl Snapshot {
         let leaders = self.rival_leaders()?;
         let [first, second] = leaders.map(|node| self.short_replica_name(node));
         let role = self.run_words().leader_role();
+        if self.split_brain_primaries().is_empty() {
+            return Some(Caption::new(
+                CaptionKind::TwoLeaders(leaders),
+                format!("{first} and {second} both act as the {role}, in different terms."),
+                "The older one can no longer get a majority for a new write.",
+            ));
+        }
         let lead = format!("Split brain: {first} and {second} both act as the {role}.");
         Some(if self.has_split_brain_since_promotion() {
             let rest = "Both have taken writes, so their logs have diverged.";
@@ -288,7 +295,7 @@ impl Snapshot {
         let pair = [written_version(first)?, written_version(second)?];
         let extent = if self.has_third_concurrent_write(pair) {
             "A third write conflicts too."
-        } else if self.rival_leaders().is_some() {
+        } else if self.rival_leaders().is_some() && !self.split_brain_primaries().is_empty() {
             "This is split brain."
         } else {
             "Neither write saw the other."
