@@ -858,7 +858,7 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
         driver.keys("|·");
         driver
             .text(80, 24)
-            .contains("Gossip brings version 2 to lima")
+            .contains("Anti-entropy brings version 2 to lima")
     });
     assert!(is_shown);
 

@@ -129,7 +129,7 @@ fn an_uncommitted_entry_is_named_as_such_and_is_no_conflict() {
     driver.keys("2");
     driver.assert_shows(&["fresh"]);
     driver.keys("⇥");
-    driver.assert_shows(&["not committed"]);
+    driver.assert_shows(&["uncommitted"]);
 }
 
 #[test]

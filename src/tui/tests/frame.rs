@@ -60,7 +60,7 @@ fn the_header_states_the_rules_of_each_protocol() {
         ),
         ("counter", "a counter · 3 copies"),
         ("lossy-network", "loss 20%"),
-        ("sixty-four", "64 copies · writes spread by gossip"),
+        ("sixty-four", "64 copies · writes spread by anti-entropy"),
     ] {
         let header = row(&mut Driver::built_in(name), 100, 24, 1);
         assert!(header.contains(rules), "{name}: {header}");

@@ -154,8 +154,8 @@ data: {x: tea}
     Your write at c has 1 of 3 answers, and gets enough in 4 s.
     Only the side with three replicas can acknowledge a write.
 
-    You saved jam at a.
-    The copy for b is dropped. Gossip tries to repair that every 5 s.
+    You saved jam at a. The copy for b is dropped. Anti-entropy runs every 5 s.
+    Press K to set the message loss to 0%.
 
     You saved jam and then read tea. This breaks "read your writes".
     The old tea is filling the cache, and will stay there.

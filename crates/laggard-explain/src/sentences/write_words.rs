@@ -148,7 +148,7 @@ impl CopyState {
             }
             Self::Gossiped(left) => {
                 format!(
-                    "Gossip brings {version} to {replica} in {}.",
+                    "Anti-entropy brings {version} to {replica} in {}.",
                     short_duration(left)
                 )
             }

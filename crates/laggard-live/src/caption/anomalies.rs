@@ -338,7 +338,7 @@ fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> Op
             short_duration(time_left)
         ),
         CopyState::Gossiped(time_left) => format!(
-            "{replica} is behind. Gossip brings {} there in {}.",
+            "{replica} is behind. Anti-entropy brings {} there in {}.",
             missed.version(),
             short_duration(time_left)
         ),

@@ -313,10 +313,7 @@ impl Snapshot {
         let repair = match (resent, settings.anti_entropy.periodic()) {
             (Some(span), _) => format!("It is sent again every {}.", short_duration(span)),
             (None, Some(gossip)) => {
-                format!(
-                    "Gossip tries to repair that every {}.",
-                    short_duration(gossip.every)
-                )
+                format!("Anti-entropy runs every {}.", short_duration(gossip.every))
             }
             (None, None) => String::new(),
         };

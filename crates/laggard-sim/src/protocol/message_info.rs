@@ -112,10 +112,10 @@ pub enum MessageKind {
     #[strum(serialize = "reply")]
     ReadReply,
     /// The first message of a round of anti-entropy.
-    #[strum(serialize = "gossip")]
+    #[strum(serialize = "anti-entropy")]
     Sync,
     /// The data that the receiver lacked in a round of anti-entropy.
-    #[strum(serialize = "gossip reply")]
+    #[strum(serialize = "anti-entropy reply")]
     SyncReply,
     /// A write that was kept while its target was unreachable.
     Hint,

@@ -94,9 +94,9 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     }
 }
 
-/// Writes "not committed" at the end of a stretch, if its label leaves room there.
+/// Writes "uncommitted" at the end of a stretch, if its label leaves room there.
 fn mark_uncommitted(area: Rect, buffer: &mut Buffer) {
-    let label = Line::from(" not committed ");
+    let label = Line::from(" uncommitted ");
     let [_, end] = Layout::horizontal([
         Constraint::Fill(1),
         Constraint::Length(cells(label.width())),

@@ -205,12 +205,17 @@ impl Rules {
         if let Some((rule, text)) = shown.first_mut() {
             text.clone_from(&rule.short);
         }
-        let mut in_words = without_repeated_verb(shown.clone());
-        if !fits(&in_words) && self.is_fully_replicated {
-            in_words.retain(|(rule, _)| rule.setting != Some(&COPIES));
+        let mut fewer = shown.clone();
+        if self.is_fully_replicated {
+            fewer.retain(|(rule, _)| rule.setting != Some(&COPIES));
         }
-        if fits(&in_words) {
-            return in_words;
+        let in_words = [
+            without_repeated_verb(shown.clone()),
+            fewer.clone(),
+            without_repeated_verb(fewer),
+        ];
+        if let Some(form) = in_words.into_iter().find(|form| fits(form)) {
+            return form;
         }
         for (rule, text) in &mut shown {
             text.clone_from(&rule.short);
@@ -331,8 +336,8 @@ impl Rules {
             let every = short_duration(gossip.every);
             self.add(
                 &PROPAGATION,
-                format!("writes spread by gossip, every {every}"),
-                "gossip",
+                format!("writes spread by anti-entropy, every {every}"),
+                "anti-entropy",
             );
             if read.level == ConsistencyLevel::One {
                 return;
