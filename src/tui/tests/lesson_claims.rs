@@ -98,16 +98,17 @@ const DRAWN: &[(&str, &str, &[&str])] = &[
 /// Returns the words of a lesson whose numbers follow from its settings and its writes.
 fn calculated(name: &str, lesson: &Scenario) -> Vec<String> {
     let copies = i32::try_from(lesson.replicas.len()).expect("a few replicas");
+    let power = |base: f64, exponent: i32| (0..exponent).fold(1.0, |product, _| product * base);
     match name {
         "lag" => {
             let fresh = copies - 1;
-            let stale = 100.0 * (1.0 - (f64::from(fresh) / f64::from(copies)).powi(10));
+            let stale = 100.0 * (1.0 - power(f64::from(fresh) / f64::from(copies), 10));
             vec![format!("1 - ({fresh}/{copies})^10 = {stale:.0} %")]
         }
         "copies" => {
             let [up, down] = [0.9_f64, 0.1];
-            let all = 100.0 * up.powi(copies);
-            let one = 100.0 * (1.0 - down.powi(copies));
+            let all = 100.0 * power(up, copies);
+            let one = 100.0 * (1.0 - power(down, copies));
             vec![
                 format!("up {:.0} %", 100.0 * up),
                 format!("{up}^{copies} = {all:.0} %"),

@@ -66,7 +66,6 @@ impl CacheRecorder {
             has_effect: false,
         };
         let dropped = |reason| WireEnd {
-            is_ignored: false,
             dropped: Some(reason),
             ..arrived
         };
@@ -88,7 +87,6 @@ impl CacheRecorder {
                 return;
             }
             CacheEventKind::Stored { .. } => WireEnd {
-                is_ignored: false,
                 has_effect: true,
                 ..arrived
             },

@@ -192,7 +192,6 @@ impl KeyChart {
     pub(super) fn new(replicas: usize) -> Self {
         Self {
             holdings: vec![Vec::new(); replicas],
-
             ..Self::default()
         }
     }

@@ -70,13 +70,11 @@ fn edges(bars: &[Bar]) -> Vec<Edge> {
             order: Some(bar.start),
             is_end: false,
             bar: index,
-
             column: 0,
         };
         let answer = Edge {
             order: bar.end,
             is_end: true,
-
             ..request
         };
         edges.extend([request, answer]);

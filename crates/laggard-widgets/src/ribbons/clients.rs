@@ -346,7 +346,7 @@ impl<'a> Clients<'a> {
                 layout.area.y,
                 &Line::from(styles.span(heading, ColourRole::Trouble)),
             );
-        } else if let Some(heading) = self.mitigation_heading(scene) {
+        } else if let Some(heading) = Self::mitigation_heading(scene) {
             grid.text(
                 layout.area.x,
                 layout.area.y,
@@ -356,7 +356,7 @@ impl<'a> Clients<'a> {
     }
 
     /// Returns the guarantee for which the latest operation with a bar was redirected or had to wait.
-    fn mitigation_heading(&self, scene: Scene<'_>) -> Option<String> {
+    fn mitigation_heading(scene: Scene<'_>) -> Option<String> {
         let snapshot = scene.snapshot;
         let latest = snapshot
             .operations
