@@ -147,7 +147,7 @@ impl ComparisonRun {
     /// shown.
     pub(crate) fn wakes_at(&self) -> Option<SimTime> {
         let run = &self.replay.run;
-        let is_idle = !run.is_in_past() && is_quiescent(run);
+        let is_idle = !run.is_in_past() && is_quiescent(run) && !self.cache.rest.will_change(run);
         let next_event = if is_idle { None } else { run.next_at() };
         match (next_event, self.waits_until) {
             (Some(event), Some(command)) => Some(event.min(command)),

@@ -56,7 +56,7 @@ use crate::{
     laboratory::request::LaboratoryRequest,
     saved::check_texts,
     sentences::StatusMessage,
-    snapshot::{ClockState, events::events_since},
+    snapshot::{ClockState, end_of_recent_drops, events::events_since},
     speed::Speed,
 };
 use laggard_explain::{EventLine, is_quiescent};
@@ -157,6 +157,7 @@ impl Laboratory {
             && self.run_until.is_none()
             && !self.timeline.simulation().has_lag_report_in_flight()
             && is_quiescent(&self.timeline)
+            && !self.cache.rest.will_change(&self.timeline)
     }
 
     /// Returns the time of the next event that changes what is shown, or `None` if the clock is
@@ -170,7 +171,7 @@ impl Laboratory {
             .as_ref()
             .and_then(|run_until| run_until.target.deadline());
         let event = if self.is_settled() {
-            None
+            end_of_recent_drops(&self.timeline)
         } else {
             self.timeline.next_at()
         };

@@ -106,21 +106,24 @@ pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
 pub use saved::{EncodeSessionError, encode_session};
 pub use sentences::{CallError, StatusMessage};
-pub use snapshot::severed::SeveredCopy;
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
     DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView,
     Snapshot, StageEnding,
+    arrivals::RepairMechanism,
     availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
+    command_label::{CommandLabel, replaces_label},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     incident::{Incident, IncidentKind},
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
     replies::OutdatedReply,
+    severed::SeveredCopy,
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
+    story::{Story, StoryEntry},
     suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };

@@ -5,11 +5,13 @@
 //! Only the event lines and the consistency checks are computed in advance, because they cover
 //! operations that the run may forget. A reader that skips snapshots therefore misses none of them.
 
+pub(crate) mod arrivals;
 pub(crate) mod availability;
 mod branch_end;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod client_messages;
+pub(crate) mod command_label;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
@@ -20,9 +22,11 @@ pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
 pub(crate) mod replies;
+mod rest;
 pub(crate) mod severed;
 pub(crate) mod sides;
 pub(crate) mod step_focus;
+pub(crate) mod story;
 pub(crate) mod suggested_values;
 pub(crate) mod wait;
 
@@ -125,6 +129,8 @@ pub struct Snapshot {
     pub(crate) probed_sides: Arc<OnceLock<Vec<ProbedSide>>>,
     /// The latest events as sentences, newest first.
     pub events: Arc<[EventLine]>,
+    /// The latest writes that replicas have stored or ignored, newest first.
+    pub(crate) arrivals: Arc<[arrivals::Arrival]>,
     /// The verdicts of the consistency checks on the newest operations.
     pub verdicts: LazyValue<Vec<PropertyVerdict>>,
     /// The replica and the key that the user has asked about.
@@ -144,6 +150,9 @@ pub struct Snapshot {
     /// True if the clock runs, but nothing visible will happen before the next command. No further
     /// snapshot is published until then, although time passes.
     pub is_idle: bool,
+    /// The time at which the pictures of time end. It is that of the playhead, but it stands still
+    /// while the run [is idle](Self::is_idle), so that every idle frame is the same.
+    pub shown_time: SimTime,
     /// The speed that the user has chosen.
     pub speed: Speed,
     /// Virtual time per wall time, if the machine is too slow for `speed`.
@@ -474,6 +483,7 @@ impl Snapshot {
             mitigations: on_demand(&run, mitigation::recent_mitigations),
             probed_sides: Arc::default(),
             events: cache.events.update(timeline),
+            arrivals: cache.arrivals.update(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,
             explains_latest: false,
@@ -483,6 +493,7 @@ impl Snapshot {
             clock: ClockState::Stopped,
             pause_kind: PauseKind::Chosen,
             is_idle: false,
+            shown_time: run.position().time,
             speed: Speed::NORMAL,
             actual_speed: None,
             playhead: if run.is_in_past() {
@@ -874,13 +885,22 @@ fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
         .collect()
 }
 
+/// Returns when the last mark of a dropped message leaves the screen, or `None` if there is no mark.
+/// Periodic anti-entropy gets none.
+pub(crate) fn end_of_recent_drops(timeline: &Timeline) -> Option<SimTime> {
+    let is_periodic = timeline.simulation().settings().anti_entropy.is_periodic();
+    let mut drops = recent_drops(timeline).into_iter();
+    let last = drops.find(|dropped| !is_periodic || !dropped.kind.is_gossip())?;
+    Some(last.at + DROP_VISIBLE_TIME)
+}
+
 fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
     let now = timeline.position().time;
     let recent = timeline
         .fact_log()
         .facts()
         .rev()
-        .take_while(|fact| now.since(fact.position.time) <= DROP_VISIBLE_TIME);
+        .take_while(|fact| now.since(fact.position.time) < DROP_VISIBLE_TIME);
     recent
         .filter_map(shown_drop)
         .take(MAX_DROPPED_MESSAGES)

@@ -472,6 +472,32 @@ impl Judge<'_> {
     }
 
     /// Checks what the replicas hold, and how long they took. Only the ledger knows the latter.
+    /// Returns true if the second sentence names a write that was delivered and is not held.
+    fn names_ignored_copy(&self) -> bool {
+        self.snapshot.run.fact_log().facts().any(|fact| {
+            let EventKind::Delivered {
+                to,
+                carries: Some(write),
+                ..
+            } = fact.kind
+            else {
+                return false;
+            };
+            let number = self.snapshot.version_number(write).unwrap_or_default();
+            let opening = format!(
+                "{} ignored the older write, version {number},",
+                self.names(&[to])
+            );
+            self.rest.starts_with(&opening)
+                && !self
+                    .snapshot
+                    .run
+                    .simulation()
+                    .held(to, self.snapshot.focus)
+                    .contains_id(write)
+        })
+    }
+
     fn is_true_of_convergence(&self) -> bool {
         let snapshot = self.snapshot;
         let simulation = snapshot.run.simulation();
@@ -505,6 +531,7 @@ impl Judge<'_> {
             && took > SimDuration::ZERO
             && (self.rest == format!("{differed}.")
                 || self.rest == healed
+                || self.names_ignored_copy()
                 || self.rest.starts_with("The add wins") && held.as_crdt().is_some()
                 || self.rest.contains("around the cut") && !snapshot.view.partitions.is_empty())
     }

@@ -79,7 +79,10 @@ fn the_caption_names_what_has_helped() {
             &[QUORUM, NO_GOSSIP, READ_REPAIR, "3c1w||||||3Cr|||||"][..],
             "read repair has updated it",
         ),
-        (&[GOSSIP, "3c1w||||3C||||||||||"], "converged by gossip"),
+        (
+            &[GOSSIP, "3c1w||||3C||||||||||"],
+            "converged by anti-entropy",
+        ),
         (&["3c1w||||3Cg|||"], "converged by anti-entropy"),
         (
             &[GOSSIP, "1l3x⎋1w||||||||||||||||||||"],

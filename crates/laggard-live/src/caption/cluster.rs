@@ -63,8 +63,11 @@ impl Snapshot {
             .last_gossip_update()
             .filter(|update| update.position.time == since);
         let mut lead = format!("The replicas have converged: {all_hold} {contents}.");
-        if gossip.is_some() {
-            let mechanism = self.anti_entropy_word();
+        if let Some(last) = self.last_stored(self.focus)
+            && last.position.time == since
+            && let Some(mechanism) = last.mechanism()
+        {
+            let mechanism = mechanism.name();
             lead = first_fitting(
                 format!("The replicas have converged by {mechanism}: {all_hold} {contents}."),
                 lead,
@@ -72,6 +75,7 @@ impl Snapshot {
         }
         let mechanism = self
             .add_wins_text(held)
+            .or_else(|| self.ignored_copy_text())
             .or_else(|| self.detour_text(gossip?));
         let rest = mechanism.unwrap_or_else(|| self.divergence_length_text(since));
         Some(Caption::new(CaptionKind::Converged, lead, rest))

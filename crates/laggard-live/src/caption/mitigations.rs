@@ -7,22 +7,18 @@ use laggard_explain::{
 };
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
-    EventKind, NodeId, RunPosition, WriteId,
+    NodeId, RunPosition, WriteId,
     action::{KeyOperation, NodeFault},
     data::{CrdtUpdate, KeyState},
     protocol::MessageKind,
 };
-use laggard_support::text::capitalize;
 
 use super::{
     Caption, CaptionKind, LaggingReplica,
     operations::MAX_NAMED_COPIES,
     words::{MAX_LOOKBACK, first_fitting, written_version},
 };
-use crate::snapshot::{
-    Snapshot,
-    mitigation::{MitigationKind, SEARCHED_FACTS},
-};
+use crate::snapshot::{Snapshot, arrivals::RepairMechanism, mitigation::MitigationKind};
 
 /// A message of anti-entropy that has changed a replica.
 #[derive(Clone, Copy)]
@@ -130,25 +126,15 @@ impl Snapshot {
         }
     }
 
-    /// Returns the name of the background exchange. Only periodic rounds are called gossip.
-    pub(super) fn anti_entropy_word(&self) -> &'static str {
-        if self.view.settings.anti_entropy.is_periodic() {
-            "gossip"
-        } else {
-            "anti-entropy"
-        }
-    }
-
     /// Describes the last change that gossip has made, if that came after `step`.
     fn past_gossip(&self, step: u64) -> Option<(CaptionKind, String)> {
         let update = self
             .last_gossip_update()
             .filter(|update| update.position.step > step)?;
         let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
-        let mechanism = capitalize(self.anti_entropy_word());
         let rest = self
             .detour_text(update)
-            .unwrap_or_else(|| format!("{mechanism} from {from} has updated {to}."));
+            .unwrap_or_else(|| format!("Anti-entropy from {from} has updated {to}."));
         Some((CaptionKind::Gossiped(update.to), rest))
     }
 
@@ -190,29 +176,29 @@ impl Snapshot {
         if self.view.settings.anti_entropy.is_off() {
             return None;
         }
-        let mut facts = self.run.fact_log().facts().rev().take(SEARCHED_FACTS);
-        let (position, node, write) = facts.find_map(|fact| match fact.kind {
-            EventKind::Stored {
-                node, key, write, ..
-            } if key == self.focus => Some((fact.position, node, write)),
-            _ => None,
+        let stored = self.last_stored(self.focus)?;
+        let carrier = stored.carrier?;
+        is_anti_entropy(carrier.kind).then_some(GossipUpdate {
+            position: stored.position,
+            from: carrier.from,
+            to: stored.node,
+            write: stored.write,
+        })
+    }
+
+    /// Says that a replica has ignored a late copy, if that is the last arrival of the focused key.
+    pub(super) fn ignored_copy_text(&self) -> Option<String> {
+        let last = self.arrivals.iter().find(|arrival| {
+            arrival.key == self.focus && (arrival.is_stored || self.is_overtaken(arrival))
         })?;
-        // The message that caused the change was delivered earlier in the same step.
-        facts
-            .take_while(|fact| fact.position == position)
-            .find_map(|fact| match fact.kind {
-                EventKind::Delivered { from, to, kind, .. }
-                    if to == node && is_anti_entropy(kind) =>
-                {
-                    Some(GossipUpdate {
-                        position,
-                        from,
-                        to,
-                        write,
-                    })
-                }
-                _ => None,
-            })
+        if last.is_stored {
+            return None;
+        }
+        let number = self.version_number(last.write)?;
+        let replica = self.short_replica_name(last.node);
+        Some(format!(
+            "{replica} ignored the older write, version {number}, which arrived late."
+        ))
     }
 
     /// Says that gossip has carried a write around a cut link. Returns `None` unless the link from
@@ -270,8 +256,5 @@ impl Snapshot {
 }
 
 fn is_anti_entropy(kind: MessageKind) -> bool {
-    matches!(
-        kind,
-        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare
-    )
+    RepairMechanism::of(kind) == Some(RepairMechanism::AntiEntropy)
 }

@@ -47,6 +47,7 @@ impl Laboratory {
     ) -> Snapshot {
         let explanation = self.diagnoses.explanation(&self.timeline, self.clock);
         let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
+        let is_idle = self.is_running() && self.next_visible_at().is_none();
         Snapshot {
             forecast: self.forecaster.at(&self.timeline, awaited),
             focus_changes: self.focus_changes,
@@ -57,7 +58,8 @@ impl Laboratory {
             convergence_plan: self.diagnoses.convergence_plan(),
             clock: self.clock,
             pause_kind: self.pause_kind(),
-            is_idle: self.is_running() && self.next_visible_at().is_none(),
+            is_idle,
+            shown_time: self.cache.rest.shown_time(&self.timeline, is_idle),
             speed: self.speed,
             script: self.script_view(),
             goal_attempt: self

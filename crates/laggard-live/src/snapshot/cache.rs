@@ -7,13 +7,16 @@ use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
 use super::{
-    Snapshot, events::EventLineCache, freshness::ForecastCache, gossip_scaling::ScalingCache,
+    Snapshot, arrivals::ArrivalCache, events::EventLineCache, freshness::ForecastCache,
+    gossip_scaling::ScalingCache, rest::RestCache,
 };
 use crate::{chart::ChartCache, forecast::ArrivalForecaster, sentences::Headline};
 
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotCache {
     pub(crate) events: EventLineCache,
+    pub(crate) arrivals: ArrivalCache,
+    pub(crate) rest: RestCache,
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
     /// The last published copies, oldest first.
     copies: Vec<Arc<Timeline>>,
@@ -56,10 +59,12 @@ pub(crate) struct BusyCaptionKey {
 const MAX_COPIES: usize = 3;
 
 impl SnapshotCache {
-    /// Discards the event lines. Call this whenever the playhead has moved back or the past has
-    /// changed.
+    /// Discards what follows from the past. Call this whenever the playhead has moved back or the
+    /// past has changed.
     pub(crate) fn forget_past(&mut self) {
         self.events = EventLineCache::default();
+        self.arrivals = ArrivalCache::default();
+        self.rest = RestCache::default();
     }
 
     /// Copies the timeline, reusing the memory of a copy that no snapshot holds any more.

@@ -1,0 +1,192 @@
+//! The latest writes that replicas have stored or ignored, with the messages that brought them.
+
+use std::sync::Arc;
+
+use laggard_run::Timeline;
+use laggard_sim::{EventKind, KeyId, NodeId, RunPosition, WriteId, protocol::MessageKind};
+
+use super::Snapshot;
+
+/// The number of arrivals that a snapshot has.
+const MAX_ARRIVALS: usize = 128;
+
+/// A replica has stored or ignored a write.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Arrival {
+    pub(crate) position: RunPosition,
+    pub(crate) node: NodeId,
+    pub(crate) key: KeyId,
+    pub(crate) write: WriteId,
+    /// False for a copy that has changed nothing.
+    pub(crate) is_stored: bool,
+    /// `None` if no message was delivered to the replica in that step.
+    pub(crate) carrier: Option<Carrier>,
+}
+
+/// The message that has brought a write.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Carrier {
+    pub(crate) from: NodeId,
+    pub(crate) kind: MessageKind,
+}
+
+/// A way in which a replica gets a write that it has missed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RepairMechanism {
+    /// Two replicas compare their data.
+    AntiEntropy,
+    /// Another replica has kept the write for it.
+    Hint,
+    /// A read has noticed that it is behind.
+    ReadRepair,
+}
+
+impl RepairMechanism {
+    /// Returns the mechanism that sends messages of this kind, if one does.
+    pub fn of(kind: MessageKind) -> Option<Self> {
+        match kind {
+            MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare => {
+                Some(Self::AntiEntropy)
+            }
+            MessageKind::Hint => Some(Self::Hint),
+            MessageKind::Repair => Some(Self::ReadRepair),
+            _ => None,
+        }
+    }
+
+    /// Returns the name that it has everywhere on the screen.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::AntiEntropy => "anti-entropy",
+            Self::Hint => "hint",
+            Self::ReadRepair => "read repair",
+        }
+    }
+}
+
+impl Arrival {
+    pub(crate) fn mechanism(&self) -> Option<RepairMechanism> {
+        RepairMechanism::of(self.carrier?.kind)
+    }
+}
+
+/// The arrivals of the previous snapshot, so that each fact is searched only once.
+#[derive(Debug, Default)]
+pub(crate) struct ArrivalCache {
+    /// The newest is first.
+    arrivals: Arc<[Arrival]>,
+    /// The step up to which `arrivals` is complete.
+    step: u64,
+}
+
+impl ArrivalCache {
+    /// Adds the steps since the last call, and returns all kept arrivals, newest first.
+    pub(crate) fn update(&mut self, timeline: &Timeline) -> Arc<[Arrival]> {
+        let new = arrivals_since(timeline, self.step);
+        if !new.is_empty() {
+            let all = new.iter().chain(&*self.arrivals);
+            self.arrivals = all.take(MAX_ARRIVALS).copied().collect();
+        }
+        self.step = timeline.position().step;
+        Arc::clone(&self.arrivals)
+    }
+}
+
+/// Returns the newest arrivals after `step`, newest first.
+fn arrivals_since(timeline: &Timeline, step: u64) -> Vec<Arrival> {
+    let mut arrivals: Vec<Arrival> = Vec::new();
+    for fact in timeline.fact_log().facts().rev() {
+        let position = fact.position;
+        let oldest_kept = arrivals.get(MAX_ARRIVALS - 1);
+        if position.step <= step || oldest_kept.is_some_and(|oldest| position < oldest.position) {
+            break;
+        }
+        match fact.kind {
+            EventKind::Stored {
+                node, key, write, ..
+            } => arrivals.push(Arrival {
+                position,
+                node,
+                key,
+                write,
+                is_stored: true,
+                carrier: None,
+            }),
+            // A delivery comes before its effects, so they are in the list already.
+            EventKind::Delivered {
+                from,
+                to,
+                kind,
+                carries,
+                ..
+            } => {
+                let carrier = Some(Carrier { from, kind });
+                let mut has_effect = false;
+                let of_step = arrivals
+                    .iter_mut()
+                    .rev()
+                    .take_while(|later| later.position == position);
+                for effect in of_step.filter(|later| later.node == to && later.carrier.is_none()) {
+                    effect.carrier = carrier;
+                    has_effect = true;
+                }
+                if !has_effect
+                    && matches!(
+                        kind,
+                        MessageKind::Write | MessageKind::Hint | MessageKind::RegionWrites
+                    )
+                    && let Some(write) = carries
+                    && let Some(record) = timeline.ledger().find(write)
+                {
+                    arrivals.push(Arrival {
+                        position,
+                        node: to,
+                        key: record.version.key,
+                        write,
+                        is_stored: false,
+                        carrier,
+                    });
+                }
+            }
+            _ => {}
+        }
+    }
+    arrivals
+}
+
+impl Snapshot {
+    /// Returns true if a replica has ignored a copy, because a later write had overtaken it.
+    pub(crate) fn is_overtaken(&self, copy: &Arrival) -> bool {
+        if copy.is_stored || self.view.settings.is_crdt(copy.key) {
+            return false;
+        }
+        let mut stored_before = self.arrivals.iter().filter(|other| {
+            other.is_stored
+                && (other.node, other.key) == (copy.node, copy.key)
+                && other.position < copy.position
+        });
+        let record = self.run.ledger().record(copy.key, copy.write);
+        let reflected = record.and_then(|record| record.reflected(copy.node));
+        reflected.is_some_and(|time| time <= copy.position.time)
+            && stored_before
+                .next()
+                .is_some_and(|last| last.write > copy.write)
+            && stored_before.all(|other| other.write != copy.write)
+            && !self
+                .run
+                .simulation()
+                .held(copy.node, copy.key)
+                .contains_id(copy.write)
+    }
+
+    /// Returns when a replica last stored a write of `key`, if that was recently.
+    pub fn last_stored_at(&self, key: KeyId) -> Option<RunPosition> {
+        Some(self.last_stored(key)?.position)
+    }
+
+    pub(crate) fn last_stored(&self, key: KeyId) -> Option<&Arrival> {
+        self.arrivals
+            .iter()
+            .find(|arrival| arrival.key == key && arrival.is_stored)
+    }
+}

@@ -1,0 +1,139 @@
+//! Tells when a quiescent run has really come to rest.
+//!
+//! Heartbeats change no data, but they may still move a commit point, fill the queue of a frozen
+//! replica or reveal a broken connection. So a copy of the run goes ahead, and the screen rests only
+//! if nothing happens there that it would show.
+
+use std::cell::Cell;
+
+use laggard_run::Timeline;
+use laggard_sim::{
+    EventKind, Fact, MonitoredLag, NodeId, SimDuration, SimTime, Simulation,
+    protocol::{LogView, MessageKind, MonitorView, ReplicaRole},
+};
+
+/// The copy is compared after this time, and again whenever the time has doubled.
+const FIRST_COMPARISON: SimDuration = SimDuration::millis(250);
+/// How far the copy goes ahead.
+const HORIZON: SimDuration = SimDuration::secs(64);
+/// The copy performs at most this many steps, because the user waits for the next frame.
+const MAX_STEPS: u64 = 20_000;
+/// The limit under periodic anti-entropy, each of whose steps may compare all keys.
+const MAX_ANTI_ENTROPY_STEPS: u64 = 500;
+
+/// What the screen shows of a replica, and heartbeats can change.
+#[derive(PartialEq)]
+struct ReportedState {
+    role: Option<ReplicaRole>,
+    log: Option<LogView>,
+    monitor: Option<MonitorView>,
+    lag: Option<MonitoredLag>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct RestForecast {
+    /// The number of commands after which it was made.
+    commands: usize,
+    /// A time by which the screen will have changed, or `None` if it stays as it is.
+    changes_by: Option<SimTime>,
+}
+
+/// Keeps what is known about the rest that follows the last command.
+#[derive(Debug, Default)]
+pub(crate) struct RestCache {
+    forecast: Cell<Option<RestForecast>>,
+    /// The number of commands and the time of the snapshot since which the screen has been idle.
+    idle_since: Option<(usize, SimTime)>,
+}
+
+impl RestCache {
+    /// Returns true if the screen of a quiescent run will still change without a command.
+    pub(crate) fn will_change(&self, timeline: &Timeline) -> bool {
+        let simulation = timeline.simulation();
+        // A purge may lie far beyond the horizon.
+        if simulation.will_purge() {
+            return true;
+        }
+        let commands = command_count(timeline);
+        let now = timeline.position().time;
+        let valid = self.forecast.get().filter(|known| {
+            known.commands == commands && known.changes_by.is_none_or(|time| now < time)
+        });
+        let forecast = valid.unwrap_or_else(|| RestForecast {
+            commands,
+            changes_by: next_change(simulation),
+        });
+        self.forecast.set(Some(forecast));
+        forecast.changes_by.is_some()
+    }
+
+    /// Returns [`Snapshot::shown_time`](super::Snapshot::shown_time) for a new snapshot.
+    pub(crate) fn shown_time(&mut self, timeline: &Timeline, is_idle: bool) -> SimTime {
+        let commands = command_count(timeline);
+        let time = match self.idle_since {
+            Some((known, since)) if is_idle && known == commands => since,
+            _ => timeline.position().time,
+        };
+        self.idle_since = is_idle.then_some((commands, time));
+        time
+    }
+}
+
+fn command_count(timeline: &Timeline) -> usize {
+    timeline.pruned_commands() + timeline.applied_commands()
+}
+
+fn next_change(simulation: &Simulation) -> Option<SimTime> {
+    let start = simulation.position();
+    let is_periodic = simulation.settings().anti_entropy.is_periodic();
+    let max_steps = if is_periodic {
+        MAX_ANTI_ENTROPY_STEPS
+    } else {
+        MAX_STEPS
+    };
+    let present = reported_states(simulation);
+    let mut copy = simulation.clone();
+    let mut facts = Vec::new();
+    let mut span = FIRST_COMPARISON;
+    while span <= HORIZON {
+        while copy.next_at().is_some_and(|next| next <= start.time + span)
+            && copy.position().step < start.step + max_steps
+        {
+            facts.clear();
+            copy.step(&mut facts);
+            if !facts.iter().all(|fact| is_background(fact, is_periodic)) {
+                return Some(copy.position().time);
+            }
+        }
+        if reported_states(&copy) != present {
+            return Some(copy.position().time);
+        }
+        span = span + span;
+    }
+    None
+}
+
+/// Returns true for the facts of messages that flow all the time.
+fn is_background(fact: &Fact, has_periodic_anti_entropy: bool) -> bool {
+    let (EventKind::Sent { kind, .. }
+    | EventKind::Delivered { kind, .. }
+    | EventKind::Dropped { kind, .. }) = fact.kind
+    else {
+        return false;
+    };
+    match kind {
+        MessageKind::Sync | MessageKind::SyncReply => has_periodic_anti_entropy,
+        _ => kind.is_gossip(),
+    }
+}
+
+fn reported_states(simulation: &Simulation) -> Vec<ReportedState> {
+    let view = simulation.view();
+    let state = |node: NodeId| ReportedState {
+        role: view.replicas[node.index()].role,
+        log: simulation.log_view(node),
+        monitor: simulation.monitor_view(node),
+        lag: simulation.monitored_lag(node),
+    };
+    simulation.node_ids().map(state).collect()
+}
