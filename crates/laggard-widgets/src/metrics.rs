@@ -14,7 +14,7 @@ pub(crate) mod over_time;
 use laggard_explain::sentences::short_duration;
 use laggard_live::Snapshot;
 use laggard_run::check::{Score, TimeToConsistency};
-use laggard_sim::{SimDuration, percentile};
+use laggard_sim::{SimDuration, SimTime, percentile};
 use laggard_support::text::pluralize;
 use laggard_term::{
     paint::cells,
@@ -153,9 +153,11 @@ impl Metrics<'_> {
                 facts.push(format!("{name} {}", short_duration(time)));
             }
         }
+        if self.is_slower_than_lag(writes) {
+            facts.push("(conflicts prolong it)".into());
+        }
         for (count, fate) in [
             (writes.open.len() as u64, "open"),
-            (writes.disappeared, "disappeared"),
             (writes.untracked, "untracked"),
         ] {
             if count > 0 {
@@ -174,16 +176,36 @@ impl Metrics<'_> {
         spans
     }
 
-    /// Says how long the replicas have differed, or did so last.
+    /// Returns true if a write has taken longer than any replica has lagged. The loser of a conflict
+    /// causes no lag, but it completes only when a later write supersedes it.
+    fn is_slower_than_lag(&self, writes: &TimeToConsistency) -> bool {
+        let snapshot = self.snapshot;
+        let rule = snapshot.view.settings.conflict_resolution(snapshot.focus);
+        let chart = snapshot
+            .run
+            .ledger()
+            .score_columns(2, SimDuration::ZERO, snapshot.shown_time);
+        let lag = chart.columns.iter().map(|column| column.lag).max();
+        rule.uses_timestamps() && writes.times.last().copied() > lag
+    }
+
+    /// Says since when the replicas differ, or how long they did so last.
     fn divergence_text(&self) -> Option<String> {
         let run = &self.snapshot.run;
         let divergence = run.ledger().divergence;
-        let (verb, span) = match divergence.since {
-            Some(since) => ("have differed", run.position().time.since(since)),
-            None => ("last differed", divergence.last),
-        };
-        (span > SimDuration::ZERO)
-            .then(|| format!("The replicas {verb} for {}.", short_duration(span)))
+        // An idle screen is not drawn again, so it must not state a time that grows.
+        if let Some(since) = divergence.since {
+            let start = short_duration(since.since(SimTime::ZERO));
+            return Some(format!(
+                "The replicas have differed since the clock showed {start}."
+            ));
+        }
+        (divergence.last > SimDuration::ZERO).then(|| {
+            format!(
+                "The replicas last differed for {}.",
+                short_duration(divergence.last)
+            )
+        })
     }
 }
 

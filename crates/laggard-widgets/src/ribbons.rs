@@ -9,7 +9,7 @@
 //! oslo    blue v1 ▓ green v2 ▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
 //!                 ╰──────────────────────────────────►      wires, walls, marks
 //! lima    blue v1 ░░░░░░░░░░░░░░░░░●░░░░░░░░░░░░░░░░░░
-//!        ┬────────────────┬────────────▲ heal ────────      axis, window, commands
+//!        ┬────────────────┬────────────▲ healed ──────      axis, window, commands
 //!        0                2 s                      now      ruler
 //! ```
 
@@ -63,7 +63,7 @@ use window::Extent;
 
 use rows::{Lane, Rows};
 pub use scene::{BarPlace, RibbonsLayout};
-use scene::{Scene, shown_failure};
+use scene::{Scene, shown_failure, shown_position};
 use stems::Stem;
 pub use time_row::{TimeRow, TimeRowLayout};
 
@@ -139,7 +139,7 @@ impl<'a> Ribbons<'a> {
     /// Returns the last position that may be shown. During a question this is the playhead, because
     /// the future would give away the answer. The failure of a stage needs no future.
     fn end(&self) -> RunPosition {
-        let playhead = self.snapshot.run.position();
+        let playhead = shown_position(self.snapshot);
         if self.snapshot.has_question()
             || shown_failure(self.snapshot).is_some()
             || !self.snapshot.is_in_past()
@@ -460,7 +460,7 @@ impl StatefulWidget for Ribbons<'_> {
             return;
         }
 
-        let shows_future = self.has_lanes && self.end() != snapshot.run.position();
+        let shows_future = self.has_lanes && self.end() != shown_position(snapshot);
         let future = if shows_future {
             snapshot.at_end()
         } else {
@@ -499,8 +499,8 @@ impl StatefulWidget for Ribbons<'_> {
             clients.draw_names(self.styles, names, buffer);
         }
         self.draw_names(&layout.rows, names, buffer);
-        let named = self.draw_plot(scene, &keys, clients.as_ref(), buffer);
-        ruler::draw(scene, &named, buffer);
+        let labelled = self.draw_plot(scene, &keys, clients.as_ref(), buffer);
+        ruler::draw(scene, &labelled, buffer);
         Paragraph::new(legend)
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);
@@ -620,6 +620,8 @@ fn disagreement_note(scene: Scene<'_>) -> Option<String> {
         Some(to) if to.step > now.step => ("have differed", now.time),
         Some(to) if scene.chart.disagreements.front() == Some(last) => ("differed", to.time),
         Some(to) => ("last differed", to.time),
+        // An idle screen is not drawn again, so it must not state a time that grows.
+        None if scene.snapshot.is_idle => return Some("the replicas still differ".to_owned()),
         None => ("have differed", now.time),
     };
     if to == from {

@@ -64,7 +64,7 @@ impl StatusArea {
         let Some(shown_at) = self.shown_at else {
             return false;
         };
-        let age = snapshot.run.position().time.since(shown_at.time);
+        let age = snapshot.shown_time.since(shown_at.time);
         if matches!(self.line, Some(StatusLine::StandIn(_))) {
             let has_come_to_rest = snapshot.is_idle && age > SimDuration::ZERO;
             return has_come_to_rest || age >= snapshot.speed.virtual_span(STAND_IN_TIME);

@@ -25,16 +25,16 @@ fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys("3pw1w");
     driver.wait_secs(20).keys("⇥⇥⇥");
-    let age = short_duration(driver.snapshot().view.position.time.since(SimTime::ZERO));
     driver.assert_shows(&[
         "Time to consistency   2 writes open",
-        &format!("max {age}"),
-        &format!("differed for {age}"),
+        "growing",
+        "differed since",
     ]);
     driver.keys("Pg");
-    driver
-        .wait_secs(20)
-        .assert_shows(&["1 LOST", "1 write disappeared"]);
+    driver.wait_secs(20).assert_shows(&["1 LOST", "max 22 s"]);
+    let run = &driver.snapshot().run;
+    let writes = run.ledger().time_to_consistency(run.simulation());
+    assert_eq!((writes.times.len(), writes.disappeared), (1, 1));
 }
 
 #[test]

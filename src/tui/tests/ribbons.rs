@@ -351,7 +351,7 @@ fn under_traffic_the_users_write_keeps_its_mark_and_its_wires() {
 #[test]
 fn the_strip_and_the_timeline_tell_stories_without_an_anomaly() {
     for (keys, words) in [
-        ("1l3++⎋1w|||2w", &["green ignored", "latency"][..]),
+        ("1l3++⎋1w|||2w", &["green ignored", "takes 12 s"][..]),
         (":write level⏎►►⎋|3c|1w|r", &["REFUSED", "read blue"]),
         (":primary⏎⎋3c|1w||3C", &["restart", "resync"]),
     ] {
@@ -387,7 +387,7 @@ fn siblings_lie_above_each_other_for_as_long_as_they_are_held() {
             .last()
             .expect("a state")
             .from;
-        for x in ribbons.x_at(since)..=ribbons.x_at(snapshot.end) {
+        for x in ribbons.x_at(since)..=ribbons.x(snapshot.shown_time) {
             assert_ne!(
                 buffer[(x, lane.rows.start)].bg,
                 buffer[(x, lane.rows.end - 1)].bg

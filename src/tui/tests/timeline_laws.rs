@@ -5,7 +5,7 @@ use std::ops::Range;
 use laggard_live::Snapshot;
 use laggard_run::check::run_history::{FaultKind, Point};
 use laggard_sim::{
-    DropReason, EventKind, MessageView, NodeId, action::Command, net::PartitionShape,
+    DropReason, EventKind, MessageView, NodeId, SimTime, action::Command, net::PartitionShape,
     protocol::MessageKind,
 };
 use laggard_term::theme::{ColourDepth, Styles, ThemeKind};
@@ -170,9 +170,7 @@ impl Frame {
                 .operations
                 .operation(*op)
                 .expect("a known operation");
-            let end = operation
-                .returned
-                .map_or(self.snapshot.end.time, Point::time);
+            let end = operation.returned.map_or(self.end(), Point::time);
             prop_assert_eq!(place.span.x, self.layout.x(operation.invoked.time()));
             let last = self.layout.x(end);
             prop_assert!((last..=last + 1).contains(&place.span.right()));
@@ -194,6 +192,15 @@ impl Frame {
             prop_assert!(!operation.by_workload || is_in_anomaly, "traffic in a lane");
         }
         Ok(())
+    }
+
+    /// Returns the last time that is drawn.
+    fn end(&self) -> SimTime {
+        if self.snapshot.is_idle {
+            self.snapshot.shown_time
+        } else {
+            self.snapshot.end.time
+        }
     }
 
     fn axis_row(&self) -> u16 {
@@ -376,7 +383,7 @@ impl Frame {
                 let heal = faults.iter().find(|later| matches!(later.kind, FaultKind::Healed { id: healed, .. } if healed == *id));
                 let last = match heal {
                     Some(heal) => self.layout.x_at(heal.position.position),
-                    None => self.layout.x(self.snapshot.end.time) + 1,
+                    None => self.layout.x(self.end()) + 1,
                 };
                 walls.push(TrueWall {
                     shape,

@@ -310,7 +310,7 @@ fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
         }
         let chart = run
             .ledger()
-            .score_columns(54, SimDuration::ZERO, run.simulation());
+            .score_columns(54, SimDuration::ZERO, run.position().time);
         assert!(chart.columns.len() <= 54);
         // A replica that has lost data is stale although no write is lagging.
         let simulation = run.simulation();
@@ -352,4 +352,24 @@ fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
             start = period.end;
         }
     });
+}
+
+#[test]
+fn without_a_fault_no_replica_lags_for_longer_than_the_slowest_link_takes() {
+    for (keys, seconds) in [("++", 6), ("", 3)] {
+        let mut driver = Driver::built_in("favorite-color");
+        driver.keys(":traffic⏎►►⎋⇥⇥⇥");
+        driver.wait_secs(18).keys(keys);
+        let snapshot = driver.wait_secs(30).snapshot();
+        let chart = snapshot
+            .run
+            .ledger()
+            .score_columns(54, SimDuration::ZERO, snapshot.shown_time);
+        let longest = chart.columns.iter().map(|column| column.lag).max();
+        assert_eq!(longest, Some(SimDuration::secs(seconds)));
+        assert_eq!(
+            driver.text(80, 24).contains("▲ latency ×2"),
+            !keys.is_empty()
+        );
+    }
 }

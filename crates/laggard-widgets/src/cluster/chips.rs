@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::{DroppedMessage, SeveredCopy, Snapshot};
+use laggard_live::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
-    action::{AntiEntropySchedule, WritePropagation},
-    data::Value,
-    protocol::MessageKind,
+    action::AntiEntropySchedule, data::Value, protocol::MessageKind,
 };
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
@@ -343,16 +341,8 @@ impl Chip {
             vec![format!("{text} {number}"), number]
         };
         let purpose = match self.message.kind {
-            MessageKind::Hint => Some("hint"),
             MessageKind::ReadReply | MessageKind::ForwardReply => Some("answer"),
-            MessageKind::Repair => Some("read repair"),
-            MessageKind::Sync | MessageKind::SyncReply => {
-                match snapshot.view.settings.propagation {
-                    WritePropagation::Gossip => Some("gossip"),
-                    WritePropagation::Direct => Some("anti-entropy"),
-                }
-            }
-            _ => None,
+            kind => RepairMechanism::of(kind).map(RepairMechanism::name),
         };
         if let Some(purpose) = purpose {
             let short = format!("{purpose} {}", forms[1]);

@@ -246,7 +246,7 @@ impl EventTable<'_> {
 
     /// Returns the axis for `rows`. If the newest row is among them, it goes on to the present.
     fn axis(&self, area: Rect, rows: &[VisibleRow], source: &RunRows<'_>) -> Axis {
-        let now = self.snapshot.view.position.time.as_nanos();
+        let now = self.snapshot.shown_time.as_nanos();
         let mut intervals: Vec<Interval> = rows.iter().map(|shown| shown.row.interval).collect();
         if rows
             .last()

@@ -9,17 +9,24 @@
 //!              0              20 s           40 s         now
 //! ```
 
+use std::collections::BTreeMap;
+
 use laggard_explain::sentences::short_duration;
 use laggard_live::{Snapshot, sentences::level_label};
-use laggard_run::check::{Phase, ScoreColumn, ScoreColumns};
-use laggard_sim::{SimDuration, SimTime};
+use laggard_run::check::{Phase, ScoreColumn, ScoreColumns, run_history::FaultKind};
+use laggard_sim::{
+    SimDuration, SimTime,
+    action::{Command, SettingChange},
+};
+use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::Size,
     text::{Line, Span},
 };
+use unicode_width::UnicodeWidthStr;
 
-use crate::scale::{tick_label, tick_step};
+use crate::scale::{end_label, tick_label, tick_step};
 
 const NAME_WIDTH: usize = 13;
 const TOTAL_WIDTH: usize = 11;
@@ -32,7 +39,8 @@ const TICK_DISTANCE: u64 = 9;
 const MIN_TRAFFIC_COLUMN: SimDuration = SimDuration::millis(500);
 /// A cell that is filled by 0 to 8 eighths. One eighth is the baseline.
 const BLOCKS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
-const NOW: &str = "now";
+/// The name of a fault is not clipped to fewer columns than this.
+const MIN_NAME_WIDTH: usize = 5;
 
 #[derive(Clone, Copy)]
 enum Measure {
@@ -127,7 +135,7 @@ impl<'a> TimeChart<'a> {
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
         let width = usize::from(size.width).saturating_sub(NAME_WIDTH + TOTAL_WIDTH);
         let rows = usize::from(size.height).saturating_sub(FRAME_ROWS) / self.measures.len();
-        if rows == 0 || width < NOW.len() {
+        if rows == 0 || width < end_label(self.snapshot).len() {
             return Vec::new();
         }
         let run = &self.snapshot.run;
@@ -139,7 +147,7 @@ impl<'a> TimeChart<'a> {
             width,
             scores: run
                 .ledger()
-                .score_columns(width, min_length, run.simulation()),
+                .score_columns(width, min_length, self.snapshot.shown_time),
         };
 
         let phases = run.ledger().phases();
@@ -153,12 +161,51 @@ impl<'a> TimeChart<'a> {
         for measure in self.measures {
             lines.extend(self.bars(*measure, &plot, rows.min(MAX_MEASURE_ROWS)));
         }
-        let [axis, labels] = plot.axis();
+        let (axis, labels) = plot.axis(end_label(self.snapshot));
         lines.extend([
-            indented(axis, ColourRole::Border),
+            self.marked_axis(&axis, &plot),
             indented(labels, ColourRole::Dim),
         ]);
         lines
+    }
+
+    /// Returns the axis with a mark for each change that the row of levels does not show. A mark has
+    /// its label if that ends before the next mark.
+    fn marked_axis(&self, axis: &[char], plot: &Plot) -> Line<'static> {
+        let mut changes = BTreeMap::new();
+        for fault in self.snapshot.operations.faults.iter() {
+            if let FaultKind::Turned(command) = &fault.kind
+                && fault.position.time() >= plot.scores.start
+                && !matches!(
+                    **command,
+                    Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_))
+                        | Command::Join(_)
+                        | Command::Leave(_)
+                        | Command::AddKey(_)
+                )
+                && let Some(logged) = self.snapshot.run.logged_at(fault.position.position.step)
+            {
+                changes.insert(plot.column_of(fault.position.time()), logged);
+            }
+        }
+        let mut line = Line::from(" ".repeat(NAME_WIDTH));
+        let rule = |part: &[char]| {
+            self.styles
+                .span(String::from_iter(part), ColourRole::Border)
+        };
+        let mut drawn = 0;
+        for (&column, command) in &changes {
+            let next = changes.range(column + 1..).next();
+            let limit = next.map_or(plot.width + TOTAL_WIDTH, |(next, _)| *next);
+            let mut mark = format!("▲ {} ", self.snapshot.command_label(command));
+            if column + mark.width() > limit {
+                mark = "▲".into();
+            }
+            line.push_span(rule(&axis[drawn..column]));
+            drawn = column + mark.width();
+            line.push_span(self.styles.span(mark, ColourRole::Text));
+        }
+        line + rule(axis.get(drawn..).unwrap_or_default())
     }
 
     fn bars(&self, measure: Measure, plot: &Plot, rows: usize) -> Vec<Line<'static>> {
@@ -201,6 +248,15 @@ impl<'a> TimeChart<'a> {
 
     /// Returns the count for the whole run, or the longest time.
     fn total(&self, measure: Measure, columns: &[ScoreColumn]) -> Span<'static> {
+        // An idle screen is not drawn again, so it must not state a time that grows.
+        let is_stuck = self.snapshot.is_idle
+            && self.snapshot.run.ledger().diverged() > 0
+            && columns
+                .last()
+                .is_some_and(|column| column.lag > SimDuration::ZERO);
+        if matches!(measure, Measure::Lag) && is_stuck {
+            return self.styles.span("growing", ColourRole::Text);
+        }
         if matches!(measure, Measure::Latency | Measure::Lag) {
             let longest = columns.iter().map(|column| measure.value(column)).max();
             let longest = short_duration(SimDuration(longest.unwrap_or(0)));
@@ -293,7 +349,8 @@ impl Plot {
         row.into_iter().collect()
     }
 
-    /// Draws a line for each fault, with its name in it, or else after it if there is room.
+    /// Draws a line for each fault, with its name in it. Only the name of a fault that lasts may go
+    /// beyond its line, because no healthy time follows.
     fn faults(&self, phases: &[Phase]) -> String {
         let labels = self.labels(phases, |phase| {
             let names: Vec<_> = phase.faults.iter().map(|fault| fault.name()).collect();
@@ -311,8 +368,10 @@ impl Plot {
                 let word = format!(" {label} ");
                 if word.len() + 2 <= stretch.len() {
                     write_at(&mut row, start + (stretch.len() - word.len()) / 2, &word);
-                } else if is_blank(&row, end, word.len()) {
-                    write_at(&mut row, end, &word);
+                } else if end == labels.len() {
+                    write_at(&mut row, start + 1, &word);
+                } else if stretch.len() > label.len().min(MIN_NAME_WIDTH) {
+                    write_at(&mut row, start + 1, &clip(label, stretch.len() - 1, "…"));
                 }
             }
             start = end;
@@ -321,12 +380,12 @@ impl Plot {
     }
 
     /// Returns the row of the axis and that of its labels.
-    fn axis(&self) -> [String; 2] {
+    fn axis(&self, end_label: &str) -> (Vec<char>, String) {
         let last = self.scores.columns.len() - 1;
         let mut axis = vec!['─'; self.width];
         let mut labels = vec![' '; self.width + TOTAL_WIDTH];
         axis[last] = '┬';
-        write_at(&mut labels, last, NOW);
+        write_at(&mut labels, last, end_label);
 
         let length = self.scores.length.as_nanos();
         let step = tick_step(length.saturating_mul(TICK_DISTANCE));
@@ -335,7 +394,7 @@ impl Plot {
         for time in ticks {
             let column = self.column_of(SimTime(time));
             let label = tick_label(time, step);
-            if column + label.len() >= last {
+            if column + label.len() + 1 >= last {
                 break;
             }
             if is_blank(&labels, column.saturating_sub(1), 2) {
@@ -343,7 +402,7 @@ impl Plot {
                 write_at(&mut labels, column, &label);
             }
         }
-        [axis, labels].map(String::from_iter)
+        (axis, String::from_iter(labels))
     }
 }
 

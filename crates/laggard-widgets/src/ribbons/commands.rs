@@ -1,21 +1,18 @@
 //! Pins on the axis for the commands that have no mark above it, such as a heal or a new setting.
 
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, replaces_label};
 use laggard_preset::settings::ChangeWords;
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     OperationId, RunPosition,
-    action::{Command, SettingChange, WorkloadSwitch},
-    net::{LinkChange, LinkSelector, PartitionShape},
+    action::{Command, SettingChange},
+    net::LinkChange,
 };
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, style::Style};
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    scene::{Scene, shown_failure},
-    walls::link_name,
-};
+use super::scene::{Scene, shown_failure};
 use crate::lanes::{
     bar::{Bar, Form},
     verdict::Verdict,
@@ -97,14 +94,14 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
         // A key that is pressed several times in a row has one label.
         let is_repeated = |later: &LoggedCommand| {
             x_of(later) - x <= REPETITION_COLUMNS
-                && pin
-                    .iter()
-                    .all(|logged| later.command.replaces(&logged.command))
+                && pin.iter().all(|logged| replaces_label(later, logged))
         };
         if later.replace(pin[0]).is_some_and(is_repeated) {
             continue;
         }
         let labels = labels(pin, snapshot);
+        // The name of a partition must not stand over the healthy time before it.
+        let is_cut = matches!(pin[pin.len() - 1].command, Command::Partition { .. });
         let is_line = |x: &u16| matches!(buffer[(*x, y)].symbol(), "─" | "┬");
         let right = (x + 1..layout.area.right()).take_while(is_line).count();
         let left = (layout.area.x..x).rev().take_while(is_line).count();
@@ -113,7 +110,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
             match label.width() {
                 width if width <= right => Some((x + 1, label)),
                 // A label that began at the pin before would seem to belong to that one.
-                width if width + 2 <= left => Some((x - cells(width), label)),
+                width if width + 2 <= left && !is_cut => Some((x - cells(width), label)),
                 _ => None,
             }
         });
@@ -124,6 +121,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
             let width = cells(short.width());
             let mut starts = [width / 2, 0, width - 1]
                 .into_iter()
+                .filter(|indent| *indent == 0 || !is_cut)
                 .map(|indent| x.saturating_sub(indent));
             if let Some(start) = starts.find(|start| has_room_below(scene, *start, &short, buffer))
             {
@@ -156,9 +154,7 @@ pub(super) fn moves_wall(earlier: &LoggedCommand, later: &LoggedCommand) -> bool
 fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [String; 2] {
     let mut kept: Vec<&LoggedCommand> = Vec::new();
     for logged in pin {
-        kept.retain(|earlier| {
-            !logged.command.replaces(&earlier.command) && !moves_wall(earlier, logged)
-        });
+        kept.retain(|earlier| !replaces_label(logged, earlier) && !moves_wall(earlier, logged));
         kept.push(logged);
     }
     let (long, short): (Vec<_>, Vec<_>) = kept
@@ -183,40 +179,10 @@ fn long_and_short(logged: &LoggedCommand, snapshot: &Snapshot) -> (String, Strin
             None => (text, command.name().to_owned()),
         };
     }
-    (describe(command, snapshot), abbreviate(command, snapshot))
-}
-
-fn describe(command: &Command, snapshot: &Snapshot) -> String {
-    let name = command.name();
-    match command {
-        Command::Partition { shape, .. } => match link_name(shape, snapshot) {
-            Some(link) => format!("cut {link}"),
-            None => abbreviate(command, snapshot),
-        },
-        Command::Fault(_, node) | Command::Promote(node, _) | Command::Repair(Some(node)) => {
-            format!("{name} {}", snapshot.view.names.node(*node))
-        }
-        Command::Skew { node, .. } | Command::Admin(node, _) => {
-            format!("{name} at {}", snapshot.view.names.node(*node))
-        }
-        Command::Set(change) => ChangeWords::new(change, &snapshot.view.names).label(),
-        Command::SetLink { scope, change } => {
-            let link = match *scope {
-                LinkSelector::All => None,
-                LinkSelector::Between(one, other) => {
-                    link_name(&PartitionShape::Link(one, other), snapshot)
-                }
-                LinkSelector::OneWay { from, to } => {
-                    link_name(&PartitionShape::OneWay { from, to }, snapshot)
-                }
-            };
-            let link = link.unwrap_or_else(|| "all links".to_owned());
-            format!("{link}: {}", link_property(change))
-        }
-        Command::Workload(WorkloadSwitch::Start) => "traffic on".to_owned(),
-        Command::Workload(WorkloadSwitch::Stop) => "traffic off".to_owned(),
-        _ => name.to_owned(),
-    }
+    (
+        snapshot.command_label(logged).to_string(),
+        abbreviate(command, snapshot),
+    )
 }
 
 fn abbreviate(command: &Command, snapshot: &Snapshot) -> String {

@@ -11,6 +11,7 @@ use super::{
     scene::Scene,
     walls::{self, walls},
 };
+use crate::scale::end_label;
 
 pub(super) const HEIGHT: u16 = 2;
 
@@ -59,7 +60,9 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
     commands::draw(scene, named, buffer);
     for tick in &ticks {
         let x = layout.area.x + tick.column;
-        if has_room_below(scene, x, &tick.label, buffer) {
+        // With a single blank after it, a time would read as a part of the next label.
+        let has_room = |x| has_room_below(scene, x, &tick.label, buffer);
+        if has_room(x) && has_room(x + 1) {
             buffer.set_string(x, y + 1, &tick.label, scene.styles.style(ColourRole::Dim));
         }
     }
@@ -73,8 +76,11 @@ fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) {
     let y = layout.rows.all.end;
     let is_in_past = scene.snapshot.is_in_past() && !scene.snapshot.has_question();
     if !is_in_past {
-        let start = x.saturating_sub(2).max(layout.area.x);
-        buffer.set_string(start, y + 1, "now", scene.styles.style(ColourRole::Title));
+        let label = end_label(scene.snapshot);
+        let start = (x + 1)
+            .saturating_sub(cells(label.width()))
+            .max(layout.area.x);
+        buffer.set_string(start, y + 1, label, scene.styles.style(ColourRole::Title));
         return;
     }
 

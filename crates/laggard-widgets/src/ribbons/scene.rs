@@ -77,7 +77,7 @@ pub(super) struct Scene<'a> {
 
 impl Scene<'_> {
     pub(super) fn playhead(&self) -> RunPosition {
-        self.snapshot.run.position()
+        shown_position(self.snapshot)
     }
 
     /// Returns true if `at` lies in the part of the run that is drawn.
@@ -107,6 +107,14 @@ impl Scene<'_> {
             Some(causes) => !causes.contains(node, at),
             None => at.step > self.playhead().step,
         }
+    }
+}
+
+/// Returns the playhead, at the time that an idle screen keeps.
+pub(super) fn shown_position(snapshot: &Snapshot) -> RunPosition {
+    RunPosition {
+        time: snapshot.shown_time,
+        ..snapshot.run.position()
     }
 }
 

@@ -1,11 +1,14 @@
 //! Draws messages as wires between the ribbons. The network checks a cut when a message is due, so a
 //! wire stays on its sender's side of a wall until it is dropped there or passes after the heal.
 
-use laggard_live::chart::{Wire, WireEnd};
-use laggard_sim::protocol::MessageKind;
+use laggard_live::{
+    RepairMechanism,
+    chart::{Wire, WireEnd},
+};
 use laggard_sim::{
     DropReason, SharedSort,
     data::{Value, Verb},
+    protocol::MessageKind,
 };
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -130,14 +133,13 @@ fn remarks(wire: &Wire, end: WireEnd) -> Vec<String> {
         return vec![format!("{value} ignored"), "ignored".to_owned()];
     }
     let mechanism = match wire.kind {
-        _ if !end.has_effect => return Vec::new(),
-        Some(MessageKind::Hint) => "hint",
-        Some(MessageKind::Repair) => "read repair",
-        Some(MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare) => "anti-entropy",
-        Some(MessageKind::PartialResync | MessageKind::FullResync) => "resync",
-        _ => return Vec::new(),
+        _ if !end.has_effect => None,
+        Some(MessageKind::PartialResync | MessageKind::FullResync) => Some("resync"),
+        kind => kind
+            .and_then(RepairMechanism::of)
+            .map(RepairMechanism::name),
     };
-    vec![mechanism.to_owned()]
+    Vec::from_iter(mechanism.map(str::to_owned))
 }
 
 impl Route {

@@ -1,6 +1,6 @@
 //! Keeps the [`Score`] of the run, and answers the questions about it.
 
-use laggard_sim::{OperationOutcome, RunPosition, SimDuration, Simulation};
+use laggard_sim::{OperationOutcome, RunPosition, SimDuration, SimTime, Simulation};
 
 use super::{request::OperationRequest, state::Ledger};
 use crate::check::score::{Phase, Score, ScoreColumns};
@@ -14,26 +14,23 @@ impl Ledger {
         }
     }
 
-    /// Divides the run into at most `max_columns` periods of at least `min_length`.
+    /// Divides the run until `end` into at most `max_columns` periods of at least `min_length`. No
+    /// operation may have begun, and no data may have changed, after `end`.
     ///
     /// The columns have only those lost writes that a client made and that were logged as anomalies.
     pub fn score_columns(
         &self,
         max_columns: usize,
         min_length: SimDuration,
-        simulation: &Simulation,
+        end: SimTime,
     ) -> ScoreColumns {
         let lagging_since = self
             .keys
             .iter()
             .filter_map(|key| key.open.lagging_since)
             .min();
-        self.series.columns(
-            max_columns,
-            min_length,
-            lagging_since,
-            simulation.position().time,
-        )
+        self.series
+            .columns(max_columns, min_length, lagging_since, end)
     }
 
     /// Returns the last 256 phases of the run, oldest first. There is at least one.

@@ -90,13 +90,13 @@ pub(super) fn is_lost(snapshot: &Snapshot, operation: &RunOperation) -> bool {
         && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
 }
 
-/// Returns true for a read that is the latest operation and was answered at this instant. Its
+/// Returns true for a read that is the latest operation, if its key has not changed since. Its
 /// answer is not outdated even if the card differs, because the replica may have asked another.
 fn has_just_read(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let latest = snapshot.operations.operations.iter().next_back();
     matches!(operation.answer, Some(OperationOutcome::Found(_)))
         && latest.is_some_and(|latest| latest.op == operation.op)
-        && operation.returned.map(Point::time) == Some(snapshot.view.position.time)
+        && operation.returned.map(|end| end.position) >= snapshot.last_stored_at(operation.key)
 }
 
 /// Returns true if the replica `node` has changed since it answered an operation.

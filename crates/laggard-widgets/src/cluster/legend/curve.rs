@@ -56,7 +56,7 @@ impl<'a> SpreadCurve<'a> {
             .collect();
         delays.sort_unstable();
         let copies = simulation.owners(key).count();
-        let age = simulation.position().time.since(start);
+        let age = snapshot.shown_time.since(start);
         let spreading = match delays.last() {
             Some(last) if delays.len() == copies => *last,
             _ => age,

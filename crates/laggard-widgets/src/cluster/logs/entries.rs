@@ -21,8 +21,7 @@ use crate::cluster::labels::ValueLabels;
 const MAX_BRANCH_ENTRIES: usize = 3;
 /// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;
-/// A discarded branch is shown for at least this long, and after that until the replica has a newer
-/// write.
+/// A discarded branch is shown until the replica has a write that was made at least this much later.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
 
 /// The keys that have cards. Entries of other keys are grey.
@@ -198,15 +197,14 @@ pub(super) fn recent_branch<'a>(
     let held = snapshot.run.simulation().held(node, first.key);
     let is_back = held.reflects(first, ConflictResolution::LogOrder)
         || log.entries.iter().any(|entry| entry.version.id == first.id);
-    let is_old = snapshot.run.position().time.since(branch.at) >= BRANCH_LIFETIME;
     let has_newer_write = log.entries.last().is_some_and(|entry| {
         let record = snapshot
             .run
             .ledger()
             .record(entry.version.key, entry.version.id);
-        record.is_none_or(|record| record.accepted.time > branch.at)
+        record.is_none_or(|record| record.accepted.time >= branch.at + BRANCH_LIFETIME)
     });
-    if is_back || (is_old && has_newer_write) {
+    if is_back || has_newer_write {
         return None;
     }
     Some(branch)
