@@ -46,6 +46,7 @@ mod scene;
 mod sides;
 mod slide;
 mod stack;
+mod story_row;
 mod strip;
 mod transfer;
 mod value_groups;
@@ -73,6 +74,7 @@ use row::CardRow;
 use scene::{Scene, SceneOptions};
 pub use slide::Slide;
 use stack::CardStack;
+pub use story_row::StoryRow;
 use transfer::Transfer;
 
 /// On a narrower screen the cards are stacked.

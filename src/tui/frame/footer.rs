@@ -2,7 +2,7 @@
 //! so that the picture holds still.
 //!
 //! ```text
-//! (blank)        (blank)        (blank)        (blank)
+//! story or blank (blank)        (blank)        (blank)
 //! caption        caption        question       explanation
 //! caption        caption        question       explanation
 //! notice         caption        choices        choices
@@ -17,6 +17,7 @@ use laggard_live::{Snapshot, sentences::split_first_sentence};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Scenario;
 use laggard_term::{paint::cells, theme::Styles};
+use laggard_widgets::cluster::StoryRow;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -34,7 +35,7 @@ use super::{
 use crate::tui::{
     keys::Action,
     panels::{QuestionLines, QuestionWidget},
-    state::{FooterHeight, FooterSpace, LastFrame, Ui},
+    state::{FooterHeight, FooterSpace, LastFrame, Ui, View},
 };
 
 /// An exported frame has no status row.
@@ -113,6 +114,21 @@ impl<'a> Footer<'a> {
         }
     }
 
+    /// Returns the row of the story. It belongs to the Replicas tab of a single run, unless the ribbons
+    /// or a script tell the story there.
+    fn story(&self, frame: &LastFrame) -> Option<Line<'static>> {
+        // Ribbons without free rows between them have no wires and few marks.
+        let has_ribbons = frame
+            .ribbons
+            .as_ref()
+            .is_some_and(|ribbons| ribbons.rows.gap > 0);
+        let is_told = has_ribbons || self.snapshot.script.said.is_some();
+        if is_told || self.ui.view != View::Replicas || self.snapshot.comparison.is_some() {
+            return None;
+        }
+        StoryRow::new(self.snapshot, self.ui.styles())?.line(self.space.width)
+    }
+
     fn notice(&self) -> Option<Notice> {
         if self.ui.is_export {
             return None;
@@ -138,6 +154,7 @@ impl StatefulWidget for Footer<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let usual_rows = area.height.saturating_sub(self.space.blank);
         let notice = self.notice();
+        let story = self.story(frame);
 
         let QuestionLines { mut lines, choices } = match self.content {
             FooterContent::Caption(lines) => QuestionLines {
@@ -165,7 +182,17 @@ impl StatefulWidget for Footer<'_> {
         }
 
         let used = cells(lines.len());
-        let [_, text] = Layout::vertical([Fill(1), Length(used.max(usual_rows))]).areas(area);
+        let rows = match story {
+            Some(_) => area.height.saturating_sub(1),
+            None => usual_rows,
+        };
+        let [above, text] = Layout::vertical([Fill(1), Length(used.max(rows))]).areas(area);
+        if let Some(story) = story
+            && !above.is_empty()
+        {
+            story.render(above, buffer);
+            frame.story = Some(above);
+        }
         Paragraph::new(lines).render(text, buffer);
         let origin = Offset {
             x: text.x.into(),

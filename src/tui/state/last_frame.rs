@@ -38,6 +38,8 @@ pub struct LastFrame {
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,
     pub(crate) footer: Option<FooterHeight>,
+    /// The row of the story, if it was drawn.
+    pub(crate) story: Option<Rect>,
     pub(crate) views: Vec<(Rect, View)>,
     /// The rows of the Events tab.
     pub(crate) list: ListWindow,
@@ -70,6 +72,9 @@ impl LastFrame {
     /// Returns the action of the key hint at a position. A hint for a range of keys, such as `1-9`,
     /// cannot be clicked.
     pub(crate) fn action_at(&self, at: Position) -> Option<Action> {
+        if self.story.is_some_and(|row| row.contains(at)) {
+            return Some(Action::Show(View::Timeline));
+        }
         let (_, action) = self.hints.iter().find(|(area, _)| area.contains(at))?;
         match action {
             Action::Pick(_) | Action::Answer(_) => None,
