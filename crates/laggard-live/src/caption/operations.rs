@@ -132,7 +132,11 @@ impl Snapshot {
         let quorum = run_words.quorum_of(read);
         if quorum.len() < 2 {
             let lead = format!("{client} read {value} at {replica}.");
-            return Caption::new(CaptionKind::Read(read.op), lead, FRESH_READ);
+            let rest = match self.add_wins_text(found) {
+                Some(text) if read.key == self.focus => text,
+                _ => FRESH_READ.to_owned(),
+            };
+            return Caption::new(CaptionKind::Read(read.op), lead, rest);
         }
 
         let write_quorum = found
