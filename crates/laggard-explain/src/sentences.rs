@@ -43,7 +43,7 @@ pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
 pub use conditions::{condition_text, step_text};
 pub(crate) use config::config_phrase;
-pub use config::{config_text, ratio};
+pub use config::{config_text, ratio, session_rules};
 pub use explanations::{
     DeliveryEffect, FRESH_READ, RepairPlan, ReplicaBehind, ReplicaFinding, commands_text,
     delivery_text, endless_wait_text, read_text, repair_text,

@@ -97,7 +97,7 @@ fn joining_predicate(client: &ClientSpec, names: &DisplayNames) -> String {
 }
 
 /// Lists the session rules that `change` sets, if there are any.
-fn session_rules(change: &ClientChange, names: &DisplayNames) -> Option<String> {
+pub fn session_rules(change: &ClientChange, names: &DisplayNames) -> Option<String> {
     let mut parts = Vec::new();
     parts.extend(change.node.map(|node| names.replica(node)));
     match change.guarantees.as_deref() {

@@ -4,12 +4,12 @@ use std::{fmt, slice};
 
 use laggard_explain::{
     cause::short_name,
-    sentences::{commands_text, guarantee_text, ratio, short_duration},
+    sentences::{commands_text, ratio, session_rules, short_duration},
 };
 use laggard_preset::settings::ChangeWords;
 use laggard_run::LoggedCommand;
 use laggard_sim::{
-    ClientId, NodeId, SimDuration,
+    ClientId, DisplayNames, NodeId, SimDuration,
     action::{
         ClientChange, Command, ConsistencyLevel, HealTarget, MemberChange, MessageFault, NodeFault,
         SettingChange, WorkloadSwitch,
@@ -90,7 +90,7 @@ impl Snapshot {
             ),
             Command::Set(change) => CommandLabel::plain(self.setting_label(change)),
             Command::SetClient { client: id, change } => {
-                CommandLabel::new(client(id), client_change_words(change))
+                CommandLabel::new(client(id), client_change_words(change, &self.view.names))
             }
             Command::Join(_) => CommandLabel::plain("new client"),
             Command::Leave(id) => CommandLabel::new(client(id), "left"),
@@ -274,11 +274,11 @@ fn link_change_words(change: &LinkChange, latency_percent: u32) -> String {
     }
 }
 
-fn client_change_words(change: &ClientChange) -> String {
-    match change.guarantees.as_deref() {
-        None => "changed rules".into(),
-        Some([only]) => format!("wants \"{}\"", guarantee_text(*only)),
-        Some(all) => format!("wants {} guarantees", all.len()),
+fn client_change_words(change: &ClientChange, names: &DisplayNames) -> String {
+    match (change.guarantees.as_deref(), session_rules(change, names)) {
+        (Some(several @ [_, _, ..]), _) => format!("chose {} guarantees", several.len()),
+        (_, Some(rules)) => format!("chose {rules}"),
+        (_, None) => "kept the rules".into(),
     }
 }
 

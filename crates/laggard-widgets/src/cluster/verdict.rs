@@ -334,7 +334,7 @@ fn of_mitigation(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> 
                 "write"
             };
             let mut forms = owned_by(snapshot, Some(operation.client), noun.to_owned());
-            forms.insert(0, format!("for {}", guarantee_text(guarantee)));
+            forms.insert(0, format!("{}:", guarantee_text(guarantee)));
             forms
         }
     };
