@@ -116,7 +116,9 @@ impl<'a> StoryRow<'a> {
             let clause = &equal[0];
             let subject = clause.subject.as_ref();
             let continues = subject.is_some() && subject == last_subject;
-            let is_implied = detail == Detail::Least && subject == last_client;
+            // After a clause about a replica, a verb without its subject would seem to be the replica's.
+            let is_implied =
+                detail == Detail::Least && subject == last_client && last_subject.is_none();
             if continues {
                 line.push_span(self.text(", "));
             } else if index > 0 {
