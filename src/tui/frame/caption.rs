@@ -432,11 +432,13 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     {
         return Some(text);
     }
-    let advice = coach::advice(ui, snapshot)?;
-    if let Some(PauseKind::Hold { left }) = snapshot.pause() {
-        return Some(format!("The clock waits {} s. {advice}", left.as_secs()));
-    }
-    Some(advice)
+    let advice = coach::advice(ui, snapshot);
+    let Some(PauseKind::Hold { left }) = snapshot.pause() else {
+        return advice;
+    };
+    let advice =
+        advice.unwrap_or_else(|| format!("Press {} to go on.", main_key(Action::PauseOrRun)));
+    Some(format!("The clock waits {} s. {advice}", left.as_secs()))
 }
 
 /// Returns the goal of a lesson, or what the script said last.

@@ -339,3 +339,10 @@ proptest! {
         check_clock(cluster(which), &gestures)?;
     }
 }
+
+#[test]
+fn the_caption_names_the_hold_after_a_typed_value_too() {
+    let mut driver = Driver::launched("favorite-color");
+    driver.keys("W10⏎|||");
+    driver.assert_shows(&["The clock waits"]);
+}
