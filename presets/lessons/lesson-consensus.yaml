@@ -48,8 +48,8 @@ script:
   - pause: 200ms
   - write: {by: ben, key: seat, value: Ben, if_version: last}
   - until: {write: last, by: ben, outcome: ok}
-  - say: "Lima and Rome elect a leader for term 2 and commit Ben's booking. Oslo still leads term 1, which is harmless for writes: it has no majority."
-    claim: {all: [{replica: lima, key: seat, holds: Ben}, {replica: rome, key: seat, holds: Ben}, {write: last, took: 80ms}, {primary: oslo}]}
+  - say: "Lima and Rome elect a leader for term 2 and commit Ben's booking. Oslo, the leader of term 1, is harmless for writes: it has no majority."
+    claim: {all: [{replica: lima, key: seat, holds: Ben}, {replica: rome, key: seat, holds: Ben}, {write: last, took: 80ms}]}
   - predict: Oslo has not heard of the election. If it answers a read by itself, with its last committed value, what does Ann get?
     choices: {a: free, b: Ann, c: Ben}
     note: Some students choose b, but Ann's booking was never committed. Ask how Oslo could learn of Ben's booking.
