@@ -694,11 +694,12 @@ impl Follower {
         !held.contains(version) && (held.as_crdt().is_some() || !held.covers(version))
     }
 
-    /// Returns the wire of a copy. A background message has one only while its receiver lacks its data.
+    /// Returns the wire of a copy. A background message has one only for an owner that lacks its data.
     fn wire_of_copy(&self, flight: &Flight) -> Option<Wire> {
         let version = flight.version.as_ref()?;
-        let matters =
-            flight.is_copy && (!self.is_background(flight.kind) || self.lacks(flight.to, version));
+        let is_needed =
+            || self.simulation.is_owner(flight.to, self.key) && self.lacks(flight.to, version);
+        let matters = flight.is_copy && (!self.is_background(flight.kind) || is_needed());
         matters.then(|| flight.wire(Arc::clone(version)))
     }
 }
