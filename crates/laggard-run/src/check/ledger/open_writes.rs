@@ -24,6 +24,8 @@ pub(super) struct OpenWrite {
     pub(super) rank: Option<u64>,
     /// The nodes that have it, or a write that supersedes it.
     pub(super) holders: NodeSet,
+    /// False from the moment when some node has it and no owner awaits it.
+    pub(super) may_lag: bool,
 }
 
 impl OpenWrite {
@@ -35,11 +37,13 @@ impl OpenWrite {
         }
         let key = self.version.key;
         let rule = simulation.settings().conflict_resolution(key);
+        let partitions = simulation.partitions();
         let mut holders = simulation
             .node_ids()
             .filter(|holder| self.holders.contains(*holder));
         !simulation.held(node, key).reflects(&self.version, rule)
-            || holders.all(|holder| simulation.partitions().blocks(holder, node))
+            || (!partitions.active().is_empty()
+                && holders.all(|holder| partitions.blocks(holder, node)))
     }
 }
 
@@ -72,13 +76,19 @@ impl OpenWrites {
         owners: &[NodeId],
         simulation: &Simulation,
     ) -> Option<SimTime> {
-        let oldest = self.writes.iter().find(|write| {
-            !write.holders.is_empty()
-                && owners
-                    .iter()
-                    .any(|node| write.is_awaited_by(*node, simulation))
-        });
-        let since = oldest.map(|write| write.accepted.time);
+        let mut since = None;
+        for write in &mut self.writes {
+            if !write.may_lag || write.holders.is_empty() {
+                continue;
+            }
+            write.may_lag = owners
+                .iter()
+                .any(|node| write.is_awaited_by(*node, simulation));
+            if write.may_lag {
+                since = Some(write.accepted.time);
+                break;
+            }
+        }
         if since == self.lagging_since {
             return None;
         }

@@ -130,6 +130,7 @@ impl Ledger {
             request,
             rank: None,
             holders: NodeSet::default(),
+            may_lag: true,
         };
         self.open_write(write, simulation);
         // A program may acknowledge a write that it never shows.
