@@ -334,10 +334,10 @@ fn mark_implied(entries: &[StoryEntry<'_>], clauses: &mut [Clause]) {
         };
         match logged.command {
             Command::Heal(_) if *mechanism != Some(RepairMechanism::Hint) => {
-                clauses[index + 1].least = Detail::Placed
+                clauses[index + 1].least = Detail::Placed;
             }
             Command::Fault(NodeFault::Restart | NodeFault::Thaw, node) if *nodes == [node] => {
-                clauses[index].least = Detail::Brief
+                clauses[index].least = Detail::Brief;
             }
             _ => {}
         }
