@@ -467,10 +467,7 @@ impl<'a> CardRow<'a> {
         let mut labels = CardLabels::new();
         for &Placement { node, area } in &self.columns {
             if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {
-                labels.insert(
-                    node,
-                    Banner::new(Tone::Strong, ["IN BOTH QUORUMS", "IN BOTH"]),
-                );
+                labels.insert(node, Banner::new(Tone::Strong, ["IN BOTH"]));
             } else if !rivals.contains(&node) || self.scene.snapshot.has_question() {
                 labels.extend(
                     self.scene
