@@ -65,6 +65,7 @@
 #![warn(missing_docs)]
 
 mod actor;
+mod background;
 pub mod caption;
 pub mod chart;
 pub mod class;

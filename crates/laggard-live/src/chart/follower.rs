@@ -20,6 +20,7 @@ use super::{
     key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd},
     services::ServiceRecorder,
 };
+use crate::background::is_background;
 
 /// The number of keys whose charts can be followed together.
 pub const MAX_CHARTS: usize = 3;
@@ -557,7 +558,7 @@ impl Follower {
                 let was_stored = step.iter().any(|other| other.kind.changes_data());
                 if was_stored && changed.contains(&to) {
                     self.record_stored(&flight, to, fact.position, chart);
-                } else if !self.is_background(flight.kind) || self.is_rejected(step) {
+                } else if !is_background(flight.kind, &self.simulation) || self.is_rejected(step) {
                     self.record_first_attempt(&flight, None, step, chart);
                 }
             }
@@ -659,16 +660,6 @@ impl Follower {
             .any(|fact| matches!(fact.kind, EventKind::Rejected { key, .. } if key == self.key))
     }
 
-    /// Returns true for messages that flow all the time, whether or not anything has happened.
-    fn is_background(&self, kind: MessageKind) -> bool {
-        match kind {
-            MessageKind::Sync | MessageKind::SyncReply => {
-                self.simulation.settings().anti_entropy.is_periodic()
-            }
-            _ => kind.is_gossip(),
-        }
-    }
-
     /// Returns true if a message that is sent now copies `version` to the replica `to`. An answer
     /// does not, and nor does a repetition of what that replica has already.
     fn is_copy(&self, kind: MessageKind, version: &Version, to: NodeId) -> bool {
@@ -699,7 +690,8 @@ impl Follower {
         let version = flight.version.as_ref()?;
         let is_needed =
             || self.simulation.is_owner(flight.to, self.key) && self.lacks(flight.to, version);
-        let matters = flight.is_copy && (!self.is_background(flight.kind) || is_needed());
+        let matters =
+            flight.is_copy && (!is_background(flight.kind, &self.simulation) || is_needed());
         matters.then(|| flight.wire(Arc::clone(version)))
     }
 }

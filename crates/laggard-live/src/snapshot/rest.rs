@@ -9,8 +9,10 @@ use std::cell::Cell;
 use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, Fact, MonitoredLag, NodeId, SimDuration, SimTime, Simulation,
-    protocol::{LogView, MessageKind, MonitorView, ReplicaRole},
+    protocol::{LogView, MonitorView, ReplicaRole},
 };
+
+use crate::background::is_background;
 
 /// The copy is compared after this time, and again whenever the time has doubled.
 const FIRST_COMPARISON: SimDuration = SimDuration::millis(250);
@@ -101,7 +103,10 @@ fn next_change(simulation: &Simulation) -> Option<SimTime> {
         {
             facts.clear();
             copy.step(&mut facts);
-            if !facts.iter().all(|fact| is_background(fact, is_periodic)) {
+            if !facts
+                .iter()
+                .all(|fact| is_about_background_message(fact, simulation))
+            {
                 return Some(copy.position().time);
             }
         }
@@ -113,17 +118,12 @@ fn next_change(simulation: &Simulation) -> Option<SimTime> {
     None
 }
 
-/// Returns true for the facts of messages that flow all the time.
-fn is_background(fact: &Fact, has_periodic_anti_entropy: bool) -> bool {
-    let (EventKind::Sent { kind, .. }
-    | EventKind::Delivered { kind, .. }
-    | EventKind::Dropped { kind, .. }) = fact.kind
-    else {
-        return false;
-    };
-    match kind {
-        MessageKind::Sync | MessageKind::SyncReply => has_periodic_anti_entropy,
-        _ => kind.is_gossip(),
+fn is_about_background_message(fact: &Fact, simulation: &Simulation) -> bool {
+    match fact.kind {
+        EventKind::Sent { kind, .. }
+        | EventKind::Delivered { kind, .. }
+        | EventKind::Dropped { kind, .. } => is_background(kind, simulation),
+        _ => false,
     }
 }
 
