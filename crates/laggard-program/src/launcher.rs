@@ -17,12 +17,15 @@ use laggard_support::{
 };
 use thiserror::Error;
 
+use crate::encoding::Encoding;
+
 const START: &str = include_str!("runner/start.py");
 /// The names and the texts of the runner's modules. Each imports only earlier ones.
-const MODULES: [[&str; 2]; 4] = [
+const MODULES: [[&str; 2]; 5] = [
     ["laggard_call", include_str!("runner/call.py")],
     ["laggard_library", include_str!("runner/library.py")],
     ["laggard_saving", include_str!("runner/saving.py")],
+    ["laggard_source", include_str!("runner/source.py")],
     ["laggard_runner", include_str!("runner.py")],
 ];
 /// The largest Python file, in bytes.
@@ -179,6 +182,13 @@ impl Launcher {
                     .env_remove("PYTHONWARNINGS");
                 command
             }
+        }
+    }
+
+    pub(crate) fn encoding(&self) -> Encoding {
+        match self {
+            Self::Python { .. } => Encoding::Frames,
+            Self::Executable(_) => Encoding::JsonLines,
         }
     }
 

@@ -11,13 +11,15 @@
 //! ```text
 //! launcher  finds out how to start a file, and finds Python
 //! system    what the operating system says about a process
-//! worker    one child process, and the lines that go in and out
+//! encoding  the bytes of a call and of its result
+//! worker    one child process, and its pipes
 //! reuse     remembers the results that depend on neither time nor chance
 //! pool      gives each thread a process, and replaces those that fail
 //! ```
 
 #![warn(missing_docs)]
 
+mod encoding;
 mod launcher;
 mod pool;
 mod reuse;

@@ -27,7 +27,7 @@ pub struct ChildProgram {
 
 #[derive(Debug)]
 struct FailedCall {
-    line: Vec<u8>,
+    encoded: Vec<u8>,
     result: CallResult,
 }
 
@@ -56,16 +56,16 @@ impl ChildProgram {
         self
     }
 
-    fn earlier_failure(&self, line: &[u8]) -> Option<CallResult> {
+    fn earlier_failure(&self, encoded: &[u8]) -> Option<CallResult> {
         let failures = lock(&self.failures);
-        let failure = failures.iter().find(|failure| failure.line == line)?;
+        let failure = failures.iter().find(|failure| failure.encoded == encoded)?;
         Some(failure.result.clone())
     }
 
-    fn remember_failure(&self, line: Vec<u8>, result: CallResult) {
+    fn remember_failure(&self, encoded: Vec<u8>, result: CallResult) {
         let mut failures = lock(&self.failures);
         failures.truncate(MAX_FAILURES - 1);
-        failures.push_front(FailedCall { line, result });
+        failures.push_front(FailedCall { encoded, result });
     }
 
     /// Makes a call `N` times in one process, unless its results are known.
@@ -77,10 +77,9 @@ impl ChildProgram {
             return results;
         }
 
-        let mut line = serde_json::to_vec(call).expect("a call has only texts and numbers");
-        line.push(b'\n');
+        let encoded = self.launcher.encoding().encode(call);
         let mut worker = lock(&self.idle).pop();
-        let results = array::from_fn(|_| self.send_line(&line, &mut worker));
+        let results = array::from_fn(|_| self.send(&encoded, &mut worker));
         lock(&self.idle).extend(worker);
         if let Some(key) = key {
             lock(&self.reusable).offer(key, &results);
@@ -89,18 +88,18 @@ impl ChildProgram {
     }
 
     /// Makes one call. A process is not used again after a failure.
-    fn send_line(&self, line: &[u8], worker: &mut Option<Worker>) -> CallResult {
-        if let Some(result) = self.earlier_failure(line) {
+    fn send(&self, encoded: &[u8], worker: &mut Option<Worker>) -> CallResult {
+        if let Some(result) = self.earlier_failure(encoded) {
             return result;
         }
         let result = match worker {
-            Some(worker) => worker.call(line),
-            None => Worker::start(&self.launcher).and_then(|new| worker.insert(new).call(line)),
+            Some(worker) => worker.call(encoded),
+            None => Worker::start(&self.launcher).and_then(|new| worker.insert(new).call(encoded)),
         };
         let result = result.unwrap_or_else(WorkerError::into_result);
         if result.error.is_some() {
             *worker = None;
-            self.remember_failure(line.to_vec(), result.clone());
+            self.remember_failure(encoded.to_vec(), result.clone());
         }
         result
     }

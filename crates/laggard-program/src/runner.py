@@ -1,22 +1,25 @@
 """Runs the class Replica of one Python file for laggard (docs/program-calls.md).
 
-Each line of standard input is a call, and gets one line of standard output as its result. The
-modules laggard_* are the files in the folder `runner`.
+Each frame of standard input is a call, and gets one frame of standard output as its result
+(encoding.rs). The modules laggard_* are the files in the folder `runner`.
 """
 import _thread
 import faulthandler
+import functools
 import io
 import json
 import os
 import re
 import signal
+import struct
 import sys
 import time
 import types
 
 from laggard_call import CALL, Unsupported
 from laggard_library import NO_ASYNC, adapt
-from laggard_saving import Globals, attributes, pack, register_functions, unpack
+from laggard_saving import Globals, States, attributes, pack, register_functions, unpack
+from laggard_source import Source
 
 # The CPU time of one call, and that of loading the file with its imports.
 MAX_CALL_SECONDS = 2
@@ -32,13 +35,13 @@ MAX_TEXT = 4000
 MAX_MESSAGES = 10_000
 MAX_MEMORY = 2 << 30
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
-NO_TEXT = "-"
+FIELD_SEPARATOR, ITEM_END = b"\xff", b"\xfe"
+CALL_HEADER = struct.Struct("<IddI")
 STANDARD_LIBRARY = os.path.dirname(os.__file__)
 
 real_sleep = time.sleep
 cpu_time = time.process_time
 to_json = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
-from_json = json.JSONDecoder().raw_decode
 
 
 class Printed(io.TextIOBase):
@@ -140,6 +143,34 @@ def as_value(value):
     return value if value is None or isinstance(value, str) else describe(value)
 
 
+def encode(text):
+    return text.encode("utf-8", "replace")
+
+
+@functools.lru_cache
+def parse_list(field):
+    return [item.decode() for item in field.split(ITEM_END)[:-1]]
+
+
+def read_calls(pipe):
+    while header := pipe.read(CALL_HEADER.size):
+        length, now, monotonic, seed = CALL_HEADER.unpack(header)
+        fields = pipe.read(4 + length - CALL_HEADER.size)
+        event, name, peers, keys, state, subject, body = fields.split(FIELD_SEPARATOR)
+        yield {
+            "event": event.decode(),
+            "name": name.decode(),
+            "peers": parse_list(peers),
+            "keys": parse_list(keys),
+            "state": state,
+            "subject": subject.decode(),
+            "body": body,
+            "now": now,
+            "monotonic": monotonic,
+            "seed": seed,
+        }
+
+
 def stack_of(frame):
     """Returns each frame with its line, the innermost first."""
     stack = []
@@ -209,9 +240,11 @@ class Runner:
         self.has_texts = has_texts
         self.replica_class = None
         self.globals = None
+        self.states = None
         self.printed = sys.stdout = sys.stderr = Printed()
-        # The limit of the work in progress, which is a new object each time, or None between calls.
-        self.limit = None
+        # The call in progress, if any, and the CPU seconds that it may take.
+        self.call = None
+        self.limit = MAX_CALL_SECONDS
         self.lock = _thread.allocate_lock()
         self.thread = _thread.get_ident()
 
@@ -220,8 +253,25 @@ class Runner:
         return path == self.path or (path.startswith(os.path.dirname(self.path)) and not is_library)
 
     def limit_cpu(self, seconds):
-        self.limit = types.SimpleNamespace(seconds=seconds, began=None)
-        set_cpu_timer(seconds + STUCK_SECONDS)
+        with self.lock:
+            self.limit = seconds
+            set_cpu_timer(seconds + STUCK_SECONDS)
+
+    def read_source(self, modules):
+        """Returns the syntax of the program, or None if a part of it is unknown."""
+        try:
+            others = [module for module in modules if module.__file__ != self.path]
+            source = Source([self.source, *(module.__loader__.get_source(module.__name__) for module in others)])
+            # A function may import a module later.
+            for name in set(source.imported_modules()) - set(sys.modules):
+                from importlib.util import find_spec
+
+                spec = find_spec(name.split(".")[0])
+                if spec and (spec.origin is None or self.is_own_file(spec.origin)):
+                    return None
+            return source
+        except Exception:
+            return None
 
     def load(self):
         module = sys.modules["replica"] = types.ModuleType("replica")
@@ -236,8 +286,11 @@ class Runner:
         exec(code, vars(module))
         if not hasattr(module, "Replica"):
             raise NameError("the file must define a class called Replica")
-        modules = list(sys.modules.values())
-        self.globals = Globals([own for own in modules if self.is_own_file(getattr(own, "__file__", None) or "")])
+        modules = [own for own in list(sys.modules.values()) if self.is_own_file(getattr(own, "__file__", None) or "")]
+        source = self.read_source(modules)
+        is_plain = source is not None and source.has_default_pickling()
+        self.states = States(may_split=is_plain and source.ignores_identity())
+        self.globals = Globals(modules)
         CALL.end_loading()
         self.printed.text = ""
         return module.Replica
@@ -246,18 +299,19 @@ class Runner:
         if self.replica_class is None:
             self.limit_cpu(MAX_LOADING_SECONDS)
             self.replica_class = self.load()
-        self.limit_cpu(MAX_CALL_SECONDS)
+            self.limit_cpu(MAX_CALL_SECONDS)
         CALL.begin(call)
+        self.states.begin_call()
 
         event = call["event"]
-        replica = self.replica_class(NODE) if event == "start" else unpack(call["state"])
+        replica = self.replica_class(NODE) if event == "start" else self.states.restore(call["state"])
         returned = None
         if event == "read":
-            returned = replica.on_read(NODE, Request(call["name"], **call["request"]))
+            returned = replica.on_read(NODE, Request(call["name"], **json.loads(call["subject"])))
         elif event == "write":
-            returned = replica.on_write(NODE, Request(call["name"], **call["request"]))
+            returned = replica.on_write(NODE, Request(call["name"], **json.loads(call["subject"])))
         elif event == "message":
-            returned = replica.on_message(NODE, call["sender"], unpack(call["body"]))
+            returned = replica.on_message(NODE, call["subject"], unpack(call["body"]))
         elif event == "tick":
             returned = replica.on_tick(NODE)
         if isinstance(returned, (types.CoroutineType, types.GeneratorType)):
@@ -266,35 +320,40 @@ class Runner:
         return self.result(replica, call)
 
     def result(self, replica, call):
+        """Returns the rarer fields of the result, and the rest of its frame."""
         # shows() runs after every call, so its output would hide all other output.
         printed, sent, replies = self.printed.text, CALL.sent, CALL.replies
         CALL.sent, CALL.replies = [], []
-        result = {"state": pack(replica, "self"), "text": NO_TEXT}
-        result["shows"] = {key: as_value(replica.shows(key)) for key in call["keys"]}
+        result = {}
+        state = self.states.save(replica)
+        shows = b""
+        for key in call["keys"]:
+            value = replica.shows(key)
+            if value is not None:
+                shows += key.encode() + ITEM_END + encode(as_value(value)) + ITEM_END
         shared = self.globals.changed()
         if shared:
             raise Unsupported(f"it changed {shared}, which all replicas would share. Create it in __init__, in self.")
 
         # If the repetition of a start or a write differs, the texts tell in which attribute.
         if self.has_texts or call["event"] in ("start", "write"):
-            result["text"] = describe_state(unpack(result["state"]))
-        if sent:
-            result["send"] = self.messages(sent)
+            result["text"] = describe_state(self.states.restore(state))
         if replies:
             result["reply"] = replies
-        result["reusable"] = CALL.is_reusable
+        messages = self.messages(sent)
         self.printed.text = printed
-        return result
+        return result, [b"1" if CALL.is_reusable else b"", state, shows, *messages]
 
     def messages(self, sent):
-        messages = []
+        """Returns four fields for each message, of which the first lists its receivers."""
+        fields, previous = [], None
         for peer, body, line in sent:
-            if messages and messages[-1]["body"] == body and messages[-1]["line"] == line:
-                messages[-1]["also_to"].append(peer)
-            else:
-                text = describe(unpack(body)) if self.has_texts else NO_TEXT
-                messages.append({"to": peer, "also_to": [], "body": body, "text": text, "line": line})
-        return messages
+            if (body, line) != previous:
+                text = encode(describe(unpack(body))) if self.has_texts else b""
+                fields += (b"", body, text, b"%d" % line if line else b"")
+                previous = body, line
+            fields[-4] += peer.encode() + ITEM_END
+        return fields
 
     def location(self, line, function):
         lines = self.source.split("\n")
@@ -322,22 +381,24 @@ class Runner:
             text += f" ({os.path.basename(frames[-1].filename)}:{frames[-1].lineno})"
         return {"error": {"text": text, "at": self.innermost_own(frames)}}
 
-    def answer(self, result):
-        self.results.write(to_json(result).encode("utf-8", "replace") + b"\n")
+    def answer(self, result, fields=()):
+        frame = FIELD_SEPARATOR.join([encode(to_json(result)) if result else b"", *fields])
+        self.results.write(len(frame).to_bytes(4, "little") + frame)
         self.results.flush()
 
     def serve(self, calls):
-        for line in calls:
+        for call in calls:
+            self.call = call
             self.printed.text = ""
             try:
-                result = self.perform(from_json(line.decode())[0])
+                result, fields = self.perform(call)
             except BaseException as error:
-                result = self.failure(error)
+                result, fields = self.failure(error), ()
             if self.printed.text:
                 result["printed"] = printable(self.printed.text)
             with self.lock:
-                self.limit = None
-                self.answer(result)
+                self.call = None
+                self.answer(result, fields)
 
     def looping_line(self):
         """Returns the first line of the loop that the call is in.
@@ -367,18 +428,16 @@ class Runner:
 
     def watch(self):
         nowhere = open(os.devnull, "w")
+        call = limit = began = None
         while True:
             if not HAS_CPU_TIMER:
                 faulthandler.dump_traceback_later(ORPHAN_SECONDS, file=nowhere, exit=True)
             real_sleep(0.25)
             with self.lock:
-                limit = self.limit
-                if limit is None:
-                    # This thread's own work must not use up the timer while the screen is paused.
-                    set_cpu_timer(MAX_LOADING_SECONDS + STUCK_SECONDS)
-                elif limit.began is None:
-                    limit.began = cpu_time()
-                elif cpu_time() - limit.began > limit.seconds:
+                if self.call is None or self.call is not call or self.limit != limit:
+                    call, limit, began = self.call, self.limit, cpu_time()
+                    set_cpu_timer(limit + STUCK_SECONDS)
+                elif cpu_time() - began > limit:
                     text = "the call did not end. Each call must return, and on_tick can do the rest."
                     # What the loop has printed is left out, because it depends on the machine's speed.
                     self.answer({"error": {"text": text, "at": self.looping_line()}})
@@ -398,6 +457,6 @@ def main(**program):
     limit_memory()
     # Until this line, none of the program has run, so only the machine can be at fault.
     runner.answer({})
-    runner.serve(calls)
+    runner.serve(read_calls(calls))
     # Nothing that the code has left behind may keep the process alive.
     os._exit(0)

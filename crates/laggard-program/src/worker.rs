@@ -1,8 +1,8 @@
-//! One child process. A line of JSON goes in for each call, and one comes out. Nothing that the
+//! One child process. It gets one call at a time, and returns one result for each. Nothing that the
 //! process does may block laggard for long, or fill its memory.
 
 use std::{
-    io::{self, BufRead as _, BufReader, Read as _, Write as _},
+    io::{self, BufReader, Read as _, Write as _},
     process::{Child, ChildStderr, ChildStdin, ChildStdout, ExitStatus, Stdio},
     sync::{
         Arc, Mutex, MutexGuard, PoisonError, Weak,
@@ -16,6 +16,7 @@ use laggard_sim::protocol::program::CallResult;
 use thiserror::Error;
 
 use crate::{
+    encoding::{Encoding, ReadError},
     launcher::Launcher,
     system::{Ending, cpu_time_of_group, is_fault_of_file},
 };
@@ -25,8 +26,6 @@ use crate::{
 const MAX_CPU_TIME: Duration = Duration::from_secs(20);
 /// How long laggard waits for a result. Reaching this limit says nothing about the program.
 const MAX_WALL_SECONDS: u64 = 60;
-/// The longest result, in bytes.
-const MAX_LINE_BYTES: u64 = 16_000_000;
 /// How much of the end of standard error is kept, in bytes.
 const MAX_COMPLAINT_BYTES: usize = 300;
 
@@ -69,7 +68,7 @@ pub(crate) enum WorkerError {
     #[error("the result of one call is larger than 16 MB")]
     TooLong,
     #[error("its output is not a result ({0}). Standard output must contain only results.")]
-    NotAResult(serde_json::Error),
+    NotAResult(String),
 }
 
 impl WorkerError {
@@ -90,6 +89,7 @@ impl WorkerError {
 /// A running process. Dropping it ends the process.
 #[derive(Debug)]
 pub(crate) struct Worker {
+    encoding: Encoding,
     calls: ChildStdin,
     results: BufReader<ChildStdout>,
     shared: Arc<Shared>,
@@ -145,6 +145,7 @@ impl Worker {
             .and_then(|_| spawn().spawn(move || listen(complaints, &heard)))
             .map_err(|error| WorkerError::NotStarted(error.to_string()))?;
         let mut worker = Self {
+            encoding: launcher.encoding(),
             calls,
             results: BufReader::new(results),
             shared,
@@ -158,26 +159,21 @@ impl Worker {
         Ok(worker)
     }
 
-    /// Sends one line, which ends in a line break, and returns its result.
-    pub(crate) fn call(&mut self, line: &[u8]) -> Result<CallResult, WorkerError> {
+    /// Sends one encoded call, and returns its result.
+    pub(crate) fn call(&mut self, encoded: &[u8]) -> Result<CallResult, WorkerError> {
         self.shared.progress.fetch_add(1, Ordering::Relaxed);
-        let answer = self.exchange(line);
+        let result = self.exchange(encoded);
         self.shared.progress.fetch_add(1, Ordering::Relaxed);
-        match answer {
-            Ok(answer) if answer.ends_with(b"\n") => {
-                serde_json::from_slice(&answer).map_err(WorkerError::NotAResult)
-            }
-            Ok(answer) if answer.len() as u64 == MAX_LINE_BYTES => Err(WorkerError::TooLong),
-            _ => Err(self.death()),
-        }
+        result.map_err(|error| match error {
+            ReadError::Closed => self.death(),
+            ReadError::TooLong => WorkerError::TooLong,
+            ReadError::Malformed(why) => WorkerError::NotAResult(why),
+        })
     }
 
-    fn exchange(&mut self, line: &[u8]) -> io::Result<Vec<u8>> {
-        self.calls.write_all(line)?;
-        let mut answer = Vec::new();
-        let mut results = self.results.by_ref().take(MAX_LINE_BYTES);
-        results.read_until(b'\n', &mut answer)?;
-        Ok(answer)
+    fn exchange(&mut self, encoded: &[u8]) -> Result<CallResult, ReadError> {
+        self.calls.write_all(encoded)?;
+        self.encoding.read_result(&mut self.results)
     }
 
     /// Describes the end of a process that has closed its pipes.

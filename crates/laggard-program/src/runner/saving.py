@@ -1,19 +1,24 @@
-"""Turns a replica's data and its messages into texts, and notices data that is kept elsewhere."""
+"""Turns a replica's data and its messages into UTF-8, and notices data that is kept elsewhere."""
 import collections
 import copyreg
 import enum
 import importlib
 import io
 import itertools
+import operator
 import pickle
 import sys
 import types
 
 from laggard_call import CALL, Unsupported
 
-# Pickles are full of control characters, which JSON is slow to escape. They swap with rarer bytes.
-CONTROLS, RARE = bytes(range(0x20)), bytes(range(0xC0, 0xE0))
-SWAP = bytes.maketrans(CONTROLS + RARE, RARE + CONTROLS)
+# These opcodes would take two bytes in UTF-8, which is slow to decode. They swap with rarer bytes.
+FREQUENT, RARE = b"\x81\x85\x86\x87\x8c\x94", b"\\^`{|\x7f"
+SWAP = bytes.maketrans(FREQUENT + RARE, RARE + FREQUENT)
+ATOMS = {type(None), bool, int, float, str, bytes}
+MIN_LOG_ENTRIES = 4
+CHUNK_ENTRIES = 16
+MAX_CACHED_BYTES = 1_000_000
 CONTAINERS = (list, tuple, set, frozenset, dict, collections.deque)
 SAVING_ERRORS = (pickle.PicklingError, AttributeError, TypeError, ValueError)
 # A larger global is taken for a constant, because comparing it would slow down every call.
@@ -133,11 +138,92 @@ def pack(data, name):
     saved = pickled(data)
     if saved is None:
         raise Unsupported(why_unsaved(data, name, []))
-    return saved.translate(SWAP).decode("latin-1")
+    return to_utf8(saved)
 
 
-def unpack(text):
-    return pickle.loads(text.encode("latin-1").translate(SWAP))
+def to_utf8(saved):
+    return saved.translate(SWAP).decode("latin-1").encode()
+
+
+def unpack(packed):
+    return pickle.loads(packed.decode().encode("latin-1").translate(SWAP))
+
+
+def is_immutable(value, depth=4):
+    if isinstance(value, tuple) and depth and not hasattr(value, "__dict__"):
+        return ATOMS.issuperset(map(type, value)) or all(is_immutable(part, depth - 1) for part in value)
+    return type(value) in ATOMS or isinstance(value, enum.Enum)
+
+
+class ChunkCache(dict):
+    """The entries of each chunk. They always come from its pickle, so no result depends on a hit."""
+
+    size = 0
+
+    def __missing__(self, chunk):
+        self.size += len(chunk)
+        return self.setdefault(chunk, pickle.loads(chunk))
+
+
+class States:
+    """Saves and restores replicas.
+
+    A log, which is any list of immutable entries in self, is often most of a state, and few calls
+    change it. So it is pickled apart, in chunks, and only those that have changed are pickled again.
+    """
+
+    def __init__(self, may_split):
+        self.may_split = may_split
+        self.cache = ChunkCache()
+        # The entries and the chunks of each log at the beginning of this call, by its attribute.
+        self.restored = {}
+
+    def begin_call(self):
+        self.restored = {}
+        if self.cache.size > MAX_CACHED_BYTES:
+            self.cache = ChunkCache()
+
+    def restore(self, state):
+        replica, logs = unpack(state)
+        for name, chunks in logs.items():
+            entries = []
+            for chunk in chunks:
+                entries += self.cache[chunk]
+            vars(replica)[name][:] = entries
+            self.restored[name] = entries, chunks
+        return replica
+
+    def save(self, replica):
+        logs, emptied = {}, []
+        if self.may_split:
+            for name, log in getattr(replica, "__dict__", {}).items():
+                if type(log) is list and len(log) >= MIN_LOG_ENTRIES and (chunks := self.chunks_of(name, log)):
+                    logs[name] = chunks
+                    # The list itself stays in place, because other objects may refer to it.
+                    emptied.append((log, log[:]))
+                    log.clear()
+        saved = pickled((replica, logs))
+        for log, entries in emptied:
+            log += entries
+        # An iterator would lose its position in an emptied list.
+        if saved and logs and (b"\x04iter" in saved or b"\x08reversed" in saved):
+            saved = pickled((replica, {}))
+        if saved is None:
+            raise Unsupported(why_unsaved(replica, "self", []))
+        return to_utf8(saved)
+
+    def chunks_of(self, name, log):
+        """Returns None if an entry can change, or cannot be saved."""
+        entries, chunks = self.restored.get(name, ((), []))
+        if len(log) == len(entries) and all(map(operator.is_, log, entries)):
+            return chunks
+        unchanged = [*map(operator.is_, log, entries), False].index(False)
+        if not all(map(is_immutable, reversed(log[unchanged:]))):
+            return None
+        chunks = chunks[: unchanged // CHUNK_ENTRIES]
+        for start in range(len(chunks) * CHUNK_ENTRIES, len(log), CHUNK_ENTRIES):
+            chunks.append(pickled(log[start : start + CHUNK_ENTRIES]))
+        return chunks if all(chunks) else None
 
 
 def attributes(thing):
