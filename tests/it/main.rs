@@ -20,6 +20,7 @@ mod overrides;
 mod play;
 mod presets;
 mod programs;
+mod python_state;
 mod quiz;
 mod recording;
 mod rewind;

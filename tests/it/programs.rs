@@ -200,20 +200,23 @@ fn what_cannot_work_is_named_with_its_replacement() {
     for statement in [
         "import helper; self.later = [helper.later]",
         "self.ids = (n for n in range(9))",
-        "self.me = self; self.lock = threading.Lock()",
+        "self.me = self; self.file = open(os.devnull)",
+        "lock = threading.Lock(); lock.acquire(); lock.acquire()",
+        "input()",
+        "inbox.put(1)",
         "node.send(node.name, self.entries.items())",
         "threading.Timer(1, print).start()",
         "import queue; queue.Queue().get()",
         "import time; time.sleep(1)",
         "import asyncio; asyncio.run(asyncio.sleep(1))",
         "yield",
-        "global count; count += 1",
+        "global count; count += 1; self.id = count",
         "next(ids)",
         "Replica.ticks = 1",
         "node.ticks = 1",
         "import helper; helper.fail()",
     ] {
-        let globals = "import itertools, threading\ncount, ids = 0, itertools.count()\n";
+        let globals = "import itertools, queue, threading\ncount, ids, inbox = 0, itertools.count(), queue.Queue()\n";
         folder.write("r.py", &(with_statement(statement) + globals));
         let output = folder.transcript(&["check stage.yaml --program r.py"]);
         let _ = writeln!(

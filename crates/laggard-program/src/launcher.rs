@@ -21,11 +21,12 @@ use crate::encoding::Encoding;
 
 const START: &str = include_str!("runner/start.py");
 /// The names and the texts of the runner's modules. Each imports only earlier ones.
-const MODULES: [[&str; 2]; 5] = [
+const MODULES: [[&str; 2]; 6] = [
     ["laggard_call", include_str!("runner/call.py")],
     ["laggard_library", include_str!("runner/library.py")],
     ["laggard_saving", include_str!("runner/saving.py")],
     ["laggard_source", include_str!("runner/source.py")],
+    ["laggard_debugging", include_str!("runner/debugging.py")],
     ["laggard_runner", include_str!("runner.py")],
 ];
 /// The largest Python file, in bytes.

@@ -17,6 +17,7 @@ import time
 import types
 
 from laggard_call import CALL, Unsupported
+from laggard_debugging import DebuggingData
 from laggard_library import NO_ASYNC, adapt
 from laggard_saving import Globals, States, attributes, pack, register_functions, unpack
 from laggard_source import Source
@@ -58,6 +59,15 @@ class Printed(io.TextIOBase):
     def write(self, text):
         self.text += text[: MAX_PRINTED - len(self.text)]
         return len(text)
+
+    def __reduce__(self):
+        return "PRINTED"
+
+    def __repr__(self):
+        return "sys.stdout"
+
+
+PRINTED = Printed()
 
 
 class Request:
@@ -241,7 +251,8 @@ class Runner:
         self.replica_class = None
         self.globals = None
         self.states = None
-        self.printed = sys.stdout = sys.stderr = Printed()
+        self.debugging = None
+        self.printed = sys.stdout = sys.stderr = sys.__stdout__ = sys.__stderr__ = PRINTED
         # The call in progress, if any, and the CPU seconds that it may take.
         self.call = None
         self.limit = MAX_CALL_SECONDS
@@ -290,6 +301,7 @@ class Runner:
         source = self.read_source(modules)
         is_plain = source is not None and source.has_default_pickling()
         self.states = States(may_split=is_plain and source.ignores_identity())
+        self.debugging = DebuggingData(source if is_plain else None, vars(module), describe if self.has_texts else None)
         self.globals = Globals(modules)
         CALL.end_loading()
         self.printed.text = ""
@@ -304,7 +316,11 @@ class Runner:
         self.states.begin_call()
 
         event = call["event"]
-        replica = self.replica_class(NODE) if event == "start" else self.states.restore(call["state"])
+        if event == "start":
+            self.debugging.start()
+            replica = self.replica_class(NODE)
+        else:
+            replica = self.debugging.restore(call["state"], self.states)
         returned = None
         if event == "read":
             returned = replica.on_read(NODE, Request(call["name"], **json.loads(call["subject"])))
@@ -325,19 +341,21 @@ class Runner:
         printed, sent, replies = self.printed.text, CALL.sent, CALL.replies
         CALL.sent, CALL.replies = [], []
         result = {}
-        state = self.states.save(replica)
+        state, unread = self.debugging.save(replica, self.states)
         shows = b""
         for key in call["keys"]:
             value = replica.shows(key)
             if value is not None:
                 shows += key.encode() + ITEM_END + encode(as_value(value)) + ITEM_END
+        self.debugging.remove_globals()
         shared = self.globals.changed()
         if shared:
             raise Unsupported(f"it changed {shared}, which all replicas would share. Create it in __init__, in self.")
 
+        state += self.debugging.pack_unread(unread)
         # If the repetition of a start or a write differs, the texts tell in which attribute.
         if self.has_texts or call["event"] in ("start", "write"):
-            result["text"] = describe_state(self.states.restore(state))
+            result["text"] = describe_state(self.debugging.restore(state, self.states))
         if replies:
             result["reply"] = replies
         messages = self.messages(sent)

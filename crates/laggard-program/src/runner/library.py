@@ -145,6 +145,9 @@ def adapt_logging(logging):
         real_add(logger, handler)
 
     logging.Logger.addHandler = add_once
+    # A logger keeps the string that first named it. A pickle shows whether self shares that string, so
+    # without a copy, the first call of a process would differ from its repetition.
+    logging.Logger.__reduce__ = lambda logger: (logging.getLogger, (logger.name.encode().decode(),))
 
 
 def adapt_warnings(_module):
@@ -153,7 +156,60 @@ def adapt_warnings(_module):
     warnings.formatwarning = lambda message, category, *_place, **_line: f"{category.__name__}: {message}\n"
 
 
+class Lock:
+    """Stands for threading.Lock, which cannot be saved. A replica has only one thread."""
+
+    is_reentrant = False
+
+    def __init__(self):
+        self.depth = 0
+
+    def acquire(self, blocking=True, timeout=-1):
+        if self.depth and not self.is_reentrant:
+            if blocking and timeout < 0:
+                raise Unsupported("it would wait for ever for a lock that it already holds. Use threading.RLock.")
+            return False
+        self.depth += 1
+        return True
+
+    def release(self):
+        if not self.depth:
+            raise RuntimeError("release unlocked lock")
+        self.depth -= 1
+
+    def locked(self):
+        return self.depth > 0
+
+    def __exit__(self, *_error):
+        self.release()
+
+    def __repr__(self):
+        return f"{type(self).__name__}({'locked' if self.depth else ''})"
+
+    __enter__ = acquire
+    # The standard library calls these two.
+    _is_owned = locked
+    _at_fork_reinit = __init__
+
+
+class RLock(Lock):
+    is_reentrant = True
+
+
+def adapt_queue(queue):
+    queue.SimpleQueue = queue._PySimpleQueue
+
+
+def skip_breakpoint(*_arguments, **_options):
+    print(f"Skipped the breakpoint in line {sys._getframe(1).f_lineno}: a replica has no terminal. Use print().")
+
+
+def adapt_pdb(pdb):
+    pdb.set_trace = skip_breakpoint
+
+
 def adapt_threading(threading):
+    threading.Lock, threading.RLock = Lock, RLock
     threading.Thread.start = refuse_thread
     threading.Condition.wait = refuse_waiting
 
@@ -173,6 +229,8 @@ ADAPTERS = {
     "uuid": adapt_uuid,
     "logging": adapt_logging,
     "threading": adapt_threading,
+    "queue": adapt_queue,
+    "pdb": adapt_pdb,
     "asyncio": adapt_asyncio,
 }
 
@@ -196,12 +254,17 @@ class AdaptingFinder:
 
 
 class Numbered:
-    """A base of the program's classes. Without it, addresses would decide the order of a set."""
+    """A base of the program's classes. Without it, addresses would decide the order of a set, and
+    would get into texts about an object.
+    """
 
     __slots__ = ()
 
     def __hash__(self):
         return CALL.number_of(self)
+
+    def __repr__(self):
+        return f"<{type(self).__module__}.{type(self).__qualname__} object>"
 
 
 def is_hashed_by_address(base):
@@ -220,6 +283,8 @@ def adapt(is_own_file):
         return real_build(body, name, *bases, **options)
 
     builtins.__build_class__ = build_class
+    builtins.input = refusal("a replica has no keyboard, so remove input(). You can pause the run on the screen.")
+    sys.breakpointhook = skip_breakpoint
     _thread.start_new_thread = refuse_thread
     for name, adapter in ADAPTERS.items():
         if name in sys.modules:

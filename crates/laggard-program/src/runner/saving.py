@@ -6,11 +6,13 @@ import importlib
 import io
 import itertools
 import operator
+import os
 import pickle
 import sys
 import types
 
 from laggard_call import CALL, Unsupported
+from laggard_library import Lock
 
 # These opcodes would take two bytes in UTF-8, which is slow to decode. They swap with rarer bytes.
 FREQUENT, RARE = b"\x81\x85\x86\x87\x8c\x94", b"\\^`{|\x7f"
@@ -27,12 +29,11 @@ MAX_WATCHED_BYTES = 10_000
 REPLACEMENTS = {
     "function": "a lambda or an inner function of another module. Use a method, or a def at the top of a file.",
     "generator": "a generator. Use a list, or a number that you increase.",
-    "lock": "a lock. Remove it, because a replica handles one call at a time.",
-    "queue": "a queue for threads. Use collections.deque or heapq.",
+    "lock": "a lock. Use threading.Lock, or remove it.",
     "thread": "a thread. Do its work in on_tick.",
     "timer": "a timer. Keep a deadline, and check it in on_tick.",
     "dict_": "a view of a dictionary. Put list(...) around it.",
-    "textio": "a file. A replica has no disk, so use a list or print.",
+    "textio": "a file that it can read. A replica has no disk, so use a list.",
 }
 
 # Parts of the program that are saved as their index here, which is the same in every process.
@@ -77,6 +78,20 @@ def count_from(text):
     return eval(text, {"count": itertools.count})
 
 
+def log_file(path, encoding):
+    return open(path, "a", encoding=encoding)
+
+
+def reduce_file(file):
+    """A file that is only written can have no effect on a replica."""
+    if file.closed:
+        return log_file, (os.devnull, file.encoding)
+    if file.readable():
+        raise TypeError
+    file.flush()
+    return log_file, (file.name, file.encoding)
+
+
 class Cycle:
     """Stands for itertools.cycle, which Python 3.14 cannot save."""
 
@@ -97,6 +112,7 @@ class Cycle:
 
 
 itertools.cycle = Cycle
+copyreg.pickle(io.TextIOWrapper, reduce_file)
 copyreg.pickle(types.CellType, reduce_cell)
 copyreg.pickle(types.ModuleType, lambda module: (importlib.import_module, (module.__name__,)))
 copyreg.pickle(itertools.count, lambda count: (count_from, (repr(count),)))
@@ -235,7 +251,7 @@ def why_unsaved(data, name, outer):
     """Names the innermost attribute that cannot be saved. `outer` has the objects around `data`."""
     kind = type(data)
     for word, replacement in REPLACEMENTS.items():
-        if word in kind.__name__.lower() and kind.__module__.lstrip("_").startswith(("builtins", "thread", "queue", "io")):
+        if word in kind.__name__.lower() and kind.__module__.lstrip("_").startswith(("builtins", "thread", "io")):
             return f"{name} cannot be saved, because it holds {replacement}"
     if "<locals>" in kind.__qualname__:
         return f"{name} cannot be saved. Define the class {kind.__name__} at the top of the file."
@@ -302,7 +318,9 @@ class Globals:
     def watch_content(self, label, value):
         if type(value) is object:
             SENTINELS.append(value)
-        elif isinstance(value, (*CONTAINERS, itertools.count, Cycle)) or type(value).__module__ in self.modules:
+        elif type(value).__module__ == "queue":
+            self.watch_content(label, value.queue if hasattr(value, "queue") else value._queue)
+        elif isinstance(value, (*CONTAINERS, itertools.count, Cycle, Lock)) or type(value).__module__ in (*self.modules, "threading"):
             saved = pickled(value)
             if saved and len(saved) <= MAX_WATCHED_BYTES:
                 self.contents.append((label, value, saved))
