@@ -20,6 +20,8 @@ SWAP = bytes.maketrans(FREQUENT + RARE, RARE + FREQUENT)
 ATOMS = {type(None), bool, int, float, str, bytes}
 MIN_LOG_ENTRIES = 4
 CHUNK_ENTRIES = 16
+# No packed pickle has a character beyond U+00FF.
+CHUNK_SEPARATOR = "\u0100".encode()
 MAX_CACHED_BYTES = 1_000_000
 CONTAINERS = (list, tuple, set, frozenset, dict, collections.deque)
 SAVING_ERRORS = (pickle.PicklingError, AttributeError, TypeError, ValueError)
@@ -178,7 +180,7 @@ class ChunkCache(dict):
 
     def __missing__(self, chunk):
         self.size += len(chunk)
-        return self.setdefault(chunk, pickle.loads(chunk))
+        return self.setdefault(chunk, unpack(chunk))
 
 
 class States:
@@ -200,9 +202,10 @@ class States:
             self.cache = ChunkCache()
 
     def restore(self, state):
-        replica, logs = unpack(state)
-        for name, chunks in logs.items():
-            entries = []
+        rest, *all_chunks = state.split(CHUNK_SEPARATOR)
+        replica, logs = unpack(rest)
+        for name, start, end in logs:
+            entries, chunks = [], all_chunks[start:end]
             for chunk in chunks:
                 entries += self.cache[chunk]
             vars(replica)[name][:] = entries
@@ -210,11 +213,12 @@ class States:
         return replica
 
     def save(self, replica):
-        logs, emptied = {}, []
+        logs, all_chunks, emptied = [], [], []
         if self.may_split:
             for name, log in getattr(replica, "__dict__", {}).items():
                 if type(log) is list and len(log) >= MIN_LOG_ENTRIES and (chunks := self.chunks_of(name, log)):
-                    logs[name] = chunks
+                    logs.append((name, len(all_chunks), len(all_chunks) + len(chunks)))
+                    all_chunks += chunks
                     # The list itself stays in place, because other objects may refer to it.
                     emptied.append((log, log[:]))
                     log.clear()
@@ -223,10 +227,10 @@ class States:
             log += entries
         # An iterator would lose its position in an emptied list.
         if saved and logs and (b"\x04iter" in saved or b"\x08reversed" in saved):
-            saved = pickled((replica, {}))
+            saved, all_chunks = pickled((replica, [])), []
         if saved is None:
             raise Unsupported(why_unsaved(replica, "self", []))
-        return to_utf8(saved)
+        return CHUNK_SEPARATOR.join([to_utf8(saved), *all_chunks])
 
     def chunks_of(self, name, log):
         """Returns None if an entry can change, or cannot be saved."""
@@ -238,8 +242,11 @@ class States:
             return None
         chunks = chunks[: unchanged // CHUNK_ENTRIES]
         for start in range(len(chunks) * CHUNK_ENTRIES, len(log), CHUNK_ENTRIES):
-            chunks.append(pickled(log[start : start + CHUNK_ENTRIES]))
-        return chunks if all(chunks) else None
+            saved = pickled(log[start : start + CHUNK_ENTRIES])
+            if saved is None:
+                return None
+            chunks.append(to_utf8(saved))
+        return chunks
 
 
 def attributes(thing):
