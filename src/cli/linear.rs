@@ -32,7 +32,10 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let scenario = args
         .program
         .apply(&load_preset(args.preset())?, &args.set.values)?;
-    let scenario = apply_seed(args.story.apply(scenario)?, args.seed.value.map(Seed))?;
+    let scenario = apply_seed(
+        args.story.apply(scenario, &args.program)?,
+        args.seed.value.map(Seed),
+    )?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     let mut repl = Repl::new(scenario, seed);
     if let Some(file) = args.program.path() {

@@ -26,13 +26,7 @@ mod varied_delays;
 mod watch;
 mod why_seeds;
 
-use std::{
-    env,
-    ffi::OsString,
-    io::{self, IsTerminal as _},
-    path::Path,
-    sync::Arc,
-};
+use std::{env, ffi::OsString, path::Path, sync::Arc};
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
@@ -173,10 +167,14 @@ pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
 }
 
 /// Returns a random story of `stage`, which is shrunk if the stage's program fails it.
-pub(super) fn shrink_story(stage: &Arc<Scenario>, number: u64) -> CliResult<Arc<Scenario>> {
+pub(super) fn shrink_story(
+    stage: &Arc<Scenario>,
+    number: u64,
+    program: Option<&Path>,
+) -> CliResult<Arc<Scenario>> {
     let stories = Stories::new(stage)?;
-    if io::stderr().is_terminal() {
-        super::output::print_error(&format!("Looking for a short form of story {number}..."));
-    }
-    Ok(stories.shrink(number)?)
+    let program = program.map(ChildProgram::load).transpose()?;
+    let faster = program.map(|program| Arc::new(program.without_texts()) as Arc<dyn Program>);
+    let line = progress::percent_line(format!("Looking for a short form of story {number}"));
+    Ok(stories.shrink(number, faster, &|percent| line.set_position(percent as u64))?)
 }

@@ -52,9 +52,13 @@ impl ProgramArgs {
 
 impl StoryArg {
     /// Returns the chosen story of `stage`, or else `stage` itself.
-    pub(super) fn apply(self, stage: Arc<Scenario>) -> CliResult<Arc<Scenario>> {
+    pub(super) fn apply(
+        self,
+        stage: Arc<Scenario>,
+        program: &ProgramArgs,
+    ) -> CliResult<Arc<Scenario>> {
         match self.number {
-            Some(number) => edition::shrink_story(&stage, number),
+            Some(number) => edition::shrink_story(&stage, number, program.path()),
             None => Ok(stage),
         }
     }

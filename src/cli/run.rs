@@ -76,7 +76,10 @@ pub(super) fn run_preset(args: &RunArgs) -> CliResult {
 
 fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
     let scenario = args.program.apply(&load(&args.preset)?, &args.set.values)?;
-    let scenario = apply_seed(args.story.apply(scenario)?, args.seed.value.map(Seed))?;
+    let scenario = apply_seed(
+        args.story.apply(scenario, &args.program)?,
+        args.seed.value.map(Seed),
+    )?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     if format == ReportFormat::Json {
         if args.verbosity() != Verbosity::Normal {

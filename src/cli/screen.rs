@@ -128,7 +128,7 @@ impl LaunchOptions<'_> {
             program: self.program.map(Path::to_owned),
         };
         let scenario = program.apply(&load(self.preset)?, self.set)?;
-        apply_seed(self.story.apply(scenario)?, self.seed)
+        apply_seed(self.story.apply(scenario, &program)?, self.seed)
     }
 
     fn watcher(&self) -> CliResult<PresetWatcher> {

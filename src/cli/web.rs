@@ -132,7 +132,11 @@ pub(super) fn load_program(_: &Path) -> CliResult<Arc<dyn Program>> {
     Err(NeedsInstalledProgram("--program".into()).into())
 }
 
-pub(super) fn shrink_story(_: &Arc<Scenario>, _: u64) -> CliResult<Arc<Scenario>> {
+pub(super) fn shrink_story(
+    _: &Arc<Scenario>,
+    _: u64,
+    _: Option<&Path>,
+) -> CliResult<Arc<Scenario>> {
     Err(NeedsInstalledProgram("--story".into()).into())
 }
 

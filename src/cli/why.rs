@@ -152,7 +152,7 @@ impl WhyArgs {
 
     fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
         let scenario = self.program.apply(&load(&self.preset)?, &self.set.values)?;
-        let scenario = self.story.apply(scenario)?;
+        let scenario = self.story.apply(scenario, &self.program)?;
         let seed = self.seed.value.map_or(scenario.seed, Seed);
         Ok((scenario, seed))
     }

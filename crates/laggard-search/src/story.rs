@@ -10,30 +10,31 @@
 //!                 └──────── a smaller plan ◄── failure ◄──┘
 //! ```
 
+mod effort;
 mod episodes;
 mod plan;
 mod script;
 
 use std::sync::Arc;
 
-use laggard_explain::stage::{StageFailure, StageResult, play};
+use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_preset::DEFAULT_LATENCY;
-use laggard_sim::scenario::{Scenario, StoryRules};
+use laggard_sim::{
+    protocol::program::Program,
+    scenario::{Scenario, StoryRules},
+};
 use serde_json::json;
 use serde_yaml::Value as Yaml;
 use thiserror::Error;
 
-use self::{plan::StoryPlan, script::ScriptWriter};
+use self::{effort::ShrinkingEffort, plan::StoryPlan, script::ScriptWriter};
 use crate::find::{PresetSections, SearchError, parse_like, yaml_section};
 
 /// The number of seeds with which a smaller story is tried, because any change alters its delays.
 const SHRINKING_SEEDS: u64 = 3;
 /// The number of seeds with which the failing episode is tried alone. Such a run is cheap, and a
-/// race may need many.
+/// race may need many. Each earlier episode that is tried with it halves the number.
 const EPISODE_SEEDS: u64 = 40;
-/// Shrinking ends after it has played this many times the steps of the whole story. A limit in time
-/// would give different stories on different machines.
-const SHRINKING_EFFORT: usize = 30;
 
 /// Draws the stories of one stage.
 #[derive(Debug)]
@@ -100,15 +101,23 @@ impl Stories {
     /// requirement. The search has a limit, so a rare failure may stay long. If the program does not
     /// fail the story, returns all of it.
     ///
+    /// The search calls `faster_program` if there is one, which must behave like the stage's own.
+    /// After each run, `on_progress` gets the percentage of the limit that has been used.
+    ///
     /// # Errors
     /// Fails as [`Self::draw`] does.
-    pub fn shrink(&self, number: u64) -> Result<Arc<Scenario>, StoryError> {
+    pub fn shrink(
+        &self,
+        number: u64,
+        faster_program: Option<Arc<dyn Program>>,
+        on_progress: &dyn Fn(usize),
+    ) -> Result<Arc<Scenario>, StoryError> {
         let whole = self.draw(number)?;
-        let mut steps_left = SHRINKING_EFFORT * whole.script.len();
-        let Some(mut failed) = self.try_plan(self.plan(number), &mut steps_left)? else {
+        let mut effort = ShrinkingEffort::new(&whole, faster_program, on_progress);
+        let Some(mut failed) = self.try_plan(self.plan(number), &mut effort)? else {
             return Ok(whole);
         };
-        while let Some(smaller) = self.find_smaller(&failed, &mut steps_left)? {
+        while let Some(smaller) = self.find_smaller(&failed, &mut effort)? {
             failed = smaller;
         }
         let key = failed
@@ -125,13 +134,13 @@ impl Stories {
     fn find_smaller(
         &self,
         failed: &FailedStory,
-        steps_left: &mut usize,
+        effort: &mut ShrinkingEffort<'_>,
     ) -> Result<Option<FailedStory>, StoryError> {
         for plan in self.candidates(failed) {
-            if *steps_left == 0 {
+            if effort.is_exhausted() {
                 break;
             }
-            if let Some(smaller) = self.try_plan(plan, steps_left)?
+            if let Some(smaller) = self.try_plan(plan, effort)?
                 && smaller.failure.kind == failed.failure.kind
             {
                 return Ok(Some(smaller));
@@ -149,8 +158,12 @@ impl Stories {
             if last + 1 < plan.episodes.len() {
                 candidates.push(plan.with_episodes(&plan.episodes[..=last]));
             }
-            let alone = plan.with_episodes(&plan.episodes[last..=last]);
-            candidates.extend((0..EPISODE_SEEDS).map(|variant| alone.reseeded(variant)));
+            // A failure may need what the episodes just before it have left, such as a leader.
+            for first in (0..=last).rev().take(plan.episodes.len() - 1) {
+                let ending = plan.with_episodes(&plan.episodes[first..=last]);
+                let seeds = EPISODE_SEEDS >> (last - first);
+                candidates.extend((0..seeds).map(|variant| ending.reseeded(variant)));
+            }
         }
         let smaller = plan.smaller_plans(&self.rules);
         for variant in 0..SHRINKING_SEEDS {
@@ -162,11 +175,13 @@ impl Stories {
     fn try_plan(
         &self,
         plan: StoryPlan,
-        steps_left: &mut usize,
+        effort: &mut ShrinkingEffort<'_>,
     ) -> Result<Option<FailedStory>, StoryError> {
         let preset = self.preset(&plan, None)?;
-        *steps_left = steps_left.saturating_sub(preset.script.len());
-        Ok(match play(&preset, preset.seed) {
+        if effort.has_passed(&preset) {
+            return Ok(None);
+        }
+        Ok(match effort.play(&preset) {
             StageResult::Failed(failure) => Some(FailedStory {
                 plan,
                 preset,

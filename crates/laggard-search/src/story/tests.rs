@@ -1,5 +1,6 @@
 use std::collections::BTreeSet;
 
+use laggard_explain::stage::play;
 use laggard_run::script::step_command;
 use laggard_sim::{
     RandomPurpose, Seed,
@@ -80,7 +81,7 @@ fn a_shrunk_story_is_shorter_and_breaks_the_same_requirement() {
     ] {
         for number in seeds(runs(1, 8)) {
             let whole = stories.draw(number).expect("a story");
-            let shrunk = stories.shrink(number).expect("a story");
+            let shrunk = stories.shrink(number, None, &|_| {}).expect("a story");
             let [before, after] =
                 [&whole, &shrunk].map(|story| result(story).failure().expect("a failure").kind);
             assert_eq!(before, after);
@@ -91,6 +92,23 @@ fn a_shrunk_story_is_shorter_and_breaks_the_same_requirement() {
             );
         }
     }
+}
+
+#[test]
+fn large_states_use_up_the_limit_of_shrinking_sooner() {
+    let first_percentage = |program: Tampered| {
+        let story = with_program(scenario("title: T\nscript: [{pause: 20s}]"), program);
+        let used = std::cell::Cell::new(0);
+        ShrinkingEffort::new(&story, None, &|percent| used.set(percent)).play(&story);
+        used.get()
+    };
+    let small = first_percentage(Tampered(|_, _| {}));
+    let large = first_percentage(Tampered(|_, result| {
+        result.state = format!("{} 0 value", "k".repeat(200_000));
+        result.text = "large".to_owned();
+        result.send.clear();
+    }));
+    assert!(0 < small && 2 * small < large, "{small} and {large}");
 }
 
 #[test]

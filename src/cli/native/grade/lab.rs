@@ -137,9 +137,14 @@ fn grade_all<'a>(
     let runs = tasks.iter().map(|(_, stage)| stage.runs.len() as u64);
     let progress = progress_line(0, runs.sum());
     let results = threads::map(&tasks, thread_count(args.threads.value), |(file, stage)| {
+        let mut runs_left = stage.runs.len() as u64;
+        let after_run = || {
+            runs_left -= 1;
+            progress.inc(1);
+        };
         let grade = ChildProgram::load(&file.path)
-            .map(|program| stage.grade(program.without_texts(), MAX_STAGE_TIME));
-        progress.inc(stage.runs.len() as u64);
+            .map(|program| stage.grade(program.without_texts(), MAX_STAGE_TIME, after_run));
+        progress.inc(runs_left);
         grade
     });
     if results

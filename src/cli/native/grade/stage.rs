@@ -188,12 +188,18 @@ impl GradingStage {
     }
 
     /// Plays the runs until one does not pass, or until they have taken `limit` in wall time.
-    pub(super) fn grade(&self, program: impl Program + 'static, limit: Duration) -> StageGrade {
+    pub(super) fn grade(
+        &self,
+        program: impl Program + 'static,
+        limit: Duration,
+        mut after_run: impl FnMut(),
+    ) -> StageGrade {
         let program = Arc::new(SupervisedProgram::starting_now(program, limit));
         for (run, StageRun { scenario, seed, .. }) in self.runs.iter().enumerate() {
             let scenario = Scenario::clone(scenario).with_program(program.clone());
             let scenario = scenario.expect("the runs of a suitable stage suit a program");
             let result = play(&Arc::new(scenario), *seed);
+            after_run();
             if let Some(reason) = program.obstacle.get().cloned() {
                 return StageGrade::NotGraded { run, reason };
             }
@@ -307,9 +313,9 @@ mod tests {
     #[test]
     fn a_stage_that_runs_out_of_wall_time_is_not_graded() {
         let stage = first_stage();
-        let in_time = stage.grade(IdleProgram, Duration::MAX);
+        let in_time = stage.grade(IdleProgram, Duration::MAX, || {});
         assert!(matches!(in_time, StageGrade::Failed { .. }), "{in_time:?}");
-        let late = stage.grade(IdleProgram, Duration::ZERO);
+        let late = stage.grade(IdleProgram, Duration::ZERO, || {});
         assert!(matches!(late, StageGrade::NotGraded { .. }), "{late:?}");
     }
 }
