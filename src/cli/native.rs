@@ -178,3 +178,8 @@ pub(super) fn shrink_story(
     let line = progress::percent_line(format!("Looking for a short form of story {number}"));
     Ok(stories.shrink(number, faster, &|percent| line.set_position(percent as u64))?)
 }
+
+/// Returns the stories with which `stage` is graded by default, or none if they are invalid.
+pub(super) fn stories_of(stage: &Scenario) -> Vec<Arc<Scenario>> {
+    grade::stories_of(&Arc::new(stage.clone()))
+}

@@ -140,6 +140,11 @@ pub(super) fn shrink_story(
     Err(NeedsInstalledProgram("--story".into()).into())
 }
 
+/// Returns no stories, because a page cannot grade.
+pub(super) fn stories_of(_: &Scenario) -> Vec<Arc<Scenario>> {
+    Vec::new()
+}
+
 pub(super) fn watcher(
     _: &str,
     _: &[String],

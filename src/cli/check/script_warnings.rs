@@ -4,13 +4,17 @@
 use laggard_live::shortest_round_trip;
 use laggard_run::{RunReport, script::step_command};
 use laggard_sim::{
-    Simulation,
+    SimDuration, Simulation,
     action::{Command, HealTarget, KeyOperation, NodeFault},
     cache::CacheCommand,
+    net::LinkChange,
     scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
 
-use crate::cli::input::{find_lesson, is_unknown_name};
+use crate::cli::{
+    edition,
+    input::{find_lesson, is_unknown_name},
+};
 use crate::course::parts::Part;
 
 /// At most one in this many sentences of a lesson should lack a claim.
@@ -23,6 +27,9 @@ pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<St
         warnings.extend(short_timeout(report.timeline.restarted().simulation()));
     }
     warnings.extend(scenario.stage.iter().flat_map(|stage| broken_links(stage)));
+    if scenario.stage.is_some() || scenario.settings.program().is_some() {
+        warnings.extend(long_delay(scenario));
+    }
     if scenario.lesson.is_some() {
         warnings.extend(missing_claims(&scenario.script));
     }
@@ -48,6 +55,51 @@ fn broken_links(stage: &Stage) -> Vec<String> {
         ));
     }
     warnings
+}
+
+/// Returns a warning if a question and its answer can take longer than the timeout, in the stage's
+/// script or in one of its stories.
+fn long_delay(stage: &Scenario) -> Option<String> {
+    let mut delays = Vec::new();
+    for story in edition::stories_of(stage) {
+        delays.extend(delays_of(&story, "a network of `stage.stories`", |_| {
+            "an episode of `stage.stories`".to_owned()
+        }));
+    }
+    // The last of equal delays is named, and stories may only have inherited the stage's network.
+    delays.extend(delays_of(stage, "`network`", |step| {
+        format!("line {}", step.line)
+    }));
+    let (delay, source) = delays.into_iter().max_by_key(|(delay, _)| *delay)?;
+    let (round_trip, timeout) = (delay * 2, stage.settings.timeout);
+    (round_trip > timeout).then(|| {
+        format!(
+            "{source} delays a message by up to {delay}, so a right program that waits for a peer \
+             can miss the timeout of {timeout}; set a `timeout` well above {round_trip}"
+        )
+    })
+}
+
+/// Returns the longest delay of each latency in `scenario`, with the name of its source.
+fn delays_of(
+    scenario: &Scenario,
+    network_name: &str,
+    step_name: impl Fn(&ScriptStep) -> String,
+) -> Vec<(SimDuration, String)> {
+    let mut delays = Vec::new();
+    for step in &scenario.script {
+        if let Some(Command::SetLink {
+            change: LinkChange::Delay(delay),
+            ..
+        }) = step_command(step)
+        {
+            delays.push((delay.tail_latency(), step_name(step)));
+        }
+    }
+    for profile in scenario.network.profiles() {
+        delays.push((profile.delay.tail_latency(), network_name.to_owned()));
+    }
+    delays
 }
 
 /// Returns a warning if no replica can collect the answers of a level before the timeout.
@@ -245,6 +297,43 @@ mod tests {
         ] {
             let found = warnings(&format!("title: T\nstage: {{{stage}}}"));
             assert_eq!(found.lines().count(), count, "{found}");
+        }
+    }
+
+    #[test]
+    fn a_stage_gets_a_warning_if_any_of_its_delays_does_not_fit_into_its_timeout_twice() {
+        for (sections, source) in [
+            (
+                "stage: {}\nnetwork: {latency: {uniform: {min: 1ms, max: 10s}}}",
+                "`network`",
+            ),
+            ("stage: {}\nscript: [{set: {latency: 10s}}]", "line 4"),
+            (
+                "stage: {stories: {episodes: [late_messages]}}",
+                "an episode",
+            ),
+            (
+                "stage: {stories: {episodes: [new_key], networks: [{latency: 1s}, {latency: 10s}]}}",
+                "a network",
+            ),
+        ] {
+            let [short, long] = [19, 21].map(|seconds| {
+                warnings(&format!(
+                    "title: T\ncluster: {{replication: {{leaderless: {{timeout: {seconds}s}}}}}}\n{sections}"
+                ))
+            });
+            assert!(short.starts_with(source), "{sections}: {short}");
+            assert_eq!(long, "", "{sections}");
+        }
+    }
+
+    #[test]
+    fn no_built_in_stage_has_a_delay_that_is_too_long() {
+        for name in crate::presets::LAB_PARTS
+            .iter()
+            .flat_map(|(_, stages)| *stages)
+        {
+            assert_eq!(long_delay(&laggard_testkit::built_in(name)), None, "{name}");
         }
     }
 

@@ -31,6 +31,7 @@ use laggard_support::{
 };
 use strum::{Display, VariantArray};
 
+pub(super) use self::stage::stories_of;
 use self::{
     class_list::{ClassList, MARK_PREFIX, SubmissionMark},
     files::{SubmissionFiles, SubmissionKind, is_archive},

@@ -108,6 +108,13 @@ pub(super) fn load_stages(
     Ok((!stages.is_empty()).then_some(stages))
 }
 
+/// Returns the stories among the runs of the stage `preset`, or none if they are invalid.
+pub(in crate::cli) fn stories_of(preset: &Arc<Scenario>) -> Vec<Arc<Scenario>> {
+    let runs = runs_of(preset, Seed(0)).unwrap_or_default();
+    let stories = runs.into_iter().filter(|run| run.story.is_some());
+    stories.map(|run| run.scenario).collect()
+}
+
 fn preset_names(argument: &str) -> CliResult<Vec<String>> {
     // A folder of submissions may be called `lab` too.
     if let Some(names) = lab_part(argument) {
