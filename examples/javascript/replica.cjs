@@ -11,6 +11,7 @@ class Replica {
 
   shows(key) {
     // Returns the value on this replica's card, or undefined.
+    // An optional method status() can return a few words to show below it.
     return this.values[key];
   }
 

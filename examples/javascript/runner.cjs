@@ -68,7 +68,17 @@ function perform(Replica, call) {
 
   const state = pack(replica);
   const shows = Object.fromEntries(call.keys.map((key) => [key, asValue(replica.shows(key))]));
-  return { state, shows, send, reply };
+  return { state, shows, send, reply, status: statusOf(replica) };
+}
+
+/** Returns the result of status(), or a property of that name. An error in it is no failure. */
+function statusOf(replica) {
+  try {
+    const status = typeof replica.status === "function" ? replica.status() : replica.status;
+    return asValue(status) ?? undefined;
+  } catch (error) {
+    return `status(): ${error}`;
+  }
 }
 
 /** Returns `data` as JSON, and refuses what JSON would silently lose. */

@@ -51,6 +51,7 @@ pub(crate) mod pictures;
 mod practice;
 mod presenter;
 mod primary;
+mod program_messages;
 mod programs;
 mod prompts;
 mod properties;

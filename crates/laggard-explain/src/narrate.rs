@@ -24,7 +24,7 @@ use laggard_sim::{
     cache::CacheEventKind,
     data::CausalOrder,
     phrase,
-    protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent},
+    protocol::{CoordinatorAction, Liveness, primary::ReplicationEvent, program::MessageContent},
 };
 use laggard_support::text::pluralize;
 use serde::Serialize;
@@ -89,6 +89,10 @@ pub enum EventCategory {
     /// The network dropped a message.
     #[serde(rename = "died")]
     MessageDropped,
+    /// A program has sent or received a message.
+    ProgramMessage,
+    /// A message that a program repeats unchanged has arrived or was dropped.
+    RepeatedMessage,
     /// An operation failed, or a replica is suspected to have failed.
     Failed,
     /// An anomaly, whose kind the text names.
@@ -103,6 +107,19 @@ pub enum EventCategory {
     /// A replica's status changed, or another replica's belief about that status changed.
     #[serde(untagged)]
     StatusChanged(NodeStatus),
+}
+
+impl EventCategory {
+    /// Returns the category of an event in the life of a program's message. The sending of a
+    /// repetition has none.
+    pub fn of_program_message(event: &EventKind) -> Option<Self> {
+        match (event, content_of(event)?.is_repetition) {
+            (Sent { .. }, true) => None,
+            (_, true) => Some(Self::RepeatedMessage),
+            (Dropped { .. }, false) => Some(Self::MessageDropped),
+            (_, false) => Some(Self::ProgramMessage),
+        }
+    }
 }
 
 /// Makes event lines from the facts of a timeline.
@@ -134,6 +151,44 @@ impl Narrator<'_> {
             marks,
             ..line
         })
+    }
+
+    /// Returns the line for a fact about a program's message, which ends in the message's text.
+    pub fn program_message_line(self, fact: &Fact) -> Option<EventLine> {
+        Some(EventLine {
+            position: fact.position,
+            category: EventCategory::of_program_message(&fact.kind)?,
+            text: self.program_message_sentence(fact)?,
+            writes: Vec::new(),
+            marks: Vec::new(),
+            cause: None,
+            value: None,
+            node: None,
+            is_operation: false,
+        })
+    }
+
+    /// Says what happened to a program's message, and quotes it. Returns `None` for other facts.
+    pub fn program_message_sentence(self, fact: &Fact) -> Option<String> {
+        let text = content_of(&fact.kind)?.text.replace('\n', " ");
+        let words = FactWords::new(self.timeline, fact.position, Detail::Full);
+        let event = match fact.kind {
+            Sent { from, to, .. } => {
+                words.replica_did(from, format!("sent to {}", words.replica(to)))
+            }
+            Delivered { from, to, .. } => {
+                words.replica_did(to, format!("received from {}", words.replica(from)))
+            }
+            Dropped {
+                from,
+                to,
+                kind,
+                reason,
+                ..
+            } => words.drop_sentence(from, to, kind, None, reason),
+            _ => return None,
+        };
+        Some(format!("{event}: {text}"))
     }
 
     pub(crate) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
@@ -305,6 +360,7 @@ impl Narrator<'_> {
             SessionMoved { .. }
             | EventKind::DropOrdered { .. }
             | EventKind::ProgramPrinted { .. }
+            | EventKind::ProgramStatusChanged { .. }
             | EventKind::MessageFault { .. }
             | EventKind::Membership { .. }
             | ConfigChanged(_) => EventCategory::SettingChanged,
@@ -405,6 +461,15 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
     })
 }
 
+fn content_of(event: &EventKind) -> Option<&MessageContent> {
+    match event {
+        Sent { content, .. } | Delivered { content, .. } | Dropped { content, .. } => {
+            content.as_deref()
+        }
+        _ => None,
+    }
+}
+
 /// Returns the operation whose client takes part in the event, after its request.
 pub fn operation_of(event: &EventKind) -> Option<OperationId> {
     match event {
@@ -439,6 +504,7 @@ pub fn node_of(event: &EventKind) -> Option<NodeId> {
         | Replication { node, .. }
         | Purged { node, .. }
         | EventKind::Membership { node, .. }
+        | EventKind::ProgramStatusChanged { node, .. }
         | EventKind::NodeFault { node, .. }
         | Redirected { from: node, .. }
         | ReadRepeated { from: node, .. }

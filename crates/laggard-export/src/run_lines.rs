@@ -106,11 +106,14 @@ struct FactLine<'a> {
 impl<'a> FactLine<'a> {
     fn new(fact: &Fact, timeline: &'a Timeline) -> Self {
         let replicas = timeline.simulation().replicas();
+        let narrator = Narrator { timeline };
         Self {
             position: fact.position.into(),
             fact: (&fact.kind).into(),
             replica: node_of(&fact.kind).map(|node| &*replicas[node.index()].name),
-            text: Narrator { timeline }.sentence(fact, Detail::Full).text,
+            text: narrator
+                .program_message_sentence(fact)
+                .unwrap_or_else(|| narrator.sentence(fact, Detail::Full).text),
         }
     }
 }

@@ -18,8 +18,10 @@ use std::{collections::BTreeMap, fmt::Write as _};
 use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, DropReason, EventKind, Fact, MessageId, NodeId, OperationId, OperationOutcome,
+    WriteId,
     action::Command,
     cache::WriteRule,
+    protocol::{MessageKind, program::MessageContent},
     protocol::{primary::MongoError, sql::SqlError},
     scenario::Scenario,
 };
@@ -244,11 +246,12 @@ impl ShivizLog {
                 kind,
                 carries,
                 op,
+                content,
                 ..
             } => {
                 let after = op.and_then(|op| self.take_request_event(op, *from));
-                let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
-                let text = format!("sends {}: {}{cargo}", name(to), kind.name());
+                let cargo = message_text(*kind, *carries, content.as_deref());
+                let text = format!("sends {}: {cargo}", name(to));
                 let sending = self.add_event(self.replicas[from.index()], &text, after);
                 self.sent.insert(*message, sending);
             }
@@ -258,11 +261,12 @@ impl ShivizLog {
                 to,
                 kind,
                 carries,
+                content,
                 ..
             } => {
                 let after = self.sent.remove(message);
-                let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
-                let text = format!("receives from {}: {}{cargo}", name(from), kind.name());
+                let cargo = message_text(*kind, *carries, content.as_deref());
+                let text = format!("receives from {}: {cargo}", name(from));
                 self.add_event(self.replicas[to.index()], &text, after);
             }
             EventKind::Dropped {
@@ -379,6 +383,18 @@ impl ShivizLog {
             let _ = writeln!(text, "{event}\n{} {{{counts}}}", self.hosts[*host]);
         }
         text
+    }
+}
+
+fn message_text(
+    kind: MessageKind,
+    carries: Option<WriteId>,
+    content: Option<&MessageContent>,
+) -> String {
+    match (content, carries) {
+        (Some(content), _) => content.text.replace('\n', " "),
+        (None, Some(write)) => format!("{} {write}", kind.name()),
+        (None, None) => kind.name().to_owned(),
     }
 }
 

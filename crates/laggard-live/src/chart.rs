@@ -6,6 +6,7 @@
 //! follower         a second simulation that repeats the run and extends the chart
 //! cache_recorder   the part of the follower that charts the cache
 //! services         the part of the follower that notes when replicas serve operations
+//! program_trace    the messages and statuses of a user's program
 //! causal_past      the causal past of an event
 //! ```
 
@@ -13,6 +14,7 @@ mod cache_recorder;
 mod causal_past;
 mod follower;
 mod key_chart;
+mod program_trace;
 mod services;
 #[cfg(test)]
 mod tests;
@@ -24,3 +26,4 @@ pub use key_chart::{
     ChartEvent, Cut, Disagreement, Holding, KeyChart, MarkKind, OperationMark, Service,
     ServiceKind, Wire, WireEnd,
 };
+pub use program_trace::{ProgramTrace, StatusChange, TracedMessage};

@@ -907,7 +907,7 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
         .collect()
 }
 
-/// Returns the message that a fact has dropped, unless it is gossip that carries no write.
+/// Returns the message that a fact has dropped, unless it is routine and carries no write.
 fn shown_drop(fact: &Fact) -> Option<DroppedMessage> {
     match fact.kind {
         EventKind::Dropped {
@@ -916,15 +916,23 @@ fn shown_drop(fact: &Fact) -> Option<DroppedMessage> {
             kind,
             carries,
             reason,
+            ref content,
             ..
-        } if !kind.is_gossip() || carries.is_some() => Some(DroppedMessage {
-            from,
-            to,
-            kind,
-            carries,
-            at: fact.position.time,
-            reason,
-        }),
+        } if !kind.is_gossip()
+            || carries.is_some()
+            || content
+                .as_ref()
+                .is_some_and(|content| !content.is_repetition) =>
+        {
+            Some(DroppedMessage {
+                from,
+                to,
+                kind,
+                carries,
+                at: fact.position.time,
+                reason,
+            })
+        }
         _ => None,
     }
 }

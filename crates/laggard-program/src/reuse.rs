@@ -73,6 +73,7 @@ fn size_of_result(result: &CallResult) -> usize {
     ENTRY_BYTES
         + result.state.len()
         + result.text.len()
+        + result.status.len()
         + result.printed.len()
         + messages.sum::<usize>()
 }

@@ -148,6 +148,16 @@ def describe_state(replica):
     return "\n".join(lines)[:MAX_TEXT] or "no data"
 
 
+def status_of(replica):
+    """Returns the result of status(), or an attribute of that name. As in describe, an error is no failure."""
+    try:
+        status = getattr(replica, "status", None)
+        status = status() if callable(status) else status
+        return "" if status is None else printable(str(status))
+    except (Exception, Unsupported) as error:
+        return printable(f"status(): {type(error).__name__}: {error}")
+
+
 def as_value(value):
     """Anything but a text is no client's value, which laggard then reports."""
     return value if value is None or isinstance(value, str) else describe(value)
@@ -347,6 +357,8 @@ class Runner:
             value = replica.shows(key)
             if value is not None:
                 shows += key.encode() + ITEM_END + encode(as_value(value)) + ITEM_END
+        if self.has_texts:
+            result["status"] = status_of(replica)
         self.debugging.remove_globals()
         shared = self.globals.changed()
         if shared:

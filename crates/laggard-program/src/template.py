@@ -26,3 +26,7 @@ class Replica:
     def on_tick(self, node):
         # This is called once a second.
         pass
+
+    def status(self):
+        # Optional. Returns a few words to show below the card, or None.
+        return None

@@ -22,6 +22,7 @@ mod clocks;
 mod commands;
 mod grid;
 mod marks;
+mod program;
 mod rows;
 mod ruler;
 mod scene;
@@ -54,11 +55,13 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use axis::TimeAxis;
 use chosen_bars::ChosenBar;
 use clients::Clients;
 use clocks::ClockLabels;
 use commands::Named;
 use grid::{Content, Grid};
+use program::Zoom;
 use window::Extent;
 
 use rows::{Lane, Rows};
@@ -84,6 +87,7 @@ pub struct Ribbons<'a> {
     shows_causes: bool,
     has_lanes: bool,
     acting: Option<ClientId>,
+    zoom: Option<Zoom>,
 }
 
 /// The chart of one key, with a snapshot that has this key in focus.
@@ -110,6 +114,7 @@ impl<'a> Ribbons<'a> {
             shows_causes: false,
             has_lanes: false,
             acting: None,
+            zoom: None,
         }
     }
 
@@ -139,6 +144,9 @@ impl<'a> Ribbons<'a> {
     /// Returns the last position that may be shown. During a question this is the playhead, because
     /// the future would give away the answer. The failure of a stage needs no future.
     fn end(&self) -> RunPosition {
+        if let Some(zoom) = &self.zoom {
+            return zoom.end;
+        }
         let playhead = shown_position(self.snapshot);
         if self.snapshot.has_question()
             || shown_failure(self.snapshot).is_some()
@@ -235,6 +243,23 @@ impl<'a> Ribbons<'a> {
             .collect()
     }
 
+    /// Returns an axis of `width` columns, and sorts the bars of `clients` into lanes along it.
+    fn axis(
+        &self,
+        charts: &[&KeyChart],
+        width: u16,
+        clients: Option<&mut Clients<'_>>,
+    ) -> TimeAxis {
+        let Some(zoom) = &self.zoom else {
+            return Extent::new(self.snapshot, self.end(), charts).fit(width, clients);
+        };
+        let axis = TimeAxis::without_gaps(width, zoom.period.clone());
+        if let Some(clients) = clients {
+            clients.pack(&axis, zoom.end.time);
+        }
+        axis
+    }
+
     /// Divides `plot` among the lanes and the ribbons. Also returns the keys that the ribbons show.
     fn arrange(
         &self,
@@ -242,12 +267,11 @@ impl<'a> Ribbons<'a> {
         mut clients: Option<&mut Clients<'_>>,
         plot: Rect,
     ) -> (RibbonsLayout, Vec<ChartedKey>) {
-        let extent = |charts: &[&KeyChart]| Extent::new(self.snapshot, self.end(), charts);
-        let mut axis = extent(&[chart]).fit(plot.width, clients.as_deref_mut());
+        let mut axis = self.axis(&[chart], plot.width, clients.as_deref_mut());
         let mut keys = self.wanted_keys(chart, clients.as_deref());
         if keys.len() > 1 {
             let charts: Vec<_> = keys.iter().map(|key| &*key.chart).collect();
-            axis = extent(&charts).fit(plot.width, clients.as_deref_mut());
+            axis = self.axis(&charts, plot.width, clients.as_deref_mut());
         }
 
         let room = plot.top()..plot.bottom();
@@ -284,6 +308,7 @@ impl<'a> Ribbons<'a> {
         &self,
         scene: Scene<'_>,
         keys: &[ChartedKey],
+        can_zoom: bool,
         clients: Option<&Clients<'_>>,
         buffer: &mut Buffer,
     ) -> Named {
@@ -301,6 +326,10 @@ impl<'a> Ribbons<'a> {
         let ids: Vec<KeyId> = keys.iter().map(|key| key.snapshot.focus).collect();
         let stems = stems::stems(scene, bars, &ids);
         let mut notes = draw_ribbons(&scenes, &stems, buffer);
+        program::draw_statuses(scene, buffer);
+        if self.zoom.is_some() {
+            notes.push(program::zoom_note(scene));
+        }
 
         let mut grid = Grid::new(scene.layout.area, &scene.layout.rows, buffer);
         if let Some(clients) = clients {
@@ -319,10 +348,13 @@ impl<'a> Ribbons<'a> {
             _ if scene.layout.rows.gap == 0 => {}
             Some(clocks) => clocks.draw(&mut grid),
             None => {
-                for &scene in &scenes {
-                    drawn.push(wires::draw_wires(scene, &mut grid, |wire| {
-                        is_wire_wanted(scene, wire, bars)
-                    }));
+                let messages = program::shown_messages(scene, self.zoom.is_some());
+                if messages.is_empty() {
+                    for &scene in &scenes {
+                        drawn.push(wires::draw_wires(scene, &mut grid, |wire| {
+                            is_wire_wanted(scene, wire, bars)
+                        }));
+                    }
                 }
                 for &scene in &scenes {
                     named.operations.extend(marks::draw(
@@ -331,6 +363,7 @@ impl<'a> Ribbons<'a> {
                         &mut grid,
                     ));
                 }
+                program::draw_messages(&scenes, messages, &mut grid);
             }
         }
         for wires in &drawn {
@@ -351,6 +384,11 @@ impl<'a> Ribbons<'a> {
             None if scene.has_traffic() => Some("traffic not marked".to_owned()),
             None => disagreement_note(scene),
         });
+        if can_zoom && self.zoom.is_none() {
+            let hint = "← zooms in on messages";
+            let both = notes.first().map(|note| format!("{note}; {hint}"));
+            notes.splice(..0, both.into_iter().chain([hint.to_owned()]));
+        }
         draw_note(scene, notes, &mut grid);
         named
     }
@@ -444,7 +482,7 @@ impl<'a> Ribbons<'a> {
 impl StatefulWidget for Ribbons<'_> {
     type State = Option<RibbonsLayout>;
 
-    fn render(self, area: Rect, buffer: &mut Buffer, state: &mut Self::State) {
+    fn render(mut self, area: Rect, buffer: &mut Buffer, state: &mut Self::State) {
         let area = area.intersection(buffer.area);
         let snapshot = self.snapshot;
         let chart = snapshot.chart();
@@ -460,6 +498,10 @@ impl StatefulWidget for Ribbons<'_> {
             return;
         }
 
+        let can_zoom = self.has_lanes && Zoom::span(snapshot, &chart, area.width).is_some();
+        if can_zoom {
+            self.zoom = Zoom::of(snapshot, &chart, area.width);
+        }
         let shows_future = self.has_lanes && self.end() != shown_position(snapshot);
         let future = if shows_future {
             snapshot.at_end()
@@ -499,7 +541,7 @@ impl StatefulWidget for Ribbons<'_> {
             clients.draw_names(self.styles, names, buffer);
         }
         self.draw_names(&layout.rows, names, buffer);
-        let labelled = self.draw_plot(scene, &keys, clients.as_ref(), buffer);
+        let labelled = self.draw_plot(scene, &keys, can_zoom, clients.as_ref(), buffer);
         ruler::draw(scene, &labelled, buffer);
         Paragraph::new(legend)
             .wrap(Wrap { trim: true })

@@ -82,7 +82,9 @@ impl EventLog {
                 }
             }
             Verbosity::Verbose => {
-                let text = listed_text(narrator, fact)
+                let text = narrator
+                    .program_message_sentence(fact)
+                    .or_else(|| listed_text(narrator, fact))
                     .unwrap_or_else(|| format!("{}.", narrator.sentence(fact, Detail::Full)));
                 self.push(fact.position, text, None);
             }
@@ -165,7 +167,9 @@ impl EventLog {
             } => self.workload_writes.contains(write),
             // These name no operation, but a workload causes any number of them.
             EventKind::Cache(event) => has_workload && event.key.is_some() && event.op.is_none(),
-            EventKind::ProgramPrinted { .. } => has_workload,
+            EventKind::ProgramPrinted { .. } | EventKind::ProgramStatusChanged { .. } => {
+                has_workload
+            }
             _ => false,
         }
     }

@@ -123,7 +123,10 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
             restarts.is_next_to_redo || timeline.can_redo(),
             "there is nothing to redo",
         ),
-        Request::Step => require(!is_quiescent(timeline), "nothing more will happen"),
+        Request::Step => require(
+            snapshot.runs_program() || !is_quiescent(timeline),
+            "nothing more will happen",
+        ),
         Request::StepBack => require(
             timeline.position() != timeline.beginning(),
             "this is the beginning",

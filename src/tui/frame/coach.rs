@@ -305,7 +305,10 @@ fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Returns true if the preset has a script, and nothing has happened yet.
 pub(crate) fn is_before_script(snapshot: &Snapshot) -> bool {
-    snapshot.script.next == 0 && snapshot.script.steps > 0 && snapshot.events.is_empty()
+    // A program causes events by itself.
+    let is_untouched = snapshot.events.is_empty()
+        || (snapshot.runs_program() && snapshot.run.applied_commands() == 0);
+    snapshot.script.next == 0 && snapshot.script.steps > 0 && is_untouched
 }
 
 /// Returns true if the script has begun and has steps left.
@@ -412,8 +415,11 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
     let mut in_flight = snapshot.view.messages.iter();
     let mut dropped = snapshot.dropped_messages.iter();
-    in_flight.any(|message| message.to == node && message.is_lost())
-        || dropped.any(|message| message.to == node && message.carries.is_some())
+    in_flight.any(|message| {
+        message.to == node
+            && message.is_lost()
+            && (message.content.is_none() || message.carries.is_some())
+    }) || dropped.any(|message| message.to == node && message.carries.is_some())
 }
 
 /// Says how the selected client can merge the siblings that its replica holds.

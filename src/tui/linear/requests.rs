@@ -10,6 +10,7 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
+use laggard_explain::EventCategory;
 use laggard_live::{Laboratory, LaboratoryRequest, RequestResult, Snapshot};
 use laggard_preset::settings::Restart;
 use laggard_run::{CommandSource, check::Verdict};
@@ -318,6 +319,11 @@ impl Repl {
 fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
     let step = laboratory.timeline().position().step;
     let events = laboratory.events_after(mem::replace(reported_step, step));
+    // Nothing can be faint here, so the heartbeats of a program are left out.
+    let events: Vec<_> = events
+        .iter()
+        .filter(|event| event.category != EventCategory::RepeatedMessage)
+        .collect();
     for event in events.iter().rev() {
         say(&format!("{} {}", event.position.time, event.text));
     }

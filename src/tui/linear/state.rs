@@ -285,6 +285,9 @@ fn describe_replica(node: NodeId, snapshot: &Snapshot) -> String {
         describe_contents(held, &snapshot.view.names) + ", but does not own the key"
     };
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
+    if let Some(status) = snapshot.program_status(node) {
+        line = format!("{line}, status \"{status}\"");
+    }
     match snapshot.freshness(node) {
         _ if snapshot.hides_uncommitted(node) => line += ", NOT COMMITTED",
         ReplicaFreshness::Stale(stale) => {

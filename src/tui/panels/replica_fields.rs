@@ -142,6 +142,9 @@ fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         Some("") => "empty",
         Some(state) => state,
     };
+    if let Some(status) = &program.status {
+        fields.add_lines("status()", status);
+    }
     fields.add_lines("self", state);
     if snapshot
         .stage_failure()

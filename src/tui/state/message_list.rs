@@ -85,7 +85,7 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
 
 /// Returns the content of a program's message in one line.
 fn content_text(message: &MessageView) -> Option<String> {
-    let content = join(message.content.as_ref()?.lines(), " ");
+    let content = join(message.content.as_ref()?.text.lines(), " ");
     Some(clip(&content, MAX_CONTENT_WIDTH, "…"))
 }
 

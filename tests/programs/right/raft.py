@@ -4,6 +4,7 @@ import random
 
 class Replica:
     def __init__(self, node):
+        self.name = node.name
         self.term = 0
         self.vote = None
         self.leader = None
@@ -18,6 +19,12 @@ class Replica:
 
     def shows(self, key):
         return self.values.get(key)
+
+    def status(self):
+        if self.leader == self.name:
+            return f"leader, term {self.term}"
+        is_candidate = self.leader is None and self.vote == self.name
+        return f"{'candidate' if is_candidate else 'follower'}, term {self.term}"
 
     def on_write(self, node, request):
         self.unanswered[request.id] = request

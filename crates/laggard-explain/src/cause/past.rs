@@ -117,6 +117,7 @@ fn is_notable(fact: &Fact) -> bool {
         EventKind::Sent { .. }
             | EventKind::Delivered { .. }
             | EventKind::Queued { .. }
+            | EventKind::ProgramStatusChanged { .. }
             | EventKind::Dropped { carries: None, .. }
     )
 }

@@ -293,6 +293,10 @@ impl FactWords<'_> {
                 let lines: Vec<&str> = text.lines().collect();
                 self.replica_did(node, format!("printed \"{}\"", lines.join(" | ")))
             }
+            EventKind::ProgramStatusChanged { node, ref status } => match status {
+                Some(status) => self.replica_did(node, format!("set its status to \"{status}\"")),
+                None => self.replica_did(node, "cleared its status"),
+            },
             EventKind::ProgramFailed(ref failure) => {
                 format!("The program failed at {} ({failure})", name(failure.node)).into()
             }

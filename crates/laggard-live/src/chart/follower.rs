@@ -18,6 +18,7 @@ use laggard_sim::{
 use super::{
     cache_recorder::{CacheRecorder, record_entry},
     key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd},
+    program_trace::ProgramTrace,
     services::ServiceRecorder,
 };
 use crate::background::is_background;
@@ -263,6 +264,10 @@ impl Follower {
         chart.add_busy_period(from.time..to.time);
         chart.disagreements.clear();
         chart.events.clear();
+        chart.program = ProgramTrace {
+            forgotten_until: Some(to.time),
+            ..ProgramTrace::default()
+        };
         chart.thin();
         *self = Self::new(start, timeline, self.key);
         self.record_everything(chart);
@@ -298,6 +303,9 @@ impl Follower {
                 chart.add_mark(mark);
             }
             self.record_message(fact, facts, &changed, chart);
+            if self.simulation.settings().program().is_some() {
+                chart.trace_program(fact, facts, &self.versions);
+            }
         }
     }
 
@@ -558,7 +566,10 @@ impl Follower {
                 let was_stored = step.iter().any(|other| other.kind.changes_data());
                 if was_stored && changed.contains(&to) {
                     self.record_stored(&flight, to, fact.position, chart);
-                } else if !is_background(flight.kind, &self.simulation) || self.is_rejected(step) {
+                } else if flight.kind == MessageKind::Program
+                    || !is_background(flight.kind, &self.simulation)
+                    || self.is_rejected(step)
+                {
                     self.record_first_attempt(&flight, None, step, chart);
                 }
             }

@@ -14,6 +14,8 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 
+use super::ProgramTrace;
+
 /// The limit for wires, marks, cuts, disagreements and busy periods.
 const MAX_DETAILS: usize = 256;
 const MAX_EVENTS: usize = 4_096;
@@ -35,6 +37,8 @@ pub struct KeyChart {
     pub wires: Vec<Wire>,
     /// The messages with new data that are still in flight at the end.
     pub in_flight: Vec<Wire>,
+    /// The messages and statuses of a user's program.
+    pub program: ProgramTrace,
     /// The latest operations of clients.
     pub marks: Vec<OperationMark>,
     /// True if there were too many wires or marks. Those of the workload are then left out.
@@ -356,7 +360,7 @@ fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
     one.from.time.as_nanos() / resolution == other.from.time.as_nanos() / resolution
 }
 
-fn push_latest<T>(list: &mut VecDeque<T>, item: T, limit: usize) {
+pub(super) fn push_latest<T>(list: &mut VecDeque<T>, item: T, limit: usize) {
     if list.len() == limit {
         list.pop_front();
     }

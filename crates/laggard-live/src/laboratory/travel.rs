@@ -18,6 +18,8 @@ use crate::{
 
 /// The search for the next visible event gives up after this many simulation steps.
 const MAX_STEPS_TO_VISIBLE: u64 = 20_000;
+/// A program may act at any tick, so a copy of a quiescent run looks this many steps ahead.
+const PROGRAM_LOOK_AHEAD: u64 = 500;
 
 impl Laboratory {
     pub(super) fn travel(&mut self, go: impl FnOnce(&mut Timeline) -> Result<(), CannotTravel>) {
@@ -47,7 +49,15 @@ impl Laboratory {
     /// Pauses, and goes to the next visible event.
     pub(super) fn step_forward(&mut self) {
         self.pause();
-        let is_over = is_quiescent(&self.timeline);
+        let program_will_act = || {
+            self.runs_program()
+                && self
+                    .timeline
+                    .copy(None)
+                    .step_visibly(PROGRAM_LOOK_AHEAD)
+                    .is_ok()
+        };
+        let is_over = is_quiescent(&self.timeline) && !program_will_act();
         self.travel(|timeline| {
             if is_over {
                 Err(CannotTravel::Quiescent)

@@ -8,8 +8,45 @@ use laggard_explain::{
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{EventKind, Fact, OperationId};
 
-/// The largest number of event lines in a snapshot.
+use super::Snapshot;
+
+/// The largest number of event lines in a snapshot, apart from those of a program's messages.
 pub const MAX_EVENTS: usize = 200;
+/// The largest number of lines for the new messages of a program.
+const MAX_MESSAGE_EVENTS: usize = 600;
+
+/// Counts lines against their limits. A program's messages and their repetitions have limits of their
+/// own, so that heartbeats push neither an election nor a fault out of the list.
+#[derive(Default)]
+struct LineCounts {
+    messages: usize,
+    repetitions: usize,
+    others: usize,
+}
+
+impl LineCounts {
+    /// Counts a line, and returns true if it is within its limit.
+    fn admit(&mut self, category: EventCategory) -> bool {
+        let (count, limit) = match category {
+            EventCategory::ProgramMessage => (&mut self.messages, MAX_MESSAGE_EVENTS),
+            EventCategory::RepeatedMessage => (&mut self.repetitions, MAX_EVENTS),
+            _ => (&mut self.others, MAX_EVENTS),
+        };
+        *count += 1;
+        *count <= limit
+    }
+}
+
+impl Snapshot {
+    /// Returns true if the event lines have reached a limit, so that older ones are left out.
+    pub fn has_forgotten_events(&self) -> bool {
+        let mut counts = LineCounts::default();
+        for line in &*self.events {
+            counts.admit(line.category);
+        }
+        counts.messages >= MAX_MESSAGE_EVENTS || counts.others.max(counts.repetitions) >= MAX_EVENTS
+    }
+}
 
 /// The event lines of the previous snapshot, so that each event is put into words only once.
 #[derive(Debug, Default)]
@@ -28,7 +65,11 @@ impl EventLineCache {
             self.lines = new;
         } else if !new.is_empty() {
             let all = new.iter().chain(&*self.lines);
-            self.lines = all.take(MAX_EVENTS).cloned().collect();
+            let mut counts = LineCounts::default();
+            self.lines = all
+                .filter(|line| counts.admit(line.category))
+                .cloned()
+                .collect();
         }
         self.step = timeline.position().step;
         Arc::clone(&self.lines)
@@ -44,19 +85,25 @@ pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
         .take_while(|fact| fact.position.step > after_step);
     // The anomalies of a step are listed above its facts.
     let mut last_step = None;
-    let lines = facts.flat_map(|fact| {
+    let narrator = Narrator { timeline };
+    let mut counts = LineCounts::default();
+    let mut lines = Vec::new();
+    for fact in facts {
         let step = fact.position.step;
-        let is_new_step = last_step.replace(step) != Some(step);
-        let anomalies = if is_new_step {
-            anomaly_lines(timeline, step)
-        } else {
-            Vec::new()
-        };
-        anomalies
-            .into_iter()
-            .chain(event_line(Narrator { timeline }, fact))
-    });
-    lines.take(MAX_EVENTS).collect()
+        if last_step.replace(step) != Some(step) {
+            let anomalies = anomaly_lines(timeline, step).into_iter();
+            lines.extend(anomalies.filter(|line| counts.admit(line.category)));
+        }
+        lines.extend(match EventCategory::of_program_message(&fact.kind) {
+            Some(category) if counts.admit(category) => narrator.program_message_line(fact),
+            Some(_) => None,
+            None => event_line(narrator, fact).filter(|line| counts.admit(line.category)),
+        });
+        if counts.others >= MAX_EVENTS {
+            break;
+        }
+    }
+    lines.into()
 }
 
 /// Returns the line for a fact. It mentions a conflict that a write caused, and guarantees that an

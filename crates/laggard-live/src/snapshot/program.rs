@@ -2,7 +2,7 @@
 
 use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::protocol::program::ProgramFailure;
+use laggard_sim::{NodeId, protocol::program::ProgramFailure};
 
 use super::{Snapshot, StageEnding};
 
@@ -15,6 +15,14 @@ impl Snapshot {
     /// Returns true if a user's program is the protocol.
     pub fn runs_program(&self) -> bool {
         self.program_name().is_some()
+    }
+
+    /// Returns the status that the program reports at `node`, unless a question hides that replica.
+    pub fn program_status(&self, node: NodeId) -> Option<&str> {
+        if self.hidden_replica() == Some(node) {
+            return None;
+        }
+        self.replica(node).program.as_ref()?.status.as_deref()
     }
 
     /// Returns the failure of a stage, while the playhead is at the moment that shows it.

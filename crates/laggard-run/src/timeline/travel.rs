@@ -245,6 +245,18 @@ impl Timeline {
 /// True if the screen shows this event.
 fn is_visible(what: &EventKind) -> bool {
     match what {
+        EventKind::Sent {
+            content: Some(content),
+            ..
+        }
+        | EventKind::Delivered {
+            content: Some(content),
+            ..
+        }
+        | EventKind::Dropped {
+            content: Some(content),
+            ..
+        } if !content.is_repetition => true,
         // Gossip is visible once a replica stores something.
         EventKind::Delivered { kind, .. } | EventKind::Sent { kind, .. } => !kind.is_gossip(),
         EventKind::Dropped { kind, carries, .. } => !kind.is_gossip() || carries.is_some(),

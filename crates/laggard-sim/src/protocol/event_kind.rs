@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{
     CoordinatorAction, Liveness, MembershipEvent, MessageKind, OperationOutcome,
     primary::{DiscardReason, ReplicationEvent},
-    program::ProgramFailure,
+    program::{MessageContent, ProgramFailure},
 };
 use crate::{
     action::{
@@ -82,6 +82,8 @@ pub enum EventKind {
         arrives: SimTime,
         /// The client operation that caused it, if the message names one.
         op: Option<OperationId>,
+        /// The content of a program's message, or `None` under a built-in protocol.
+        content: Option<Arc<MessageContent>>,
     },
     /// A message reached its receiver.
     Delivered {
@@ -97,6 +99,8 @@ pub enum EventKind {
         carries: Option<WriteId>,
         /// The client operation that caused it, if the message names one.
         op: Option<OperationId>,
+        /// The content of a program's message, or `None` under a built-in protocol.
+        content: Option<Arc<MessageContent>>,
     },
     /// A message reached a frozen replica and waits there.
     Queued {
@@ -119,6 +123,8 @@ pub enum EventKind {
         carries: Option<WriteId>,
         /// Why it was dropped.
         reason: DropReason,
+        /// The content of a program's message, or `None` under a built-in protocol.
+        content: Option<Arc<MessageContent>>,
     },
     /// A replica's state of a key changed.
     Stored {
@@ -379,6 +385,13 @@ pub enum EventKind {
         node: NodeId,
         /// What happened.
         event: MembershipEvent,
+    },
+    /// A replica's program has changed its status.
+    ProgramStatusChanged {
+        /// The replica.
+        node: NodeId,
+        /// The new status, or `None` if it no longer has one.
+        status: Option<Arc<str>>,
     },
     /// A replica's program has printed something.
     ProgramPrinted {

@@ -43,6 +43,7 @@ pub use call::{
     ProgramRequest, SourceLocation,
 };
 pub use failure::{FailureCause, ProgramFailure};
+pub use message::MessageContent;
 pub use policy::ProgramPolicy;
 pub use refusal::NotForPrograms;
 pub use replica::ProgramView;

@@ -138,6 +138,7 @@ impl Simulation {
             carries,
             arrives,
             op: self.operation_of(op),
+            content: message.content(),
         });
         self.schedule_arrival(arrives, message);
     }
@@ -237,6 +238,7 @@ impl Simulation {
             kind,
             carries,
             reason,
+            content: message.content(),
         });
     }
 
@@ -268,6 +270,7 @@ impl Simulation {
             kind,
             carries,
             op: self.operation_of(op),
+            content: message.content(),
         });
         #[cfg(debug_assertions)]
         if let Some(bug) = self.injected_bug

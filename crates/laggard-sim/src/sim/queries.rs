@@ -82,7 +82,7 @@ impl Simulation {
     }
 
     /// Returns the messages in flight, in no particular order. Gossip without new data is left out,
-    /// unless the user holds it back.
+    /// unless a program has sent it or the user holds it back.
     pub fn messages(&self) -> impl Iterator<Item = MessageView> {
         view::messages(self)
     }

@@ -15,11 +15,8 @@ use crate::{
     cache::CacheView,
     data::{KeyState, Timestamp},
     net::{DeliveryOrder, LinkProfile, Network, Partition},
+    protocol::program::{MessageContent, ProgramView, replica::ProgramReplica},
     protocol::{MessageKind, ReplicaRole},
-    protocol::{
-        ProtocolMessage,
-        program::{ProgramView, replica::ProgramReplica},
-    },
 };
 
 /// The cluster at one instant.
@@ -33,7 +30,8 @@ pub struct ClusterView {
     pub keys: Vec<Arc<str>>,
     /// The replicas, indexed by [`NodeId`].
     pub replicas: Vec<ReplicaView>,
-    /// The messages in flight, sorted by id. Gossip without new data is left out.
+    /// The messages in flight, sorted by id. Gossip without new data is left out, unless a program
+    /// has sent it.
     pub messages: Vec<MessageView>,
     /// The partitions that exist.
     pub partitions: Vec<Partition>,
@@ -221,7 +219,7 @@ pub struct MessageView {
     /// The time at which it arrives or is dropped.
     pub arrives: SimTime,
     /// The content of a program's message, or `None` under a built-in protocol.
-    pub content: Option<Arc<str>>,
+    pub content: Option<Arc<MessageContent>>,
     /// The obstacle that will stop it, as things are now.
     pub blocked_by: Option<BlockedBy>,
 }
@@ -241,6 +239,13 @@ pub enum BlockedBy {
 }
 
 impl MessageView {
+    /// Returns true if a program repeats this message unchanged.
+    pub fn is_repetition(&self) -> bool {
+        self.content
+            .as_ref()
+            .is_some_and(|content| content.is_repetition)
+    }
+
     /// Returns true if the link will lose the message.
     pub fn is_lost(&self) -> bool {
         self.blocked_by == Some(BlockedBy::Loss)
@@ -264,11 +269,15 @@ impl MessageView {
     }
 }
 
-/// Returns the messages in flight, without idle gossip, followed by those that the user holds back.
+/// Returns the messages in flight, followed by those that the user holds back. The idle gossip of a
+/// built-in protocol is left out.
 pub(super) fn messages(simulation: &Simulation) -> impl Iterator<Item = MessageView> {
+    let is_listed = |message: &NetworkMessage| {
+        message.label.kind == MessageKind::Program || !is_idle_gossip(simulation, message)
+    };
     let moving = simulation
         .arrivals()
-        .filter(|(_, message)| !is_idle_gossip(simulation, message))
+        .filter(move |(_, message)| is_listed(message))
         .map(|(at, message)| message_view(message, at, blocked_by(simulation, message, at)));
     let held = simulation
         .held_messages
@@ -310,12 +319,8 @@ fn message_view(
     arrives: SimTime,
     blocked_by: Option<BlockedBy>,
 ) -> MessageView {
-    let content = match &message.body {
-        ProtocolMessage::Program(body) => Some(Arc::clone(&body.text)),
-        _ => None,
-    };
     MessageView {
-        content,
+        content: message.content(),
         id: message.id,
         from: message.from,
         to: message.to,

@@ -1,7 +1,8 @@
-//! The messages in flight that carry data or that a client waits for, as chips.
+//! The messages in flight that carry data, that a client waits for or that a program has sent, as chips.
 
 use std::collections::BTreeSet;
 
+use laggard_explain::MessageLabel;
 use laggard_live::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
@@ -62,6 +63,8 @@ pub(super) enum Payload {
     Answer,
     /// A message without data, with the word for it.
     Signal(&'static str),
+    /// A message that a program repeats unchanged, such as a heartbeat.
+    Repetition,
 }
 
 /// The replicas that coordinate an open operation.
@@ -129,7 +132,11 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             Some(note) if note.message == message.id => Some(note.text.clone()),
             _ => message.held_since().map(|_| "held".to_owned()),
         };
-        let payload = payload(message.kind, message.carries);
+        let payload = if note.is_none() && is_idle_repetition(snapshot, message) {
+            Payload::Repetition
+        } else {
+            payload(message.kind, message.carries)
+        };
         let is_shown = match payload {
             // A reply to a read could give away the answer to a question.
             Payload::Answer if snapshot.has_question() => false,
@@ -140,7 +147,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
                 false
             }
             Payload::Write => !is_redundant_resend(snapshot, message),
-            Payload::Gossip => true,
+            Payload::Gossip | Payload::Repetition => true,
             // Only the program knows which of its messages matter.
             Payload::Signal(_) if message.kind == MessageKind::Program => true,
             Payload::Answer | Payload::Signal(_) => waiting.includes(message),
@@ -167,6 +174,24 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         }
     }
     chips
+}
+
+/// Returns true for a program's repetition, unless it is about to bring a write for the first time.
+fn is_idle_repetition(snapshot: &Snapshot, message: &MessageView) -> bool {
+    let brings_write = || {
+        let version = message
+            .carries
+            .and_then(|write| find_version(snapshot, write));
+        !snapshot.blocks(message.from, message.to)
+            && snapshot.is_up(message.to)
+            && version.is_some_and(|version| {
+                !snapshot
+                    .run
+                    .simulation()
+                    .program_has_received(message.to, version)
+            })
+    };
+    message.is_repetition() && !brings_write()
 }
 
 /// Removes the anti-entropy that will change no replica, because it cannot get there or because its
@@ -198,13 +223,17 @@ fn is_redundant_resend(snapshot: &Snapshot, message: &MessageView) -> bool {
         && record().is_some_and(|record| record.reflected(message.to).is_some())
 }
 
-/// If there are too many chips, keeps only the writes of the shown keys and the chips with a note.
+/// If there are too many chips, keeps only the writes of the shown keys, the new messages of a program
+/// and the chips with a note.
 pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView]) {
     if chips.len() <= MAX_CHIPS {
         return;
     }
     chips.retain(|chip| {
         let message = &chip.message;
+        if message.content.is_some() {
+            return chip.payload != Payload::Repetition;
+        }
         let version = message
             .carries
             .and_then(|write| find_version(&views[0].snapshot, write));
@@ -245,7 +274,8 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
                 dropped.reason != DropReason::Down
                     && !snapshot.view.settings.anti_entropy.is_periodic()
             }
-            Payload::Signal(_) => false,
+            Payload::Signal(_) => dropped.kind == MessageKind::Program,
+            Payload::Repetition => false,
         };
         matters && !snapshot.has_question()
     })
@@ -280,10 +310,14 @@ impl Chip {
         self.payload
     }
 
-    /// Returns true if the chip has data or a note, and no cut stands in its way.
+    /// Returns true if the chip has data, a note or a new text, and no cut stands in its way.
     pub(super) fn is_arriving(&self, snapshot: &Snapshot) -> bool {
-        let is_signal = matches!(self.payload(), Payload::Signal(_)) && self.note.is_none();
-        !is_signal && !snapshot.blocks(self.message.from, self.message.to)
+        let is_minor = match self.payload {
+            Payload::Signal(_) => self.note.is_none() && self.message.content.is_none(),
+            Payload::Repetition => true,
+            Payload::Write | Payload::Gossip | Payload::Answer => false,
+        };
+        !is_minor && !snapshot.blocks(self.message.from, self.message.to)
     }
 
     /// Returns the part of `distance` that the message has covered at `now`.
@@ -300,17 +334,33 @@ impl Chip {
         u16::try_from(covered).unwrap_or(distance)
     }
 
-    /// Returns the chip's label. If the write's key is not shown, the label is grey and includes
-    /// the key's name.
+    /// Returns the chip's label. The name of a program's message matters more than its value.
     pub(super) fn label(&self, views: &[KeyView]) -> ChipLabel {
+        let mut label = self.label_of_payload(views);
+        let Some(content) = &self.message.content else {
+            return label;
+        };
+        let name = MessageLabel::find(&content.text, &views[0].snapshot.view);
+        if name.is_none() && self.message.carries.is_some() {
+            return label;
+        }
+        let MessageLabel { long, short } =
+            name.unwrap_or_else(|| MessageLabel::excerpt(&content.text));
+        let with_value =
+            (self.payload == Payload::Write).then(|| format!("{long} {}", label.forms[0]));
+        label.forms = with_value.into_iter().chain([long, short]).collect();
+        label
+    }
+
+    /// If the write's key is not shown, the label is grey and includes the key's name.
+    fn label_of_payload(&self, views: &[KeyView]) -> ChipLabel {
         let snapshot = &views[0].snapshot;
         let grey = |text: &str| ChipLabel {
             colour: String::new(),
             forms: vec![clip(text, MAX_VALUE_WIDTH, "…"), clip(text, 5, "…")],
         };
         if let Payload::Signal(word) = self.payload() {
-            let content = self.message.content.as_deref();
-            return grey(content.and_then(|text| text.lines().next()).unwrap_or(word));
+            return grey(word);
         }
         let carried = self.message.carries;
         let Some(version) = carried.and_then(|write| find_version(snapshot, write)) else {

@@ -309,18 +309,21 @@ impl<'a> Legend<'a> {
         }
     }
 
-    /// Adds the last line that the program has printed at the selected replica.
+    /// Adds the status and the last printed line of the program at the selected replica.
     fn add_printed_line(&self, entries: &mut Entries) {
         let scene = self.scene;
         if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node))
             && let Some(program) = &scene.snapshot.replica(node).program
-            && let Some(printed) = program.printed.as_deref().and_then(last_line)
         {
-            let text = clip(
-                &format!("{}> {printed}", self.name(node)),
-                entries.width.into(),
-                "…",
-            );
+            let name = self.name(node);
+            let printed = program.printed.as_deref().and_then(last_line);
+            let text = match (scene.snapshot.program_status(node), printed) {
+                (Some(status), Some(printed)) => format!("{name}: {status} > {printed}"),
+                (Some(status), None) => format!("{name}: {status}"),
+                (None, Some(printed)) => format!("{name}> {printed}"),
+                (None, None) => return,
+            };
+            let text = clip(&text, entries.width.into(), "…");
             entries.add(
                 Topic::Printed,
                 vec![self.span(text, ColourRole::Text).into()],

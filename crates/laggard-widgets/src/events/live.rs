@@ -432,7 +432,10 @@ fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
         return false;
     }
     match event.category {
-        EventCategory::WriteDiscarded | EventCategory::Anomaly => !snapshot.has_question(),
+        EventCategory::WriteDiscarded
+        | EventCategory::Anomaly
+        | EventCategory::ProgramMessage
+        | EventCategory::RepeatedMessage => !snapshot.has_question(),
         EventCategory::Stored => snapshot
             .hidden_replica()
             .is_none_or(|hidden| event.node != Some(hidden)),

@@ -81,10 +81,12 @@ impl<'a> SentenceStyler<'a> {
 
 /// Returns true for what happens to a single copy or message. A run has many such events.
 pub(super) fn is_routine(category: EventCategory) -> bool {
-    use EventCategory::{ExtraWork, HeldBack, Hinted, MessageDropped, Stored, WriteDiscarded};
+    use EventCategory::{
+        ExtraWork, HeldBack, Hinted, MessageDropped, RepeatedMessage, Stored, WriteDiscarded,
+    };
     matches!(
         category,
-        Stored | HeldBack | Hinted | ExtraWork | WriteDiscarded | MessageDropped
+        Stored | HeldBack | Hinted | ExtraWork | WriteDiscarded | MessageDropped | RepeatedMessage
     )
 }
 

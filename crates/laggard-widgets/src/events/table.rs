@@ -9,7 +9,7 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_live::{MAX_EVENTS, Snapshot};
+use laggard_live::Snapshot;
 use laggard_sim::SimTime;
 use laggard_support::text::clip;
 use laggard_term::{
@@ -130,7 +130,8 @@ impl EventTable<'_> {
         if self.snapshot.operations.operations.forgotten() > 0 {
             return Some("Older operations and events are no longer kept.".to_owned());
         }
-        (self.snapshot.events.len() >= MAX_EVENTS)
+        self.snapshot
+            .has_forgotten_events()
             .then(|| "Of the older events, only the operations are kept.".to_owned())
     }
 

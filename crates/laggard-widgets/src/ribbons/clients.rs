@@ -130,7 +130,7 @@ impl<'a> Clients<'a> {
         for index in 0..self.bars.len() {
             let operation = self.bars[index].operation;
             let end = operation.returned.map_or(now, Point::time);
-            if end >= axis.start() {
+            if end >= axis.start() && operation.invoked.time() <= now {
                 // The column of the answer is left out, so that the next request does not seem to overlap.
                 let first = axis.column(operation.invoked.time());
                 let after = axis.column(end) + u16::from(operation.returned.is_none());

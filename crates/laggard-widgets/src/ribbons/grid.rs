@@ -83,6 +83,22 @@ impl<'a> Grid<'a> {
         columns.all(|x| test(self.content(x, y)))
     }
 
+    /// Returns true if a cell has a letter or a digit.
+    pub(super) fn has_letter(&self, x: u16, y: u16) -> bool {
+        self.buffer
+            .cell((x, y))
+            .is_some_and(|cell| cell.symbol().contains(char::is_alphanumeric))
+    }
+
+    /// Makes later wires pass behind those that have been drawn.
+    pub(super) fn protect_lines(&mut self) {
+        for content in &mut self.contents {
+            if matches!(content, Content::Lines(_)) {
+                *content = Content::Solid;
+            }
+        }
+    }
+
     /// Draws a symbol unless the cell is solid.
     pub(super) fn put(&mut self, at: Position, symbol: &str, style: Style, content: Content) {
         if let Some(index) = self.index(at.x, at.y)

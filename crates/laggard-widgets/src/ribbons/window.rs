@@ -47,6 +47,9 @@ impl<'a> Extent<'a> {
             }
             busy.push(wire.sent.time..last);
         }
+        let messages = charts[0].program.messages.values();
+        let open = messages.filter(|message| message.end.is_none() && !message.is_routine);
+        busy.extend(open.map(|message| message.sent.time..last));
         let commands = commands::latest(snapshot, end).iter();
         busy.extend(commands.map(|logged| logged.position.time..logged.position.time));
         busy.retain(|period| period.start <= last);

@@ -6,13 +6,17 @@ use laggard_live::{
     chart::{Wire, WireEnd},
 };
 use laggard_sim::{
-    DropReason, SharedSort,
+    DropReason, NodeId, RunPosition, SharedSort,
     data::{Value, Verb},
     protocol::MessageKind,
 };
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::{layout::Position, style::Style, text::Span};
+use ratatui::{
+    layout::Position,
+    style::Style,
+    text::{Line, Span},
+};
 
 use super::{
     grid::{Content, Grid, padded},
@@ -24,6 +28,32 @@ use crate::junction::{DOWN, LEFT, RIGHT, UP};
 
 /// A longer value is clipped in a remark.
 const MAX_VALUE_WIDTH: usize = 12;
+
+/// A message with its look.
+pub(super) struct Arrow {
+    pub(super) from: NodeId,
+    pub(super) to: NodeId,
+    pub(super) sent: RunPosition,
+    pub(super) end: Option<WireEnd>,
+    /// `None` for a faint arrow.
+    pub(super) ink: Option<Style>,
+    /// The forms of its words, the longest first.
+    pub(super) remarks: Vec<String>,
+}
+
+impl Arrow {
+    pub(super) fn of(scene: Scene<'_>, wire: &Wire) -> Self {
+        let end = wire.end.filter(|end| scene.has_happened(end.position));
+        Self {
+            from: wire.from,
+            to: wire.to,
+            sent: wire.sent,
+            end,
+            ink: Some(scene.styles.ink(&wire.version.value.to_string())),
+            remarks: end.map_or_else(Vec::new, |end| remarks(wire, end)),
+        }
+    }
+}
 
 /// The wires that have been drawn.
 pub(super) struct DrawnWires {
@@ -57,7 +87,7 @@ pub(super) fn draw_wires(
     for route in wires
         .into_iter()
         .skip(omitted)
-        .filter_map(|wire| Route::of(scene, wire, &walls))
+        .filter_map(|wire| Route::of(scene, Arrow::of(scene, wire), &walls))
     {
         match routes.iter_mut().find(|other| other.can_carry(&route)) {
             Some(other) => other.destinations.extend(route.destinations),
@@ -68,6 +98,35 @@ pub(super) fn draw_wires(
         route.draw(grid);
     }
     DrawnWires { routes, omitted }
+}
+
+/// Draws the messages of a program with their labels. Earlier ones get the better places.
+pub(super) fn draw_labelled(
+    scene: Scene<'_>,
+    arrows: impl Iterator<Item = Arrow>,
+    grid: &mut Grid<'_>,
+) {
+    let walls = walls(scene);
+    let mut drawn = Vec::new();
+    for arrow in arrows {
+        let is_bright = arrow.ink.is_some();
+        let Some(mut route) = Route::of(scene, arrow, &walls) else {
+            continue;
+        };
+        // A reply on the track of its request would look like the same wire.
+        route.tracks.shared_sort_by_key(|track| {
+            let ends = [route.first_column, route.last_column];
+            ends.into_iter()
+                .any(|x| !grid.content(x, route.rows[*track]).is_crossable())
+        });
+        drawn.push((route.draw(grid), route, is_bright));
+    }
+    for (track, route, is_bright) in drawn {
+        let is_labelled = track.is_some_and(|track| route.draw_remark_on_line(track, grid));
+        if is_bright && !is_labelled {
+            route.draw_remark_beside_line(track, grid);
+        }
+    }
 }
 
 /// Returns true if a message has been sent, and neither of its ends is hidden by a question.
@@ -143,7 +202,7 @@ fn remarks(wire: &Wire, end: WireEnd) -> Vec<String> {
 }
 
 impl Route {
-    fn of(scene: Scene<'_>, wire: &Wire, walls: &[Wall<'_>]) -> Option<Self> {
+    fn of(scene: Scene<'_>, wire: Arrow, walls: &[Wall<'_>]) -> Option<Self> {
         let layout = scene.layout;
         let from = layout.rows.lane_of(wire.from)?;
         let to = layout.rows.lane_of(wire.to)?;
@@ -179,21 +238,27 @@ impl Route {
             None if scene.causes.is_some() => true,
             _ => scene.is_faded(wire.from, wire.sent),
         };
-        let style = if is_faded {
-            scene.styles.style(ColourRole::Border)
-        } else {
-            scene.styles.ink(&wire.version.value.to_string())
+        let style = match wire.ink {
+            Some(ink) if !is_faded => ink,
+            _ => scene.styles.style(ColourRole::Border),
         };
         let tip = end.map(|end| {
             if dropped.is_some() {
                 return Tip {
                     symbol: "×",
-                    style: scene.styles.style(ColourRole::Trouble),
+                    style: if wire.ink.is_some() {
+                        scene.styles.style(ColourRole::Trouble)
+                    } else {
+                        style
+                    },
                     is_dropped: true,
                 };
             }
             let arrow = if is_downward { "▼" } else { "▲" };
-            let symbol = if end.has_effect { arrow } else { "○" };
+            // A program may have changed data that its card does not show.
+            let may_have_effect =
+                end.has_effect || (scene.snapshot.runs_program() && !end.is_ignored);
+            let symbol = if may_have_effect { arrow } else { "○" };
             Tip {
                 symbol,
                 style,
@@ -217,7 +282,7 @@ impl Route {
             last_column: end.map_or(layout.x(scene.end.time), |end| layout.x_at(end.position)),
             tracks,
             destinations,
-            remarks: end.map_or_else(Vec::new, |end| remarks(wire, end)),
+            remarks: wire.remarks,
             rows,
             back,
             ahead,
@@ -283,20 +348,75 @@ impl Route {
         }
     }
 
-    /// Draws only the tip if a wall leaves no row for the line.
-    fn draw(&self, grid: &mut Grid<'_>) {
+    /// Writes the remark into the horizontal part of the wire. Returns false if it has no room there.
+    fn draw_remark_on_line(&self, track: usize, grid: &mut Grid<'_>) -> bool {
+        let y = self.rows[track];
+        for remark in &self.remarks {
+            let label = Line::from(Span::styled(remark.clone(), self.style));
+            let width = cells(label.width());
+            let is_straight = |content| {
+                content == Content::Lines(LEFT | RIGHT)
+                    || content == Content::Lines(LEFT | RIGHT | UP | DOWN)
+            };
+            let mut starts = self.first_column + 1..=self.last_column.saturating_sub(width);
+            let is_free = |x: &u16| {
+                grid.all(*x..x + width, y, is_straight)
+                    && !grid.has_letter(x - 1, y)
+                    && !grid.has_letter(x + width, y)
+            };
+            if let Some(x) = starts.rfind(is_free) {
+                grid.text(x, y, &label);
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Writes the remark into free cells that touch the tip or a corner of the wire.
+    fn draw_remark_beside_line(&self, track: Option<usize>, grid: &mut Grid<'_>) {
+        let tip = self
+            .tip
+            .map(|_| (self.last_column, self.rows[self.rows.len() - 1]));
+        let corners = track
+            .into_iter()
+            .flat_map(|track| [self.last_column, self.first_column].map(|x| (x, self.rows[track])));
+        for remark in &self.remarks {
+            let label = Line::from(Span::styled(remark.clone(), self.style));
+            let width = cells(label.width());
+            for (x, y) in tip.into_iter().chain(corners.clone()) {
+                // One more free cell keeps the label apart from the next wire.
+                let is_free = |columns| grid.all(columns, y, |content| content == Content::Free);
+                if x > width && is_free(x - width - 1..x) {
+                    return grid.text(x - width, y, &label);
+                }
+                if is_free(x + 1..x + width + 2) {
+                    return grid.text(x + 1, y, &label);
+                }
+            }
+        }
+    }
+
+    /// Returns the track that the line has taken. Draws only the tip if a wall leaves none.
+    fn draw(&self, grid: &mut Grid<'_>) -> Option<usize> {
         let first = self.first_column;
         let last = self.last_column;
         let is_free =
             |track: &&usize| grid.all(first + 1..last, self.rows[**track], Content::is_crossable);
         let tip_index = self.rows.len() - 1;
-        if let Some(&track) = self.tracks.iter().find(is_free).or(self.tracks.first()) {
+        let track = self
+            .tracks
+            .iter()
+            .find(is_free)
+            .or(self.tracks.first())
+            .copied();
+        if let Some(track) = track {
             self.draw_line(track, grid);
         }
         if let Some(Tip { symbol, style, .. }) = self.tip {
             let at = Position::new(last, self.rows[tip_index]);
             grid.put(at, symbol, style, Content::Solid);
         }
+        track
     }
 
     fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {

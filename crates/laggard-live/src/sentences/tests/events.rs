@@ -68,6 +68,7 @@ fn fault_events() -> Vec<EventKind> {
         kind,
         carries,
         reason,
+        content: None,
     };
     let message_fault = |fault| EventKind::MessageFault {
         message,

@@ -95,6 +95,8 @@ pub struct CallResult {
     pub state: String,
     /// The state as a person should see it. If it is empty, `state` is shown.
     pub text: String,
+    /// A few words for the replica's card, such as `leader, term 3`.
+    pub status: String,
     /// The messages to send.
     pub send: Vec<OutgoingMessage>,
     /// The answers to clients.

@@ -11,7 +11,7 @@ use super::{
     clock::{ProgramClock, monotonic_seconds},
     failure::most_frequent_line,
     marks::VersionSet,
-    message::ProgramMessage,
+    message::{MessageContent, ProgramMessage, SentMessages},
     policy::{BYTES_PER_CALL, MAX_OWN_MESSAGES},
     result::{CheckedMessage, CheckedResult, PendingRequest, ResultChecker},
 };
@@ -37,8 +37,7 @@ pub(crate) struct ProgramReplica {
     /// The latest text that the program has printed.
     printed: Option<Arc<str>>,
     pub(super) calls: u64,
-    /// The number of messages that were sent to each peer.
-    sent: BTreeMap<NodeId, u64>,
+    sent: BTreeMap<NodeId, SentMessages>,
     /// The number of calls, in which a large one counts as several.
     pub(super) work: u64,
     clock: ProgramClock,
@@ -51,6 +50,7 @@ pub(crate) struct ProgramReplica {
 pub(super) struct Memory {
     state: Arc<str>,
     text: Arc<str>,
+    status: Option<Arc<str>>,
     /// The writes whose marks are in the state.
     pub(super) kept: VersionSet,
     /// The latest writes that have reached the program, whether it kept them or not.
@@ -62,6 +62,8 @@ pub(super) struct Memory {
 pub struct ProgramView {
     /// The program's data, or `None` while it has none because it has not started or has crashed.
     pub state: Option<Arc<str>>,
+    /// The program's own summary of its state, in one short line.
+    pub status: Option<Arc<str>>,
     /// What it has printed in the latest call that printed anything. This may be several lines.
     pub printed: Option<Arc<str>>,
 }
@@ -103,6 +105,10 @@ impl ProgramReplica {
     pub(crate) fn view(&self) -> ProgramView {
         ProgramView {
             state: self.memory.as_ref().map(|memory| Arc::clone(&memory.text)),
+            status: self
+                .memory
+                .as_ref()
+                .and_then(|memory| memory.status.clone()),
             printed: self.printed.clone(),
         }
     }
@@ -249,6 +255,13 @@ impl ProgramReplica {
         memory.state = result.state;
         memory.text = result.text;
         memory.kept = result.kept;
+        if memory.status != result.status {
+            memory.status.clone_from(&result.status);
+            ctx.report(EventKind::ProgramStatusChanged {
+                node: ctx.me,
+                status: result.status,
+            });
+        }
 
         for (index, version) in result.shown.into_iter().enumerate() {
             show(KeyId::at(index), version, DiscardReason::NoLongerShown, ctx);
@@ -281,15 +294,19 @@ impl ProgramReplica {
     }
 
     fn send(&mut self, message: CheckedMessage, ctx: &mut ReplicaContext) {
-        let count = self.sent.entry(message.to).or_default();
+        let sent = self.sent.entry(message.to).or_default();
+        let number = sent.count;
+        let content = MessageContent {
+            is_repetition: sent.record(&message.body),
+            text: message.text,
+        };
         let body = ProgramMessage {
             body: message.body,
-            text: message.text,
+            content: Arc::new(content),
             writes: message.writes,
             line: message.line,
-            number: *count,
+            number,
         };
-        *count += 1;
         ctx.send(message.to, Box::new(body));
     }
 }

@@ -18,6 +18,8 @@ use crate::{
 
 /// The most characters that are kept of a text for people.
 const MAX_TEXT_LENGTH: usize = 2_000;
+/// The most characters that are kept of a status.
+const MAX_STATUS_LENGTH: usize = 60;
 
 /// A request that the program has not answered yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,6 +34,7 @@ pub(super) struct PendingRequest {
 pub(super) struct CheckedResult {
     pub(super) state: Arc<str>,
     pub(super) text: Arc<str>,
+    pub(super) status: Option<Arc<str>>,
     /// The writes in the new state.
     pub(super) kept: VersionSet,
     /// The version that each key shows, indexed by [`KeyId`].
@@ -86,6 +89,7 @@ impl ResultChecker<'_> {
         Ok(CheckedResult {
             state: result.state.as_str().into(),
             text: self.text_for_people(&result.text, &result.state),
+            status: self.status(&result.status),
             shown: self.shown(result, &kept)?,
             messages: self.messages(&result.send)?,
             answers: self.answers(result)?,
@@ -107,6 +111,16 @@ impl ResultChecker<'_> {
         };
         let characters = readable.trim_end().chars().take(MAX_TEXT_LENGTH);
         characters.map(harmless).collect::<String>().into()
+    }
+
+    /// Returns the beginning of `text` in one line, unless it is blank.
+    fn status(&self, text: &str) -> Option<Arc<str>> {
+        if text.is_empty() {
+            return None;
+        }
+        let line = self.text_for_people(text, "").replace('\n', " ");
+        let status: String = line.trim().chars().take(MAX_STATUS_LENGTH).collect();
+        (!status.is_empty()).then(|| status.into())
     }
 
     fn shown(

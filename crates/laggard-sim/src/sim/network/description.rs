@@ -75,7 +75,7 @@ impl Simulation {
         let cause = match &message.body {
             ProtocolMessage::Program(body) => MessageCause::Unknown {
                 sent,
-                text: Some(Arc::clone(&body.text)),
+                text: Some(Arc::clone(&body.content.text)),
             },
             ProtocolMessage::Sql(_) => MessageCause::Unknown { sent, text: None },
             ProtocolMessage::Leaderless(_)

@@ -1,10 +1,12 @@
 //! A message in flight, and one that the user holds back.
 
+use std::sync::Arc;
+
 use crate::{
     base::{MessageId, NodeId, OperationId, SimTime, WriteId},
     data::{Timestamp, Version},
     net::MessageSeedKey,
-    protocol::{MessageKind, ProtocolMessage},
+    protocol::{MessageKind, ProtocolMessage, program::MessageContent},
 };
 
 #[derive(Debug, Clone)]
@@ -33,6 +35,16 @@ pub(in crate::sim) struct MessageSummary {
 }
 
 impl NetworkMessage {
+    /// Returns the content of a program's message.
+    #[inline]
+    pub(in crate::sim) fn content(&self) -> Option<Arc<MessageContent>> {
+        if let ProtocolMessage::Program(body) = &self.body {
+            Some(Arc::clone(&body.content))
+        } else {
+            None
+        }
+    }
+
     /// Returns true if the receiver is to store this write.
     pub(crate) fn carries_write(&self, write: &Version) -> bool {
         self.label.carries.is_some_and(|newest| newest >= write.id)

@@ -77,6 +77,7 @@ impl Traffic<'_, '_> {
                 .wire_between(chip.message.from, chip.message.to);
             let length = wire.map(|wire| wire.route.track.len());
             (
+                chip.payload() == Payload::Repetition,
                 is_minor,
                 length,
                 progress.min(FULL_PROGRESS - progress),
@@ -159,12 +160,9 @@ impl Traffic<'_, '_> {
     /// Returns true if a chip of the same content is on its way from the same sender in the same row.
     fn has_drawn_copy_of(&self, chip: &Chip, route: &Route) -> bool {
         let content = |chip: &Chip| (chip.message.from, chip.message.kind, chip.message.carries);
-        let mut copies = self
-            .network
-            .scene
-            .chips
-            .iter()
-            .filter(|other| content(other) == content(chip));
+        let mut copies = self.network.scene.chips.iter().filter(|other| {
+            content(other) == content(chip) && other.message.content == chip.message.content
+        });
         let row = route.corners[1].y;
         let is_drawn = |copy: &Chip| {
             self.layout
@@ -180,6 +178,7 @@ impl Traffic<'_, '_> {
         let sign = match chip.payload() {
             Payload::Write => "●",
             Payload::Gossip | Payload::Answer | Payload::Signal(_) => "○",
+            Payload::Repetition => return scene.styles.span("·", ColourRole::Dim),
         };
         Span::styled(sign, scene.styles.ink(&chip.label(&scene.views).colour))
     }
@@ -206,7 +205,21 @@ impl Traffic<'_, '_> {
             })
             .collect();
         let width = usize::from(self.surface.area().width);
-        if scene.chips.len() > MAX_LONG_CHIPS && scene.views.len() == 1 {
+        if chip.payload() == Payload::Repetition {
+            let shortest = texts
+                .last()
+                .map(|text| styles.span(format!(" {text} "), ColourRole::Dim));
+            return shortest
+                .into_iter()
+                .chain([self.dot(chip)])
+                .map(Line::from)
+                .collect();
+        }
+        let prominent = scene
+            .chips
+            .iter()
+            .filter(|chip| chip.payload() != Payload::Repetition);
+        if prominent.count() > MAX_LONG_CHIPS && scene.views.len() == 1 {
             let room = width / CROWDED_CHIPS_IN_A_ROW;
             let fitting = label.forms.iter().position(|form| form.len() <= room);
             let shortest = if chip.payload() == Payload::Gossip {
