@@ -6,7 +6,7 @@ use laggard_run::check::{
 };
 use laggard_sim::{
     DisplayNames, OperationOutcome, WriteId,
-    action::KeyOperation,
+    action::{ClusterSettings, KeyOperation},
     protocol::{primary::MongoError, sql::SqlError},
 };
 use laggard_support::text::pluralize;
@@ -19,7 +19,11 @@ use super::{
 };
 
 /// Says who requested an operation, where, when and at which level.
-pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
+pub fn request_text(
+    operation: &RunOperation,
+    settings: &ClusterSettings,
+    names: &DisplayNames,
+) -> String {
     let RunOperation {
         client,
         key,
@@ -53,12 +57,19 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let at = invoked.time().to_string();
     let verb = act.verb();
     let key = names.key(*key);
-    let level = format!("level {level} ({required} must answer)");
-    format!("{client} asked {first} at {at} to {verb}{argument}, key {key}, {level}{onward}.")
+    let level = match settings.program() {
+        Some(_) => String::new(),
+        None => format!(", level {level} ({required} must answer)"),
+    };
+    format!("{client} asked {first} at {at} to {verb}{argument}, key {key}{level}{onward}.")
 }
 
 /// Says which replicas an operation asked, which of them answered, and how it ended.
-pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
+pub fn answer_text(
+    operation: &RunOperation,
+    settings: &ClusterSettings,
+    names: &DisplayNames,
+) -> String {
     let RunOperation {
         coordinator,
         asked,
@@ -97,6 +108,9 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
             short_duration(returned.time().since(operation.invoked.time()))
         )
     });
+    if settings.program().is_some() {
+        return format!("{result}{when}.");
+    }
     if operation.cached.is_some() {
         return format!("no replica was asked; {result}{when}.");
     }

@@ -29,6 +29,7 @@ use super::{
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated},
     sentence::is_routine,
 };
+use crate::failure::WRONG;
 
 /// A row shows at most this many siblings of an answer.
 const MAX_SIBLINGS: usize = 4;
@@ -252,6 +253,7 @@ impl<'a> RunRows<'a> {
                 .and_then(|incident| incident.kind.guarantee())
             {
                 Some(guarantee) => wrong.saying(format!("breaks {guarantee}")),
+                None if self.fails_stage(operation) => wrong.saying(WRONG),
                 None => Notable.saying("fresh"),
             },
             OperationStatus::Acknowledged => {
@@ -265,6 +267,13 @@ impl<'a> RunRows<'a> {
             OperationStatus::Refused => Failure.saying(format!("refused: {label}")),
             OperationStatus::Unknown => Failure.saying(format!("unknown: {label}")),
         }
+    }
+
+    /// Returns true for the operation that went wrong in the failure of a stage.
+    fn fails_stage(&self, operation: &RunOperation) -> bool {
+        self.snapshot
+            .stage_witness()
+            .is_some_and(|witness| witness.op == operation.op)
     }
 }
 
@@ -472,7 +481,12 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     let levels = operations
         .iter()
         .map(|operation| operation.level.to_string().len());
-    let level = widest(levels).clamp(5, 12);
+    // A program decides by itself how many replicas it asks.
+    let level = if snapshot.runs_program() {
+        0
+    } else {
+        widest(levels).clamp(5, 12)
+    };
     let invocations = operations.iter().map(|operation| operation.invoked.time());
     let times = invocations.chain(snapshot.events.iter().map(|event| event.position.time));
     let time = widest(times.map(|at| at.to_string().len())).max(MIN_TIME_WIDTH);
@@ -567,8 +581,14 @@ impl RunRows<'_> {
         };
         let names = &self.snapshot.view.names;
         let mut lines = vec![
-            (request_text(operation, names), Text),
-            (answer_text(operation, names), Text),
+            (
+                request_text(operation, &self.snapshot.view.settings, names),
+                Text,
+            ),
+            (
+                answer_text(operation, &self.snapshot.view.settings, names),
+                Text,
+            ),
         ];
         let role = match operation.status() {
             OperationStatus::Stale(_) | OperationStatus::Unknown => Trouble,
@@ -577,7 +597,12 @@ impl RunRows<'_> {
             | OperationStatus::Acknowledged
             | OperationStatus::Waiting => Text,
         };
-        if let Some(text) =
+        if let Some(failure) = self.snapshot.stage_failure()
+            && self.fails_stage(operation)
+            && matches!(operation.status(), OperationStatus::Fresh)
+        {
+            lines.push((format!("{} {}", failure.headline, failure.finding), Trouble));
+        } else if let Some(text) =
             operation_status_text(operation, |write| self.snapshot.version_text(write))
         {
             lines.push((text, role));
