@@ -12,6 +12,7 @@ use std::{
 
 use laggard_explain::{
     Explanation, Narrator, ReportedRead,
+    calls::{CALLS_HEADING, CallQuestion, CallSearch, NotableCall},
     cause::{Cause, CauseLine, WriteHistory},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     kept_conflict_text,
@@ -26,11 +27,12 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
 };
 use laggard_sim::{
-    KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName, scenario::Scenario,
+    DisplayNames, KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName,
+    scenario::Scenario,
 };
 use laggard_support::text::pluralize;
 use laggard_term::{
-    paint::{wrap, wrap_indented},
+    paint::{wrap, wrap_indented, wrap_parts},
     shell::{set_options, shell_quote, with_program_option},
 };
 use thiserror::Error;
@@ -218,7 +220,8 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
     if format == ReportFormat::Json {
         let sentences = answer.sentences();
         let json = WhyJson::new(what, &timeline, &answer.findings, &sentences)
-            .with_cause(answer.explanation.cause.as_ref());
+            .with_cause(answer.explanation.cause.as_ref())
+            .with_calls(&answer.explanation.calls, &timeline.simulation().names());
         return print_result(&json_line(&json));
     }
     let mut text = answer.text(&timeline, &[]);
@@ -276,6 +279,11 @@ impl WhyAnswer {
             }
             findings = diagnosis.finish();
             explanation = Narrator { timeline }.explanation(subject, question.read, &findings);
+            add_calls(
+                &mut explanation,
+                timeline,
+                CallQuestion::about(timeline, subject),
+            );
         }
         explanation.add_simplifications(&simplifications);
         Ok(Self {
@@ -304,13 +312,15 @@ impl WhyAnswer {
             });
         };
         timeline.seek(failure.position);
+        let mut explanation = failure.explanation(timeline);
+        add_calls(&mut explanation, timeline, failure.call_question(timeline));
         Some(Self {
             opening: vec![format!("{result} {}", failure.finding)],
             details: Vec::new(),
             is_brief: true,
             scope: FixScope::Named,
             findings: DiagnosisResult::default(),
-            explanation: failure.explanation(timeline),
+            explanation,
             fitting_model: None,
         })
     }
@@ -377,6 +387,16 @@ impl WhyAnswer {
             }
             let _ = writeln!(text, "{repair}");
         }
+        if !self.explanation.calls.is_empty() {
+            let _ = writeln!(text, "\n{CALLS_HEADING}:");
+        }
+        for call in self.explanation.calls.iter() {
+            let _ = writeln!(
+                text,
+                "\n{}",
+                call_rows(call, &simulation.names()).join("\n")
+            );
+        }
         let caveat = simulation.scenario().caveat;
         let caveat = caveat.map_or_else(String::new, |caveat| format!("\n{caveat}\n"));
         let fixes = match self.scope {
@@ -395,6 +415,28 @@ impl WhyAnswer {
         }
         text + &caveat
     }
+}
+
+fn add_calls(explanation: &mut Explanation, timeline: &Timeline, question: Option<CallQuestion>) {
+    if let Some(question) = question {
+        let calls = CallSearch::new(timeline, question).finish();
+        explanation.add_calls(calls, &timeline.simulation().names());
+    }
+}
+
+/// Returns the headline of a call, and its details beside their labels.
+fn call_rows(call: &NotableCall, names: &DisplayNames) -> Vec<String> {
+    const MARGIN: u16 = 11;
+    let headline = format!("At {}, {}.", call.position.time, call.headline);
+    let mut rows = wrap(&headline, WIDTH);
+    for (label, parts) in call.details(names) {
+        let mut margin = format!("  {label}");
+        for row in wrap_parts(&parts, WIDTH - MARGIN) {
+            rows.push(format!("{margin:0$}{row}", usize::from(MARGIN)));
+            margin.clear();
+        }
+    }
+    rows
 }
 
 /// A part of an answer that needs no experiments on copies of the run.

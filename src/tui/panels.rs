@@ -1,5 +1,6 @@
 //! The panels below the cards, and the lists that cover them.
 
+mod call_list;
 mod details;
 mod explanation;
 mod fix_list;

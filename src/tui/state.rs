@@ -383,6 +383,7 @@ impl Ui {
                     && self.explained(snapshot).node == self.selection.replica
                     && explanation.cause.is_none()
                     && explanation.read.is_none()
+                    && explanation.calls.is_empty()
                     && explanation.choice_count() == 0
             }
             SidePanel::Closed | SidePanel::Settings => false,
@@ -392,6 +393,11 @@ impl Ui {
     /// Returns true if an explanation is open and offers fixes to choose from.
     pub(crate) fn offers_fixes(&self, snapshot: &Snapshot) -> bool {
         self.side_panel == SidePanel::Explanation && snapshot.explanation.choice_count() > 0
+    }
+
+    /// Returns true if an explanation is open and lists calls of a program.
+    pub(crate) fn offers_calls(&self, snapshot: &Snapshot) -> bool {
+        self.side_panel == SidePanel::Explanation && !snapshot.explanation.calls.is_empty()
     }
 
     /// Selects a replica. An open explanation switches to it.

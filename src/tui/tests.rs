@@ -5,6 +5,7 @@ mod advice;
 mod availability;
 mod budget;
 mod cache;
+mod call_laws;
 mod captions;
 mod card_laws;
 mod class;

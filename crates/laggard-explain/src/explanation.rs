@@ -1,13 +1,16 @@
 //! Builds an explanation from the state of a replica and the results of the experiments.
 
+use std::sync::Arc;
+
 use laggard_run::check::{Staleness, StalenessExplanation, explain, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome, SimDuration,
-    action::Membership, data::KeyState,
+    DisplayNames, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome,
+    SimDuration, action::Membership, data::KeyState,
 };
 
 use crate::{
     cached_read::cached_read,
+    calls::NotableCall,
     cause::{Cause, CauseDepth, read_question, short_name},
     conflicts::{find_conflicts, undecided_by_program},
     diagnosis::{DiagnosisResult, RepairPlan},
@@ -46,9 +49,20 @@ pub struct Explanation {
     pub fixes: FixReport,
     /// A line for each simplification of the model that could reverse the outcome.
     pub simplifications: Vec<String>,
+    /// The calls of a user's program that matter.
+    pub calls: Arc<[NotableCall]>,
+    /// True while a replay looks for those calls.
+    pub awaits_calls: bool,
 }
 
 impl Explanation {
+    /// Adds the result of a [search for calls](crate::calls::CallSearch).
+    pub fn add_calls(&mut self, calls: Arc<[NotableCall]>, names: &DisplayNames) {
+        self.lines
+            .extend(calls.iter().flat_map(|call| call.sentences(names)));
+        self.calls = calls;
+    }
+
     /// Ends the explanation with these [lines](crate::simplification_lines). The caller finds them,
     /// because that takes a pass over the whole run.
     pub fn add_simplifications(&mut self, lines: &[String]) {
@@ -127,7 +141,7 @@ impl Narrator<'_> {
             facts,
             repair,
             fixes: findings.fixes.clone(),
-            simplifications: Vec::new(),
+            ..Explanation::default()
         }
     }
 
@@ -351,8 +365,6 @@ fn status_line(status: NodeStatus) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-
-    use std::sync::Arc;
 
     use laggard_testkit::scenario;
 

@@ -10,6 +10,7 @@
 //! | see what a fix or a repair has changed | [`rerun`] |
 //! | repeat a run with other settings | [`replay`] |
 //! | see whether a user's program passes a stage | [`stage`] |
+//! | find the calls of that program that matter for a failure | [`calls`] |
 //! | compute figures over many runs | [`statistics`] |
 //!
 //! # Example
@@ -49,6 +50,7 @@
 mod anomaly_lines;
 mod answers;
 mod cached_read;
+pub mod calls;
 pub mod cause;
 mod client_network;
 mod conflicts;

@@ -16,7 +16,7 @@ mod failure;
 mod operations;
 mod replicas;
 mod unmet;
-mod words;
+pub(crate) mod words;
 
 use std::{fmt, sync::Arc};
 

@@ -33,6 +33,8 @@ ORPHAN_SECONDS = 600
 HAS_CPU_TIMER = hasattr(signal, "setitimer")
 MAX_PRINTED = 2000
 MAX_TEXT = 4000
+# An explanation compares whole states, so their texts are cut much later.
+MAX_STATE_TEXT = 1_000_000
 MAX_MESSAGES = 10_000
 MAX_MEMORY = 2 << 30
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
@@ -130,22 +132,22 @@ class Node:
 NODE = Node()
 
 
-def printable(text):
+def printable(text, limit=MAX_TEXT):
     """Removes addresses, which differ between runs."""
-    return ADDRESS.sub("", text[:MAX_TEXT])
+    return ADDRESS.sub("", text[:limit])
 
 
-def describe(data):
+def describe(data, limit=MAX_TEXT):
     """A faulty __repr__ is no failure, because grading asks for no texts and would not notice it."""
     try:
-        return printable(repr(data))
+        return printable(repr(data), limit)
     except Exception as error:
         return f"<__repr__ raised {type(error).__name__}>"
 
 
 def describe_state(replica):
-    lines = [f"self.{name} = {describe(value)}" for name, value in attributes(replica).items()]
-    return "\n".join(lines)[:MAX_TEXT] or "no data"
+    lines = [f"self.{name} = {describe(value, MAX_STATE_TEXT)}" for name, value in attributes(replica).items()]
+    return "\n".join(lines)[:MAX_STATE_TEXT] or "no data"
 
 
 def status_of(replica):

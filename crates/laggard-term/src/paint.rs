@@ -40,6 +40,30 @@ pub fn wrap_words(text: &str, width: u16, rows: usize) -> Vec<String> {
     lines
 }
 
+/// Lays out `parts` in lines of `width` columns. Short parts share a line, with semicolons between
+/// them. A long part takes lines of its own, and all but the first are indented.
+pub fn wrap_parts(parts: &[String], width: u16) -> Vec<String> {
+    let fits = |text: &str| textwrap::core::display_width(text) <= usize::from(width);
+    let mut lines: Vec<String> = Vec::new();
+    let mut is_line_open = false;
+    for part in parts {
+        match lines.last_mut() {
+            Some(last) if is_line_open && fits(&format!("{last}; {part}")) => {
+                last.extend(["; ", part]);
+            }
+            _ if fits(part) => lines.push(part.clone()),
+            _ => {
+                let mut wrapped =
+                    wrapped_lines(part, at_spaces(width.saturating_sub(2))).into_iter();
+                lines.extend(wrapped.next());
+                lines.extend(wrapped.map(|line| format!("  {line}")));
+            }
+        }
+        is_line_open = fits(part);
+    }
+    lines
+}
+
 /// Splits text into the pieces between which a line may break, each with the spaces after it. A
 /// number stays with its unit of time.
 pub fn unbroken_words(text: &str) -> Vec<&str> {

@@ -1,6 +1,9 @@
 //! The object that `laggard why --format json` prints.
 
+mod call;
+
 use laggard_explain::{
+    calls::NotableCall,
     cause::{Cause, CauseLine},
     diagnosis::{DiagnosisResult, RepairPlan},
     fixes::{FixOutcome, TestedFix},
@@ -8,11 +11,13 @@ use laggard_explain::{
 };
 use laggard_run::Timeline;
 use laggard_sim::{
-    SimDuration,
+    DisplayNames, SimDuration,
     action::{Command, OperationKind},
     cache::CacheCommand,
 };
 use serde::Serialize;
+
+use call::CallJson;
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
 /// or is removed.
@@ -30,6 +35,9 @@ pub(super) struct WhyJson<'a> {
     sentences: &'a [String],
     /// The cause, unless nothing is wrong.
     cause: Option<CauseJson<'a>>,
+    /// The calls of a user's program that matter. The field is omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    calls: Vec<CallJson<'a>>,
     /// What brings the replica up to date, if the question is about a stale one.
     remedy: Option<RemedyJson>,
     /// Each count that the remedy changes.
@@ -79,6 +87,14 @@ impl<'a> WhyJson<'a> {
         self
     }
 
+    pub(super) fn with_calls(mut self, calls: &'a [NotableCall], names: &DisplayNames) -> Self {
+        self.calls = calls
+            .iter()
+            .map(|call| CallJson::new(call, names))
+            .collect();
+        self
+    }
+
     pub(super) fn new(
         about: &'a str,
         timeline: &Timeline,
@@ -91,6 +107,7 @@ impl<'a> WhyJson<'a> {
             at_ns: timeline.position().time.as_nanos(),
             sentences,
             cause: None,
+            calls: Vec::new(),
             remedy: findings.repair.as_ref().map(RemedyJson::new),
             remedy_counts: findings
                 .repair_effect

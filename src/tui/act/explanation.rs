@@ -79,6 +79,10 @@ impl Ui {
         let by = match action {
             Action::Up => -1,
             Action::Down => 1,
+            Action::Inspect if self.offers_calls(snapshot) => {
+                let index = self.explanation.chosen_call(&snapshot.explanation)?;
+                return Some(self.open_call(index, snapshot));
+            }
             Action::Inspect if self.offers_fixes(snapshot) => {
                 return Some(self.accept_change(snapshot));
             }
@@ -98,6 +102,12 @@ impl Ui {
             |position: usize, last: usize| position.min(last).saturating_add_signed(by).min(last);
         match self.side_panel {
             SidePanel::Closed | SidePanel::Settings => false,
+            SidePanel::Explanation if self.offers_calls(snapshot) => {
+                self.move_among_calls(by, snapshot);
+                true
+            }
+            // The key must not pick a replica, which would end the search.
+            SidePanel::Explanation if snapshot.explanation.awaits_calls => true,
             SidePanel::Explanation if !self.shows_details(snapshot) => {
                 let report = &snapshot.explanation.fixes;
                 let last = snapshot.explanation.choice_count().saturating_sub(1);
@@ -111,6 +121,40 @@ impl Ui {
                 self.explanation.scroll = moved(self.explanation.scroll, last);
                 last > 0
             }
+        }
+    }
+
+    /// Shows the rest of the unfolded call, or else another call. The cause comes before the first.
+    fn move_among_calls(&mut self, by: isize, snapshot: &Snapshot) {
+        let state = &mut self.explanation;
+        let chosen = state.chosen_call(&snapshot.explanation);
+        let page = chosen
+            .map_or(0, |index| index + 1)
+            .saturating_add_signed(by);
+        match self.frame.rest_of_call {
+            Some((call, row)) if by > 0 && chosen == Some(call) && row > state.scroll => {
+                state.scroll = row;
+            }
+            _ if by < 0 && state.scroll > 0 => state.scroll = 0,
+            _ if page > snapshot.explanation.calls.len() => {}
+            _ => {
+                state.call = page.checked_sub(1);
+                state.scroll = 0;
+            }
+        }
+    }
+
+    /// Unfolds a call. If it is unfolded already, goes to its moment and selects its replica.
+    pub(super) fn open_call(&mut self, index: usize, snapshot: &Snapshot) -> Vec<Effect> {
+        self.explanation.scroll = 0;
+        let was_unfolded = self.explanation.call.replace(index) == Some(index);
+        match snapshot.explanation.calls.get(index) {
+            Some(call) if was_unfolded => {
+                self.side_panel = SidePanel::Closed;
+                self.select_replica(call.node.index());
+                vec![Effect::Request(LaboratoryRequest::Seek(call.position))]
+            }
+            _ => Vec::new(),
         }
     }
 

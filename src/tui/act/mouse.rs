@@ -54,6 +54,9 @@ impl Ui {
         if let Some(setting) = item_at(&self.frame.stated_settings, at) {
             return self.open_stated_setting(setting, snapshot);
         }
+        if let Some(index) = item_at(&self.frame.call_rows, at) {
+            return self.open_call(index, snapshot);
+        }
         if let Some(index) = item_at(&self.frame.fix_rows, at) {
             return self.click_fix(index, snapshot);
         }

@@ -415,7 +415,12 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if snapshot.is_running() {
         hints.add_usual(Action::PauseOrRun, snapshot);
     }
-    if explanation.choice_count() > 1 {
+    if ui.explanation.chosen_call(explanation).is_some() {
+        hints.add_group("↑↓", "choose");
+        hints.add(Action::Inspect, "go there");
+    } else if !explanation.calls.is_empty() {
+        hints.add_group("↑↓", "open each call");
+    } else if explanation.choice_count() > 1 {
         hints.add_group("↑↓", "choose");
     }
     if ui.explanation.chosen(&explanation.fixes) < explanation.fixes.listed().count() {

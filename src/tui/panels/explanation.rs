@@ -1,5 +1,5 @@
 //! The explanation panel, which `e` opens. It shows the cause of an anomaly in a few lines,
-//! and then the fixes.
+//! and then the fixes, or the calls of a user's program.
 
 use laggard_explain::{
     cause::{Cause, CauseLine, Role, short_value},
@@ -20,13 +20,15 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{fix_list::FixList, parts::plain_rule};
+use super::{call_list::CallList, fix_list::FixList, parts::plain_rule};
 use crate::tui::state::{LastFrame, Ui};
 
 /// Below this width the margins of the steps are narrower.
 const MIN_ROOMY_WIDTH: u16 = 58;
 /// The rows for the heading and two fixes. In a low panel, the rest of the list scrolls.
 const MIN_LIST_HEIGHT: u16 = 3;
+/// The rows for the heading and three calls, for which a low panel shortens the cause.
+const MIN_CALL_ROWS: usize = 4;
 
 /// What a low panel leaves out to make room for the fixes. Each omission includes those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,6 +48,7 @@ pub(crate) struct ExplanationPanel<'a> {
     question: &'a str,
     steps: &'a [CauseLine],
     fixes: FixList<'a>,
+    calls: CallList<'a>,
     /// True once the user has moved in the list of fixes.
     has_chosen: bool,
 }
@@ -62,6 +65,12 @@ impl<'a> ExplanationPanel<'a> {
                 .as_ref()
                 .map_or(&[], |cause| &cause.lines),
             has_chosen: ui.explanation.has_chosen(),
+            calls: CallList {
+                snapshot,
+                styles: ui.styles(),
+                chosen: ui.explanation.chosen_call(&snapshot.explanation),
+                scroll: ui.explanation.scroll,
+            },
             fixes: FixList {
                 snapshot,
                 styles: ui.styles(),
@@ -73,6 +82,12 @@ impl<'a> ExplanationPanel<'a> {
     /// Returns the number of rows that the panel needs at this width. With fewer, it drops its
     /// notes first.
     pub(crate) fn height(&self, width: u16) -> u16 {
+        if !self.calls.calls().is_empty() {
+            // The height does not depend on the chosen call, so that the cards stay where they are.
+            let overview =
+                self.cause_lines(width, Omission::Nothing).len() + 2 + self.calls.calls().len();
+            return cells(1 + overview.max(self.calls.unfolded_height(width)));
+        }
         let parts = [
             cells(self.cause_lines(width, Omission::Nothing).len()),
             self.list_height(width),
@@ -82,6 +97,37 @@ impl<'a> ExplanationPanel<'a> {
         parts
             .iter()
             .fold(1 + gaps, |sum, height| sum.saturating_add(*height))
+    }
+
+    /// Draws the cause above the list of calls, or that list alone once a call is chosen.
+    fn render_calls(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let height = usize::from(area.height);
+        let rows = if let Some(chosen) = self.calls.chosen {
+            self.calls.unfolded(chosen, area.width, height, frame)
+        } else {
+            let whole_list = 1 + self.calls.calls().len();
+            let mut cause = self.cause_lines(area.width, Omission::Nothing);
+            for omission in [Omission::Rule, Omission::Details] {
+                if cause.len() + whole_list.min(MIN_CALL_ROWS) > height {
+                    cause = self.cause_lines(area.width, omission);
+                }
+            }
+            if cause.len() + whole_list < height {
+                cause.push(Line::default());
+            }
+            let list = self
+                .calls
+                .overview(area.width, height.saturating_sub(cause.len()));
+            cause
+                .into_iter()
+                .map(|line| (line, None))
+                .chain(list)
+                .collect()
+        };
+        for ((line, call), row) in rows.into_iter().zip(area.rows()) {
+            line.render(row, buffer);
+            frame.call_rows.extend(call.map(|index| (row, index)));
+        }
     }
 
     fn list_height(&self, width: u16) -> u16 {
@@ -129,6 +175,11 @@ impl<'a> ExplanationPanel<'a> {
         }
         if let Some(repair) = &explanation.repair {
             lines.extend(paragraph(repair));
+        }
+        if explanation.awaits_calls {
+            lines.extend(paragraph(
+                "Replaying the run to find the calls that matter…",
+            ));
         }
         lines
     }
@@ -217,9 +268,16 @@ impl StatefulWidget for &ExplanationPanel<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let block = plain_rule(self.question, self.styles);
+        let title = match self.calls.chosen {
+            Some(index) => format!("Call {} of {}", index + 1, self.calls.calls().len()),
+            None => self.question.to_owned(),
+        };
+        let block = plain_rule(&title, self.styles);
         let inner = block.inner(area);
         block.render(area, buffer);
+        if !self.calls.calls().is_empty() {
+            return self.render_calls(inner, buffer, frame);
+        }
 
         let mut notes = self.fixes.note_lines(area.width);
         let whole_list = self.list_height(area.width);

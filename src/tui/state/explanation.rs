@@ -1,7 +1,7 @@
 //! The state of the explanation panel, which `e` opens, and of the details panel, which Enter
 //! opens.
 
-use laggard_explain::fixes::FixReport;
+use laggard_explain::{Explanation, fixes::FixReport};
 use laggard_live::KeyAtReplica;
 
 #[derive(Debug, Default)]
@@ -11,7 +11,9 @@ pub(crate) struct ExplanationState {
     /// The place of that problem. The selection stays where it was, for the next read or write.
     pub(crate) subject: Option<KeyAtReplica>,
     choice: Choice,
-    /// The number of rows by which the details panel is scrolled.
+    /// The index of the unfolded call of a program.
+    pub(crate) call: Option<usize>,
+    /// The number of rows by which the details panel or the unfolded call is scrolled.
     pub(crate) scroll: usize,
 }
 
@@ -38,6 +40,10 @@ impl ExplanationState {
                 .count(),
             Choice::AllChanges => report.listed().count(),
         }
+    }
+
+    pub(crate) fn chosen_call(&self, explanation: &Explanation) -> Option<usize> {
+        self.call.filter(|index| *index < explanation.calls.len())
     }
 
     pub(crate) fn has_chosen(&self) -> bool {

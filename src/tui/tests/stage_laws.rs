@@ -61,7 +61,7 @@ const COUNTS: Gossip = Gossip {
 const NEVER_REPLIES: Tampered = Tampered(|_, result| result.reply.clear());
 
 /// Replaces all data by that of the latest message.
-fn keep_latest(call: &ProgramCall<'_>, result: &mut CallResult) {
+pub(super) fn keep_latest(call: &ProgramCall<'_>, result: &mut CallResult) {
     if matches!(call.event, CallEvent::Message { .. }) {
         *result = Gossip::default().call(&ProgramCall {
             state: "",
@@ -126,7 +126,7 @@ prop_compose! {
 }
 
 /// Presses `n` until the screen shows how the stage has ended.
-fn go_to_ending(screen: &mut Driver) -> StageEnding {
+pub(super) fn go_to_ending(screen: &mut Driver) -> StageEnding {
     for _ in 0..2 * screen.snapshot().script.steps + 3 {
         if let Some(ending) = &screen.snapshot().script.stage_ending {
             return ending.clone();
@@ -137,7 +137,7 @@ fn go_to_ending(screen: &mut Driver) -> StageEnding {
     panic!("the stage does not end:\n{}", screen.text(80, 24));
 }
 
-fn ended(stage: &Scenario) -> Driver {
+pub(super) fn ended(stage: &Scenario) -> Driver {
     let mut screen = Driver::for_newcomer(stage.clone());
     go_to_ending(&mut screen);
     screen

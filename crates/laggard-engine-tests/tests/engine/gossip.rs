@@ -88,6 +88,7 @@ impl LockstepReplicas {
         let mut around = ReplicaInputs {
             keys: &[],
             program_failure: &mut None,
+            recorded_calls: &mut None,
             attempts: None,
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),

@@ -13,10 +13,11 @@ use laggard_support::text::pluralize;
 
 use super::{
     failure::{FailureSubject, Requirement, StageFailure},
-    words::{author, replica_list, state_text, value_text, writer, written},
+    words::{author, replica_list, state_text, value_text, writer},
 };
 use crate::{
     answers::has_succeeded,
+    calls::{CallQuestion, Symptom},
     cause::{Cause, CauseDepth, CauseLine, Event, LineBasis, Observation, Role, define_model},
     explanation::Explanation,
     sentences::{VERSION_NUMBERS_NOTE, mid_sentence, possessive},
@@ -37,6 +38,27 @@ impl StageFailure {
             cause: Some(cause),
             ..Explanation::default()
         }
+    }
+
+    /// Returns what a search for the calls behind this failure follows, unless it concerns no
+    /// operation. The playhead of `run` must be at its [position](Self::position).
+    pub fn call_question(&self, run: &Timeline) -> Option<CallQuestion> {
+        let missed = match &self.subject {
+            Some(FailureSubject::Anomaly(anomaly)) => {
+                return CallQuestion::about(run, &DiagnosisSubject::Anomaly(anomaly.clone()));
+            }
+            Some(FailureSubject::MissedWrite(write)) => Some(write.id),
+            None => None,
+        };
+        let symptom = Symptom {
+            position: self.position,
+            node: self.node?,
+            key: self.key?,
+            witness: self.witness,
+            missed,
+            proof: &self.operations,
+        };
+        CallQuestion::of_symptom(run, &symptom)
     }
 
     fn cause(&self, run: &Timeline) -> Cause {
@@ -131,12 +153,6 @@ impl<'a> FailureTrace<'a> {
             HistoryModel::Linearizable => Some(ONE_ORDER),
             _ => define_model(model.into()),
         };
-        let earlier = failure
-            .contradicted
-            .and_then(|op| self.run.history().operation(op));
-        if let Some(earlier) = earlier {
-            self.cause.notes.extend(self.copies_at_answer_text(earlier));
-        }
         if let Some((read, node)) = witness.zip(failure.node) {
             self.cause.notes.extend(self.senders_text(node, read));
         }
@@ -170,65 +186,28 @@ impl<'a> FailureTrace<'a> {
             self.show_deliveries(node, write, written);
         }
         if let Some(read) = read {
-            if let Some(operation) = writer(self.run, write.id) {
-                self.cause
-                    .notes
-                    .extend(self.copies_at_answer_text(operation));
-            }
             self.cause.notes.extend(self.senders_text(node, read));
             self.show_answer(read);
         }
     }
 
-    /// Returns the replicas that `pick` finds in the facts from `start` to the end of `operation`,
-    /// unless some are forgotten.
-    fn replicas_until_answer(
-        &self,
-        start: RunPosition,
-        operation: &RunOperation,
-        pick: impl Fn(&EventKind) -> Option<NodeId>,
-    ) -> Option<Vec<NodeId>> {
-        let end = operation.returned?.position;
-        let facts = self.facts(start).filter(|fact| fact.position <= end);
-        let nodes: BTreeSet<NodeId> = facts.filter_map(|fact| pick(&fact.kind)).collect();
-        (self.run.fact_log().complete_since() <= start).then(|| nodes.into_iter().collect())
-    }
-
-    /// Says how many replicas had shown the value that `operation` wrote or read, when it succeeded.
-    fn copies_at_answer_text(&self, operation: &RunOperation) -> Option<String> {
-        if !has_succeeded(operation) {
-            return None;
-        }
-        let write = written(operation).or_else(|| operation.found()?.versions().first())?;
-        let start = writer(self.run, write.id)?.invoked.position;
-        let nodes = self.replicas_until_answer(start, operation, |event| match *event {
-            EventKind::Stored {
-                node,
-                write: stored,
-                ..
-            } if stored == write.id => Some(node),
-            _ => None,
-        })?;
-        let value = value_text(&write.value);
-        let moment = if operation.act.is_read() {
-            format!("{} got {value}", mid_sentence(&author(self.run, operation)))
-        } else {
-            format!("{value} was acknowledged")
-        };
-        let all = pluralize(self.run.simulation().replicas().len() as u64, "replica");
-        Some(format!(
-            "When {moment}, {} of {all} had shown it.",
-            nodes.len()
-        ))
-    }
-
     /// Says whose messages `node` received while the client of `request` waited.
     fn senders_text(&self, node: NodeId, request: &RunOperation) -> Option<String> {
         let start = request.invoked.position;
-        let senders = self.replicas_until_answer(start, request, |event| match *event {
-            EventKind::Delivered { from, to, .. } if to == node => Some(from),
-            _ => None,
-        })?;
+        if self.run.fact_log().complete_since() > start {
+            return None;
+        }
+        let end = request.returned?.position;
+        let senders: BTreeSet<NodeId> = self
+            .facts(start)
+            .filter_map(|fact| match fact.kind {
+                EventKind::Delivered { from, to, .. } if to == node && fact.position <= end => {
+                    Some(from)
+                }
+                _ => None,
+            })
+            .collect();
+        let senders = Vec::from_iter(senders);
         let name = self.run.simulation().names().replica(node);
         let whose = possessive(mid_sentence(&author(self.run, request)));
         let during = format!("During {whose} {}", request.act.verb());

@@ -18,7 +18,7 @@ use crate::{
 /// A sentence names at most this many replicas, and counts the rest.
 const MAX_NAMES: usize = 4;
 
-pub(super) fn value_text(value: &Value) -> String {
+pub(crate) fn value_text(value: &Value) -> String {
     literal(value, &short_value(&value.to_string()))
 }
 
@@ -38,7 +38,7 @@ pub(super) fn replica_list(run: &Timeline, nodes: &[NodeId]) -> String {
 }
 
 /// Returns the client of `operation`, for the start of a sentence.
-pub(super) fn author(run: &Timeline, operation: &RunOperation) -> String {
+pub(crate) fn author(run: &Timeline, operation: &RunOperation) -> String {
     RunWords::new(run, operation.key).author(operation)
 }
 
@@ -60,13 +60,13 @@ pub(super) fn write_text(run: &Timeline, version: &Version) -> String {
 }
 
 /// Returns the operation that made `write`, if the run remembers it.
-pub(super) fn writer(run: &Timeline, write: WriteId) -> Option<&RunOperation> {
+pub(crate) fn writer(run: &Timeline, write: WriteId) -> Option<&RunOperation> {
     let mut operations = run.history().operations.iter();
     operations.rfind(|operation| operation.write() == Some(write))
 }
 
 /// Returns the version that `operation` has written.
-pub(super) fn written(operation: &RunOperation) -> Option<&Arc<Version>> {
+pub(crate) fn written(operation: &RunOperation) -> Option<&Arc<Version>> {
     Some(&operation.accepted.as_ref()?.version)
 }
 

@@ -8,6 +8,7 @@ use laggard_sim::{OperationId, RunPosition};
 use crate::snapshot::{ClockState, KeyAtReplica};
 use laggard_explain::{
     Explanation, Narrator, ReportedRead, ShownProblem,
+    calls::{CallQuestion, CallSearch},
     cause::{Cause, CauseDepth},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
     simplification_lines,
@@ -16,6 +17,8 @@ use laggard_explain::{
 
 /// The steps that a diagnosis may try before requests are handled again.
 const DIAGNOSIS_SLICE: u64 = 4_000;
+/// The same for the search for calls, in which each step waits for a user's program.
+const CALL_SLICE: usize = 128;
 
 /// Identifies the state of a run, so that an outdated diagnosis can be recognized.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,6 +76,13 @@ struct ConvergenceDiagnosis {
     diagnosis: Diagnosis,
 }
 
+/// The search for the calls of a user's program.
+#[derive(Debug)]
+struct CallDiagnosis {
+    started: Moment,
+    search: CallSearch,
+}
+
 /// A cause, which is kept because it may take experiments to find it.
 #[derive(Debug)]
 struct KnownCause {
@@ -103,6 +113,7 @@ pub(super) struct ActiveDiagnoses {
     /// The failure of a stage that the screen shows. It comes before any other problem.
     pub(super) stage_failure: Option<Arc<StageFailure>>,
     cause: Option<KnownCause>,
+    calls: Option<CallDiagnosis>,
     simplifications: Option<KnownSimplifications>,
     subject: Option<SubjectDiagnosis>,
     convergence: Option<ConvergenceDiagnosis>,
@@ -197,6 +208,16 @@ impl ActiveDiagnoses {
 
     /// Works for one slice on the user's question, but only while the clock is stopped.
     pub(super) fn advance_subject(&mut self, timeline: &Timeline, clock: ClockState) {
+        self.update_call_search(timeline, clock);
+        if let Some(active) = &mut self.calls
+            && active.search.calls().is_none()
+        {
+            active.search.advance(CALL_SLICE);
+            if active.search.calls().is_none() {
+                self.subject = None;
+                return;
+            }
+        }
         let known = self.subject.take();
         if clock == ClockState::Stopped
             && let Some(subject) = self.subject(timeline)
@@ -213,6 +234,35 @@ impl ActiveDiagnoses {
             active.diagnosis.advance(DIAGNOSIS_SLICE);
             self.subject = Some(active);
         }
+    }
+
+    /// Starts or ends the search for calls, so that it fits the user's question.
+    fn update_call_search(&mut self, timeline: &Timeline, clock: ClockState) {
+        let runs_program = timeline.simulation().settings().program().is_some();
+        let question = match self.asked_failure() {
+            Some(failure) => failure.call_question(timeline),
+            None if runs_program && clock == ClockState::Stopped => self
+                .subject(timeline)
+                .and_then(|subject| CallQuestion::about(timeline, &subject)),
+            None => None,
+        };
+        let started = Moment::of(timeline);
+        let known = self.calls.take();
+        self.calls = question.map(|question| match known {
+            Some(active) if active.started == started && *active.search.question() == question => {
+                active
+            }
+            _ => CallDiagnosis {
+                started,
+                search: CallSearch::new(timeline, question),
+            },
+        });
+    }
+
+    fn awaits_calls(&self) -> bool {
+        self.calls
+            .as_ref()
+            .is_some_and(|active| active.search.calls().is_none())
     }
 
     pub(super) fn try_fixes(&mut self, timeline: &Timeline, clock: ClockState) {
@@ -234,9 +284,11 @@ impl ActiveDiagnoses {
 
     /// True if the question of the user needs no more work.
     pub(super) fn is_answered(&self) -> bool {
-        self.subject
-            .as_ref()
-            .is_none_or(|active| active.diagnosis.is_over())
+        !self.awaits_calls()
+            && self
+                .subject
+                .as_ref()
+                .is_none_or(|active| active.diagnosis.is_over())
     }
 
     pub(super) fn are_over(&self) -> bool {
@@ -311,6 +363,16 @@ impl ActiveDiagnoses {
 
     /// Returns the answer to the user's question with the findings so far, and caches its cause.
     pub(super) fn explanation(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
+        self.update_call_search(timeline, clock);
+        let mut explanation = self.explanation_without_calls(timeline, clock);
+        explanation.awaits_calls = self.awaits_calls();
+        if let Some(calls) = self.calls.as_ref().and_then(|active| active.search.calls()) {
+            explanation.add_calls(Arc::clone(calls), &timeline.simulation().names());
+        }
+        explanation
+    }
+
+    fn explanation_without_calls(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
         if let Some(failure) = self.asked_failure() {
             return failure.explanation(timeline);
         }
@@ -327,7 +389,7 @@ impl ActiveDiagnoses {
         let narrator = Narrator { timeline };
         let mut explanation = narrator.explanation_with(cause, &subject, read, findings);
         explanation.add_simplifications(self.cached_simplifications(timeline, clock));
-        if self.subject.is_none() {
+        if self.subject.is_none() && !self.awaits_calls() {
             explanation
                 .lines
                 .push("Press Space to pause and test which changes would help.".into());

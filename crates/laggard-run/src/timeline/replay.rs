@@ -7,7 +7,7 @@
 //!
 //! Undo, redo, branches, resumed sessions, exports and the history of a write all replay this way.
 
-use laggard_sim::RunPosition;
+use laggard_sim::{RunPosition, SimTime, protocol::program::CallRecord};
 
 use super::command_log::{LoggedCommand, Timeline};
 
@@ -50,6 +50,14 @@ impl Timeline {
             logged.continues_action = next.continues_action;
         }
         Ok(true)
+    }
+
+    /// Performs the next step, and returns the calls of a user's program in it. Use it on a copy
+    /// that only moves forward, because a keyframe of this step would go on recording.
+    pub fn step_with_calls(&mut self) -> Vec<CallRecord> {
+        self.live.simulation.record_calls();
+        self.step_within(SimTime::MAX);
+        self.live.simulation.take_calls()
     }
 
     /// Repeats the run of `line` up to `to`. This timeline must have begun as [`line.restarted()`](Self::restarted).

@@ -15,7 +15,7 @@ use crate::{
 use super::{
     Placement, WriteAttempts,
     chain::ChainMaster,
-    program::ProgramFailure,
+    program::{CallRecord, ProgramFailure},
     sql::{CommitToken, LockStore},
 };
 
@@ -57,6 +57,8 @@ pub struct ReplicaInputs<'a> {
     pub keys: &'a [Arc<str>],
     /// The first failure of the program at any replica.
     pub program_failure: &'a mut Option<Arc<ProgramFailure>>,
+    /// The calls of the program, while they are recorded.
+    pub recorded_calls: &'a mut Option<Vec<CallRecord>>,
 }
 
 impl ReplicaInputs<'_> {

@@ -20,6 +20,7 @@
 //! marks       adds marks to values, and finds them in texts
 //! result      checks a result before it has any effect
 //! replica     one replica, and the facts that follow from a result
+//! record      what a call has received and done, for an explanation
 //! handlers    the implementation of `ReplicaProtocol`
 //! message     a message between replicas
 //! policy      the program, and its limits
@@ -34,6 +35,7 @@ mod marks;
 pub(super) mod message;
 pub(crate) mod policy;
 pub(crate) mod quiescence;
+mod record;
 mod refusal;
 pub(crate) mod replica;
 mod result;
@@ -45,5 +47,6 @@ pub use call::{
 pub use failure::{FailureCause, ProgramFailure};
 pub use message::MessageContent;
 pub use policy::ProgramPolicy;
+pub use record::{CallRecord, RecordedMessage};
 pub use refusal::NotForPrograms;
 pub use replica::ProgramView;

@@ -119,6 +119,7 @@ impl Simulation {
             attempts: self.attempts.as_deref(),
             keys: &self.keys,
             program_failure: &mut self.program_failure,
+            recorded_calls: &mut self.recorded_calls,
         };
         let commit_point = replica.commit_point();
         replica.handle(event, &mut inputs, &mut outputs);

@@ -35,8 +35,10 @@ use crate::{
     },
     net::{ActivePartitions, Network},
     protocol::{
-        EventKind, Placement, ReplicaOutput, Timer, Topology, WriteAttempts, chain::ChainMaster,
-        program::ProgramFailure, sql::LockStore,
+        EventKind, Placement, ReplicaOutput, Timer, Topology, WriteAttempts,
+        chain::ChainMaster,
+        program::{CallRecord, ProgramFailure},
+        sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -108,6 +110,8 @@ pub struct Simulation {
     pub(crate) etcd: LockStore,
     /// The first failure of a user's program.
     pub(crate) program_failure: Option<Arc<ProgramFailure>>,
+    /// The calls of that program, while they are recorded.
+    pub(crate) recorded_calls: Option<Vec<CallRecord>>,
     /// The load balancer's checks of each server, for each pool. Empty without Patroni.
     pub(super) health_checks: Vec<[HealthCheck; 2]>,
 
@@ -186,6 +190,7 @@ impl Simulation {
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
             program_failure: None,
+            recorded_calls: None,
             health_checks: Vec::new(),
             cache: CacheState::new(scenario.settings.cache.as_ref()),
             scenario,

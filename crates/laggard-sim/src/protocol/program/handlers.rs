@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{
-    CallEvent, ProgramRequest,
+    CallEvent, ProgramRequest, RecordedMessage,
     marks::{VersionSet, marked_value, request_id},
     policy::TICK,
     replica::{Arrival, ProgramReplica, show},
@@ -54,6 +54,7 @@ impl ReplicaProtocol for ProgramReplica {
                 key: request.key,
                 version,
             }),
+            message: None,
         };
         self.handle(event, arrival, ctx);
     }
@@ -70,6 +71,13 @@ impl ReplicaProtocol for ProgramReplica {
         let arrival = Arrival {
             writes: message.writes.clone(),
             request: None,
+            message: Some(RecordedMessage {
+                peer: from,
+                number: Some(message.number),
+                body: Arc::clone(&message.body),
+                text: Arc::clone(&message.content.text),
+                writes: message.writes.clone(),
+            }),
         };
         self.handle(event, arrival, ctx);
     }

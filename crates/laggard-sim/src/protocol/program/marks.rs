@@ -62,8 +62,13 @@ impl VersionSet {
 
 /// Returns the value of `version` as the program gets it.
 pub(super) fn marked_value(version: &Version, seed: Seed) -> String {
-    let mark = permute(version.id.0, seed, RandomPurpose::ProgramMark, ROUNDS);
-    format!("{}{DELIMITER}{mark}{DELIMITER}", version.value)
+    format!("{}{}", version.value, mark(version.id, seed))
+}
+
+/// Returns the mark of `write`, with both delimiters.
+pub(super) fn mark(write: WriteId, seed: Seed) -> String {
+    let number = permute(write.0, seed, RandomPurpose::ProgramMark, ROUNDS);
+    format!("{DELIMITER}{number}{DELIMITER}")
 }
 
 /// Splits a marked value into the client's value and its write.

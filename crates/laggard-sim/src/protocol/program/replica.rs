@@ -13,6 +13,7 @@ use super::{
     marks::VersionSet,
     message::{MessageContent, ProgramMessage, SentMessages},
     policy::{BYTES_PER_CALL, MAX_OWN_MESSAGES},
+    record::{CallRecord, RecordedMessage},
     result::{CheckedMessage, CheckedResult, PendingRequest, ResultChecker},
 };
 use crate::{
@@ -74,6 +75,7 @@ pub(super) struct Arrival {
     /// The writes in the event.
     pub(super) writes: VersionSet,
     pub(super) request: Option<PendingRequest>,
+    pub(super) message: Option<RecordedMessage>,
 }
 
 impl Memory {
@@ -145,8 +147,15 @@ impl ProgramReplica {
                 return fail(handler_name(&event), cause, policy, ctx);
             }
             let arrival = Arrival {
-                writes: message.writes,
+                writes: message.writes.clone(),
                 request: None,
+                message: Some(RecordedMessage {
+                    peer: ctx.me,
+                    number: None,
+                    body: Arc::clone(&message.body),
+                    text: message.text,
+                    writes: message.writes,
+                }),
             };
             own_messages.extend(self.perform(event, arrival, policy, ctx));
         }
@@ -177,6 +186,22 @@ impl ProgramReplica {
         let printed = checker.text_for_people(&result.printed, "");
         let outcome = checker.check(&result, repetition.as_ref());
 
+        if ctx.inputs.recorded_calls.is_some()
+            && let Ok(checked) = &outcome
+        {
+            let counts = self
+                .sent
+                .iter()
+                .map(|(to, sent)| (*to, sent.count))
+                .collect();
+            let mut record =
+                CallRecord::new(handler, &arrival, known, &result, checked, counts, ctx);
+            record.is_start = self.memory.is_none();
+            ctx.inputs
+                .recorded_calls
+                .get_or_insert_default()
+                .push(record);
+        }
         self.print(printed, ctx);
         match outcome {
             Ok(result) => self.take_over(result, arrival, ctx),

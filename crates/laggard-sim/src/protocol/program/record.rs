@@ -1,0 +1,141 @@
+//! The records of a program's calls. Only a replay that explains a failure asks for them, and they
+//! never influence a run.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use super::{
+    CallResult,
+    marks::{VersionSet, mark},
+    replica::Arrival,
+    result::CheckedResult,
+};
+use crate::{
+    base::{KeyId, NodeId, OperationId, Seed, WriteId},
+    protocol::replica_protocol::ReplicaContext,
+    sim::Simulation,
+};
+
+/// What one successful call has received and done.
+#[derive(Debug, Clone)]
+pub struct CallRecord {
+    /// The replica that was called.
+    pub node: NodeId,
+    /// The name of the method, such as `on_message`.
+    pub handler: &'static str,
+    /// True if the replica had no state before the call.
+    pub is_start: bool,
+    /// The request that has arrived.
+    pub request: Option<OperationId>,
+    /// The message that has arrived.
+    pub message: Option<RecordedMessage>,
+    /// The whole text of the new state, with its marks. It may contain control characters.
+    pub text: String,
+    /// The messages that the call has sent.
+    pub sent: Vec<RecordedMessage>,
+    /// The requests that the call has answered.
+    pub answered: Vec<OperationId>,
+    shown: Vec<Option<WriteId>>,
+    kept: VersionSet,
+    known: VersionSet,
+    seed: Seed,
+}
+
+/// A message that a call has received or sent.
+#[derive(Debug, Clone)]
+pub struct RecordedMessage {
+    /// The sender of a received message, or the receiver of a sent one.
+    pub peer: NodeId,
+    /// The number of earlier messages on its link, which a duplicate shares with its original.
+    /// A replica's message to itself has none.
+    pub number: Option<u64>,
+    /// The content as the program has made it.
+    pub body: Arc<str>,
+    /// The content for a person to read.
+    pub text: Arc<str>,
+    pub(super) writes: VersionSet,
+}
+
+impl Simulation {
+    /// Records the calls of the program until [`Self::take_calls`].
+    pub fn record_calls(&mut self) {
+        self.recorded_calls = Some(Vec::new());
+    }
+
+    /// Ends the recording, and returns its calls in order.
+    pub fn take_calls(&mut self) -> Vec<CallRecord> {
+        self.recorded_calls.take().unwrap_or_default()
+    }
+
+    /// Returns the mark of `write` in a program's texts, such as `~2750418~`.
+    pub fn program_mark(&self, write: WriteId) -> String {
+        mark(write, self.seed())
+    }
+}
+
+impl CallRecord {
+    /// Returns true if the new state contains `write`.
+    pub fn keeps(&self, write: WriteId) -> bool {
+        self.kept.contains(write)
+    }
+
+    /// Returns the write that the card shows for `key` after the call.
+    pub fn shown(&self, key: KeyId) -> Option<WriteId> {
+        self.shown.get(key.index()).copied().flatten()
+    }
+
+    /// Replaces the marks in a part of the old or the new state by version numbers.
+    pub fn readable(&self, text: &str) -> String {
+        self.known.readable(text, self.seed)
+    }
+
+    /// `counts` has the number of messages that each peer was sent before the call.
+    pub(super) fn new(
+        handler: &'static str,
+        arrival: &Arrival,
+        known: VersionSet,
+        result: &CallResult,
+        checked: &CheckedResult,
+        mut counts: BTreeMap<NodeId, u64>,
+        ctx: &ReplicaContext,
+    ) -> Self {
+        let mut sent = Vec::new();
+        for message in &checked.messages {
+            let count = counts.entry(message.to).or_default();
+            sent.push(RecordedMessage {
+                peer: message.to,
+                number: (message.to != ctx.me).then_some(*count),
+                body: Arc::clone(&message.body),
+                text: Arc::clone(&message.text),
+                writes: message.writes.clone(),
+            });
+            *count += 1;
+        }
+        let text = if result.text.is_empty() {
+            &result.state
+        } else {
+            &result.text
+        };
+        let shown = checked.shown.iter();
+        Self {
+            node: ctx.me,
+            handler,
+            is_start: false,
+            request: arrival.request.as_ref().map(|request| request.op),
+            message: arrival.message.clone(),
+            text: text.clone(),
+            sent,
+            answered: checked.answers.iter().map(|(op, _)| *op).collect(),
+            shown: shown.map(|version| Some(version.as_ref()?.id)).collect(),
+            kept: checked.kept.clone(),
+            known,
+            seed: ctx.inputs.seed,
+        }
+    }
+}
+
+impl RecordedMessage {
+    /// Returns true if the message contains `write`.
+    pub fn carries(&self, write: WriteId) -> bool {
+        self.writes.contains(write)
+    }
+}
