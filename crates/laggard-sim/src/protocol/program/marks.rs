@@ -30,17 +30,44 @@ impl VersionSet {
     }
 
     pub(super) fn get(&self, write: WriteId) -> Option<&Arc<Version>> {
-        let index = self.0.binary_search_by_key(&write, |version| version.id);
-        self.0.get(index.ok()?)
+        self.0.get(self.index_of(write)?)
+    }
+
+    fn index_of(&self, write: WriteId) -> Option<usize> {
+        self.0
+            .binary_search_by_key(&write, |version| version.id)
+            .ok()
     }
 
     pub(super) fn contains(&self, write: WriteId) -> bool {
         self.get(write).is_some()
     }
 
+    pub(super) fn union(&self, other: &Self) -> Self {
+        if other.0.iter().all(|version| self.contains(version.id)) {
+            return self.clone();
+        }
+        Self::of(self.0.iter().chain(other.all()))
+    }
+
     /// Returns the versions of this set whose marks are in `text`.
     pub(super) fn marked_in(&self, text: &str, seed: Seed) -> Self {
-        Self::of(marks(text, seed).filter_map(|mark| self.get(mark.write)))
+        let mut is_marked = vec![false; self.0.len()];
+        for mark in marks(text, seed) {
+            if let Some(index) = self.index_of(mark.write) {
+                is_marked[index] = true;
+            }
+        }
+        // Most calls keep all their writes.
+        if !is_marked.contains(&false) {
+            return self.clone();
+        }
+        let marked = self
+            .0
+            .iter()
+            .zip(is_marked)
+            .filter(|(_, is_marked)| *is_marked);
+        Self(marked.map(|(version, _)| Arc::clone(version)).collect())
     }
 
     /// Returns `text` for a person to read: `green~2750418~` becomes `green v2`.

@@ -170,8 +170,10 @@ impl ProgramReplica {
         ctx: &mut ReplicaContext,
     ) -> Vec<CheckedMessage> {
         let handler = handler_name(&event);
-        let kept = self.memory.iter().flat_map(|memory| memory.kept.all());
-        let known = VersionSet::of(kept.chain(arrival.writes.all()));
+        let known = match &self.memory {
+            Some(memory) => memory.kept.union(&arrival.writes),
+            None => arrival.writes.clone(),
+        };
         self.pending.extend(arrival.request.clone());
         let (result, repetition) = self.call(event, policy, ctx);
         let sent_bytes: usize = result.send.iter().map(|message| message.body.len()).sum();
