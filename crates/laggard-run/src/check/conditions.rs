@@ -386,6 +386,11 @@ impl<'a> ConditionJudge<'a> {
         }
         let of_keys = keys.map(|keys| self.history.restricted_to(keys));
         let history = of_keys.as_ref().unwrap_or(self.history);
+        if subject == VerdictSubject::Linearizable
+            && ConsistencyChecker::is_linearizable_by_keys(history, self.simulation)
+        {
+            return Verdict::Holds;
+        }
         let verdicts =
             ConsistencyChecker::default().verdicts(history, 0, self.ledger, self.simulation);
         let judged = verdicts

@@ -70,6 +70,10 @@ fn is_violated(judged: &PropertyVerdict) -> bool {
     matches!(judged.verdict, Verdict::Violated(_))
 }
 
+fn is_linearizable(judged: &PropertyVerdict) -> bool {
+    judged.subject == VerdictSubject::Linearizable && judged.verdict == Verdict::Holds
+}
+
 fn is_model(judged: &PropertyVerdict) -> bool {
     matches!(judged.subject, VerdictSubject::Model(_))
 }
@@ -169,6 +173,17 @@ impl ConsistencyChecker {
         all
     }
 
+    /// Returns true if the keys alone prove that `history` is linearizable. This saves the search
+    /// for a sequential order, which takes much longer.
+    pub(crate) fn is_linearizable_by_keys(history: &RunHistory, simulation: &Simulation) -> bool {
+        let checkable = CheckableHistory::of(history, simulation);
+        checkable.is_compositional()
+            && Self::default()
+                .check_each_key(&checkable)
+                .iter()
+                .any(is_linearizable)
+    }
+
     /// Makes the verdicts on session guarantees agree with the verdict on PRAM. PRAM combines three
     /// of the guarantees as clients observe them, whereas the ledger also judges them at the
     /// replicas.
@@ -223,9 +238,6 @@ impl ConsistencyChecker {
         let checkable = CheckableHistory::of(history, simulation);
         let mut judged: Vec<PropertyVerdict> = self.check_all_keys(&checkable);
         judged.extend(self.check_each_key(&checkable));
-        let is_linearizable = |judged: &PropertyVerdict| {
-            judged.subject == VerdictSubject::Linearizable && judged.verdict == Verdict::Holds
-        };
         if judged.iter().any(is_linearizable) && checkable.is_compositional() {
             // The strongest model holds, so the weaker ones do.
             for weaker in judged.iter_mut().filter(|judged| is_model(judged)) {
