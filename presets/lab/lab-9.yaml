@@ -13,6 +13,27 @@ stage:
   lesson: histories
   stories:
     episodes: [fresh_reads, isolated_writer, minority_write, fast_clock, interrupted_write, racing_read, bridge, bridge, late_messages, overlapping_requests]
+    races:
+      - changing_majority
+      - even_split
+      - simultaneous_requests
+      - new_leader
+      - short_log
+      - conflicting_logs
+      - long_log
+      - leftover_entries
+      - two_candidates
+      - old_entry
+      - late_heartbeat
+      - late_answers
+      - late_round
+      - late_write
+      - write_during_read
+      - duplicates_in_minority
+      - duplicated_acknowledgements
+      - interrupted_read
+      - late_votes
+      - second_term
     replicas: [3, 4, 5]
     networks:
       - {latency: {uniform: {min: 20ms, max: 300ms}}}

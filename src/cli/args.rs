@@ -120,12 +120,12 @@ pub(super) struct ProgramArgs {
     pub(super) program: Option<PathBuf>,
 }
 
-/// The option that replaces the script of a stage with one of its random stories.
-#[derive(Debug, Default, Clone, Copy, clap::Args)]
+/// The option that replaces the script of a stage with one of its stories.
+#[derive(Debug, Default, Clone, clap::Args)]
 pub(super) struct StoryArg {
-    /// Play this random story of the stage, shrunk if the program fails it
-    #[arg(id = "story", long, value_name = "N", requires = "program", conflicts_with_all = ["seed", "set"])]
-    pub(super) number: Option<u64>,
+    /// Play this story of the stage, by its number or name, shrunk if the program fails it
+    #[arg(id = "story", long, value_name = "STORY", requires = "program", conflicts_with_all = ["seed", "set"])]
+    pub(super) name: Option<String>,
 }
 
 /// The option that sets which web page links open.

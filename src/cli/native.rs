@@ -166,17 +166,18 @@ pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
     Ok(Arc::new(ChildProgram::load(path)?))
 }
 
-/// Returns a random story of `stage`, which is shrunk if the stage's program fails it.
+/// Returns a story of `stage`, which is shrunk if the stage's program fails it.
 pub(super) fn shrink_story(
     stage: &Arc<Scenario>,
-    number: u64,
+    name: &str,
     program: Option<&Path>,
 ) -> CliResult<Arc<Scenario>> {
     let stories = Stories::new(stage)?;
+    let id = stories.find(name)?;
     let program = program.map(ChildProgram::load).transpose()?;
     let faster = program.map(|program| Arc::new(program.without_texts()) as Arc<dyn Program>);
-    let line = progress::percent_line(format!("Looking for a short form of story {number}"));
-    Ok(stories.shrink(number, faster, &|percent| line.set_position(percent as u64))?)
+    let line = progress::percent_line(format!("Looking for a short form of story {id}"));
+    Ok(stories.shrink(id, faster, &|percent| line.set_position(percent as u64))?)
 }
 
 /// Returns the stories with which `stage` is graded by default, or none if they are invalid.

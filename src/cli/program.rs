@@ -53,12 +53,12 @@ impl ProgramArgs {
 impl StoryArg {
     /// Returns the chosen story of `stage`, or else `stage` itself.
     pub(super) fn apply(
-        self,
+        &self,
         stage: Arc<Scenario>,
         program: &ProgramArgs,
     ) -> CliResult<Arc<Scenario>> {
-        match self.number {
-            Some(number) => edition::shrink_story(&stage, number, program.path()),
+        match &self.name {
+            Some(name) => edition::shrink_story(&stage, name, program.path()),
             None => Ok(stage),
         }
     }

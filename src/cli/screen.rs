@@ -58,7 +58,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let options = LaunchOptions {
         preset: args.preset(),
         program: args.program.path(),
-        story: args.story,
+        story: args.story.clone(),
         set: &args.set.values,
         seed: args.seed.value.map(Seed),
         ..LaunchOptions::default()
@@ -284,7 +284,7 @@ fn new_ui(
     };
     let mut ui = Ui::new(appearance.theme, appearance.glyphs).with_options(ui_options);
     // The stage's name would open its script, and not the story.
-    if options.story.number.is_none() {
+    if options.story.name.is_none() {
         ui = ui.with_preset(options.preset);
     }
     ui

@@ -134,7 +134,7 @@ pub(super) fn load_program(_: &Path) -> CliResult<Arc<dyn Program>> {
 
 pub(super) fn shrink_story(
     _: &Arc<Scenario>,
-    _: u64,
+    _: &str,
     _: Option<&Path>,
 ) -> CliResult<Arc<Scenario>> {
     Err(NeedsInstalledProgram("--story".into()).into())

@@ -125,7 +125,7 @@ pub(super) fn command(args: &RunArgs) -> String {
         words.push(set_options(&args.set.values));
     }
     words.extend(args.seed.value.map(|seed| format!("--seed {seed}")));
-    words.extend(args.story.number.map(|number| format!("--story {number}")));
+    words.extend(args.story.name.iter().map(|name| format!("--story {name}")));
     with_program_option(&words.join(" "), args.program.path())
 }
 

@@ -1,6 +1,6 @@
-//! The random stories with which a program is graded (`docs/stories.md`).
+//! The stories with which a program is graded (`docs/stories.md`).
 //!
-//! A story is a cluster and a list of episodes, each of which tests one requirement. An episode
+//! A random story is a cluster and a list of episodes, each of which tests one requirement. An episode
 //! ends its own faults and assumes nothing about the others. A right program therefore passes any
 //! part of a story too, so that shrinking cannot invent a failure.
 //!
@@ -9,10 +9,16 @@
 //!                 ▲                                       │
 //!                 └──────── a smaller plan ◄── failure ◄──┘
 //! ```
+//!
+//! An aimed story is the same in every grading. It is either a plan with one episode, or a race,
+//! whose script is written by hand and is never shrunk.
 
+mod director;
 mod effort;
 mod episodes;
+mod name;
 mod plan;
+mod races;
 mod script;
 
 use std::sync::Arc;
@@ -20,20 +26,23 @@ use std::sync::Arc;
 use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_preset::DEFAULT_LATENCY;
 use laggard_sim::{
+    Seed,
     protocol::program::Program,
-    scenario::{Scenario, StoryRules},
+    scenario::{EpisodeKind, Scenario, StoryRules},
 };
+use laggard_support::text::{join, quoted};
 use serde_json::json;
-use serde_yaml::Value as Yaml;
+use serde_yaml::{Mapping, Value as Yaml};
 use thiserror::Error;
 
-use self::{effort::ShrinkingEffort, plan::StoryPlan, script::ScriptWriter};
+pub use self::name::{AimedStory, StoryId};
+use self::{effort::ShrinkingEffort, name::Plot, plan::StoryPlan, script::ScriptWriter};
 use crate::find::{PresetSections, SearchError, parse_like, yaml_section};
 
 /// The number of seeds with which a smaller story is tried, because any change alters its delays.
 const SHRINKING_SEEDS: u64 = 3;
 /// The number of seeds with which the failing episode is tried alone. Such a run is cheap, and a
-/// race may need many. Each earlier episode that is tried with it halves the number.
+/// rare order of messages may need many. Each earlier episode that is tried with it halves the number.
 const EPISODE_SEEDS: u64 = 40;
 
 /// Draws the stories of one stage.
@@ -50,11 +59,25 @@ pub struct Stories {
 #[derive(Debug, Error)]
 pub enum StoryError {
     /// The preset does not ask for stories.
-    #[error("this preset has no random stories\nhelp: list their episodes under `stage.stories`")]
+    #[error("this preset has no stories\nhelp: list their episodes under `stage.stories`")]
     NoStories,
+    /// The stage has no story of this name.
+    #[error("this stage has no story {}\nhelp: give a number for a random story, or one of {choices}", quoted(.name))]
+    Unknown {
+        /// The name that was asked for.
+        name: String,
+        /// The aimed stories that may be meant.
+        choices: String,
+    },
     /// Something under `stage.stories` does not fit the cluster of a story.
     #[error("`stage.stories` does not fit every story: {0}")]
     Invalid(#[from] SearchError),
+}
+
+/// What the preset of a story is made from.
+enum StorySource {
+    Plan(StoryPlan),
+    Race { script: ScriptWriter, seed: Seed },
 }
 
 /// A story that the program fails.
@@ -88,16 +111,73 @@ impl Stories {
         })
     }
 
-    /// Returns story `number` as a preset, which is to be played with its own seed. Consecutive
-    /// numbers take each combination of a size and a network in turn.
+    /// Returns the aimed stories: each race and then each episode, at each replica in turn.
+    pub fn aimed(&self) -> Vec<StoryId> {
+        let mut plots = Vec::new();
+        for &kind in &self.rules.races {
+            plots.push((Plot::Race(kind), races::write(kind, 0).sites().len()));
+        }
+        for &kind in &self.rules.episodes {
+            if let Some(replicas) = self.smallest_cluster(kind)
+                && !plots.contains(&(Plot::Episode(kind), replicas))
+            {
+                plots.push((Plot::Episode(kind), replicas));
+            }
+        }
+        let mut stories = Vec::new();
+        for (plot, replicas) in plots {
+            stories.extend((0..replicas).map(|turn| StoryId::Aimed(AimedStory { plot, turn })));
+        }
+        stories
+    }
+
+    /// Returns the story that is printed as `name`. An aimed story without `@REPLICA` is that of the
+    /// first replica.
+    ///
+    /// # Errors
+    /// Fails if `name` is neither a number nor one of the stage's aimed stories.
+    pub fn find(&self, name: &str) -> Result<StoryId, StoryError> {
+        if let Ok(number) = name.parse() {
+            return Ok(StoryId::Random(number));
+        }
+        let wanted_plot = name.split_once('@').map_or(name, |(plot, _)| plot);
+        let (mut plots, mut turns) = (Vec::new(), Vec::new());
+        for id in self.aimed() {
+            let StoryId::Aimed(story) = id else { continue };
+            let plot = story.plot.to_string();
+            if name == plot || name == id.to_string() {
+                return Ok(id);
+            } else if plot == wanted_plot {
+                turns.push(id.to_string());
+            } else if story.turn == 0 {
+                plots.push(plot);
+            }
+        }
+        Err(StoryError::Unknown {
+            name: name.to_owned(),
+            choices: join(if turns.is_empty() { plots } else { turns }, ", "),
+        })
+    }
+
+    /// Returns a story as a preset, which is to be played with its own seed. Consecutive random
+    /// stories take each combination of a size and a network in turn.
     ///
     /// # Errors
     /// Fails if the stage's networks or expectations name something that the story lacks.
-    pub fn draw(&self, number: u64) -> Result<Arc<Scenario>, StoryError> {
-        self.preset(&self.plan(number), None)
+    pub fn draw(&self, id: StoryId) -> Result<Arc<Scenario>, StoryError> {
+        match self.source(id) {
+            StorySource::Plan(plan) => self.preset(&plan, None),
+            StorySource::Race { script, seed } => {
+                let network = Yaml::Mapping(Mapping::from_iter([(
+                    "latency".into(),
+                    director::LATENCY.to_string().into(),
+                )]));
+                self.assemble(id, seed, &script, &network, None)
+            }
+        }
     }
 
-    /// Returns a short form of story `number` in which the stage's program breaks the same
+    /// Returns a short form of a story in which the stage's program breaks the same
     /// requirement. The search has a limit, so a rare failure may stay long. If the program does not
     /// fail the story, returns all of it.
     ///
@@ -108,13 +188,16 @@ impl Stories {
     /// Fails as [`Self::draw`] does.
     pub fn shrink(
         &self,
-        number: u64,
+        id: StoryId,
         faster_program: Option<Arc<dyn Program>>,
         on_progress: &dyn Fn(usize),
     ) -> Result<Arc<Scenario>, StoryError> {
-        let whole = self.draw(number)?;
+        let whole = self.draw(id)?;
+        let StorySource::Plan(plan) = self.source(id) else {
+            return Ok(whole);
+        };
         let mut effort = ShrinkingEffort::new(&whole, faster_program, on_progress);
-        let Some(mut failed) = self.try_plan(self.plan(number), &mut effort)? else {
+        let Some(mut failed) = self.try_plan(plan, &mut effort)? else {
             return Ok(whole);
         };
         while let Some(smaller) = self.find_smaller(&failed, &mut effort)? {
@@ -125,6 +208,31 @@ impl Stories {
             .key
             .map(|key| &*failed.preset.keys[key.index()]);
         self.preset(&failed.plan, key)
+    }
+
+    fn source(&self, id: StoryId) -> StorySource {
+        let AimedStory { plot, turn } = match id {
+            StoryId::Random(number) => return StorySource::Plan(self.plan(number)),
+            StoryId::Aimed(story) => story,
+        };
+        match plot {
+            Plot::Race(kind) => StorySource::Race {
+                script: races::write(kind, turn),
+                seed: Seed(turn as u64),
+            },
+            Plot::Episode(kind) => {
+                let replicas = self
+                    .smallest_cluster(kind)
+                    .expect("the story is one of this stage");
+                StorySource::Plan(StoryPlan::aim(kind, turn, replicas, self.networks.len()))
+            }
+        }
+    }
+
+    /// Returns the smallest of the stage's sizes that is enough for `kind`.
+    fn smallest_cluster(&self, kind: EpisodeKind) -> Option<usize> {
+        let sizes = self.rules.replicas.iter().copied();
+        sizes.filter(|size| *size >= kind.min_replicas()).min()
     }
 
     fn plan(&self, number: u64) -> StoryPlan {
@@ -191,8 +299,7 @@ impl Stories {
         })
     }
 
-    /// Writes `plan` as a preset whose cards show `key` first. A story needs a text, because the
-    /// screen can save it and change its settings.
+    /// Writes `plan` as a preset whose cards show `key` first.
     fn preset(&self, plan: &StoryPlan, key: Option<&str>) -> Result<Arc<Scenario>, StoryError> {
         let network = &self.networks[plan.network];
         let latency = match &network["latency"] {
@@ -203,16 +310,25 @@ impl Stories {
         for episode in &plan.episodes {
             episode.write(&mut script);
         }
+        self.assemble(plan.id, plan.seed, &script, network, key)
+    }
+
+    /// A story needs a text, because the screen can save it and change its settings.
+    fn assemble(
+        &self,
+        id: StoryId,
+        seed: Seed,
+        script: &ScriptWriter,
+        network: &Yaml,
+        key: Option<&str>,
+    ) -> Result<Arc<Scenario>, StoryError> {
         let stage = self.sections.get("stage");
-        let leaderless = json!({"n": plan.replicas, "timeout": self.stage.settings.timeout});
+        let leaderless = json!({"n": script.sites().len(), "timeout": self.stage.settings.timeout});
         let cluster =
             json!({"replicas": script.replica_names(), "replication": {"leaderless": leaderless}});
         let text = [
-            yaml_section(
-                "title",
-                &format!("{}, story {}", self.stage.title, plan.number),
-            ),
-            yaml_section("seed", &plan.seed.0),
+            yaml_section("title", &format!("{}, story {id}", self.stage.title)),
+            yaml_section("seed", &seed.0),
             yaml_section("key", &key),
             yaml_section("keys", &script.keys()),
             yaml_section("cluster", &cluster),

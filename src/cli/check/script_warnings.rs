@@ -7,7 +7,7 @@ use laggard_sim::{
     SimDuration, Simulation,
     action::{Command, HealTarget, KeyOperation, NodeFault},
     cache::CacheCommand,
-    net::LinkChange,
+    net::{LinkChange, LinkSelector},
     scenario::{Scenario, ScriptStep, Stage, StepAction},
 };
 
@@ -63,15 +63,19 @@ fn long_delay(stage: &Scenario) -> Option<String> {
     let mut delays = Vec::new();
     for story in edition::stories_of(stage) {
         delays.extend(delays_of(&story, "a network of `stage.stories`", |_| {
-            "an episode of `stage.stories`".to_owned()
+            "a story of `stage.stories`".to_owned()
         }));
     }
     // The last of equal delays is named, and stories may only have inherited the stage's network.
     delays.extend(delays_of(stage, "`network`", |step| {
         format!("line {}", step.line)
     }));
-    let (delay, source) = delays.into_iter().max_by_key(|(delay, _)| *delay)?;
-    let (round_trip, timeout) = (delay * 2, stage.settings.timeout);
+    let LongestDelay {
+        delay,
+        round_trip,
+        source,
+    } = delays.into_iter().max_by_key(|delay| delay.round_trip)?;
+    let timeout = stage.settings.timeout;
     (round_trip > timeout).then(|| {
         format!(
             "{source} delays a message by up to {delay}, so a right program that waits for a peer \
@@ -80,24 +84,47 @@ fn long_delay(stage: &Scenario) -> Option<String> {
     })
 }
 
-/// Returns the longest delay of each latency in `scenario`, with the name of its source.
+/// The longest delay that one latency can cause.
+struct LongestDelay {
+    delay: SimDuration,
+    /// The time that it adds to a question and its answer.
+    round_trip: SimDuration,
+    /// The place in the preset that sets it.
+    source: String,
+}
+
+/// Returns the longest delay of each latency in `scenario`.
 fn delays_of(
     scenario: &Scenario,
     network_name: &str,
     step_name: impl Fn(&ScriptStep) -> String,
-) -> Vec<(SimDuration, String)> {
+) -> Vec<LongestDelay> {
     let mut delays = Vec::new();
     for step in &scenario.script {
         if let Some(Command::SetLink {
             change: LinkChange::Delay(delay),
-            ..
+            scope,
         }) = step_command(step)
         {
-            delays.push((delay.tail_latency(), step_name(step)));
+            let delay = delay.tail_latency();
+            let round_trip = match scope {
+                LinkSelector::OneWay { .. } => delay,
+                LinkSelector::All | LinkSelector::Between(..) => delay * 2,
+            };
+            delays.push(LongestDelay {
+                delay,
+                round_trip,
+                source: step_name(step),
+            });
         }
     }
     for profile in scenario.network.profiles() {
-        delays.push((profile.delay.tail_latency(), network_name.to_owned()));
+        let delay = profile.delay.tail_latency();
+        delays.push(LongestDelay {
+            delay,
+            round_trip: delay * 2,
+            source: network_name.to_owned(),
+        });
     }
     delays
 }
@@ -308,10 +335,7 @@ mod tests {
                 "`network`",
             ),
             ("stage: {}\nscript: [{set: {latency: 10s}}]", "line 4"),
-            (
-                "stage: {stories: {episodes: [late_messages]}}",
-                "an episode",
-            ),
+            ("stage: {stories: {episodes: [late_messages]}}", "a story"),
             (
                 "stage: {stories: {episodes: [new_key], networks: [{latency: 1s}, {latency: 10s}]}}",
                 "a network",

@@ -1,6 +1,6 @@
 //! `stage`: how a user's program is graded with a preset.
 
-use laggard_sim::scenario::EpisodeKind;
+use laggard_sim::scenario::{EpisodeKind, RaceKind};
 use serde::Deserialize;
 
 use super::{condition::ConditionConfig, network::NetworkConfig};
@@ -17,17 +17,22 @@ pub struct StageConfig {
     pub lesson: Option<String>,
     /// The preset that is recommended after a pass. Default: none.
     pub next: Option<String>,
-    /// Random stories that the program must pass as well as the script. Default: none.
+    /// Aimed and random stories that the program must pass as well as the script. Default: none.
     pub stories: Option<StoriesConfig>,
 }
 
-/// What the random stories of a stage are drawn from. Each story also has the stage's timeout.
+/// What the stories of a stage are made of. Each story also has the stage's timeout.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StoriesConfig {
-    /// The episodes, which each story plays in a random order. An episode may be listed several
-    /// times. It is left out of a story that has too few replicas for it.
+    /// The episodes, which each random story plays in a random order. An episode may be listed
+    /// several times. It is left out of a story that has too few replicas for it. Each is also played
+    /// alone, at each replica in turn.
     pub episodes: Vec<EpisodeKind>,
+    /// The races, which are played at each replica in turn. Each has its own cluster and network, and
+    /// requires a linearizable history. Default: none.
+    #[serde(default)]
+    pub races: Vec<RaceKind>,
     /// The sizes of the cluster, from 2 to 9, which consecutive stories take in turn. Default:
     /// `[3, 5]`.
     pub replicas: Option<Vec<u64>>,

@@ -57,7 +57,9 @@ impl PresetResolver<'_> {
 
         let has = |kind| stories.episodes.contains(&kind);
         if has(EpisodeKind::Partition)
-            && (has(EpisodeKind::FreshReads) || has(EpisodeKind::MinorityWrite))
+            && (has(EpisodeKind::FreshReads)
+                || has(EpisodeKind::MinorityWrite)
+                || !stories.races.is_empty())
         {
             self.add_error(
                 &at.key("episodes"),
@@ -79,9 +81,16 @@ impl PresetResolver<'_> {
                 ),
             }
         }
+        let mut races = Vec::new();
+        for race in &stories.races {
+            if !races.contains(race) {
+                races.push(*race);
+            }
+        }
         StoryRules {
             episodes: stories.episodes.clone(),
             replicas,
+            races,
         }
     }
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{
     plan::{Episode, shuffled},
-    script::{SECOND_CLIENT, ScriptWriter, Site, replica_names},
+    script::{ScriptWriter, Site, is_linearizable, replica_names},
 };
 
 const COLOR: &str = "color";
@@ -28,7 +28,7 @@ const PATIENCE: SimDuration = SimDuration::secs(40);
 struct Scene<'a> {
     episode: &'a Episode,
     script: &'a mut ScriptWriter,
-    /// All sites, in a random order.
+    /// All sites, in the order of their roles.
     sites: Vec<Site>,
     first: Site,
     second: Site,
@@ -39,7 +39,11 @@ struct Scene<'a> {
 impl Episode {
     pub(super) fn write(&self, script: &mut ScriptWriter) {
         let mut random = self.random.clone();
-        let sites = shuffled(script.sites().iter().copied(), &mut random);
+        let mut sites = script.sites().to_vec();
+        match self.turn {
+            Some(turn) => sites.rotate_left(turn),
+            None => sites = shuffled(sites, &mut random),
+        }
         let mut scene = Scene {
             episode: self,
             script,
@@ -417,19 +421,28 @@ impl Scene<'_> {
             .read_and_claim(self.last, LAMP, &is_linearizable());
     }
 
+    /// Returns all sites, and a second client of the first. Random stories share one such client
+    /// among their episodes, to keep the screen clear.
+    fn sites_with_neighbour(&self) -> (Vec<Site>, Site) {
+        let mut sites = self.script.sites().to_vec();
+        sites.rotate_left(self.episode.turn.unwrap_or_default());
+        let neighbour = sites[0].neighbours().nth(1);
+        (sites, neighbour.expect("each replica has further clients"))
+    }
+
     fn racing_read(&mut self) {
-        let sites = self.script.sites();
+        let (sites, neighbour) = self.sites_with_neighbour();
         let (reader, witness) = (sites[0], sites[sites.len() - 1]);
         for _ in 0..self.episode.count.min(6) {
             self.script.say(&format!("A read and a write will overlap at {}, which is cut off when the read ends. A read at {} must then return nothing older.", reader.replica, witness.replica));
             self.script.heal();
             // This waits for the second client's earlier request, so that its write begins on time.
             self.script
-                .read_and_claim(SECOND_CLIENT, FLAG, &is_linearizable());
+                .read_and_claim(neighbour, FLAG, &is_linearizable());
             let read = self.script.begin_read(reader, FLAG);
             self.script
                 .pause(SimDuration::millis(self.random.below(300)));
-            self.script.begin_write(SECOND_CLIENT, FLAG);
+            self.script.begin_write(neighbour, FLAG);
             self.script.await_answer(read);
             self.script.cut_off(&sites[..self.minority()]);
             self.script
@@ -449,10 +462,10 @@ impl Scene<'_> {
                 }
             }
             self.script.pause(WHILE * 3);
-            self.script.freeze_for(
-                self.first,
-                WHILE + SimDuration::millis(self.random.below(2_000)),
-            );
+            self.script.freeze(self.first);
+            self.script
+                .pause(WHILE + SimDuration::millis(self.random.below(2_000)));
+            self.script.thaw(self.first);
             for site in [left[0], right[0]] {
                 self.script.begin_write(site, FLAG);
             }
@@ -491,9 +504,9 @@ impl Scene<'_> {
     }
 
     fn overlapping_requests(&mut self) {
-        let neighbours = [self.script.sites()[0], SECOND_CLIENT];
-        self.script.say(&format!("Two clients will write at {} at the same instant. The reads that follow must fit one order of all writes.", SECOND_CLIENT.replica));
-        for write in neighbours.map(|site| self.script.begin_write(site, FLAG)) {
+        let (sites, neighbour) = self.sites_with_neighbour();
+        self.script.say(&format!("Two clients will write at {neighbour} at the same instant. The reads that follow must fit one order of all writes."));
+        for write in [sites[0], neighbour].map(|site| self.script.begin_write(site, FLAG)) {
             self.script.await_answer(write);
         }
         for site in &self.sites {
@@ -511,7 +524,8 @@ impl Scene<'_> {
         if !minority.is_empty() {
             self.script.cut_off(minority);
         }
-        let clients = self.sites.iter().copied().chain([SECOND_CLIENT]);
+        let (_, neighbour) = self.sites_with_neighbour();
+        let clients = self.sites.iter().copied().chain([neighbour]);
         let mut requests = Vec::new();
         for site in shuffled(clients, &mut self.random) {
             requests.push(match self.random.index(2) {
@@ -539,8 +553,4 @@ impl Scene<'_> {
 /// A read that misses a lost write does not count as stale, so both are forbidden.
 fn is_fresh() -> Value {
     json!({"all": [{"stale_reads": 0}, {"lost_writes": 0}]})
-}
-
-fn is_linearizable() -> Value {
-    json!({"history": "linearizable"})
 }

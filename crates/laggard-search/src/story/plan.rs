@@ -8,14 +8,19 @@ use laggard_sim::{
 };
 use serde_json::Value;
 
-use super::script::ScriptWriter;
+use super::{
+    name::{AimedStory, Plot, StoryId},
+    script::ScriptWriter,
+};
 
 /// The values of all writes, which the screen paints in their own colours.
-const COLORS: [&str; 24] = [
-    "green", "red", "blue", "pink", "gold", "teal", "gray", "lime", "navy", "yellow", "orange",
-    "purple", "black", "white", "brown", "cyan", "magenta", "maroon", "olive", "silver", "violet",
+pub(super) const COLORS: [&str; 24] = [
+    "green", "red", "blue", "yellow", "purple", "white", "orange", "cyan", "pink", "brown", "gray",
+    "olive", "teal", "magenta", "gold", "lime", "navy", "black", "maroon", "silver", "violet",
     "indigo", "coral", "salmon",
 ];
+/// This many of the first colours are easy to tell apart, so every story begins with them.
+const DISTINCT_COLORS: usize = 8;
 /// The last count takes a counter from one digit to two.
 const COUNTS: [usize; 4] = [1, 2, 3, 12];
 const WAITS: [SimDuration; 5] = [
@@ -25,10 +30,16 @@ const WAITS: [SimDuration; 5] = [
     SimDuration::secs(90),
     SimDuration::secs(400),
 ];
+/// The counts and waits that an aimed episode takes in turn.
+const AIMED_EXTENTS: [(usize, SimDuration); 3] = [
+    (COUNTS[0], WAITS[2]),
+    (COUNTS[1], WAITS[1]),
+    (COUNTS[3], WAITS[0]),
+];
 
 #[derive(Debug, Clone)]
 pub(super) struct StoryPlan {
-    pub(super) number: u64,
+    pub(super) id: StoryId,
     /// The seed of the run.
     pub(super) seed: Seed,
     pub(super) replicas: usize,
@@ -48,6 +59,8 @@ pub(super) struct Episode {
     pub(super) wait: SimDuration,
     /// False if the reads that only confirm what the cards show are left out.
     pub(super) has_reads: bool,
+    /// The index of the replica that has the first role, or `None` if the roles are drawn.
+    pub(super) turn: Option<usize>,
     /// The source of all other choices.
     pub(super) random: RandomStream,
 }
@@ -75,17 +88,45 @@ impl StoryPlan {
                     count: COUNTS[random.index(COUNTS.len())],
                     wait: waits[random.index(waits.len())],
                     has_reads: true,
+                    turn: None,
                     random: stream(index + 1),
                 });
             }
         }
         Self {
-            number,
+            id: StoryId::Random(number),
             seed: Seed(random.below(1_000_000)),
             replicas,
             network: turn / sizes,
-            colors: shuffled(COLORS, &mut random),
+            colors: draw_colors(&mut random),
             episodes: shuffled(episodes, &mut random),
+        }
+    }
+
+    /// Returns the plan that has only one episode of `kind`, at the replica with the index `turn`.
+    /// Counts, waits and networks change from turn to turn.
+    pub(super) fn aim(kind: EpisodeKind, turn: usize, replicas: usize, networks: usize) -> Self {
+        let seed = Seed(turn as u64);
+        let mut random = seed.stream(RandomPurpose::Prediction, [1, 0]);
+        let colors = draw_colors(&mut random);
+        let (count, wait) = AIMED_EXTENTS[turn % AIMED_EXTENTS.len()];
+        Self {
+            id: StoryId::Aimed(AimedStory {
+                plot: Plot::Episode(kind),
+                turn,
+            }),
+            seed,
+            replicas,
+            network: turn % networks,
+            colors,
+            episodes: vec![Episode {
+                kind,
+                count,
+                wait,
+                has_reads: true,
+                turn: Some(turn),
+                random,
+            }],
         }
     }
 
@@ -178,6 +219,12 @@ impl Episode {
         }
         episodes
     }
+}
+
+fn draw_colors(random: &mut RandomStream) -> Vec<&'static str> {
+    let mut colors = shuffled(COLORS, random);
+    colors.sort_by_key(|color| !COLORS[..DISTINCT_COLORS].contains(color));
+    colors
 }
 
 /// Returns `items` in a random order, which no update of a library can change.

@@ -1,6 +1,9 @@
 //! Writes the steps of a story, and keeps track of the values that a right program may show.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt, iter,
+};
 
 use laggard_sim::{SimDuration, scenario::StoryRules, units::SignedDuration};
 use serde_json::{Value, json};
@@ -33,8 +36,34 @@ const SITES: [Site; StoryRules::MAX_REPLICAS] = [
     site("delhi", "hana"),
     site("accra", "ida"),
 ];
-/// A further client of the first replica.
-pub(super) const SECOND_CLIENT: Site = site(SITES[0].replica, "zoe");
+/// The further clients of each replica, for requests that overlap there.
+const FURTHER_CLIENTS: [[&str; 4]; StoryRules::MAX_REPLICAS] = [
+    ["zoe", "jon", "kim", "leo"],
+    ["max", "nia", "otto", "pia"],
+    ["ray", "sue", "tom", "uma"],
+    ["val", "wim", "xia", "yan"],
+    ["flo", "gil", "hal", "ivy"],
+    ["abe", "bea", "cal", "dot"],
+    ["eli", "joy", "kai", "liv"],
+    ["mia", "ned", "ora", "pat"],
+    ["roy", "sam", "tia", "vic"],
+];
+
+impl Site {
+    /// Returns this client, and then the further clients of its replica.
+    pub(super) fn neighbours(self) -> impl Iterator<Item = Self> {
+        let row = iter::zip(SITES, FURTHER_CLIENTS).find(|(first, _)| *first == self);
+        let further = row.into_iter().flat_map(|(_, clients)| clients);
+        iter::once(self).chain(further.map(move |client| site(self.replica, client)))
+    }
+}
+
+/// Writes the name of the replica.
+impl fmt::Display for Site {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.replica)
+    }
+}
 
 /// A request whose answer the script has not waited for.
 #[derive(Debug, Clone, Copy)]
@@ -58,7 +87,7 @@ struct KeyValues {
 #[derive(Debug, Default)]
 pub(super) struct ScriptWriter {
     sites: &'static [Site],
-    has_second_client: bool,
+    further_clients: BTreeSet<Site>,
     /// The values of the next writes.
     colors: Vec<&'static str>,
     /// All keys, in the order of their first use.
@@ -97,8 +126,7 @@ impl ScriptWriter {
     }
 
     pub(super) fn clients(&self) -> Vec<Value> {
-        let second = self.has_second_client.then_some(&SECOND_CLIENT);
-        let sites = self.sites.iter().chain(second);
+        let sites = self.sites.iter().chain(&self.further_clients);
         sites
             .map(|site| json!({"name": site.client, "at": site.replica}))
             .collect()
@@ -124,9 +152,11 @@ impl ScriptWriter {
         self.steps.push(json!({"restart": site.replica}));
     }
 
-    pub(super) fn freeze_for(&mut self, site: Site, span: SimDuration) {
+    pub(super) fn freeze(&mut self, site: Site) {
         self.steps.push(json!({"freeze": site.replica}));
-        self.pause(span);
+    }
+
+    pub(super) fn thaw(&mut self, site: Site) {
         self.steps.push(json!({"thaw": site.replica}));
     }
 
@@ -137,6 +167,18 @@ impl ScriptWriter {
 
     pub(super) fn restore_latency(&mut self) {
         self.steps.push(json!({"set": {"latency": self.latency}}));
+    }
+
+    /// Sets the latency of what `sender` sends to `receiver` from now on.
+    pub(super) fn delay_link(&mut self, sender: Site, receiver: Site, latency: SimDuration) {
+        let link = json!({"from": sender.replica, "to": receiver.replica});
+        self.steps
+            .push(json!({"set": {"link": link, "latency": latency}}));
+    }
+
+    pub(super) fn set_duplicates(&mut self, percent: u8) {
+        self.steps
+            .push(json!({"set": {"duplicate": format!("{percent}%")}}));
     }
 
     pub(super) fn shift_clock(&mut self, site: Site, seconds: i64) {
@@ -158,6 +200,12 @@ impl ScriptWriter {
     pub(super) fn cut_link(&mut self, one: Site, other: Site) {
         self.steps
             .push(json!({"partition": {"between": [one.replica, other.replica]}}));
+        self.is_partitioned = true;
+    }
+
+    pub(super) fn cut_direction(&mut self, sender: Site, receiver: Site) {
+        self.steps
+            .push(json!({"partition": {"from": sender.replica, "to": receiver.replica}}));
         self.is_partitioned = true;
     }
 
@@ -201,6 +249,20 @@ impl ScriptWriter {
             "after_answer_to": [request.site.client],
             "claim": is_answered(request),
         }));
+    }
+
+    /// Waits until `request` has been answered or has timed out.
+    pub(super) fn await_end(&mut self, request: Request) {
+        self.steps
+            .push(json!({"pause": SimDuration::ZERO, "after_answer_to": [request.site.client]}));
+    }
+
+    /// Waits until a message is in flight. A program need not send one, so the wait also ends when
+    /// the run has lasted for `deadline`.
+    pub(super) fn await_message(&mut self, deadline: SimDuration) {
+        let ends = json!([{"in_flight": {"at_least": 1}}, {"elapsed": deadline}]);
+        self.steps
+            .push(json!({"until": {"any": ends}, "within": deadline}));
     }
 
     /// Lets the clients at `sites` write at the same instant, and waits for their answers.
@@ -297,11 +359,21 @@ impl ScriptWriter {
     }
 
     fn declare(&mut self, site: Site, key: &str) {
-        self.has_second_client |= site == SECOND_CLIENT;
+        if !self.sites.contains(&site) {
+            self.further_clients.insert(site);
+        }
         if self.keys.iter().all(|known| known != key) {
             self.keys.push(key.to_owned());
         }
     }
+}
+
+pub(super) fn replica_name(index: usize) -> &'static str {
+    SITES[index].replica
+}
+
+pub(super) fn is_linearizable() -> Value {
+    json!({"history": "linearizable"})
 }
 
 pub(super) fn replica_names(sites: &[Site]) -> Vec<&'static str> {

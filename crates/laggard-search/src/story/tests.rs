@@ -1,4 +1,4 @@
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_explain::stage::play;
 use laggard_run::script::step_command;
@@ -6,7 +6,7 @@ use laggard_sim::{
     RandomPurpose, Seed,
     action::{Command, NodeFault},
     protocol::program::Program,
-    scenario::EpisodeKind,
+    scenario::RaceKind,
 };
 use laggard_testkit::{
     built_in,
@@ -48,6 +48,11 @@ fn a_right_program_passes_each_story_however_it_is_shrunk() {
             "lab-9" => stories(&stage, Register::Atomic),
             _ => stories(&stage, Gossip::default()),
         };
+        for (id, seed) in stories.aimed().into_iter().zip(seeds(1_000)) {
+            let story = stories.draw(id).expect("a story");
+            let result = play(&story, Seed(seed));
+            assert_eq!(result, StageResult::Passed, "seed {seed}\n{}", story.text);
+        }
         for number in seeds(runs(1, 24)) {
             let mut random = Seed(number).stream(RandomPurpose::Prediction, [0, 0]);
             let mut plans = vec![stories.plan(number)];
@@ -80,8 +85,10 @@ fn a_shrunk_story_is_shorter_and_breaks_the_same_requirement() {
         stories("lab-6", Template),
     ] {
         for number in seeds(runs(1, 8)) {
-            let whole = stories.draw(number).expect("a story");
-            let shrunk = stories.shrink(number, None, &|_| {}).expect("a story");
+            let whole = stories.draw(StoryId::Random(number)).expect("a story");
+            let shrunk = stories
+                .shrink(StoryId::Random(number), None, &|_| {})
+                .expect("a story");
             let [before, after] =
                 [&whole, &shrunk].map(|story| result(story).failure().expect("a failure").kind);
             assert_eq!(before, after);
@@ -127,9 +134,13 @@ fn stories_have_only_the_faults_that_their_task_names() {
     for (stage, named) in (1..).zip(tasks) {
         let stories = Stories::new(&Arc::new(built_in(&format!("lab-{stage}")))).expect("stories");
         let mut faults = BTreeSet::new();
-        for number in seeds(runs(6, 60)) {
-            let story = stories.draw(number).expect("a story");
-            let network = &stories.networks[stories.plan(number).network];
+        for id in seeds(runs(6, 60))
+            .map(StoryId::Random)
+            .chain(stories.aimed())
+        {
+            let story = stories.draw(id).expect("a story");
+            let sections = PresetSections::of(&story).expect("sections");
+            let network = sections.get("network");
             faults.extend(
                 network
                     .get("loss")
@@ -161,7 +172,13 @@ fn every_episode_is_a_valid_script_in_a_cluster_of_any_size() {
     stories.rules.episodes = EpisodeKind::VARIANTS.to_vec();
     let mut sizes = BTreeSet::new();
     for number in seeds(runs(8, 80)).chain([u64::MAX]) {
-        sizes.insert(stories.draw(number).expect("a story").replicas.len());
+        sizes.insert(
+            stories
+                .draw(StoryId::Random(number))
+                .expect("a story")
+                .replicas
+                .len(),
+        );
     }
     assert_eq!(sizes, (2..=StoryRules::MAX_REPLICAS).collect());
 }
@@ -175,6 +192,7 @@ fn a_stage_that_cannot_be_drawn_or_passed_is_refused() {
         "stories: {episodes: [bridge], replicas: [2]}",
         "stories: {episodes: [bridge], replicas: [10]}",
         "stories: {episodes: [partition, fresh_reads]}",
+        "stories: {episodes: [partition], races: [long_log]}",
     ] {
         let text = format!("{{title: Mine, stage: {{{stage}}}}}");
         assert!(
@@ -190,5 +208,57 @@ fn an_expectation_that_names_a_replica_of_the_stage_is_refused() {
         "{title: Mine, stage: {stories: {episodes: [overwrite], expect: [{replica: a, key: color, holds: 1}]}}}",
     );
     let stories = Stories::new(&stage.into()).expect("stories");
-    assert!(matches!(stories.draw(0), Err(StoryError::Invalid(_))));
+    assert!(matches!(
+        stories.draw(StoryId::Random(0)),
+        Err(StoryError::Invalid(_))
+    ));
+}
+
+#[test]
+fn each_race_and_episode_is_aimed_at_each_replica_and_is_found_by_its_name() {
+    let mut stories = Stories::new(&built_in("lab-9").into()).expect("stories");
+    assert_eq!(stories.rules.races, RaceKind::VARIANTS);
+    stories.rules.episodes = EpisodeKind::VARIANTS.repeat(2);
+    stories.rules.replicas = vec![StoryRules::MAX_REPLICAS];
+
+    let mut turns: BTreeMap<String, Vec<Arc<Scenario>>> = BTreeMap::new();
+    for id in stories.aimed() {
+        let name = id.to_string();
+        assert_eq!(stories.find(&name).ok(), Some(id));
+        let (plot, _) = name.split_once('@').expect("a replica");
+        turns
+            .entry(plot.to_owned())
+            .or_default()
+            .push(stories.draw(id).expect("a story"));
+    }
+    assert_eq!(
+        turns.len(),
+        RaceKind::VARIANTS.len() + EpisodeKind::VARIANTS.len()
+    );
+    for (plot, turns) in turns {
+        assert_eq!(turns.len(), turns[0].replicas.len(), "{plot}");
+        let scripts: BTreeSet<String> = turns
+            .iter()
+            .map(|story| format!("{:?}", story.script))
+            .collect();
+        assert_eq!(scripts.len(), turns.len(), "{plot}");
+    }
+}
+
+#[test]
+fn an_unknown_story_is_refused_with_the_nearest_choices() {
+    let stories = Stories::new(&built_in("lab-2").into()).expect("stories");
+    for (name, expected) in [
+        (
+            "overwrite@rome",
+            "overwrite@oslo, overwrite@lima, overwrite@tokyo",
+        ),
+        ("long_log@oslo", "concurrent_writes, overwrite"),
+        ("", "concurrent_writes, overwrite"),
+    ] {
+        let Err(StoryError::Unknown { choices, .. }) = stories.find(name) else {
+            panic!("`{name}` was found");
+        };
+        assert_eq!(choices, expected);
+    }
 }

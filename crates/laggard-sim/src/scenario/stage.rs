@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
+use super::RaceKind;
+
 /// How a preset counts as a stage of a lab. Any preset with [checks](super::Scenario::has_checks)
 /// is a stage, even without this section.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +25,7 @@ impl Stage {
     pub const DEFAULT_WEIGHT: u16 = 1;
 }
 
-/// The ingredients of a stage's random stories. Their networks and expectations stay in the text of
+/// The ingredients of a stage's stories. Their networks and expectations stay in the text of
 /// the preset, because they are resolved for each cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoryRules {
@@ -31,6 +33,8 @@ pub struct StoryRules {
     pub episodes: Vec<EpisodeKind>,
     /// The sizes of the cluster. The list is not empty, and each size is enough for some episode.
     pub replicas: Vec<usize>,
+    /// The races, in the order in which they are played. None is listed twice.
+    pub races: Vec<RaceKind>,
 }
 
 impl StoryRules {
@@ -41,9 +45,10 @@ impl StoryRules {
 }
 
 /// A part of a random story, which tests one requirement.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, strum::VariantArray)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, strum::Display, strum::VariantArray)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum EpisodeKind {
     /// A write of a new key reaches every replica. Clients read the key before and afterwards.
     NewKey,

@@ -17,10 +17,10 @@ Moodle, use the assignment's grading worksheet as the class list.
 
 For `lab` and `lab-part2`, a submission is a program like those that --program
 runs, with its modules. It earns the points of each stage that it passes with
-ten seeds and ten random stories, starting at --seed. In a folder, only .py files
-are run. Any preset with checks and without practice problems is a stage, and a
-.txt file can list several. There is no sandbox: the programs run with your
-permissions, so grade them in a container.
+its aimed stories, and with ten seeds and ten random stories, starting at --seed.
+In a folder, only .py files are run. Any preset with checks and without practice
+problems is a stage, and a .txt file can list several. There is no sandbox: the
+programs run with your permissions, so grade them in a container.
 
 Examples:
   laggard grade part1 answers/ --seed 2027    grade every file in the folder

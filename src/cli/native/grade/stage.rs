@@ -8,7 +8,7 @@ use std::{
 };
 
 use laggard_explain::stage::{StageResult, play};
-use laggard_search::story::{Stories, StoryError};
+use laggard_search::story::{Stories, StoryError, StoryId};
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
@@ -46,8 +46,8 @@ pub(super) struct GradingStage {
 pub(super) struct StageRun {
     scenario: Arc<Scenario>,
     seed: Seed,
-    /// The number of a random story, or `None` for the stage's own script.
-    story: Option<u64>,
+    /// It is `None` for the stage's own script.
+    story: Option<StoryId>,
 }
 
 /// The result of a program in a stage. `run` is the index of the first run that it has not passed.
@@ -138,25 +138,32 @@ fn lab_part(name: &str) -> Option<Vec<String>> {
 /// Returns the runs of the stage `preset`, in the order in which they are played.
 fn runs_of(preset: &Arc<Scenario>, first_seed: Seed) -> Result<Vec<StageRun>, StoryError> {
     let numbers = || (0..SEEDS_PER_STAGE).map(|offset| first_seed.0.wrapping_add(offset));
-    let mut runs = Vec::new();
-    for number in numbers() {
-        runs.push(StageRun {
-            scenario: Arc::clone(preset),
-            seed: Seed(number),
-            story: None,
-        });
-    }
+    let script_run = |number| StageRun {
+        scenario: Arc::clone(preset),
+        seed: Seed(number),
+        story: None,
+    };
     let stories = match Stories::new(preset) {
-        Err(StoryError::NoStories) => return Ok(runs),
+        Err(StoryError::NoStories) => return Ok(numbers().map(script_run).collect()),
         result => result?,
     };
-    for number in numbers() {
-        let scenario = stories.draw(number)?;
-        runs.push(StageRun {
+    let story_run = |id| {
+        stories.draw(id).map(|scenario| StageRun {
             seed: scenario.seed,
             scenario,
-            story: Some(number),
-        });
+            story: Some(id),
+        })
+    };
+
+    // The script shows a plain mistake best. A subtle one is clearer in an aimed story than in a run
+    // that meets it by chance.
+    let mut runs = vec![script_run(first_seed.0)];
+    for id in stories.aimed() {
+        runs.push(story_run(id)?);
+    }
+    runs.extend(numbers().skip(1).map(script_run));
+    for number in numbers() {
+        runs.push(story_run(StoryId::Random(number))?);
     }
     Ok(runs)
 }
@@ -189,7 +196,7 @@ impl GradingStage {
         let arguments = with_program_option(&shell_quote(&self.name), Some(program));
         let run = &self.runs[run];
         match run.story {
-            Some(number) => format!("laggard {arguments} --story {number}"),
+            Some(id) => format!("laggard {arguments} --story {id}"),
             None => format!("laggard {arguments} --seed {}", run.seed.0),
         }
     }
