@@ -329,9 +329,15 @@ impl RunTarget {
     }
 
     /// Performs the next step of the timeline if it is due by `stop`. Otherwise advances the clock
-    /// to `stop` and returns false.
+    /// to `stop` and returns false. It stops sooner at a time that the target's condition names, so
+    /// that the end of a wait does not depend on how often its driver looks.
     pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
-        let stop = stop.min(self.limit());
+        let mut stop = stop.min(self.limit());
+        if let Self::Condition { condition, .. } = self
+            && let Some(time) = step_parts::next_named_time(condition, timeline.position().time)
+        {
+            stop = stop.min(time);
+        }
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
             && timeline.next_at().is_none_or(|next| next >= moment.time));
         if !is_there && timeline.step_within(stop) {

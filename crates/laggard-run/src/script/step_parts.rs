@@ -1,6 +1,7 @@
 //! The commands in the steps of a script, and the simple conditions in a combined one.
 
 use laggard_sim::{
+    SimTime,
     action::{ClientOperation, Command, Condition},
     scenario::{ScriptStep, StepAction},
 };
@@ -36,6 +37,19 @@ pub fn waits_for_time(condition: &Condition) -> bool {
     simple_conditions(condition)
         .iter()
         .any(|condition| matches!(condition, Condition::Elapsed(_)))
+}
+
+/// Returns the first time after `now` at which an `elapsed` in `condition` comes true.
+pub(super) fn next_named_time(condition: &Condition, now: SimTime) -> Option<SimTime> {
+    match condition {
+        Condition::Elapsed(span) => Some(SimTime::ZERO + *span).filter(|time| *time > now),
+        Condition::All(parts) | Condition::Any(parts) => parts
+            .iter()
+            .filter_map(|part| next_named_time(part, now))
+            .min(),
+        Condition::Not(inner) => next_named_time(inner, now),
+        _ => None,
+    }
 }
 
 /// The read or write of a step.
