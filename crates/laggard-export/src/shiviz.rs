@@ -197,7 +197,10 @@ impl ShivizLog {
                 } else {
                     name(node)
                 };
-                let text = format!("asks {asked}: {} {key}{value} at {level}", action.verb());
+                let mut text = format!("asks {asked}: {} {key}{value}", action.verb());
+                if simulation.settings().program().is_none() {
+                    text = format!("{text} at {level}");
+                }
                 self.add_request(*op, *client, *node, &text);
                 if asks_cache {
                     self.cache_steps.insert(*op, self.events.len() - 1);
