@@ -14,7 +14,7 @@ use crate::tui::state::Effect;
 const PACES: [u64; 3] = [0, 1, 5];
 
 /// The tutorials whose runs need Python.
-const WITH_PYTHON: [&str; 2] = ["own-replica.md", "consistent-replica.md"];
+const WITH_PYTHON: [&str; 3] = ["own-replica.md", "consistent-replica.md", "raft.md"];
 
 fn launched() -> Driver {
     Driver::launched("favorite-color")

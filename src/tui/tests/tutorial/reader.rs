@@ -10,7 +10,10 @@ use laggard_testkit::scenario;
 
 use crate::tui::{
     state::Effect,
-    tests::{driver::Driver, own_replica::before_solving},
+    tests::{
+        driver::Driver,
+        own_replica::{before_solving, story_of, with_raft},
+    },
 };
 
 /// The seconds for which the reader waits for a quoted text.
@@ -87,7 +90,19 @@ impl Reader<'_> {
         let mut driver = match words[..] {
             ["laggard"] => Driver::launched("favorite-color"),
             ["laggard", "lesson", name, ..] => Driver::built_in(&format!("lesson-{name}")),
-            ["laggard", driver, "--program", ..] => Driver::for_newcomer(before_solving(driver)),
+            [
+                "laggard",
+                stage,
+                "--program",
+                "raft.py",
+                "--story",
+                name,
+                ..,
+            ] => Driver::for_newcomer(story_of(with_raft(stage, None), name)),
+            ["laggard", stage, "--program", "raft.py", ..] => {
+                Driver::for_newcomer(with_raft(stage, None))
+            }
+            ["laggard", stage, "--program", ..] => Driver::for_newcomer(before_solving(stage)),
             ["laggard", file] => {
                 let marker = format!("<!-- file: {file} -->");
                 let Some((_, rest)) = self.page.split_once(&marker) else {
