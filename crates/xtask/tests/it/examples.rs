@@ -96,7 +96,7 @@ fn the_fixes_for_a_read_replica_have_the_names_of_postgresql() {
 #[test]
 fn the_readme_shows_how_to_run_then_install_then_test() {
     let readme = read("README.md");
-    let positions = ["cargo run", "cargo install --path .", "cargo test"]
+    let positions = ["cargo run", "cargo install --locked --path .", "cargo test"]
         .map(|command| readme.find(command).expect(command));
     assert!(positions.is_sorted(), "{positions:?}");
 }
