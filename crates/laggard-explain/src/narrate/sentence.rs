@@ -214,10 +214,14 @@ impl FactWords<'_> {
                 ..
             } => {
                 let loser = self.write_with_order(write, relation, winner);
-                self.replica_did(
-                    node,
-                    phrase!["kept ", self.write(winner), " and dropped ", loser],
-                )
+                let winner = self.write(winner);
+                // A program's message may only mention the write, and a later one may store it.
+                let predicate = if self.names.scenario().settings.program().is_some() {
+                    phrase!["received ", loser, " but kept ", winner]
+                } else {
+                    phrase!["kept ", winner, " and dropped ", loser]
+                };
+                self.replica_did(node, predicate)
             }
             EventKind::HeldBack {
                 node,
