@@ -287,6 +287,28 @@ fn every_command_keeps_the_program() {
 
 #[test]
 #[ignore = "needs Python"]
+fn why_has_the_same_calls_as_text_and_as_json() {
+    let folder = Folder::new();
+    let stage = STAGE.replace(
+        "script:\n",
+        "script:\n  - write: {at: lima, key: x, value: blue}\n  - pause: 3s\n",
+    );
+    folder.write("stage.yaml", &stage);
+    folder.write("oldest.py", &GOSSIP.replace("max(", "min("));
+    let command = "why stage.yaml --program oldest.py";
+    let output = folder.command(&format!("{command} --format json")).finish();
+    let answer: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let text = folder.transcript(&[command]);
+    let calls = answer["calls"].as_array().expect("a list");
+    for call in calls {
+        assert!(text.contains(call["text"].as_str().expect("a headline")));
+    }
+    let loss = calls.iter().find(|call| call["reasons"][0] == "dropped");
+    insta::assert_snapshot!(format!("{text}{:#}", loss.expect("a loss")));
+}
+
+#[test]
+#[ignore = "needs Python"]
 fn a_saved_session_needs_its_program_again() {
     let folder = Folder::new();
     folder.write("replica.py", TEMPLATE);

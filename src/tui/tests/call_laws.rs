@@ -14,6 +14,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_support::text::join;
+use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{
     built_in, expect_at_least, for_draws,
     programs::{Gossip, Register, Tampered, Template, with_program},
@@ -342,6 +343,56 @@ fn enter_goes_to_the_chosen_call_and_n_leads_back() {
         go_to_ending(&mut screen);
         assert_eq!(explained_calls(&mut screen), calls);
     }
+}
+
+#[test]
+fn down_shows_every_change_of_a_call_that_does_not_fit_and_up_leads_back() {
+    let draws = (100..150, 60..100_u16, 18..26_u16);
+    for_draws(runs(2, 20), &draws, |(count, width, height)| {
+        let state = |age| {
+            join(
+                (0..count).map(|at| format!("self.a{at} = {age}{at}_")),
+                "\n",
+            )
+        };
+        let preset = with_program(built_in("lab-1"), Texts(state("old"), state("new")));
+        let mut screen = Driver::played(Scenario::clone(&preset), "w|►r");
+        let calls = explained_calls(&mut screen);
+        let mut pages = vec![screen.text(width, height)];
+        loop {
+            screen.keys("▼");
+            let page = screen.text(width, height);
+            if pages.last() == Some(&page) {
+                break;
+            }
+            pages.push(page);
+        }
+        let text = pages.join("\n");
+        prop_assert!(text.contains("↓ more"), "{text}");
+        for at in 0..count {
+            prop_assert!(text.contains(&format!("new{at}_")), "{at} in\n{text}");
+        }
+        screen.keys(&"▲".repeat(calls.len() + 1));
+        prop_assert_eq!(&screen.text(width, height), &pages[0]);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_click_opens_a_call_and_a_second_click_goes_there() {
+    let mut screen = ended(&with_program(built_in("lab-9"), Register::Regular));
+    let calls = explained_calls(&mut screen);
+    let failure = screen.snapshot().run.position();
+    screen.buffer(120, 36);
+    let (_, index) = screen.ui.frame.call_rows[1];
+    for position in [failure, calls[index].position] {
+        screen.buffer(120, 36);
+        let mut rows = screen.ui.frame.call_rows.iter();
+        let (row, _) = *rows.find(|(_, it)| *it == index).expect("a row");
+        screen.mouse(MouseEventKind::Down(MouseButton::Left), row.x, row.y);
+        assert_eq!(screen.snapshot().run.position(), position);
+    }
+    assert_eq!(screen.ui.selection.replica, calls[index].node);
 }
 
 #[test]
