@@ -7,14 +7,8 @@ use serde_json::{Value, json};
 
 use super::{
     plan::{Episode, shuffled},
-    script::{ScriptWriter, Site, is_linearizable, replica_names},
+    script::{COLOR, FLAG, HAT, LAMP, ScriptWriter, Site, is_linearizable, replica_names},
 };
-
-const COLOR: &str = "color";
-const HAT: &str = "hat";
-/// The keys of writes that may stay unanswered, so that nobody knows their final values.
-const FLAG: &str = "flag";
-const LAMP: &str = "lamp";
 
 const MOMENT: SimDuration = SimDuration::millis(10);
 const SECOND: SimDuration = SimDuration::secs(1);

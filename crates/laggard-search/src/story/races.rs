@@ -3,6 +3,9 @@
 //!
 //! A message takes 50 ms. In ABD, a request therefore ends its query after 100 ms, its value reaches
 //! the peers after 150 ms, and it is answered after 200 ms.
+//!
+//! Most races check the flag. Unfinished writes have other keys, because they would hide a wrong
+//! flag when they take effect.
 
 use laggard_sim::{SimDuration, scenario::RaceKind};
 use laggard_support::text::capitalize;
@@ -11,13 +14,8 @@ use serde_json::json;
 use super::{
     director::{Director, ELECTION, HEAD_START, LATENCY, TICK},
     plan::COLORS,
-    script::{ScriptWriter, Site},
+    script::{FLAG, HAT, LAMP, ScriptWriter, Site},
 };
-
-const FLAG: &str = "flag";
-/// Unfinished writes have other keys, because they would hide a wrong flag when they take effect.
-const LAMP: &str = "lamp";
-const HAT: &str = "hat";
 
 /// How long a replica gets to give an answer that it should not give.
 const WHILE: SimDuration = SimDuration::secs(3);

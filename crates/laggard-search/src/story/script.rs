@@ -8,6 +8,13 @@ use std::{
 use laggard_sim::{SimDuration, scenario::StoryRules, units::SignedDuration};
 use serde_json::{Value, json};
 
+pub(super) const COLOR: &str = "color";
+pub(super) const HAT: &str = "hat";
+/// In episodes, writes of the flag and the lamp may stay unanswered, so that nobody knows their
+/// final values.
+pub(super) const FLAG: &str = "flag";
+pub(super) const LAMP: &str = "lamp";
+
 /// How long the replicas may take to agree. A run goes on as soon as they do, so a generous limit
 /// costs nothing for a right program.
 const AGREEMENT_LIMIT: SimDuration = SimDuration::secs(120);
