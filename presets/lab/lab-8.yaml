@@ -13,7 +13,7 @@ stage:
   lesson: quorum
   next: lab-9
   stories:
-    episodes: [fresh_reads, fresh_reads, isolated_writer, minority_write, fast_clock]
+    episodes: [fresh_reads, fresh_reads, isolated_writer, minority_write, fast_clock, overtaken_read]
     replicas: [3, 4, 5]
     expect: [{stale_reads: 0}, {lost_writes: 0}]
 

@@ -116,6 +116,8 @@ struct Mutation {
     mistake: String,
     program: String,
     fails: String,
+    /// The aimed story that must find the mistake, where other runs find it only by chance.
+    story: Option<String>,
     old: String,
     new: String,
 }
@@ -131,6 +133,7 @@ fn each_mutation_fails_its_stage_and_the_printed_command_shows_a_failure() {
             mistake,
             program,
             fails,
+            story,
             old,
             new,
         } = mutation;
@@ -142,6 +145,9 @@ fn each_mutation_fails_its_stage_and_the_printed_command_shows_a_failure() {
         assert_eq!(grade.result, "fail", "{mistake}");
 
         let command = grade.command.expect("a command");
+        if let Some(story) = story {
+            assert!(command.contains(&format!("--story {story}@")), "{command}");
+        }
         let words: Vec<&str> = command.split(' ').collect();
         let output = laggard(["run", &fails, "--program"])
             .arg(&path)

@@ -1,4 +1,5 @@
 # Small mistakes in right programs. Each replaces `old` with `new`, and must then fail a stage.
+# If it has a `story`, that aimed story must be the one that the report names.
 
 - mistake: a read of an unknown key throws
   program: stages/5.py
@@ -227,6 +228,13 @@
   fails: lab-8
   old: '[0][0] + 1,'
   new: '[0][0],'
+
+- mistake: a write-back replaces a newer version
+  program: stages/9.py
+  fails: lab-8
+  story: overtaken_read
+  old: 'self.merge(entries)'
+  new: '(self.entries.update if kind == "question" else self.merge)(entries)'
 
 - mistake: a repeated answer counts twice
   program: stages/9.py

@@ -62,6 +62,7 @@ impl Episode {
             EpisodeKind::IsolatedWriter => scene.isolated_writer(),
             EpisodeKind::MinorityWrite => scene.minority_write(),
             EpisodeKind::FastClock => scene.fast_clock(),
+            EpisodeKind::OvertakenRead => scene.overtaken_read(),
             EpisodeKind::RacingRead => scene.racing_read(),
             EpisodeKind::Bridge => scene.bridge(),
             EpisodeKind::LateMessages => scene.late_messages(),
@@ -387,6 +388,31 @@ impl Scene<'_> {
         // A clock that jumped back would stall a program that keeps deadlines, such as Raft.
         for site in &self.sites[1..] {
             self.script.shift_clock(*site, LEAD_SECONDS);
+        }
+    }
+
+    /// A read that writes the old value back repeats that message until after the new write.
+    fn overtaken_read(&mut self) {
+        /// With latencies of 100 to 300 ms, one round trip has usually ended by then, but not two.
+        const BETWEEN_ROUNDS: SimDuration = SimDuration::millis(500);
+
+        let size = self.minority();
+        let (writer, reader) = (self.first, self.last);
+        for _ in 0..self.episode.count.min(4) {
+            self.script.say(&format!("After a write at {0}, a client will read at {1}, which is then cut off. A second write at {0} follows, even if that read has not ended.", writer.replica, reader.replica));
+            self.script.heal();
+            let write = self.script.begin_write(writer, FLAG);
+            self.script.await_answer(write);
+            let read = self.script.begin_read(reader, FLAG);
+            self.script.pause(BETWEEN_ROUNDS);
+            self.script.cut_off(&self.sites[self.sites.len() - size..]);
+            let write = self.script.begin_write(writer, FLAG);
+            self.script.await_answer(write);
+
+            self.script.say(&format!("Now {} is cut off instead. The first read may return either value, but the next one at {} must return the second.", writer.replica, reader.replica));
+            self.script.cut_off(&self.sites[..size]);
+            self.script.await_end(read);
+            self.read_fresh(reader);
         }
     }
 

@@ -81,6 +81,8 @@ pub enum EpisodeKind {
     /// A write replaces an acknowledged write that its replica has missed, although the clock of the
     /// earlier writer is ahead. Needs three replicas.
     FastClock,
+    /// A read that a partition has interrupted does not undo a later write. Needs three replicas.
+    OvertakenRead,
     /// The history stays linearizable if a read overlaps a write, and their replica is then cut off.
     /// Needs three replicas.
     RacingRead,
@@ -115,6 +117,7 @@ impl EpisodeKind {
             | Self::IsolatedWriter
             | Self::MinorityWrite
             | Self::FastClock
+            | Self::OvertakenRead
             | Self::RacingRead
             | Self::Bridge
             | Self::LateMessages
