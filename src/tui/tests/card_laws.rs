@@ -244,6 +244,15 @@ proptest! {
 }
 
 #[test]
+fn an_event_that_shares_the_row_of_its_key_stays_off_the_edge() {
+    let driver = Driver::new(scenario(4, SYSTEMS[0], Extra::Nothing));
+    let keys = format!("wW1 key=qc⏎{MORE_TRAFFIC}W1 key=qa⏎awc");
+    if let Err(why) = check(driver, (80, 24), &[keys]) {
+        panic!("{why}");
+    }
+}
+
+#[test]
 fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
     let mut driver = Driver::played(
         scenario(3, "primary: {}", Extra::Nothing),

@@ -485,11 +485,15 @@ impl CardWidget<'_> {
         let room = Size::new(area.width, self.card.banner_rows(banner, area.as_size()));
         if room.height == 0 && self.card.key.is_some() && banner.is_event() {
             // A key that has a single row shares it with its event.
+            let half = area.width / 2;
+            let banner = banner.or_mark(half);
+            // A word that fills its half gets one more column, which keeps it off the edge.
+            let is_full = banner.forms.iter().any(|form| cells(form.width()) == half);
             let [value, event] = area.layout(&Layout::horizontal([
                 Constraint::Fill(1),
-                Constraint::Length(area.width / 2),
+                Constraint::Length(half + u16::from(is_full)),
             ]));
-            banner.or_mark(event.width).draw(event, self.styles, buffer);
+            banner.draw(event, self.styles, buffer);
             return value;
         }
 
