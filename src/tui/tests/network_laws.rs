@@ -6,7 +6,10 @@
 use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
-use laggard_run::check::run_history::{FaultKind, RunOperation};
+use laggard_run::check::{
+    AnomalyKind,
+    run_history::{FaultKind, RunOperation},
+};
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
 use laggard_term::{
     platform::events::{MouseButton, MouseEventKind},
@@ -379,7 +382,15 @@ impl<'a> Frame<'a> {
                 .count()
         };
         let is_loss_new = losses(snapshot) > losses(before) && before.end == before.view.position;
-        let is_due = latest.is_some_and(has_gone_wrong) || is_loss_new;
+        // The next write of the key ends the band of a loss, and one press can bring about both.
+        let ledger = snapshot.run.ledger();
+        let mut anomalies = ledger.anomalies().iter().rev();
+        let loss =
+            anomalies.find(|it| it.kind == AnomalyKind::LostWrite && it.key == snapshot.focus);
+        let is_written_again = loss
+            .zip(ledger.records(snapshot.focus).last())
+            .is_some_and(|(loss, write)| write.accepted.step > loss.position.step);
+        let is_due = latest.is_some_and(has_gone_wrong) || (is_loss_new && !is_written_again);
         let sides = self.layer(Layer::Sides).unwrap_or_default();
         let amber_cells = self
             .body
@@ -556,6 +567,7 @@ fn the_laws_hold_around_a_fork_and_between_many_walls() {
         (3, one, "1wi3w|·2p|·P||||||·"),
         (4, quorum, "1w1w▼▼►w|·1p"),
         (6, quorum, "1p3pp2ppw"),
+        (6, quorum, "1w2w||·,1wWred key=color⏎"),
     ] {
         if let Err(why) = check(scenario(replicas, system, Extra::Nothing), SIZES[0], keys) {
             panic!("{why}");
