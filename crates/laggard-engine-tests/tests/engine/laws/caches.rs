@@ -79,7 +79,10 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
                 }
             }
 
-            // Without a command, nothing but its TTL removes an outdated entry.
+            // Without a new write, nothing but its TTL removes an outdated entry. A move may have
+            // switched traffic on, which would make such writes.
+            let stop = Command::Workload(WorkloadSwitch::Stop);
+            play_move(&mut timeline, &Move::Apply(stop));
             play_move(&mut timeline, &Move::Advance(SimDuration::secs(2)));
             let simulation = timeline.simulation();
             let has_limit = simulation
