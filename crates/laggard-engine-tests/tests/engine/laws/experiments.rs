@@ -337,7 +337,9 @@ fn replay_with(
     );
     // A change that turns a lost write into a lost update, or the reverse, has saved nothing.
     let harms_write = |kind| matches!(kind, AnomalyKind::LostWrite | AnomalyKind::LostUpdate);
-    let is_about_write = harms_write(anomaly.kind) || anomaly.dependency.is_some();
+    // Two writes that a replica shows in reverse order have neither a dependency nor an operation.
+    let is_about_write =
+        harms_write(anomaly.kind) || anomaly.dependency.is_some() || anomaly.op.is_none();
     let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
     let asked = || timeline.log().iter().map(|logged| logged.op);
     let read = if is_about_write { None } else { anomaly.op };
