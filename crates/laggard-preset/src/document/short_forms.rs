@@ -16,7 +16,10 @@ impl DocumentTree {
         {
             let mut items = items.clone();
             for item in &mut items {
-                if self.word(*item).is_some() {
+                // As for any other text, a number or a boolean can be a name.
+                if let NodeContent::Scalar(name) = &self.nodes[item.node].content
+                    && !name.is_null()
+                {
                     *item = self.add_map(*item, [("name".to_owned(), *item)].into());
                 }
             }

@@ -94,6 +94,21 @@ proptest! {
     }
 }
 
+#[test]
+fn any_value_that_can_name_a_client_can_also_stand_for_it() {
+    let is_read = |client: &str| {
+        let text = format!("title: T\nclients: [{client}]");
+        read_text("test.yaml", text.as_bytes()).is_ok()
+    };
+    for name in ["ann", "true", "3", "1.5", "~"] {
+        assert_eq!(
+            is_read(name),
+            is_read(&format!("{{name: {name}}}")),
+            "{name}"
+        );
+    }
+}
+
 /// Replacement values of every kind. Some of them are valid for some settings.
 const POOL: &str = "[~, true, 0, 3, -1, 1.5, .inf, 18446744073709551615, '', x, '3', 80ms, 5%, off, one, settled, last, [], [1], \
     [a, b], [[a]], {}, {a: 1}, {at_least: 1}, {at_most: 3s}, {between: [a, b]}, {every: 1s}, {versions: 2}, {name: x}]";
