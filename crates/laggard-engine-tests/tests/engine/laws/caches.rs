@@ -73,8 +73,10 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
                 && simulation.settled();
             if is_at_rest {
                 for (key, entry) in simulation.cache_entries() {
-                    let owner = simulation.owners(key).next().expect("a replica");
-                    let differs = shown(&entry.value) != shown(&simulation.shown(owner, key));
+                    // With different clocks, a version may have expired at only some replicas.
+                    let differs = simulation
+                        .owners(key)
+                        .all(|owner| shown(&entry.value) != shown(&simulation.shown(owner, key)));
                     prop_assert_eq!(entries.iter().any(|outdated| outdated.key == key), differs);
                 }
             }
