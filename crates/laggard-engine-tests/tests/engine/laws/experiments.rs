@@ -414,6 +414,20 @@ fn replay_with(
     }))
 }
 
+/// Returns true if `anomaly` is about a write that fails without any change. A replica can show
+/// such a write too early, and a fix for that adds no failure.
+fn write_fails_anyway(timeline: &Timeline, anomaly: &Anomaly) -> bool {
+    let mut asked = timeline.log().iter().map(|logged| logged.op);
+    let writer = asked.find(|op| write_of(timeline, *op) == anomaly.write);
+    let (None, Some(op)) = (anomaly.op, writer) else {
+        return false;
+    };
+    let mut run = timeline.clone();
+    let until = run.position().time + SimDuration::secs(120);
+    while outcome(&run, op).is_none() && run.step_within(until) {}
+    outcome(&run, op).is_some_and(|outcome| !outcome.is_ok())
+}
+
 fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
     let client = ClientId::at(dice.below(scenario.clients.len()));
     Command::Submit(ClientOperation {
@@ -522,7 +536,9 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                         }
                         FixOutcome::Prevents => {
                             prevented += 1;
-                            let is_refused = tried.rerun.new_failures() > 0 && happens.is_none();
+                            let is_refused = happens.is_none()
+                                && (tried.rerun.new_failures() > 0
+                                    || write_fails_anyway(&timeline, &anomaly));
                             happens == Some(false) || is_refused
                         }
                         FixOutcome::ErrorInstead => {
