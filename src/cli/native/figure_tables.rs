@@ -90,7 +90,7 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
     let room = terminal_width().map_or(usize::MAX, |width| width.saturating_sub(least));
     let figures: Vec<&FigureEstimates> = rows.iter().map(|row| row.figures).collect();
     let mut table = FigureTable::new(&figures, room);
-    let layout = if table.width() > room {
+    let layout = if table.has_dropped_columns() {
         table = FigureTable::new(&figures, output_width());
         RowLayout::Stacked
     } else {

@@ -94,6 +94,19 @@ impl FixesPage<'_> {
             .render(area, buffer);
     }
 
+    /// Returns the figures that fit beside the names on a page of `width` columns.
+    fn table(&self, width: usize) -> FigureTable {
+        let rows: Vec<_> = self.figures.rows.iter().collect();
+        let beside =
+            |name_width: usize| FigureTable::new(&rows, width.saturating_sub(name_width + 1));
+        let table = beside(MIN_NAME_WIDTH);
+        if table.has_dropped_columns() {
+            beside(MIN_NAME_WIDTH / 2)
+        } else {
+            table
+        }
+    }
+
     /// Returns the width of the names, given that the figures take `table_width` of `width`
     /// columns.
     fn name_width(&self, width: usize, table_width: usize) -> usize {
@@ -142,10 +155,7 @@ impl StatefulWidget for FixesPage<'_> {
         block.render(area, buffer);
 
         let width = usize::from(area.width);
-        let table = FigureTable::new(
-            &self.figures.rows.iter().collect::<Vec<_>>(),
-            width.saturating_sub(MIN_NAME_WIDTH + 1),
-        );
+        let table = self.table(width);
         let name_width = self.name_width(width, table.width());
         let row = |name: &str, figures: &str, role: ColourRole| {
             let name = clip(name, name_width, "…");

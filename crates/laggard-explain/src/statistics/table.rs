@@ -18,6 +18,8 @@ pub struct FigureTable {
     pub notes: Vec<String>,
     /// The figures that have a column.
     columns: Vec<Figure>,
+    /// The figures that would have a column if there were room.
+    dropped: Vec<Figure>,
     has_intervals: bool,
 }
 
@@ -105,14 +107,15 @@ impl Placement {
 }
 
 impl FigureTable {
-    /// Returns the most detailed table that fits `width` columns, or the narrowest if none does.
+    /// Returns the most detailed table that fits `width` columns. If even the least detailed one
+    /// is too wide, whole columns are dropped, and a note names them.
     pub fn new(rows: &[&FigureEstimates], width: usize) -> Self {
         use Abridgement::{AllIntervals, EqualColumns, LatencyIntervals, Medians, Nothing};
         let tables = [Nothing, EqualColumns, LatencyIntervals, AllIntervals].into_iter();
         let fitting = tables
-            .map(|level| Self::abridged(rows, level))
-            .find(|table| table.width() <= width);
-        fitting.unwrap_or_else(|| Self::abridged(rows, Medians))
+            .map(|level| Self::abridged(rows, level, width))
+            .find(|table| !table.has_dropped_columns());
+        fitting.unwrap_or_else(|| Self::abridged(rows, Medians, width))
     }
 
     /// Returns a table without notes and intervals. It shows the anomalies, the errors, the p99
@@ -127,12 +130,8 @@ impl FigureTable {
         let mut table = Self::without_columns(rows.len());
         for figure in wanted {
             let shown = cells(figure, rows, Abridgement::AllIntervals);
-            if shown.iter().all(FigureCell::is_zero_or_missing) {
-                continue;
-            }
-            let column_width = padded_column(figure, &shown)[0].width();
-            if table.width() + column_width <= width {
-                table.push_column(figure, &shown);
+            if !shown.iter().all(FigureCell::is_zero_or_missing) {
+                table.add_or_drop_column(figure, &shown, width);
             }
         }
         table
@@ -141,6 +140,11 @@ impl FigureTable {
     /// Returns the width of each line, in terminal columns.
     pub fn width(&self) -> usize {
         self.heading[0].width()
+    }
+
+    /// Returns true if a whole column is missing for lack of room.
+    pub fn has_dropped_columns(&self) -> bool {
+        !self.dropped.is_empty()
     }
 
     /// Returns true if a cell shows a confidence interval.
@@ -182,14 +186,16 @@ impl FigureTable {
     }
 
     /// Returns the table at one `level` of abridgement, with notes about what it leaves out.
-    fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
+    fn abridged(rows: &[&FigureEstimates], level: Abridgement, width: usize) -> Self {
         let mut table = Self::without_columns(rows.len());
         let mut zero = Vec::new();
         let mut equal = Vec::new();
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
             match Placement::of(figure, &full, level) {
-                Placement::Column => table.push_column(figure, &cells(figure, rows, level)),
+                Placement::Column => {
+                    table.add_or_drop_column(figure, &cells(figure, rows, level), width);
+                }
                 Placement::ZeroNote => zero.push(figure.title()),
                 Placement::EqualNote => equal.push(format!("{} {}", figure.title(), full[0].text)),
                 Placement::Omitted => {}
@@ -204,12 +210,15 @@ impl FigureTable {
         table
     }
 
-    /// Says what a wider terminal would add, if `level` hides medians or intervals.
+    /// Says what a wider terminal would add: columns, medians or intervals.
     fn wider_terminal_note(&self, rows: &[&FigureEstimates], level: Abridgement) -> Option<String> {
         let hides_interval = |figure: &Figure| {
             cells(*figure, rows, level) != cells(*figure, rows, Abridgement::Nothing)
         };
-        if level == Abridgement::Medians {
+        if self.has_dropped_columns() {
+            let titles: Vec<String> = self.dropped.iter().map(|figure| figure.title()).collect();
+            list_sentence("A wider terminal also shows these columns", &titles)
+        } else if level == Abridgement::Medians {
             Some("A wider terminal also shows medians and intervals.".into())
         } else if self.columns.iter().any(hides_interval) {
             Some("A wider terminal shows all intervals.".into())
@@ -224,13 +233,20 @@ impl FigureTable {
             rows: vec![String::new(); row_count],
             notes: Vec::new(),
             columns: Vec::new(),
+            dropped: Vec::new(),
             has_intervals: false,
         }
     }
 
-    fn push_column(&mut self, figure: Figure, cells: &[FigureCell]) {
+    /// Appends the column of `figure`, unless that would make the table wider than `width`.
+    fn add_or_drop_column(&mut self, figure: Figure, cells: &[FigureCell], width: usize) {
+        let column = padded_column(figure, cells);
+        if self.width() + column[0].width() > width {
+            self.dropped.push(figure);
+            return;
+        }
         let lines = self.heading.iter_mut().chain(&mut self.rows);
-        for (line, text) in lines.zip(padded_column(figure, cells)) {
+        for (line, text) in lines.zip(column) {
             line.push_str(&text);
         }
         self.columns.push(figure);
@@ -275,4 +291,52 @@ fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<F
     rows.iter()
         .map(|row| FigureCell::new(figure, row.get(figure).map(shown)))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use laggard_sim::{Probability, RandomPurpose, Seed, SimDuration};
+
+    use super::*;
+    use crate::statistics::{PooledFigures, RunCount, RunFigures};
+
+    /// Returns the estimates for 20 runs with random anomalies, errors and latencies.
+    fn random_row(number: u64) -> FigureEstimates {
+        use RunCount::{LostWrites, Messages, Reads, Refused, StaleReads, TimedOut, Writes};
+        let mut pooled = PooledFigures::default();
+        for seed in 0..20 {
+            let mut stream = Seed(seed).stream(RandomPurpose::Prediction, [number, 0]);
+            let mut figures = RunFigures::default();
+            figures[Reads] = 10;
+            figures[Writes] = 10;
+            for count in [StaleReads, LostWrites, Refused, TimedOut, Messages] {
+                figures[count] = u64::from(stream.hits(Probability::percent(10)));
+            }
+            let mean = SimDuration::millis(10);
+            figures.reads.add(stream.exponential(mean), 10);
+            figures.writes.add(stream.exponential(mean), 10);
+            pooled.add(Seed(seed), &figures);
+        }
+        pooled.estimates()
+    }
+
+    #[test]
+    fn a_table_fits_any_width_and_names_each_column_that_it_drops() {
+        for number in 0..5 {
+            let rows = [random_row(2 * number), random_row(2 * number + 1)];
+            let rows: Vec<&FigureEstimates> = rows.iter().collect();
+            let whole = FigureTable::new(&rows, usize::MAX);
+            for width in 0..=whole.width() {
+                let table = FigureTable::new(&rows, width);
+                for line in table.heading.iter().chain(&table.rows) {
+                    assert!(line.width() <= width, "{width}: {table:#?}");
+                }
+                let notes = table.notes.concat();
+                for figure in &whole.columns {
+                    let is_told = table.columns.contains(figure) || notes.contains(&figure.title());
+                    assert!(is_told || figure.is_median_latency(), "{width}: {table:#?}");
+                }
+            }
+        }
+    }
 }
