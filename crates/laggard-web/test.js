@@ -86,12 +86,13 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
     return text();
   };
 
-  // Returns the coordinates of the middle of a text on the screen.
+  // Returns the coordinates of the middle of some words on the screen, however far apart they are.
   const placeOf = async (wanted) => {
     await shows(wanted);
     return rows.filter({ hasText: wanted }).first().evaluate((row, wanted) => {
       const walker = document.createTreeWalker(row, NodeFilter.SHOW_TEXT);
-      let offset = row.textContent.replaceAll("\u00a0", " ").indexOf(wanted) + (wanted.length >> 1);
+      const found = row.textContent.match(wanted.replaceAll(" ", "\\s+"));
+      let offset = found.index + (found[0].length >> 1);
       while (walker.nextNode().length <= offset) offset -= walker.currentNode.length;
       const range = new Range();
       range.setStart(walker.currentNode, offset);
