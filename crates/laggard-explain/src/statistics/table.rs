@@ -18,7 +18,7 @@ pub struct FigureTable {
     pub notes: Vec<String>,
     /// The figures that have a column.
     columns: Vec<Figure>,
-    /// The figures that would have a column if there were room.
+    /// The figures whose column did not fit.
     dropped: Vec<Figure>,
     has_intervals: bool,
 }
@@ -74,6 +74,8 @@ enum Placement {
     ZeroNote,
     /// In the note about the figures that are the same in every row.
     EqualNote,
+    /// In the note about what a wider terminal would add.
+    WidthNote,
     Omitted,
 }
 
@@ -99,7 +101,7 @@ impl Placement {
         if level >= Abridgement::EqualColumns && is_same_in_all_rows {
             Self::EqualNote
         } else if level >= Abridgement::Medians && figure.is_median_latency() {
-            Self::Omitted
+            Self::WidthNote
         } else {
             Self::Column
         }
@@ -142,7 +144,7 @@ impl FigureTable {
         self.heading[0].width()
     }
 
-    /// Returns true if a whole column is missing for lack of room.
+    /// Returns true if leaving out intervals and medians was not enough to fit the width.
     pub fn has_dropped_columns(&self) -> bool {
         !self.dropped.is_empty()
     }
@@ -190,6 +192,7 @@ impl FigureTable {
         let mut table = Self::without_columns(rows.len());
         let mut zero = Vec::new();
         let mut equal = Vec::new();
+        let mut hidden = Vec::new();
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
             match Placement::of(figure, &full, level) {
@@ -198,33 +201,28 @@ impl FigureTable {
                 }
                 Placement::ZeroNote => zero.push(figure.title()),
                 Placement::EqualNote => equal.push(format!("{} {}", figure.title(), full[0].text)),
+                Placement::WidthNote => hidden.push(figure.title()),
                 Placement::Omitted => {}
             }
+        }
+        hidden.extend(table.dropped.iter().map(|figure| figure.title()));
+        if table.hides_intervals(rows, level) {
+            hidden.push("all intervals".into());
         }
         let notes = [
             list_sentence("These figures were 0 in every run", &zero),
             list_sentence("The same in every row", &equal),
-            table.wider_terminal_note(rows, level),
+            list_sentence("A wider terminal also shows", &hidden),
         ];
         table.notes = notes.into_iter().flatten().collect();
         table
     }
 
-    /// Says what a wider terminal would add: columns, medians or intervals.
-    fn wider_terminal_note(&self, rows: &[&FigureEstimates], level: Abridgement) -> Option<String> {
-        let hides_interval = |figure: &Figure| {
-            cells(*figure, rows, level) != cells(*figure, rows, Abridgement::Nothing)
-        };
-        if self.has_dropped_columns() {
-            let titles: Vec<String> = self.dropped.iter().map(|figure| figure.title()).collect();
-            list_sentence("A wider terminal also shows these columns", &titles)
-        } else if level == Abridgement::Medians {
-            Some("A wider terminal also shows medians and intervals.".into())
-        } else if self.columns.iter().any(hides_interval) {
-            Some("A wider terminal shows all intervals.".into())
-        } else {
-            None
-        }
+    /// Returns true if `level` takes an interval from one of the table's columns.
+    fn hides_intervals(&self, rows: &[&FigureEstimates], level: Abridgement) -> bool {
+        self.columns
+            .iter()
+            .any(|figure| cells(*figure, rows, level) != cells(*figure, rows, Abridgement::Nothing))
     }
 
     fn without_columns(row_count: usize) -> Self {
@@ -334,7 +332,7 @@ mod tests {
                 let notes = table.notes.concat();
                 for figure in &whole.columns {
                     let is_told = table.columns.contains(figure) || notes.contains(&figure.title());
-                    assert!(is_told || figure.is_median_latency(), "{width}: {table:#?}");
+                    assert!(is_told, "{width}: {table:#?}");
                 }
             }
         }
