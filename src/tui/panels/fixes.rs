@@ -30,7 +30,7 @@ use super::parts::plain_rule;
 use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry};
 
 /// When room is short, names are first shortened to this width, and only then do the figures lose
-/// detail. Names shrink to half this width before columns are dropped.
+/// detail or columns.
 const MIN_NAME_WIDTH: usize = 24;
 /// The rows below the list: a rule, the chosen change's name, its result, its cost, its limits and
 /// its `--set` options.
@@ -94,19 +94,6 @@ impl FixesPage<'_> {
             .render(area, buffer);
     }
 
-    /// Returns the figures that fit beside the names on a page of `width` columns.
-    fn table(&self, width: usize) -> FigureTable {
-        let rows: Vec<_> = self.figures.rows.iter().collect();
-        let beside =
-            |name_width: usize| FigureTable::new(&rows, width.saturating_sub(name_width + 1));
-        let table = beside(MIN_NAME_WIDTH);
-        if table.has_dropped_columns() {
-            beside(MIN_NAME_WIDTH / 2)
-        } else {
-            table
-        }
-    }
-
     /// Returns the width of the names, given that the figures take `table_width` of `width`
     /// columns.
     fn name_width(&self, width: usize, table_width: usize) -> usize {
@@ -119,8 +106,7 @@ impl FixesPage<'_> {
         let widest = names.max().unwrap_or(0);
         width
             .saturating_sub(table_width + 1)
-            .min(widest)
-            .max(MIN_NAME_WIDTH / 2)
+            .min(widest.max(MIN_NAME_WIDTH))
     }
 
     fn settings_lines(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
@@ -155,7 +141,10 @@ impl StatefulWidget for FixesPage<'_> {
         block.render(area, buffer);
 
         let width = usize::from(area.width);
-        let table = self.table(width);
+        let table = FigureTable::new(
+            &self.figures.rows.iter().collect::<Vec<_>>(),
+            width.saturating_sub(MIN_NAME_WIDTH + 1),
+        );
         let name_width = self.name_width(width, table.width());
         let row = |name: &str, figures: &str, role: ColourRole| {
             let name = clip(name, name_width, "…");
