@@ -14,6 +14,7 @@ use laggard_sim::{
     data::{ConflictResolution, Version},
     net::{LinkChange, LinkSelector},
     protocol::primary::DiscardReason,
+    scenario::Scenario,
 };
 use laggard_testkit::{
     Cluster, expect_at_least,
@@ -129,72 +130,120 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
             rules.quorum = Quorum::Strict;
             rules.asks = ReadTargets::All;
             rules.coordinator = CoordinatorRule::Any;
-            let mut versions: BTreeMap<WriteId, Arc<Version>> = BTreeMap::new();
-            let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
-            let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
-            let mut note = |fact: &Fact| match &fact.kind {
-                EventKind::Accepted { version, .. } => {
-                    versions.insert(version.id, Arc::clone(version));
-                }
-                EventKind::HintStored {
-                    holder,
-                    target,
-                    key,
-                    write,
-                    ..
-                } => {
-                    hinted.push((*target, *key, *write));
-                    fresh.push((fact.position.time, *holder, *write));
-                }
-                EventKind::NodeFault {
-                    node,
-                    fault: NodeFault::Crash,
-                    count,
-                } if *count > 0 => {
-                    let is_lost = |write: &WriteId| {
-                        let is_unsynced =
-                            |at: &SimTime| fact.position.time.since(*at) <= HINTS.replay_every;
-                        fresh.iter().any(|(at, holder, hinted_write)| {
-                            holder == node && hinted_write == write && is_unsynced(at)
-                        })
-                    };
-                    hinted.retain(|(.., write)| !is_lost(write));
-                }
-                _ => {}
-            };
-
-            let mut simulation = run(&plan, |_, new| new.iter().for_each(&mut note));
-            let mut moves = quiesce(&plan.scenario, Probability::percent(20));
-            moves.push(Move::Advance(SimDuration::secs(60)));
-            run_moves(&mut simulation, &moves, |_, new| {
-                new.iter().for_each(&mut note);
-            });
-            prop_assert!(
-                !versions
-                    .values()
-                    .any(|version| simulation.is_hinted(version))
-            );
-            for (target, key, write) in hinted {
-                let Some(version) = versions.get(&write) else {
-                    continue;
-                };
-                kept += 1;
-                let held = simulation.held(target, key);
-                let conflicts = simulation.settings().conflict_resolution(key);
-                // The hinted write may have arrived and still be held back, because no hint was
-                // stored for a write that it depends on.
-                let came = simulation
-                    .held_back(target)
-                    .any(|waiting| waiting.write == write);
-                prop_assert!(
-                    came || held.reflects(version, conflicts),
-                    "{write} of {key} was kept for {target}"
-                );
-            }
+            kept += check_hints_are_delivered(&plan)?;
             Ok(())
         });
     }
     expect_at_least(kept, 100, "hints");
+}
+
+#[test]
+fn a_frozen_holder_keeps_its_hints_in_memory_until_it_thaws() {
+    for (thaws, delivered) in [(false, 0), (true, 1)] {
+        let mut cluster = three_empty(LONG_HINTS);
+        cluster.crash("c");
+        cluster.write("jam").at("a").send();
+        cluster.wait_ms(500);
+        cluster.freeze("a");
+        cluster.wait_ms(1_000);
+        if thaws {
+            cluster.thaw("a");
+        }
+        cluster.crash("a");
+
+        let mut now = SimTime::ZERO;
+        let mut moves = Vec::new();
+        for logged in cluster.run.log() {
+            moves.push(Move::Advance(logged.position.time.since(now)));
+            moves.push(Move::Apply(logged.command.clone()));
+            now = logged.position.time;
+        }
+        let plan = Plan {
+            scenario: Scenario::clone(cluster.simulation().scenario()),
+            seed: cluster.run.seed(),
+            moves,
+        };
+        assert_eq!(
+            check_hints_are_delivered(&plan).expect("the law holds"),
+            delivered
+        );
+    }
+}
+
+/// Plays `plan` and ends its faults. Returns the number of hints that had to reach their targets.
+fn check_hints_are_delivered(plan: &Plan) -> Result<usize, TestCaseError> {
+    let mut versions: BTreeMap<WriteId, Arc<Version>> = BTreeMap::new();
+    let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
+    let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
+    let mut frozen_at: BTreeMap<NodeId, SimTime> = BTreeMap::new();
+    let mut note = |fact: &Fact| match &fact.kind {
+        EventKind::Accepted { version, .. } => {
+            versions.insert(version.id, Arc::clone(version));
+        }
+        EventKind::HintStored {
+            holder,
+            target,
+            key,
+            write,
+            ..
+        } => {
+            hinted.push((*target, *key, *write));
+            fresh.push((fact.position.time, *holder, *write));
+        }
+        EventKind::NodeFault {
+            node,
+            fault: NodeFault::Freeze,
+            ..
+        } => {
+            frozen_at.insert(*node, fact.position.time);
+        }
+        EventKind::NodeFault { node, fault, count } => {
+            // A frozen holder writes nothing to disk, however long the freeze lasts.
+            let ran_until = frozen_at.remove(node).unwrap_or(fact.position.time);
+            let is_lost = |write: &WriteId| {
+                fresh.iter().any(|(at, holder, hinted_write)| {
+                    holder == node
+                        && hinted_write == write
+                        && ran_until.since(*at) <= HINTS.replay_every
+                })
+            };
+            if *fault == NodeFault::Crash && *count > 0 {
+                hinted.retain(|(.., write)| !is_lost(write));
+            }
+        }
+        _ => {}
+    };
+
+    let mut simulation = run(plan, |_, new| new.iter().for_each(&mut note));
+    let mut moves = quiesce(&plan.scenario, Probability::percent(20));
+    moves.push(Move::Advance(SimDuration::secs(60)));
+    run_moves(&mut simulation, &moves, |_, new| {
+        new.iter().for_each(&mut note);
+    });
+    prop_assert!(
+        !versions
+            .values()
+            .any(|version| simulation.is_hinted(version))
+    );
+    let mut kept = 0;
+    for (target, key, write) in hinted {
+        let Some(version) = versions.get(&write) else {
+            continue;
+        };
+        kept += 1;
+        let held = simulation.held(target, key);
+        let conflicts = simulation.settings().conflict_resolution(key);
+        // The hinted write may have arrived and still be held back, because no hint was
+        // stored for a write that it depends on.
+        let came = simulation
+            .held_back(target)
+            .any(|waiting| waiting.write == write);
+        prop_assert!(
+            came || held.reflects(version, conflicts),
+            "{write} of {key} was kept for {target}"
+        );
+    }
+    Ok(kept)
 }
 
 /// Asserts that the replicas still differ an hour later, and that the suggested fix is a manual
