@@ -214,6 +214,21 @@ impl RepairGoal {
         simulation.settled() && !may_purge && !self.awaits_start(simulation)
     }
 
+    /// Returns true if this goal must be checked again after `fact`.
+    fn may_depend_on(&self, fact: &Fact) -> bool {
+        // A replica also catches up when the last copy of a write that it would reject is gone,
+        // and a copy can go in many ways.
+        matches!(self, Self::CaughtUp(_) | Self::FreshSource(_))
+            || fact.kind.changes_data()
+            || matches!(
+                fact.kind,
+                EventKind::Purged { .. }
+                    | EventKind::Rejected { .. }
+                    | EventKind::Cache(_)
+                    | EventKind::Replication { .. }
+            )
+    }
+
     fn is_reached(&self, copy: &SimulationFork) -> bool {
         match self {
             Self::CaughtUp(missing) | Self::FreshSource(missing) => {
@@ -373,7 +388,8 @@ impl RepairAttempt {
         steps_left: &mut u64,
     ) -> Poll<AttemptOutcome> {
         loop {
-            let has_changed = self.steps == 0 || self.copy.facts.iter().any(may_affect_goal);
+            let mut facts = self.copy.facts.iter();
+            let has_changed = self.steps == 0 || facts.any(|fact| goal.may_depend_on(fact));
             let simulation = &self.copy.simulation;
             let elapsed = simulation.position().time.since(self.began);
             if has_changed && goal.is_reached(&self.copy) {
@@ -481,15 +497,4 @@ fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
     simulation
         .sql_view(node)
         .is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
-}
-
-/// Returns true if a goal must be checked again after `fact`.
-fn may_affect_goal(fact: &Fact) -> bool {
-    match fact.kind {
-        EventKind::Purged { .. }
-        | EventKind::Rejected { .. }
-        | EventKind::Cache(_)
-        | EventKind::Replication { .. } => true,
-        _ => fact.kind.changes_data(),
-    }
 }

@@ -33,7 +33,7 @@ use laggard_testkit::{
 use proptest::prelude::*;
 
 use crate::{
-    laws::{assumptions::durable, plan_parts::wait_ms},
+    laws::{assumptions::durable, examples::example, plan_parts::wait_ms},
     support::write_action,
 };
 
@@ -82,19 +82,11 @@ impl Fork {
     /// writes.
     fn catches_up(&mut self, node: NodeId, missing: &[WriteId], within: SimDuration) -> bool {
         let until = self.simulation.position().time + within;
-        // Only a step that changes data counts. A replica has not caught up if the write that it
-        // lacks merely became unreachable.
-        let mut data_changed = true;
-        let shown = self.shown[node.index()].clone();
         loop {
-            let fresh = self
-                .ledger
-                .staleness(KEY, self.simulation.held(node, KEY), &self.simulation)
-                .is_none();
-            let is_new = *self.simulation.held(node, KEY) != shown;
-            if data_changed
-                && is_new
-                && fresh
+            // A replica has not caught up if the write that it lacks merely became unreachable.
+            let held = self.simulation.held(node, KEY);
+            if *held != self.shown[node.index()]
+                && self.ledger.staleness(KEY, held, &self.simulation).is_none()
                 && missing.iter().all(|write| self.has_write(node, *write))
             {
                 return true;
@@ -105,7 +97,6 @@ impl Fork {
             let mut facts = Vec::new();
             self.simulation.step(&mut facts);
             self.ledger.observe_all(&facts, &self.simulation);
-            data_changed = facts.iter().any(|fact| fact.kind.changes_data());
         }
     }
 
@@ -180,58 +171,9 @@ fn a_suggested_repair_is_sufficient_and_necessary() {
         for moves in plan.moves.chunks(20) {
             play_moves(&mut timeline, moves);
             for node in timeline.simulation().owners(KEY).collect::<Vec<_>>() {
-                let findings =
-                    Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KEY)).finish();
-                if let Some(other) = findings.conflict_with {
-                    let plan = findings.repair.expect("every conflict has a repair plan");
-                    prop_assert!(
-                        is_right_about_conflict(&timeline, node, other, &plan),
-                        "{}: {:?}",
-                        node,
-                        plan
-                    );
-                    *advice_counts.entry("a conflict").or_default() += 1;
-                    continue;
+                if let Some(kind) = check_advice(&timeline, node)? {
+                    *advice_counts.entry(kind).or_default() += 1;
                 }
-                let Some(remedy) = findings.repair else {
-                    continue;
-                };
-                let mut fork = Fork::of(&timeline);
-
-                let held = fork.simulation.held(node, KEY);
-                let simulation = &fork.simulation;
-                let behind = fork
-                    .ledger
-                    .staleness(KEY, held, simulation)
-                    .expect("it asks for a remedy");
-                let missing = behind.missing;
-                let (name, right) = match &remedy {
-                    RepairPlan::ByItself(after) => {
-                        ("by itself", fork.catches_up(node, &missing, *after))
-                    }
-                    RepairPlan::Commands(commands, after) => {
-                        let alone = fork.catches_up(node, &missing, SimDuration::secs(60));
-                        let mut fork = Fork::of(&timeline);
-                        fork.apply_all(commands);
-                        prop_assert!(
-                            !alone,
-                            "{} catches up by itself, but the advice was {:?}",
-                            node,
-                            remedy
-                        );
-                        ("commands", fork.catches_up(node, &missing, *after))
-                    }
-                    RepairPlan::BeforeEviction { .. } => ("an eviction without a cache", false),
-                    RepairPlan::Nothing => {
-                        fork.apply_all(&all_fixes(timeline.simulation()));
-                        (
-                            "nothing",
-                            !fork.catches_up(node, &missing, SimDuration::secs(100)),
-                        )
-                    }
-                };
-                *advice_counts.entry(name).or_default() += 1;
-                prop_assert!(right, "wrong advice for {}: {:?}", node, remedy);
             }
         }
         Ok(())
@@ -239,6 +181,85 @@ fn a_suggested_repair_is_sufficient_and_necessary() {
 
     expect_at_least(advice_counts.len(), 2, "kinds of advice");
     expect_at_least(advice_counts.values().sum::<u32>(), 50, "pieces of advice");
+}
+
+/// The second write loses every conflict, because its clock is behind. Replica b is stale until the
+/// last copy of that write is gone, which happens in a step that stores nothing.
+#[test]
+fn a_replica_catches_up_by_itself_when_the_last_copy_of_a_losing_write_is_gone() {
+    // The copy for e arrives last, so the last step either rejects a copy or drops one.
+    for isolated in ["d", "e"] {
+        let mut cluster = example(
+            "data: {x: old}
+cluster:
+  replicas: [{name: a}, {name: b}, {name: c, clock: {skew: -1s}}, {name: d}, {name: e}]
+  replication: {leaderless: {n: 5, write: one}}",
+        );
+        cluster.wait_ms(2_000);
+        cluster.isolate(isolated);
+        cluster.write("winner").at("a").send();
+        cluster.wait_ms(40);
+        cluster.write("loser").at("c").send();
+        assert_eq!(
+            remedy(&cluster.run, cluster.node("b")),
+            Some(RepairPlan::ByItself(SimDuration::millis(80))),
+            "{isolated}"
+        );
+        let advice = check_advice(&cluster.run, cluster.node("b")).expect("the law holds");
+        assert_eq!(advice, Some("by itself"));
+    }
+}
+
+/// Follows the advice for `node`, if there is any, and returns its kind.
+fn check_advice(timeline: &Timeline, node: NodeId) -> Result<Option<&'static str>, TestCaseError> {
+    let findings = Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KEY)).finish();
+    if let Some(other) = findings.conflict_with {
+        let plan = findings.repair.expect("every conflict has a repair plan");
+        prop_assert!(
+            is_right_about_conflict(timeline, node, other, &plan),
+            "{}: {:?}",
+            node,
+            plan
+        );
+        return Ok(Some("a conflict"));
+    }
+    let Some(remedy) = findings.repair else {
+        return Ok(None);
+    };
+    let mut fork = Fork::of(timeline);
+
+    let held = fork.simulation.held(node, KEY);
+    let simulation = &fork.simulation;
+    let behind = fork
+        .ledger
+        .staleness(KEY, held, simulation)
+        .expect("it asks for a remedy");
+    let missing = behind.missing;
+    let (name, right) = match &remedy {
+        RepairPlan::ByItself(after) => ("by itself", fork.catches_up(node, &missing, *after)),
+        RepairPlan::Commands(commands, after) => {
+            let alone = fork.catches_up(node, &missing, SimDuration::secs(60));
+            let mut fork = Fork::of(timeline);
+            fork.apply_all(commands);
+            prop_assert!(
+                !alone,
+                "{} catches up by itself, but the advice was {:?}",
+                node,
+                remedy
+            );
+            ("commands", fork.catches_up(node, &missing, *after))
+        }
+        RepairPlan::BeforeEviction { .. } => ("an eviction without a cache", false),
+        RepairPlan::Nothing => {
+            fork.apply_all(&all_fixes(timeline.simulation()));
+            (
+                "nothing",
+                !fork.catches_up(node, &missing, SimDuration::secs(100)),
+            )
+        }
+    };
+    prop_assert!(right, "wrong advice for {}: {:?}", node, remedy);
+    Ok(Some(name))
 }
 
 #[test]
