@@ -114,7 +114,9 @@ impl WithChanges for Scenario {
         if expanded.is_empty() {
             return Ok(self.clone());
         }
-        let silent = self.with_changes(&["captions=false".to_owned()])?;
+        let mut preset = original_value(self)?;
+        *entry_mut(&mut preset, "captions")
+            .map_err(|problem| inapplicable("captions=false", problem))? = false.into();
         let mut original = self.original.as_deref().unwrap_or(self).clone();
         // Expectations that come with the overrides are meant for the changed run.
         if expanded
@@ -125,7 +127,7 @@ impl WithChanges for Scenario {
         }
         Ok(Self {
             original: Some(Arc::new(original)),
-            ..silent.with_expanded_changes(expanded, written)?
+            ..change_preset(preset, self, expanded, written)?
         })
     }
 
@@ -134,42 +136,7 @@ impl WithChanges for Scenario {
         expanded: &[String],
         written: &[String],
     ) -> Result<Self, ChangeError> {
-        assert_eq!(expanded.len(), written.len());
-        let assignments = parse_assignments(expanded, written)?;
-        let mut preset = original_value(self)?;
-        let mut insertions = Vec::new();
-        for (assignment, change) in assignments.iter().zip(written) {
-            apply(assignment, &mut preset, self)
-                .map_err(|problem| inapplicable(change, problem))?;
-            // These values can have a short form, in which later assignments would find no map.
-            if let Assignment::Path { path, .. } = assignment
-                && ["clients", "cluster", "cluster.replication"].contains(&&**path)
-            {
-                preset =
-                    long_form(&serde_yaml::to_string(&preset).map_err(ChangeError::conversion)?)?;
-            }
-            if let Assignment::Insertion(insertion) = assignment {
-                insertions.push(insertion);
-            }
-        }
-        let origins = insert_steps(&mut preset, &insertions)?;
-        let mut scenario = parse_changed(&preset, &written.join(" "))?;
-
-        // These assignments also apply to typed commands, so they must be valid even if the script
-        // has no step that they change.
-        for (assignment, change) in assignments.iter().zip(written) {
-            match assignment {
-                Assignment::Insertion(insertion) => drop(insertion.resolve(&preset)?),
-                Assignment::ReplaceInstead(replica) if !has_replica(&scenario, replica) => {
-                    return Err(inapplicable(change, ChangeProblem::NotAReplica));
-                }
-                _ => {}
-            }
-        }
-        restore_lines(&mut scenario, self, &origins);
-        scenario
-            .with_program_of(self)
-            .map_err(|reason| inapplicable(&written.join(" "), reason.into()))
+        change_preset(original_value(self)?, self, expanded, written)
     }
 }
 
@@ -199,6 +166,49 @@ pub fn needs_own_script(change: &str) -> bool {
         | Assignment::SetSteps { .. }
         | Assignment::EveryClient { .. } => false,
     })
+}
+
+/// Applies the changes to `preset`, which began as the text of `original`, and parses the result.
+fn change_preset(
+    mut preset: Value,
+    original: &Scenario,
+    expanded: &[String],
+    written: &[String],
+) -> Result<Scenario, ChangeError> {
+    assert_eq!(expanded.len(), written.len());
+    let assignments = parse_assignments(expanded, written)?;
+    let mut insertions = Vec::new();
+    for (assignment, change) in assignments.iter().zip(written) {
+        apply(assignment, &mut preset, original)
+            .map_err(|problem| inapplicable(change, problem))?;
+        // These values can have a short form, in which later assignments would find no map.
+        if let Assignment::Path { path, .. } = assignment
+            && ["clients", "cluster", "cluster.replication"].contains(&&**path)
+        {
+            preset = long_form(&serde_yaml::to_string(&preset).map_err(ChangeError::conversion)?)?;
+        }
+        if let Assignment::Insertion(insertion) = assignment {
+            insertions.push(insertion);
+        }
+    }
+    let origins = insert_steps(&mut preset, &insertions)?;
+    let mut scenario = parse_changed(&preset, &written.join(" "))?;
+
+    // These assignments also apply to typed commands, so they must be valid even if the script
+    // has no step that they change.
+    for (assignment, change) in assignments.iter().zip(written) {
+        match assignment {
+            Assignment::Insertion(insertion) => drop(insertion.resolve(&preset)?),
+            Assignment::ReplaceInstead(replica) if !has_replica(&scenario, replica) => {
+                return Err(inapplicable(change, ChangeProblem::NotAReplica));
+            }
+            _ => {}
+        }
+    }
+    restore_lines(&mut scenario, original, &origins);
+    scenario
+        .with_program_of(original)
+        .map_err(|reason| inapplicable(&written.join(" "), reason.into()))
 }
 
 /// Returns true if `scenario` starts with a replica of this name, or if its script adds one.
