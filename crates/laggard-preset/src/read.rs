@@ -40,7 +40,7 @@ pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<ParsedPreset, Documen
 /// Fills the gaps in `cluster` with the defaults of the preset's system. Maps are merged key by
 /// key, and any other value of the preset replaces the default.
 fn apply_profile(
-    profile: &SystemProfile,
+    profile: &'static SystemProfile,
     preset: &mut Preset,
     document: &mut DocumentTree,
 ) -> Result<(), DocumentErrors> {
@@ -54,7 +54,7 @@ fn apply_profile(
                 DocumentError::new(path, format!("this cannot be merged: {error}")).at(range);
             DocumentErrors::one(document.source().clone(), problem)
         })?;
-    document.set_implied("system", defaults.paths().into_iter().collect());
+    document.set_implied("system", defaults);
     Ok(())
 }
 

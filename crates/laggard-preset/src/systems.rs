@@ -96,8 +96,12 @@ impl DefaultSetting {
 
 impl SystemProfile {
     fn parse(name: &'static str, text: &'static str) -> Self {
+        // Every run of a real system waits for all profiles, but needs the `cluster` of only one.
+        let (heading, _) = text
+            .split_once("\ncluster:")
+            .expect("a profile has a cluster");
         let profile =
-            serde_yaml::from_str(text).unwrap_or_else(|error| panic!("profile {name}: {error}"));
+            serde_yaml::from_str(heading).unwrap_or_else(|error| panic!("profile {name}: {error}"));
         Self {
             name,
             text,

@@ -61,7 +61,7 @@ impl SchemaValidator<'_, '_> {
         match document.content(value) {
             NodeContent::Map(map) => {
                 if let Some(form) = form_of("object") {
-                    return self.check_map(map, *form, path);
+                    return self.check_map(map, form, path);
                 }
             }
             NodeContent::List(items) => {
@@ -73,7 +73,7 @@ impl SchemaValidator<'_, '_> {
                 let source = document.scalar_source(value);
                 for form in forms.iter() {
                     match form.accepts_scalar(scalar, source) {
-                        Ok(true) => return self.check_maximum(scalar, *form, path),
+                        Ok(true) => return self.check_maximum(scalar, form, path),
                         Ok(false) => {}
                         Err(error) => unit_error = Some(error),
                     }
@@ -84,7 +84,7 @@ impl SchemaValidator<'_, '_> {
     }
 
     /// Reports a whole number that does not fit the type into which it will be read.
-    fn check_maximum(&mut self, scalar: &Value, form: SchemaAlternative<'_>, path: PathRef) {
+    fn check_maximum(&mut self, scalar: &Value, form: &SchemaAlternative<'_>, path: PathRef) {
         let Some(number) = scalar.as_u64() else {
             return;
         };
@@ -104,26 +104,21 @@ impl SchemaValidator<'_, '_> {
     fn check_map(
         &mut self,
         map: &BTreeMap<String, LocatedValue>,
-        form: SchemaAlternative<'static>,
+        form: &SchemaAlternative<'static>,
         path: PathRef,
     ) {
-        if form.schema["additionalProperties"] == true {
+        if *form.other_entries == true {
             return;
         }
-        let known = form.schema.get("properties").and_then(Json::as_object);
         let mut present = Vec::new();
         let mut has_unknown_key = false;
         for (key, value) in map {
             let path = path.key(key);
-            if let Some(schema) = known.and_then(|known| known.get(key)) {
+            if let Some(schema) = form.properties.and_then(|known| known.get(key)) {
                 self.check_value(*value, schema, &path);
                 present.push(key.as_str());
-            } else if let Some(schema) = form
-                .schema
-                .get("additionalProperties")
-                .filter(|rest| rest.is_object())
-            {
-                self.check_value(*value, schema, &path);
+            } else if form.other_entries.is_object() {
+                self.check_value(*value, form.other_entries, &path);
             } else {
                 has_unknown_key = true;
                 self.report_unknown_key(key, form, &path);
@@ -155,7 +150,7 @@ impl SchemaValidator<'_, '_> {
         }
     }
 
-    fn report_unknown_key(&mut self, key: &str, form: SchemaAlternative<'_>, path: PathRef) {
+    fn report_unknown_key(&mut self, key: &str, form: &SchemaAlternative<'_>, path: PathRef) {
         if self.report.is_full() {
             return;
         }
@@ -200,9 +195,8 @@ impl SchemaValidator<'_, '_> {
             || (is_cassandra && is_in_write && ["if", "condition"].contains(&key))
     }
 
-    fn check_required(&mut self, present: &[&str], form: SchemaAlternative<'_>, path: PathRef) {
-        let required = form.schema.get("required").and_then(Json::as_array);
-        for name in required.into_iter().flatten().filter_map(Json::as_str) {
+    fn check_required(&mut self, present: &[&str], form: &SchemaAlternative<'_>, path: PathRef) {
+        for name in form.required.iter().filter_map(Json::as_str) {
             if !present.contains(&name) {
                 let message = format!("{} is missing", quoted(name));
                 let help = description(&form.schema["properties"][name]);
@@ -210,12 +204,7 @@ impl SchemaValidator<'_, '_> {
                     help.map(|text| format!("{}: {text}", quoted(name)));
             }
         }
-        let min = form
-            .schema
-            .get("minProperties")
-            .and_then(Json::as_u64)
-            .unwrap_or(0);
-        if (present.len() as u64) < min {
+        if (present.len() as u64) < form.min_entries {
             let names: Vec<String> = setting_names(form.schema).map(quoted).collect();
             self.report.add_in(path, "a setting is missing").help =
                 Some(format!("give at least one of {}", names.join(", ")));
@@ -223,6 +212,7 @@ impl SchemaValidator<'_, '_> {
     }
 
     fn check_constraint(&mut self, rule: &KeyConstraint, present: &[&str], path: PathRef) {
+        let has_any = |of: &[&str]| present.iter().any(|key| of.contains(key));
         let given = |of: &[&'static str]| -> Vec<&'static str> {
             of.iter()
                 .copied()
@@ -236,7 +226,7 @@ impl SchemaValidator<'_, '_> {
                 .join(", ")
         };
         match *rule {
-            OneUnless { of, alone, .. } if present.contains(&alone) && given(of).is_empty() => {}
+            OneUnless { of, alone, .. } if present.contains(&alone) && !has_any(of) => {}
             ExactlyOne { what, of } | OneUnless { what, of, .. } => match given(of)[..] {
                 [] => {
                     let problem = self
@@ -249,7 +239,7 @@ impl SchemaValidator<'_, '_> {
                 }
                 [_] => {}
             },
-            RequiresOne { key, of } if present.contains(&key) && given(of).is_empty() => {
+            RequiresOne { key, of } if present.contains(&key) && !has_any(of) => {
                 let message = format!("`{key}` needs {}", join_with_or(of));
                 self.report.add_at_key(&path.key(key), message);
             }
@@ -259,7 +249,7 @@ impl SchemaValidator<'_, '_> {
                     self.add_conflict(first, second, "they are mutually exclusive", path);
                 }
             }
-            OnlyWith { keys, of } if given(of).is_empty() => {
+            OnlyWith { keys, of } if has_any(keys) && !has_any(of) => {
                 for key in given(keys) {
                     let message = format!("`{key}` only makes sense beside {}", join_with_or(of));
                     self.report.add_at_key(&path.key(key), message);
@@ -472,7 +462,7 @@ fn collect_alternatives(
     forms: &mut Vec<SchemaAlternative<'static>>,
 ) {
     if schema.get("x-unit").is_some() {
-        forms.push(SchemaAlternative { name, schema });
+        forms.push(SchemaAlternative::new(name, schema));
     } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
         let name = reference.rsplit('/').next().unwrap_or_default();
         collect_alternatives(&SCHEMA["$defs"][name], name, forms);
@@ -484,7 +474,7 @@ fn collect_alternatives(
             collect_alternatives(choice, name, forms);
         }
     } else {
-        forms.push(SchemaAlternative { name, schema });
+        forms.push(SchemaAlternative::new(name, schema));
     }
 }
 

@@ -3,7 +3,7 @@
 //! The bytes are checked to be plain UTF-8 text before the YAML parser sees them. The parser's
 //! events are collected without recursion, so deep nesting cannot overflow the stack.
 
-use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
+use std::collections::{BTreeMap, btree_map::Entry};
 
 use laggard_support::encoding::{EncodingError, normalize};
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Span, Tag};
@@ -91,7 +91,7 @@ impl DocumentTree {
             nodes: builder.nodes,
             root,
             lines,
-            implied: BTreeSet::new(),
+            implied: None,
             implied_by: ByteRange::default(),
         })
     }
@@ -436,10 +436,15 @@ pub(super) fn scalar_value(text: &str, style: ScalarStyle) -> Value {
         return string();
     }
 
-    let is_short_decimal =
-        text.len() < 18 && first != '0' && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_short_decimal = text.len() < 18
+        && (first != '0' || text == "0")
+        && text.bytes().all(|byte| byte.is_ascii_digit());
     if is_short_decimal && let Ok(number) = text.parse::<u64>() {
         return Value::Number(number.into());
+    }
+
+    if let Ok(truth) = text.parse() {
+        return Value::Bool(truth);
     }
 
     match serde_yaml::from_str(text) {

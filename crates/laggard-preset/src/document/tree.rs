@@ -1,6 +1,6 @@
 //! The values of a document and their positions in its text.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use laggard_sim::SharedSort;
 use serde_yaml::Value;
@@ -28,8 +28,8 @@ pub struct DocumentTree {
     pub(crate) root: LocatedValue,
     /// The byte offset at which each line begins.
     pub(super) lines: Vec<usize>,
-    /// The paths of the defaults that the preset's `system` provides.
-    pub(super) implied: BTreeSet<DocumentPath>,
+    /// The document with the defaults that the preset's `system` provides.
+    pub(super) implied: Option<&'static Self>,
     /// The position that errors about an implied default point at, which is the value of `system`.
     pub(super) implied_by: ByteRange,
 }
@@ -192,16 +192,18 @@ impl DocumentTree {
         paths
     }
 
-    /// Declares that the top-level setting `key` provides defaults for `paths`. An error about such
-    /// a default then points at the value of `key`.
-    pub(crate) fn set_implied(&mut self, key: &str, paths: BTreeSet<DocumentPath>) {
+    /// Declares that the top-level setting `key` provides `defaults`. An error about such a
+    /// default then points at the value of `key`.
+    pub(crate) fn set_implied(&mut self, key: &str, defaults: &'static Self) {
         self.implied_by = self.find_nearest(&DocumentPath::root().key(key)).range;
-        self.implied = paths;
+        self.implied = Some(defaults);
     }
 
     /// Returns true if the value at `path` is a default that the text does not state itself.
     pub(crate) fn is_implied(&self, path: &DocumentPath) -> bool {
-        self.implied.contains(path) && self.find_exact(path).is_none()
+        self.implied
+            .is_some_and(|defaults| defaults.find_exact(path).is_some())
+            && self.find_exact(path).is_none()
     }
 
     /// Returns the text of `value` exactly as it is written, including any quotes.

@@ -3,43 +3,58 @@
 use std::collections::BTreeSet;
 
 use laggard_sim::{units, units::UnitError};
-use serde_json::Value as Json;
+use serde_json::{Map, Value as Json};
 use serde_yaml::Value;
 
 use crate::file::VersionPrecondition;
 
 /// One way in which a value may be written.
-#[derive(Clone, Copy)]
 pub(crate) struct SchemaAlternative<'a> {
     /// The name of the schema definition that this form belongs to, such as `StepConfig`.
     pub(crate) name: &'a str,
     pub(crate) schema: &'a Json,
+    /// The settings of a map, if the schema lists them.
+    pub(crate) properties: Option<&'a Map<String, Json>>,
+    /// The schema of a map's other entries, or `true` if they may be anything.
+    pub(crate) other_entries: &'a Json,
+    pub(crate) required: &'a [Json],
+    pub(crate) min_entries: u64,
+    kind: Option<&'a str>,
+    unit: Option<&'a str>,
+    choices: &'a [Json],
 }
 
 impl<'a> SchemaAlternative<'a> {
-    fn keyword(&self, name: &str) -> Option<&'a str> {
-        self.schema.get(name)?.as_str()
+    /// Looks up the keywords of `schema` that every value is checked against.
+    pub(crate) fn new(name: &'a str, schema: &'a Json) -> Self {
+        let list = |keyword| schema[keyword].as_array().map(Vec::as_slice);
+        let only_choice = schema.get("const").map(std::slice::from_ref);
+        Self {
+            name,
+            schema,
+            properties: schema["properties"].as_object(),
+            other_entries: &schema["additionalProperties"],
+            required: list("required").unwrap_or_default(),
+            min_entries: schema["minProperties"].as_u64().unwrap_or(0),
+            kind: schema["type"].as_str(),
+            unit: schema["x-unit"].as_str(),
+            choices: list("enum").or(only_choice).unwrap_or_default(),
+        }
     }
 
     pub(crate) fn has_type(&self, kind: &str) -> bool {
-        self.keyword("type") == Some(kind)
+        self.kind == Some(kind)
     }
 
     /// Returns the keywords that this form allows.
     pub(crate) fn choices(&self) -> impl Iterator<Item = &'a str> + Clone + use<'a> {
-        let listed = self.schema["enum"]
-            .as_array()
-            .map_or(&[][..], Vec::as_slice);
-        listed
-            .iter()
-            .chain(self.schema.get("const"))
-            .filter_map(Json::as_str)
+        self.choices.iter().filter_map(Json::as_str)
     }
 
     /// Returns whether the scalar has this form. `source` is its spelling in the file. Fails if the
     /// form is a quantity and the scalar's number or unit is invalid.
     pub(crate) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
-        let Some(unit) = self.keyword("x-unit") else {
+        let Some(unit) = self.unit else {
             return Ok(self.accepts_plain(value));
         };
         let written = value.as_str().unwrap_or(source);
@@ -60,7 +75,7 @@ impl<'a> SchemaAlternative<'a> {
     }
 
     fn accepts_plain(&self, value: &Value) -> bool {
-        match self.keyword("type") {
+        match self.kind {
             _ if self.choices().next().is_some() => {
                 self.choices().any(|word| value.as_str() == Some(word))
             }
@@ -75,11 +90,11 @@ impl<'a> SchemaAlternative<'a> {
 
     /// Returns true if this form is a value that a key can hold.
     pub(crate) fn is_value(&self) -> bool {
-        matches!(self.keyword("x-unit"), Some("value" | "outcome"))
+        matches!(self.unit, Some("value" | "outcome"))
     }
 
     fn noun(&self) -> &'static str {
-        match self.keyword("x-unit").or(self.keyword("type")) {
+        match self.unit.or(self.kind) {
             _ if self.choices().next().is_some() => "a word",
             Some("duration" | "signed-duration") => "a duration",
             Some("duration-or-off") => "a duration, or `off`",
