@@ -196,7 +196,9 @@ fn judge_baseline(
     played: PlayedRun,
     at_problem: &Timeline,
 ) -> BaselineProgress {
-    let (outcome, damage) = Judge::without_change(&problem, &played).verdict();
+    let judge = Judge::without_change(&problem, &played);
+    let outcome = judge.outcome();
+    let damage = judge.damage();
     if outcome.removes_the_problem() {
         return BaselineProgress::Harmless;
     }

@@ -3,6 +3,8 @@
 mod comparison;
 mod final_state;
 
+use std::cell::OnceCell;
+
 use laggard_run::check::{
     Anomaly, AnomalyKind,
     run_history::{OperationOrigin, RunOperation},
@@ -39,19 +41,30 @@ pub(super) struct FixBehaviour {
 
 /// Looks for the `problem` of the original run in the run `played`.
 pub(super) struct Judge<'a> {
-    pub(super) problem: &'a Problem,
-    pub(super) played: &'a PlayedRun,
-    pub(super) behaviour: FixBehaviour,
+    problem: &'a Problem,
+    played: &'a PlayedRun,
+    behaviour: FixBehaviour,
+    /// Letting a run settle costs more than playing it, so it is done once, and only if needed.
+    recovered: OnceCell<Probe>,
 }
 
 impl<'a> Judge<'a> {
-    /// Returns the judge of a run that has no fix.
-    pub(super) fn without_change(problem: &'a Problem, played: &'a PlayedRun) -> Self {
+    pub(super) fn new(
+        problem: &'a Problem,
+        played: &'a PlayedRun,
+        behaviour: FixBehaviour,
+    ) -> Self {
         Self {
             problem,
             played,
-            behaviour: FixBehaviour::default(),
+            behaviour,
+            recovered: OnceCell::new(),
         }
+    }
+
+    /// Returns the judge of a run that has no fix.
+    pub(super) fn without_change(problem: &'a Problem, played: &'a PlayedRun) -> Self {
+        Self::new(problem, played, FixBehaviour::default())
     }
 
     /// Returns true if the problem's operation gets an error in this run.
@@ -59,19 +72,20 @@ impl<'a> Judge<'a> {
         self.target_operation().is_some_and(|it| !has_succeeded(it))
     }
 
-    /// Returns what the change does about the problem, and the [`Damage`] that is left after
-    /// recovery. Damage to other data does not affect the outcome. The caller compares it with that
-    /// of the original run.
-    pub(super) fn verdict(&self) -> (FixOutcome, Damage) {
-        let probe = self.recovered();
-        let damage = probe.damage();
-        let mut outcome = self.judge_as_played();
+    /// Returns what the change does about the problem. Damage to other data does not affect this.
+    pub(super) fn outcome(&self) -> FixOutcome {
+        let outcome = self.judge_as_played();
         if outcome.removes_the_problem()
-            && (self.remains_in(probe, &damage) || self.remains_without_restart(&damage))
+            && (self.remains_in(|| self.recovered().copy()) || self.remains_without_restart())
         {
-            outcome = FixOutcome::WrongInTheEnd;
+            return FixOutcome::WrongInTheEnd;
         }
-        (outcome, damage)
+        outcome
+    }
+
+    /// Returns the damage that is left after recovery.
+    pub(super) fn damage(&self) -> Damage {
+        self.recovered().damage()
     }
 
     /// Returns the replicas whose lag could bring the problem back: the one that is read, the last
@@ -92,7 +106,7 @@ impl<'a> Judge<'a> {
 
     /// Returns whether the problem is gone, or `None` if the run shows neither that nor the opposite.
     pub(super) fn is_gone(&self) -> Option<bool> {
-        if self.verdict().0.removes_the_problem() {
+        if self.outcome().removes_the_problem() {
             return Some(true);
         }
         let is_seen = match (self.problem.target, &self.problem.subject) {
@@ -107,12 +121,14 @@ impl<'a> Judge<'a> {
     }
 
     /// Returns a fork of the run that has recovered and settled.
-    fn recovered(&self) -> Probe {
-        let versions: Vec<&Version> = self
-            .acknowledged_writes()
-            .filter_map(last_version)
-            .collect();
-        Probe::after_recovery(&self.played.run, &versions, self.behaviour.cache_ttl)
+    fn recovered(&self) -> &Probe {
+        self.recovered.get_or_init(|| {
+            let versions: Vec<&Version> = self
+                .acknowledged_writes()
+                .filter_map(last_version)
+                .collect();
+            Probe::after_recovery(&self.played.run, &versions, self.behaviour.cache_ttl)
+        })
     }
 
     fn operation(&self, origin: OperationOrigin) -> Option<&RunOperation> {

@@ -124,6 +124,13 @@ impl Probe {
         probe
     }
 
+    /// Returns a probe in the same state, whose reads leave this one as it is.
+    pub(super) fn copy(&self) -> Self {
+        Self {
+            run: self.run.copy(None),
+        }
+    }
+
     pub(super) fn wait(&mut self, span: SimDuration) {
         self.run_until(&RunTarget::Time(self.run.position().time + span));
     }

@@ -175,7 +175,7 @@ impl BetweenRuns<'_> {
             return TrialProgress::Inapplicable;
         }
         let judge = self.judge(played);
-        let (outcome, damage) = judge.verdict();
+        let outcome = judge.outcome();
         let anomalies = played.run.ledger().anomalies();
         let mut tested = Box::new(TestedFix {
             fix: self.fix.clone(),
@@ -230,6 +230,7 @@ impl BetweenRuns<'_> {
             tested.check_guarantees(&played.run);
         }
         let before = &self.baseline.damage;
+        let damage = judge.damage();
         if damage.exceeds(before) && !self.fix.entry.may_lose_writes {
             tested.outcome = FixOutcome::HarmsOtherwise;
             tested.rerun.add_lasting_damage(
@@ -301,11 +302,7 @@ impl BetweenRuns<'_> {
         if change.backs_off() {
             behaviour.backoff = timer;
         }
-        Judge {
-            problem: &self.baseline.problem,
-            played,
-            behaviour,
-        }
+        Judge::new(&self.baseline.problem, played, behaviour)
     }
 
     /// Begins the next run with bad luck, or else ends the trial.

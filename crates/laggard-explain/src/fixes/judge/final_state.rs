@@ -11,7 +11,7 @@ use super::{Judge, is_loss};
 use crate::{
     answers::has_succeeded,
     fixes::{
-        probe::{Damage, Probe},
+        probe::Probe,
         problem::{FixTarget, Problem, has_written},
         timers::FAILOVER_TIME,
     },
@@ -22,23 +22,27 @@ use crate::{
 const COMMIT_TIME: SimDuration = SimDuration::secs(5);
 
 impl Judge<'_> {
-    /// Returns true if the problem shows on `probe`, a fork that has recovered and settled.
-    pub(super) fn remains_in(&self, mut probe: Probe, damage: &Damage) -> bool {
+    /// Returns true if the problem shows on a fork that has recovered and settled. `recover` makes
+    /// that fork, if this kind of problem can show on it.
+    pub(super) fn remains_in(&self, recover: impl FnOnce() -> Probe) -> bool {
         match self.problem.target {
-            FixTarget::OutdatedEntry => damage.outdated.contains(&self.problem.key),
+            FixTarget::OutdatedEntry => recover().damage().outdated.contains(&self.problem.key),
             FixTarget::Read(AnomalyKind::StaleRead, _) | FixTarget::StaleReplica(..) => {
-                let reads = self.perform_final_reads(&mut probe);
+                let reads = self.perform_final_reads(&mut recover());
                 reads.iter().any(|read| self.misses_a_write(read))
             }
             FixTarget::Write(kind, _) if is_loss(kind) => {
+                let probe = recover();
                 self.has_recorded_loss(&probe) || self.is_write_unreadable(probe)
             }
             FixTarget::Anywhere(AnomalyKind::LostWrite) => {
+                let probe = recover();
                 let simulation = probe.run.simulation();
                 let ledger = probe.run.ledger();
                 ledger.lost_writes(simulation) > 0 || !ledger.stranded_writes(simulation).is_empty()
             }
             FixTarget::Read(kind, _) | FixTarget::Anywhere(kind) if is_about_reads(kind) => {
+                let mut probe = recover();
                 // The checker judges these reads, and counts each one that has the anomaly.
                 let before = anomaly_count(&probe.run, kind);
                 self.perform_final_reads(&mut probe);
@@ -51,7 +55,7 @@ impl Judge<'_> {
 
     /// Returns true if the problem is a read, and recurs while the crashed replicas stay down. Their
     /// restart would hide that a failover has left the write behind.
-    pub(super) fn remains_without_restart(&self, damage: &Damage) -> bool {
+    pub(super) fn remains_without_restart(&self) -> bool {
         let simulation = self.played.run.simulation();
         let has_crash = simulation
             .member_ids()
@@ -59,13 +63,13 @@ impl Judge<'_> {
         let wait = self.behaviour.cache_ttl.max(FAILOVER_TIME);
         has_crash
             && matches!(self.problem.target, FixTarget::Read(..))
-            && self.remains_in(Probe::after_recovery(&self.played.run, &[], wait), damage)
+            && self.remains_in(|| Probe::after_recovery(&self.played.run, &[], wait))
     }
 
     /// Returns the answers of the final reads that succeed, or only one if they agree.
     pub(super) fn final_answers(&self) -> Vec<ClientAnswer> {
         let reads_after = |wait| {
-            let mut probe = self.recovered();
+            let mut probe = self.recovered().copy();
             probe.wait(wait);
             self.perform_final_reads(&mut probe)
         };
