@@ -199,6 +199,7 @@ impl Simulation {
     /// are marked with the seed.
     pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
+        self.forecasts.clear();
     }
 
     /// Starts a run of `scenario` at time zero. `seed` determines every random draw.

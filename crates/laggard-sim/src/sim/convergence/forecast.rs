@@ -1,9 +1,9 @@
 //! A cache of the results of the last look-aheads. A result is kept until the run passes the
-//! position up to which it is valid, or until the run gets a command.
+//! position up to which it is valid, or until the run gets a command or another seed.
 
 use std::{
     fmt,
-    sync::{Mutex, PoisonError},
+    sync::{Mutex, MutexGuard, PoisonError},
 };
 
 use crate::base::RunPosition;
@@ -26,7 +26,7 @@ pub(super) struct ChangeForecast {
     pub(super) valid_before: RunPosition,
 }
 
-/// One forecast for each [`AwaitedChange`]. A clone starts empty.
+/// One forecast for each [`AwaitedChange`]. A clone keeps them, because it has the same future.
 #[derive(Default)]
 pub(in crate::sim) struct ForecastCache(Mutex<[ChangeForecast; 2]>);
 
@@ -37,9 +37,11 @@ impl ForecastCache {
         now: RunPosition,
         look_ahead: impl FnOnce() -> ChangeForecast,
     ) -> bool {
-        let forecast = &mut self.0.lock().unwrap_or_else(PoisonError::into_inner)[awaited as usize];
+        // A look-ahead clones the simulation with this cache, so it must not run under the lock.
+        let mut forecast = self.lock()[awaited as usize];
         if now.step >= forecast.valid_before.step || now.time >= forecast.valid_before.time {
-            *forecast = look_ahead();
+            forecast = look_ahead();
+            self.lock()[awaited as usize] = forecast;
         }
         forecast.may_come
     }
@@ -47,11 +49,15 @@ impl ForecastCache {
     pub(in crate::sim) fn clear(&mut self) {
         *self = Self::default();
     }
+
+    fn lock(&self) -> MutexGuard<'_, [ChangeForecast; 2]> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 impl Clone for ForecastCache {
     fn clone(&self) -> Self {
-        Self::default()
+        Self(Mutex::new(*self.lock()))
     }
 }
 

@@ -28,8 +28,8 @@ fn after_a_missed_write(rules: &str) -> Cluster<Simulation> {
     cluster
 }
 
-/// A clone of the simulation has no cached answers. It must give the same answers as the original,
-/// which has cached them.
+/// A simulation that has just been seeded has no cached answers. It must give the same answers as
+/// the original, which has cached them.
 #[test]
 fn earlier_questions_do_not_change_the_answer() {
     for_plans(Family::Leaderless, sampled(60), 0..=25, |mut plan| {
@@ -39,8 +39,12 @@ fn earlier_questions_do_not_change_the_answer() {
         let mut differs_at = None;
         run(&plan, |simulation, _| {
             let position = simulation.position();
-            if position.step % 7 == 0 && answers(simulation) != answers(&simulation.clone()) {
-                differs_at.get_or_insert(position);
+            if position.step % 7 == 0 {
+                let mut unasked = simulation.clone();
+                unasked.reseed(simulation.seed());
+                if answers(simulation) != answers(&unasked) {
+                    differs_at.get_or_insert(position);
+                }
             }
         });
         prop_assert_eq!(differs_at, None);
