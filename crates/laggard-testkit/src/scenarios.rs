@@ -27,14 +27,20 @@ pub fn scenario(yaml: &str) -> Scenario {
 /// Panics if there is no such preset.
 #[track_caller]
 pub fn built_in(name: &str) -> Scenario {
+    parse_once(name, preset_text(name))
+}
+
+/// Parses a preset that many tests, or many cases of a law, have in common.
+#[track_caller]
+pub(crate) fn parse_once(name: &str, yaml: &str) -> Scenario {
     static PARSED: Mutex<BTreeMap<String, Scenario>> = Mutex::new(BTreeMap::new());
     let cache = || PARSED.lock().expect("nothing panics under the lock");
 
-    if let Some(scenario) = cache().get(name) {
+    if let Some(scenario) = cache().get(yaml) {
         return scenario.clone();
     }
-    let scenario = parse(name, preset_text(name));
-    cache().insert(name.to_owned(), scenario.clone());
+    let scenario = parse(name, yaml);
+    cache().insert(yaml.to_owned(), scenario.clone());
     scenario
 }
 

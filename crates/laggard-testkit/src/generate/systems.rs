@@ -13,7 +13,7 @@ use super::{
     moves::{Move, any_pause},
     network,
 };
-use crate::scenarios::scenario;
+use crate::scenarios::parse_once;
 
 /// The lines `system` and `cluster` of a preset, for every system and for the protocols that no
 /// system uses. Each cluster has the replicas a, b and c.
@@ -48,7 +48,7 @@ pub const SYSTEMS: [&str; 20] = [
 pub const INDEXED_TABLE: &str = "system: dynamodb\ncluster: {replicas: [a, b, c]}\nindex: {}";
 
 pub(super) fn cluster(system: &str) -> Scenario {
-    scenario(&format!(
+    parse_once("case.yaml", &format!(
         "title: A real system
 {system}
 clients: [{{name: ann}}, {{name: ben, at: b}}, {{name: cat, at: c, on_timeout: {{retry_after: 100ms}}}}]
