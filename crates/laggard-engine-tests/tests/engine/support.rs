@@ -4,6 +4,7 @@ use laggard_sim::{
     action::{CausalContext, KeyOperation},
     data::Value,
 };
+use proptest::test_runner::TestCaseError;
 
 /// Returns an ordinary write of `value`, on top of the versions that its client has last seen.
 pub(crate) fn write_action(value: Value) -> KeyOperation {
@@ -13,4 +14,9 @@ pub(crate) fn write_action(value: Value) -> KeyOperation {
         stamp: None,
         ttl: None,
     }
+}
+
+/// Adds the name of the broken law to a failure of a test that checks several laws on one run.
+pub(crate) fn naming_law(name: &str, error: &TestCaseError) -> TestCaseError {
+    TestCaseError::fail(format!("The law that {name} is broken. {error}"))
 }

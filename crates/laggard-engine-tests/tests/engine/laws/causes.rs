@@ -6,7 +6,7 @@ mod story;
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::{
-    cause::{Cause, CauseDepth, Event, LineBasis, Observation},
+    cause::{Event, LineBasis, Observation},
     diagnosis::DiagnosisSubject,
 };
 use laggard_run::{
@@ -27,116 +27,161 @@ use laggard_testkit::{
     generate::{Protocols, for_plans},
     runs,
 };
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::TestCaseResult};
 
-#[test]
-fn each_dated_line_is_a_fact_of_the_run_or_of_its_forecast() {
-    let mut forecasts = 0;
-    let mut observations = 0;
-    for_plans(Protocols::Any, runs(30, 2_000), 5..=30, |plan| {
-        let run = plan.play();
-        for subject in subjects(&run) {
-            let cause =
-                Cause::find(&run, &subject, CauseDepth::Reruns).expect("a problem has a cause");
-            if matches!(subject, DiagnosisSubject::Anomaly(_)) {
-                prop_assert!(
-                    !cause.lines.is_empty() && !cause.kinds.is_empty(),
-                    "{subject:?}"
-                );
-            }
-            let mut then = run.restarted();
-            for line in &cause.lines {
-                prop_assert!(then.position() <= line.position(), "out of order: {line}");
-                then.replay_to(&run, line.position());
-                if let LineBasis::Step(step, _) = line.basis() {
-                    prop_assert!(run.log().contains(step.command()), "{line}");
-                }
-                if let LineBasis::Command(logged) = line.basis() {
-                    prop_assert!(run.log().contains(logged), "{line}");
-                }
-                let Some(event) = line.event() else { continue };
-                prop_assert!(
-                    then.fact_log()
-                        .facts()
-                        .rev()
-                        .any(|fact| *fact == event.fact),
-                    "{line}"
-                );
-                for observation in &event.observations {
-                    prop_assert!(
-                        holds(observation, event, &then, &run),
-                        "{observation:?} in {line}"
-                    );
-                    observations += 1;
-                }
-                forecasts += u32::from(line.position() > run.end());
-            }
-        }
-        Ok(())
-    });
-    expect_at_least(forecasts, 20, "forecasts");
-    expect_at_least(observations, 500, "observations");
+use self::story::Story;
+use crate::support::naming_law;
+
+type Law = fn(&Story<'_>, &mut Seen) -> TestCaseResult;
+
+const LAWS: [(&str, Law); 4] = [
+    (
+        "each dated line is a fact of the run or of its forecast",
+        check_dated_lines,
+    ),
+    (
+        "a step is shown if and only if the anomaly is gone without one",
+        check_decisive_steps,
+    ),
+    (
+        "an answer refers only to listed events and true settings",
+        story::check_answer,
+    ),
+    (
+        "a story shows each fault of its replicas and the load of each fill",
+        story::check_faults_and_loads,
+    ),
+];
+
+/// How often the laws have met the situations that they are about.
+#[derive(Default)]
+struct Seen {
+    forecasts: u32,
+    observations: u32,
+    with_step: u32,
+    without_step: u32,
+    answers: u32,
+    settings: u32,
+    faults: u32,
 }
 
 #[test]
-fn a_step_is_shown_if_and_only_if_the_anomaly_is_gone_without_one() {
-    let mut with_step = 0;
-    let mut without_step = 0;
-    for_plans(Protocols::Any, runs(16, 2_000), 5..=24, |plan| {
+fn a_cause_says_only_what_the_run_shows() {
+    let mut seen = Seen::default();
+    for_plans(Protocols::Any, runs(30, 2_000), 5..=30, |plan| {
         let run = plan.play();
-        for anomaly in first_anomalies(&run) {
-            let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
-            let cause = Cause::find(&run, &subject, CauseDepth::Reruns).expect("a cause");
-            let mut has_step = false;
-            for line in &cause.lines {
-                if let LineBasis::Step(step, _) = line.basis() {
-                    prop_assert!(
-                        !recurs_without(&run, &anomaly, step.command()),
-                        "{:#?}",
-                        cause.sentences()
-                    );
-                    has_step = true;
-                }
-            }
-            if let Some(fault) = &cause.incidental_fault {
-                prop_assert!(
-                    recurs_without(&run, &anomaly, fault),
-                    "{:#?}",
-                    cause.sentences()
-                );
-            }
-            with_step += u32::from(has_step);
-            if has_step || cause.has_untried_steps {
-                continue;
-            }
-            let earlier = run
-                .log()
-                .iter()
-                .filter(|logged| logged.position.step < anomaly.position.step);
-            for logged in earlier.filter(|logged| is_fault_or_order(&run, logged)) {
-                prop_assert!(
-                    recurs_without(&run, &anomaly, logged),
-                    "{logged:?} {:#?}",
-                    cause.sentences()
-                );
-                without_step += 1;
+        for subject in subjects(&run) {
+            let story = Story::new(&run, subject);
+            for (name, law) in LAWS {
+                law(&story, &mut seen).map_err(|error| naming_law(name, &error))?;
             }
         }
         Ok(())
     });
-    expect_at_least(with_step, 500, "causes with a decisive step");
-    expect_at_least(without_step, 500, "steps that decide nothing");
+    expect_at_least(seen.forecasts, 20, "forecasts");
+    expect_at_least(seen.observations, 500, "observations");
+    expect_at_least(seen.with_step, 500, "causes with a decisive step");
+    expect_at_least(seen.without_step, 500, "steps that decide nothing");
+    expect_at_least(seen.answers, 200, "answers");
+    expect_at_least(seen.settings, 200, "settings");
+    expect_at_least(seen.faults, 200, "faults in the way");
+}
+
+fn check_dated_lines(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
+    let Story {
+        run,
+        subject,
+        cause,
+        ..
+    } = story;
+    if matches!(subject, DiagnosisSubject::Anomaly(_)) {
+        prop_assert!(
+            !cause.lines.is_empty() && !cause.kinds.is_empty(),
+            "{subject:?}"
+        );
+    }
+    let mut then = run.restarted();
+    for line in &cause.lines {
+        prop_assert!(then.position() <= line.position(), "out of order: {line}");
+        then.replay_to(run, line.position());
+        if let LineBasis::Step(step, _) = line.basis() {
+            prop_assert!(run.log().contains(step.command()), "{line}");
+        }
+        if let LineBasis::Command(logged) = line.basis() {
+            prop_assert!(run.log().contains(logged), "{line}");
+        }
+        let Some(event) = line.event() else { continue };
+        prop_assert!(
+            then.fact_log()
+                .facts()
+                .rev()
+                .any(|fact| *fact == event.fact),
+            "{line}"
+        );
+        for observation in &event.observations {
+            prop_assert!(
+                holds(observation, event, &then, run),
+                "{observation:?} in {line}"
+            );
+            seen.observations += 1;
+        }
+        seen.forecasts += u32::from(line.position() > run.end());
+    }
+    Ok(())
+}
+
+fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
+    let Story { run, cause, .. } = story;
+    let DiagnosisSubject::Anomaly(anomaly) = &story.subject else {
+        return Ok(());
+    };
+    let mut has_step = false;
+    for line in &cause.lines {
+        if let LineBasis::Step(step, _) = line.basis() {
+            prop_assert!(
+                !recurs_without(run, anomaly, step.command()),
+                "{:#?}",
+                cause.sentences()
+            );
+            has_step = true;
+        }
+    }
+    if let Some(fault) = &cause.incidental_fault {
+        prop_assert!(
+            recurs_without(run, anomaly, fault),
+            "{:#?}",
+            cause.sentences()
+        );
+    }
+    seen.with_step += u32::from(has_step);
+    if has_step || cause.has_untried_steps {
+        return Ok(());
+    }
+    let earlier = run
+        .log()
+        .iter()
+        .filter(|logged| logged.position.step < anomaly.position.step);
+    for logged in earlier.filter(|logged| is_fault_or_order(run, logged)) {
+        prop_assert!(
+            recurs_without(run, anomaly, logged),
+            "{logged:?} {:#?}",
+            cause.sentences()
+        );
+        seen.without_step += 1;
+    }
+    Ok(())
 }
 
 /// Returns the first anomaly of each kind, and the worst problem.
 fn subjects(run: &Timeline) -> Vec<DiagnosisSubject> {
-    let anomalies = first_anomalies(run).map(DiagnosisSubject::Anomaly);
-    anomalies.chain(DiagnosisSubject::worst(run)).collect()
-}
-
-fn first_anomalies(run: &Timeline) -> impl Iterator<Item = Arc<Anomaly>> {
-    let kinds = AnomalyKind::ALL.into_iter();
-    kinds.filter_map(|kind| Some(Arc::clone(&run.ledger().anomalies().of(kind)?.first)))
+    let mut subjects: Vec<_> = AnomalyKind::ALL
+        .into_iter()
+        .filter_map(|kind| run.ledger().anomalies().of(kind))
+        .map(|all| DiagnosisSubject::Anomaly(Arc::clone(&all.first)))
+        .collect();
+    let worst = DiagnosisSubject::worst(run).filter(|worst| !subjects.contains(worst));
+    subjects.extend(worst);
+    subjects
 }
 
 /// Checks an observation against `then`, which is `run` right after its `event`.

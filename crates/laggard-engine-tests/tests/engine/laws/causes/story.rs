@@ -20,107 +20,86 @@ use laggard_sim::{
         sql::{ApplyState, ReceiverState},
     },
 };
-use laggard_testkit::{
-    expect_at_least,
-    generate::{Protocols, for_plans},
-    runs,
-};
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::TestCaseResult};
 
-use super::subjects;
+use super::Seen;
 
-#[test]
-fn an_answer_refers_only_to_listed_events_and_true_settings() {
-    let mut answers = 0;
-    let mut settings = 0;
-    for_plans(Protocols::Any, runs(30, 2_000), 5..=30, |plan| {
-        let run = plan.play();
-        for story in Story::all(&run) {
-            let Some(answer) = &story.cause.answer else {
-                continue;
-            };
-            let text = story.cause.sentences();
-            prop_assert!(
-                references(answer).into_iter().all(|fact| story.lists(fact)),
-                "{text:#?}"
-            );
-            prop_assert!(story.supports(answer), "{text:#?}");
-            answers += 1;
-            for setting in answer.settings() {
-                prop_assert!(story.had(setting, answer), "{setting:?} {text:#?}");
-                settings += 1;
-            }
-        }
-        Ok(())
-    });
-    expect_at_least(answers, 200, "answers");
-    expect_at_least(settings, 200, "settings");
+pub(super) fn check_answer(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
+    let Some(answer) = &story.cause.answer else {
+        return Ok(());
+    };
+    let text = story.cause.sentences();
+    prop_assert!(
+        references(answer).into_iter().all(|fact| story.lists(fact)),
+        "{text:#?}"
+    );
+    prop_assert!(story.supports(answer), "{text:#?}");
+    seen.answers += 1;
+    for setting in answer.settings() {
+        prop_assert!(story.had(setting, answer), "{setting:?} {text:#?}");
+        seen.settings += 1;
+    }
+    Ok(())
 }
 
-#[test]
-fn a_story_shows_each_fault_of_its_replicas_and_the_load_of_each_fill() {
-    let mut faults = 0;
-    for_plans(Protocols::Any, runs(30, 2_000), 5..=30, |plan| {
-        let run = plan.play();
-        for story in Story::all(&run) {
-            let text = story.cause.sentences();
-            let servers = story.facts().filter_map(|fact| story.server_of(fact));
-            // The outage of a bystander does not make it a replica of the story.
-            let actors = story
-                .facts()
-                .filter(|fact| !matches!(fact.kind, EventKind::NodeFault { .. }))
-                .filter_map(|fact| node_of(&fact.kind));
-            let cast: BTreeSet<NodeId> = servers.chain(actors).collect();
-            for fact in story.facts() {
-                prop_assert!(!story.is_fill_without_load(fact), "{text:#?}");
-                let Some(server) = story.server_of(fact) else {
-                    continue;
-                };
-                let then = story.at(fact.position);
-                let then = then.simulation();
-                for node in then.node_ids().filter(|node| cast.contains(node)) {
-                    if then.status(node) != NodeStatus::Up && then.member_ids().any(|it| it == node)
-                    {
-                        prop_assert!(
-                            story.shows_status(node, then.status(node), fact.position),
-                            "{node:?} {text:#?}"
-                        );
-                        faults += 1;
-                    }
-                    for (from, to) in [(server, node), (node, server)] {
-                        if let Some(id) = then.partitions().first_partition(from, to) {
-                            let start = EventKind::PartitionStarted { id };
-                            prop_assert!(
-                                story.facts().any(|it| it.kind == start),
-                                "{node:?} {text:#?}"
-                            );
-                            faults += 1;
-                        }
-                    }
+pub(super) fn check_faults_and_loads(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
+    let text = story.cause.sentences();
+    let servers = story.facts().filter_map(|fact| story.server_of(fact));
+    // The outage of a bystander does not make it a replica of the story.
+    let actors = story
+        .facts()
+        .filter(|fact| !matches!(fact.kind, EventKind::NodeFault { .. }))
+        .filter_map(|fact| node_of(&fact.kind));
+    let cast: BTreeSet<NodeId> = servers.chain(actors).collect();
+    for fact in story.facts() {
+        prop_assert!(!story.is_fill_without_load(fact), "{text:#?}");
+        let Some(server) = story.server_of(fact) else {
+            continue;
+        };
+        let then = story.at(fact.position);
+        let then = then.simulation();
+        for node in then.node_ids().filter(|node| cast.contains(node)) {
+            if then.status(node) != NodeStatus::Up && then.member_ids().any(|it| it == node) {
+                prop_assert!(
+                    story.shows_status(node, then.status(node), fact.position),
+                    "{node:?} {text:#?}"
+                );
+                seen.faults += 1;
+            }
+            for (from, to) in [(server, node), (node, server)] {
+                if let Some(id) = then.partitions().first_partition(from, to) {
+                    let start = EventKind::PartitionStarted { id };
+                    prop_assert!(
+                        story.facts().any(|it| it.kind == start),
+                        "{node:?} {text:#?}"
+                    );
+                    seen.faults += 1;
                 }
             }
         }
-        Ok(())
-    });
-    expect_at_least(faults, 200, "faults in the way");
+    }
+    Ok(())
 }
 
-struct Story<'a> {
-    run: &'a Timeline,
-    cause: Cause,
+/// The cause of one problem of a run.
+pub(super) struct Story<'a> {
+    pub(super) run: &'a Timeline,
+    pub(super) subject: DiagnosisSubject,
+    pub(super) cause: Cause,
     problem: RunPosition,
 }
 
 impl<'a> Story<'a> {
-    fn all(run: &'a Timeline) -> impl Iterator<Item = Self> {
-        subjects(run).into_iter().map(move |subject| Self {
+    pub(super) fn new(run: &'a Timeline, subject: DiagnosisSubject) -> Self {
+        Self {
             run,
-            cause: Cause::find(run, &subject, CauseDepth::Reruns).expect("a cause"),
-            problem: match subject {
+            cause: Cause::find(run, &subject, CauseDepth::Reruns).expect("a problem has a cause"),
+            problem: match &subject {
                 DiagnosisSubject::Anomaly(anomaly) => anomaly.position,
                 _ => run.position(),
             },
-        })
+            subject,
+        }
     }
 
     /// Returns the listed facts up to the problem.
