@@ -221,9 +221,7 @@ impl CheckedRun {
 
 /// Checks that the members end with one primary and equal data, and that the ledger lists exactly
 /// the lost writes.
-fn converges(plan: &Plan) -> Result<(), TestCaseError> {
-    let mut checked = CheckedRun::played(plan);
-    checked.quiesce();
+fn check_convergence(checked: &CheckedRun) -> Result<(), TestCaseError> {
     checked.check_no_mistakes()?;
     if checked.observer.has_tied_failovers() {
         return Ok(());
@@ -237,7 +235,7 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
         .collect();
     prop_assert!(
         simulation.converged(),
-        "{:?}\n{roles:#?}",
+        "the members have not converged: {:?}\n{roles:#?}",
         contents(simulation)
     );
     prop_assert!(simulation.settled(), "converged and quiet");
@@ -256,37 +254,46 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
     Ok(())
 }
 
+/// A write that a majority has acknowledged survives any number of partitions, freezes and crashes,
+/// because the members keep a journal.
+fn check_majority_writes(checked: &CheckedRun) -> Result<(), TestCaseError> {
+    let lost = checked.lost();
+    for AcknowledgedWrite { id, request } in &checked.observer.acknowledged {
+        prop_assert!(
+            !request.needs_majority || !lost.contains(id),
+            "{id} of {} is lost, although a majority acknowledged it",
+            request.key
+        );
+    }
+    Ok(())
+}
+
+fn play_until_quiet(plan: &Plan) -> CheckedRun {
+    let mut checked = CheckedRun::played(plan);
+    checked.quiesce();
+    checked
+}
+
 #[test]
 fn members_under_an_administrator_converge_once_quiet() {
-    for_replica_sets(60, FailoverKind::Manual, |plan| converges(&plan));
+    for_replica_sets(60, FailoverKind::Manual, |plan| {
+        check_convergence(&play_until_quiet(&plan))
+    });
 }
 
 #[test]
 fn members_under_monitors_converge_once_quiet() {
-    for_replica_sets(60, FailoverKind::Monitors, |plan| converges(&plan));
+    for_replica_sets(60, FailoverKind::Monitors, |plan| {
+        check_convergence(&play_until_quiet(&plan))
+    });
 }
 
 #[test]
-fn members_that_elect_their_primary_converge_once_quiet() {
-    for_replica_sets(60, FailoverKind::Members, |plan| converges(&plan));
-}
-
-/// A write that a majority has acknowledged survives any number of partitions, freezes and crashes,
-/// because the members keep a journal.
-#[test]
-fn what_a_majority_acknowledged_survives_every_election() {
+fn members_that_elect_their_primary_converge_and_keep_what_a_majority_acknowledged() {
     for_replica_sets(150, FailoverKind::Members, |plan| {
-        let mut checked = CheckedRun::played(&plan);
-        checked.quiesce();
-        let lost = checked.lost();
-        for AcknowledgedWrite { id, request } in &checked.observer.acknowledged {
-            prop_assert!(
-                !request.needs_majority || !lost.contains(id),
-                "{id} of {} is lost",
-                request.key
-            );
-        }
-        Ok(())
+        let checked = play_until_quiet(&plan);
+        check_convergence(&checked)?;
+        check_majority_writes(&checked)
     });
 }
 

@@ -8,7 +8,10 @@ use laggard_sim::{
 use laggard_testkit::generate::{FailoverKind, Move, Plan};
 use proptest::prelude::*;
 
-use super::{CheckedRun, KEYS, converges, for_replica_sets, majority_reads::majority_read, nodes};
+use super::{
+    CheckedRun, KEYS, check_convergence, check_majority_writes, for_replica_sets,
+    majority_reads::majority_read, nodes,
+};
 
 /// Adds a pause in which a delayed shutdown ends, so that the member can be restarted afterwards.
 fn with_last_pause(mut plan: Plan) -> Plan {
@@ -21,14 +24,7 @@ fn with_last_pause(mut plan: Plan) -> Plan {
 }
 
 #[test]
-fn mongodb_members_converge_once_quiet() {
-    for_replica_sets(90, FailoverKind::MongoDb, |plan| {
-        converges(&with_last_pause(plan))
-    });
-}
-
-#[test]
-fn mongodb_keeps_what_a_majority_acknowledged_or_a_majority_read_returned() {
+fn mongodb_converges_and_keeps_what_a_majority_acknowledged_or_a_majority_read_returned() {
     for_replica_sets(150, FailoverKind::MongoDb, |plan| {
         let plan = with_last_pause(plan);
         let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
@@ -42,18 +38,15 @@ fn mongodb_keeps_what_a_majority_acknowledged_or_a_majority_read_returned() {
             }
         }
         checked.quiesce();
-        checked.check_no_mistakes()?;
+        check_convergence(&checked)?;
+        check_majority_writes(&checked)?;
 
-        let lost = checked.lost();
-        for write in &checked.observer.acknowledged {
-            prop_assert!(!write.request.needs_majority || !lost.contains(&write.id));
-        }
         let primary = checked.simulation.primaries().next().expect("a primary");
         for version in returned {
             let held = checked.simulation.held(primary, version.key);
             prop_assert!(
                 held.reflects(&version, ConflictResolution::LogOrder),
-                "{version:?} is gone"
+                "{version:?} is gone, although a majority read returned it"
             );
         }
         Ok(())
