@@ -21,6 +21,7 @@ use laggard_sim::{
     ClientId, KeyId, OperationOutcome, WriteId,
     action::{Command, KeyOperation, SessionGuarantee},
     data::Value,
+    scenario::Scenario,
 };
 use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
 
@@ -93,7 +94,8 @@ fn the_law_holds_if_a_failover_leaves_the_missed_write_behind() {
 
 /// Checks the answers about the worst problem of a preset, and returns the number of named fixes.
 fn check_preset(text: &str) -> Result<usize, String> {
-    let original = play_with(text, &[]);
+    let preset = scenario(text);
+    let original = play(preset.clone());
     let run = &original.timeline;
     let Some(subject) = DiagnosisSubject::worst(run) else {
         return Ok(0);
@@ -119,11 +121,12 @@ fn check_preset(text: &str) -> Result<usize, String> {
     }
 
     for change in &changes {
+        let fixed = play(preset.with_changes(change).expect(text));
         let failure = if !system_has(text, change) {
             "the system lacks"
-        } else if play_with(text, change).failed_steps > original.failed_steps {
+        } else if fixed.failed_steps > original.failed_steps {
             "a step is refused with"
-        } else if !is_removed(text, run, &subject, change) {
+        } else if !is_removed(text, run, &subject, change, &fixed.timeline) {
             "the anomaly remains with"
         } else {
             continue;
@@ -165,9 +168,9 @@ fn helpful_fix(report: &FixReport) -> Option<&TestedFix> {
     all.find(|tested| tested.fix.addresses_cause && tested.outcome.helps())
 }
 
-fn play_with(text: &str, change: &[String]) -> RunReport {
-    let changed = Arc::new(scenario(text).with_changes(change).expect(text));
-    laggard_run::run(&changed, changed.seed)
+fn play(preset: Scenario) -> RunReport {
+    let seed = preset.seed;
+    laggard_run::run(&Arc::new(preset), seed)
 }
 
 fn system_has(text: &str, change: &[String]) -> bool {
@@ -216,16 +219,23 @@ fn with_last_reads(
     text
 }
 
-fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[String]) -> bool {
+/// Returns true if `change`, whose run is `changed`, removes the problem of `run`.
+fn is_removed(
+    text: &str,
+    run: &Timeline,
+    subject: &DiagnosisSubject,
+    change: &[String],
+    changed: &Timeline,
+) -> bool {
     let (key, client) = match subject {
         DiagnosisSubject::Anomaly(anomaly) => (anomaly.key, anomaly.client),
         DiagnosisSubject::Replica(_, key) | DiagnosisSubject::CacheEntry(key) => (*key, None),
         DiagnosisSubject::Violation(violation) => (violation.key, None),
     };
     let reader = client.unwrap_or(ClientId(0));
-    let changed = scenario(text).with_changes(change).expect(text);
-    let has_cache = changed.settings.cache.is_some();
-    let fixed = play_with(&with_last_reads(text, run, key, reader, has_cache), change).timeline;
+    let has_cache = changed.simulation().scenario().settings.cache.is_some();
+    let longer = scenario(&with_last_reads(text, run, key, reader, has_cache));
+    let fixed = play(longer.with_changes(change).expect(text)).timeline;
     let after = Answers::of(&fixed);
     let appended = after.0.range(text.lines().count() + 1..);
     let last_reads: Vec<usize> = appended
@@ -235,7 +245,7 @@ fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[
     let anomaly = match subject {
         DiagnosisSubject::Anomaly(anomaly) => anomaly,
         DiagnosisSubject::Violation(violation) => {
-            return !violation.recurs_in(&play_with(text, change).timeline);
+            return !violation.recurs_in(changed);
         }
         DiagnosisSubject::Replica(..) => {
             let mut writes = after.writes_of(key);
