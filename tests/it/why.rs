@@ -6,7 +6,6 @@ mod instants;
 mod judgement;
 mod law;
 mod names;
-mod partitions;
 mod pasted;
 mod prevention;
 mod rates;

@@ -1,4 +1,4 @@
-//! Laws about what is said of the listed fixes, over random presets of every system.
+//! The law of the table of seeds, over random presets of every system.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use laggard_search::sweep::SeedRange;
 use laggard_sim::{Seed, action::SessionGuarantee, scenario::Scenario};
 use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
 
-use crate::why::support::{printed_changes, worst_problem_fixes};
+use crate::why::support::printed_changes;
 
 const SEEDS: SeedRange = SeedRange { first: 1, last: 6 };
 
@@ -67,37 +67,4 @@ fn each_fix_in_a_table_of_seeds_lowers_the_rate_of_the_anomaly() {
         }
     }
     expect_at_least(compared, 100, "fixes");
-}
-
-#[test]
-fn each_setting_that_a_listed_fix_changes_has_its_present_value() {
-    /// Paths that begin with these words change steps of the script.
-    const STEPS: [&str; 6] = [
-        "script",
-        "before",
-        "after",
-        "set",
-        "if_version",
-        "promote_instead_of",
-    ];
-    let mut settings = 0;
-    for seed in seeds(runs(17, 200)) {
-        let text = random_preset(seed);
-        let preset = Arc::new(scenario(&text));
-        let run = laggard_run::run(&preset, preset.seed).timeline;
-        for tested in worst_problem_fixes(&run).named {
-            for option in &tested.fix.change.set {
-                let (path, _) = option.split_once('=').expect("an assignment");
-                if path
-                    .split_once('.')
-                    .is_some_and(|(first, _)| !STEPS.contains(&first))
-                {
-                    let mut values = tested.present_values.iter();
-                    assert!(values.any(|it| path.ends_with(&it.key)), "{option}\n{text}");
-                    settings += 1;
-                }
-            }
-        }
-    }
-    expect_at_least(settings, 50, "settings");
 }

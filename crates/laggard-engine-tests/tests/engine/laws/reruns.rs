@@ -1,6 +1,8 @@
 //! What `laggard why` reports agrees with the runs: the counts and answers of each fix with a run
 //! that has its options, and the worst problem with the verdicts.
 
+mod partitions;
+
 use std::sync::Arc;
 
 use laggard_explain::{
@@ -172,12 +174,20 @@ fn presets() -> impl Iterator<Item = String> {
     seeds(runs(24, 2_000)).map(random_preset).chain(busy)
 }
 
+/// How often the laws of fixes have met the situations that they are about.
+#[derive(Default)]
+struct Seen {
+    answers: usize,
+    final_values: usize,
+    under_traffic: usize,
+    harmful: usize,
+    settings: usize,
+    crossings: usize,
+}
+
 #[test]
-fn each_count_and_answer_of_a_fix_is_that_of_a_run_with_its_options() {
-    let mut harmful = 0;
-    let mut answers = 0;
-    let mut final_values = 0;
-    let mut under_traffic = 0;
+fn what_is_said_of_a_fix_is_true_of_a_run_with_its_options() {
+    let mut seen = Seen::default();
     for text in presets() {
         let original = play(scenario(&text));
         let Some(subject) = DiagnosisSubject::worst(&original) else {
@@ -187,61 +197,123 @@ fn each_count_and_answer_of_a_fix_is_that_of_a_run_with_its_options() {
         if let DiagnosisSubject::Anomaly(anomaly) = &subject {
             asked.seek(anomaly.position);
         }
-        let report = FixSearch::new(&asked, &subject).finish();
-        assert!(report.named.is_sorted_by_key(TestedFix::drawback), "{text}");
+        let mut search = FixSearch::new(&asked, &subject);
+        while !search.is_over() {
+            let mut unlimited_steps = u64::MAX;
+            search.work(&mut unlimited_steps);
+        }
+
+        let report = search.report();
+        assert!(
+            report.named.is_sorted_by_key(TestedFix::drawback),
+            "the named fixes are out of order\n{text}"
+        );
+        for tested in &report.named {
+            check_present_values(tested, &text, &mut seen);
+        }
         for tested in report.named.iter().chain(&report.others) {
-            let options = &tested.fix.change.set;
-            let changed = play(
-                original
-                    .simulation()
-                    .scenario()
-                    .with_changes(options)
-                    .expect(&text),
-            );
-            for answer in tested.rerun.answers() {
-                let before = answer.before.as_ref().expect("an original answer");
-                assert!(
-                    has_got(&original, answer.origin, before)
-                        && has_got(&changed, answer.origin, &answer.after),
-                    "{answer:?} with {options:?}\n{text}"
-                );
-                answers += 1;
-            }
-            if let Some(stated) = tested.rerun.final_value() {
-                assert!(
-                    is_final_value(&changed, &subject, stated),
-                    "{stated:?} with {options:?}\n{text}"
-                );
-                final_values += 1;
-            }
-            for line in simplification_lines(&changed) {
-                assert_ne!(
-                    tested.simplifications.contains(&line),
-                    simplification_lines(&original).contains(&line),
-                    "{line} {options:?}\n{text}"
-                );
-            }
-            under_traffic +=
-                usize::from(changed.history().operations.iter().any(|it| it.by_workload));
-            let differing: Vec<CountChange> = Count::iter()
-                .map(|count| CountChange {
-                    count,
-                    before: count_in(&original, count),
-                    after: count_in(&changed, count),
-                })
-                .filter(|change| change.before != change.after)
-                .collect();
-            assert_eq!(tested.rerun.counts(), differing, "{options:?}\n{text}");
-            if differing.iter().any(|change| change.after > change.before) {
-                assert!(tested.rerun.adds_anomaly(), "{options:?}\n{text}");
-                harmful += 1;
-            }
+            check_counts_and_answers(&original, &subject, tested, &text, &mut seen);
+        }
+        // The law of partitions is about the operations of a script.
+        if original.simulation().scenario().workload.is_none() {
+            seen.crossings += partitions::check_crossings(&original, search, &text);
         }
     }
-    expect_at_least(answers, 1_000, "reported answers");
-    expect_at_least(final_values, 100, "final values");
-    expect_at_least(under_traffic, 100, "changes under traffic");
-    expect_at_least(harmful, 100, "changes that raise a count");
+    expect_at_least(seen.answers, 1_000, "reported answers");
+    expect_at_least(seen.final_values, 100, "final values");
+    expect_at_least(seen.under_traffic, 100, "changes under traffic");
+    expect_at_least(seen.harmful, 100, "changes that raise a count");
+    expect_at_least(seen.settings, 50, "settings");
+    expect_at_least(seen.crossings, 1, "fixes that cross a partition");
+}
+
+/// Checks that each setting which a listed fix changes has its present value.
+fn check_present_values(tested: &TestedFix, text: &str, seen: &mut Seen) {
+    /// Paths that begin with these words change steps of the script.
+    const STEPS: [&str; 6] = [
+        "script",
+        "before",
+        "after",
+        "set",
+        "if_version",
+        "promote_instead_of",
+    ];
+    for option in &tested.fix.change.set {
+        let (path, _) = option.split_once('=').expect("an assignment");
+        if path
+            .split_once('.')
+            .is_some_and(|(first, _)| !STEPS.contains(&first))
+        {
+            let mut values = tested.present_values.iter();
+            assert!(
+                values.any(|it| path.ends_with(&it.key)),
+                "no present value: {option}\n{text}"
+            );
+            seen.settings += 1;
+        }
+    }
+}
+
+/// Checks that each count and answer of a fix is that of a run with its options.
+fn check_counts_and_answers(
+    original: &Timeline,
+    subject: &DiagnosisSubject,
+    tested: &TestedFix,
+    text: &str,
+    seen: &mut Seen,
+) {
+    let options = &tested.fix.change.set;
+    let changed = play(
+        original
+            .simulation()
+            .scenario()
+            .with_changes(options)
+            .expect(text),
+    );
+    for answer in tested.rerun.answers() {
+        let before = answer.before.as_ref().expect("an original answer");
+        assert!(
+            has_got(original, answer.origin, before)
+                && has_got(&changed, answer.origin, &answer.after),
+            "a wrong answer: {answer:?} with {options:?}\n{text}"
+        );
+        seen.answers += 1;
+    }
+    if let Some(stated) = tested.rerun.final_value() {
+        assert!(
+            is_final_value(&changed, subject, stated),
+            "a wrong final value: {stated:?} with {options:?}\n{text}"
+        );
+        seen.final_values += 1;
+    }
+    for line in simplification_lines(&changed) {
+        assert_ne!(
+            tested.simplifications.contains(&line),
+            simplification_lines(original).contains(&line),
+            "a wrong simplification: {line} {options:?}\n{text}"
+        );
+    }
+    seen.under_traffic += usize::from(changed.history().operations.iter().any(|it| it.by_workload));
+    let differing: Vec<CountChange> = Count::iter()
+        .map(|count| CountChange {
+            count,
+            before: count_in(original, count),
+            after: count_in(&changed, count),
+        })
+        .filter(|change| change.before != change.after)
+        .collect();
+    assert_eq!(
+        tested.rerun.counts(),
+        differing,
+        "wrong counts: {options:?}\n{text}"
+    );
+    if differing.iter().any(|change| change.after > change.before) {
+        assert!(
+            tested.rerun.adds_anomaly(),
+            "hidden harm: {options:?}\n{text}"
+        );
+        seen.harmful += 1;
+    }
 }
 
 #[test]

@@ -1,12 +1,7 @@
-//! The law of fixes under a partition, over random presets: a fix that needs the other side shows
-//! its failures, or says that it depends on a client without a home.
+//! The law of fixes under a partition: a fix that needs the other side shows its failures,
+//! or says that it depends on a client without a home.
 
-use std::sync::Arc;
-
-use laggard_explain::{
-    diagnosis::DiagnosisSubject,
-    fixes::{FixSearch, TestedFix},
-};
+use laggard_explain::fixes::{FixSearch, TestedFix};
 use laggard_run::{
     Timeline,
     check::run_history::{FaultKind, RunOperation},
@@ -16,38 +11,23 @@ use laggard_sim::{
     action::Command,
     net::{ClientMessage, ClientRoute},
 };
-use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
 
-#[test]
-fn a_fix_that_needs_the_other_side_shows_its_failures() {
-    let mut crossings = 0;
-    let mut failures = Vec::new();
-    for seed in seeds(runs(60, 2_000)) {
-        let text = random_preset(seed);
-        let preset = Arc::new(scenario(&text));
-        let original = laggard_run::run(&preset, preset.seed).timeline;
-        let mut commands = original.log().iter();
-        if !commands.any(|logged| matches!(logged.command, Command::Partition { .. })) {
-            continue;
-        }
-        let Some(subject) = DiagnosisSubject::worst(&original) else {
-            continue;
-        };
-        let mut search = FixSearch::new(&original, &subject);
-        search.try_everything();
-        let report = search.finish();
-        let all = report.named.iter().chain(&report.others);
-        for tested in all.filter(|tested| tested.outcome.helps()) {
-            match check_fix(&original, tested) {
-                Ok(count) => crossings += count,
-                Err(fault) => {
-                    failures.push(format!("{fault}: {:?}\n{text}", tested.fix.change.set));
-                }
-            }
-        }
+/// If `original` has a partition, completes its `search` with every fix that the system has, and
+/// checks those that help. Returns the number of operations that they send across a partition.
+pub(super) fn check_crossings(original: &Timeline, mut search: FixSearch, text: &str) -> usize {
+    let mut commands = original.log().iter();
+    if !commands.any(|logged| matches!(logged.command, Command::Partition { .. })) {
+        return 0;
     }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-    expect_at_least(crossings, 1, "fixes that cross a partition");
+    search.try_everything();
+    let report = search.finish();
+    let all = report.named.iter().chain(&report.others);
+    all.filter(|tested| tested.outcome.helps())
+        .map(|tested| {
+            check_fix(original, tested)
+                .unwrap_or_else(|fault| panic!("{fault}: {:?}\n{text}", tested.fix.change.set))
+        })
+        .sum()
 }
 
 /// Returns the number of operations that the fix sends across a partition.
