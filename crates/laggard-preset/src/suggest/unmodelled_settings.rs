@@ -5,68 +5,11 @@
 use crate::{
     document::{DocumentPath, NodeContent},
     problem::normalized,
-    stand_ins,
+    stand_ins::{self, UNMODELLED},
 };
 
 /// The words with which users ask for a cache in each process or region.
 const NAMED_CACHES: &str = "caches local_cache near_cache process_cache in_process per_process per_client per_region per_zone";
-
-/// Each entry has a list of names, separated by spaces, and the help text for them. A help that
-/// offers a [stand-in](crate::stand_ins) needs a case.
-pub(crate) const UNMODELLED: &[(&str, &str)] = &[
-    (
-        "l1 l2 tiers second_level two_level",
-        "a read passes at most one cache, so model the level that is stale: `instances` for the local one, or one cache for the shared one",
-    ),
-    (
-        "indexes indices secondary_index global_secondary_index gsi",
-        "a table under `system: dynamodb` can have one global index: `index: {lag: 500ms}`",
-    ),
-    (
-        "lsi local_secondary_index",
-        "a local index is as consistent as its table, so read the table",
-    ),
-    (
-        "view views materialized_view",
-        "a view can differ from its table for good, which nothing here shows",
-    ),
-    (
-        "query scan range select filter search sql",
-        "a read gets one key, so read each key in a separate step",
-    ),
-    (
-        "list array queue stream map hash json document append push pop",
-        "a key holds text, a whole number, a counter or a set",
-    ),
-    (
-        "table tables collection collections bucket buckets keyspace column columns",
-        "all keys share one namespace, and each key holds one value",
-    ),
-    (
-        "transaction transactions txn batch multi begin commit isolation lock unlock",
-        "each operation changes one key, and nothing locks it",
-    ),
-    (
-        "shard shards sharding vnodes num_tokens rebalance",
-        "each replica has one token on the ring, and a preset does not say which replicas hold a key",
-    ),
-    (
-        "subscribe publish trigger notify",
-        "a client learns a value only by reading it",
-    ),
-    (
-        "bandwidth throughput cpu iops",
-        "a message takes the latency of its link, whatever the load",
-    ),
-    (
-        "byzantine corrupt corruption",
-        "replicas crash and messages get lost, but nobody lies",
-    ),
-    (
-        "auth password tls ssl encryption",
-        "every client may read and write every key",
-    ),
-];
 
 /// Returns the help text if `written` names a feature that is not modelled.
 pub(crate) fn unmodelled_help(written: &str) -> Option<&'static str> {
