@@ -43,6 +43,7 @@ mod placement;
 mod printed;
 mod quorum;
 mod regions;
+mod relevance;
 mod remarks;
 mod ring;
 mod row;

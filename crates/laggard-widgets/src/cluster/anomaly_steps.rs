@@ -14,11 +14,8 @@ use ratatui::{
 };
 
 use super::{
-    acting_client::MAX_NAME_WIDTH,
-    clients::{stage_witness, verb_and_value},
-    key_view::KeyView,
-    scene::Scene,
-    verdict::witness_word,
+    acting_client::MAX_NAME_WIDTH, clients::verb_and_value, key_view::KeyView,
+    relevance::stage_witness, scene::Scene, verdict::witness_word,
 };
 
 /// Stands between the steps of two clients within a row.

@@ -1,11 +1,10 @@
 //! The clients above the cards, each with its last operation and the answer.
 //!
-//! This module gives each present operation a line. `relevance` finds the recent ones, `words` describes
-//! one of them, `line` holds the forms of that text, and `draw` places the lines.
+//! This module gives each present operation a line. `words` describes one of them, `line` holds
+//! the forms of that text, and `draw` places the lines.
 
 mod draw;
 mod line;
-mod relevance;
 mod words;
 
 use laggard_live::Snapshot;
@@ -18,13 +17,11 @@ use super::{
     client_notes::ClientNote,
     key_view::KeyView,
     regions::Regions,
+    relevance::{recent_operations, stage_witness},
 };
 
 pub(super) use draw::{AnchoredLine, draw_lines};
 pub(super) use line::{ClientLine, is_balanced, operation_line};
-pub(super) use relevance::{
-    is_left_behind, is_lost, is_outdated, own_operation, recent_operations, stage_witness,
-};
 pub(super) use words::verb_and_value;
 pub(crate) use words::waiting_time;
 

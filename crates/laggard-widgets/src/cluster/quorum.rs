@@ -14,9 +14,9 @@ use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     banner::{Banner, Tone},
-    clients::{is_outdated, own_operation, recent_operations},
     key_view::find_version,
     placement::{Placement, row_along},
+    relevance::{is_outdated, own_operation, recent_operations},
     scene::{CardLabels, Scene},
 };
 

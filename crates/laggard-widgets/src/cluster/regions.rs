@@ -12,8 +12,8 @@ use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::OperationId;
 
 use super::{
-    clients::{is_left_behind, is_lost, is_outdated, recent_operations, stage_witness},
     key_view::KeyView,
+    relevance::{is_left_behind, is_lost, is_outdated, recent_operations, stage_witness},
     verdict::Verdict,
 };
 

@@ -19,8 +19,8 @@ use laggard_sim::{
 
 use super::{
     banner::{Banner, Tone},
-    clients::{is_outdated, own_operation, recent_operations, stage_witness},
     key_view::KeyView,
+    relevance::{is_outdated, own_operation, recent_operations, stage_witness},
 };
 
 /// The number of recent anomalies that are searched for a lost write.

@@ -16,8 +16,9 @@ use super::step_label::{StepLabel, head_name};
 use crate::cluster::{
     acting_client::ActingClient,
     canvas::{Canvas, first_fitting, middle},
-    clients::{is_outdated, operation_line},
+    clients::operation_line,
     placement::Placement,
+    relevance::is_outdated,
     scene::Scene,
 };
 

@@ -6,7 +6,7 @@ use laggard_live::Snapshot;
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{NodeId, OperationOutcome, SimTime, data::Version};
 
-use crate::cluster::key_view::KeyView;
+use super::key_view::KeyView;
 
 /// The number of recent operations on the shown keys that are searched for each client's last
 /// operation.
@@ -18,7 +18,7 @@ const SEARCHED_FOR_OWN: usize = 1_000;
 
 /// Returns the operations of the shown keys, the newest first. The user's own operation comes before
 /// those of a workload, which are left out if they are too many to follow.
-pub(in crate::cluster) fn recent_operations(
+pub(super) fn recent_operations(
     views: &[KeyView],
 ) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
     let snapshot = &views[0].snapshot;
@@ -37,14 +37,14 @@ pub(in crate::cluster) fn recent_operations(
 }
 
 /// Returns the operation that fails a stage at this moment, if its key is shown.
-pub(in crate::cluster) fn stage_witness(views: &[KeyView]) -> Option<(&KeyView, &RunOperation)> {
+pub(super) fn stage_witness(views: &[KeyView]) -> Option<(&KeyView, &RunOperation)> {
     let witness = views[0].snapshot.stage_witness()?;
     let view = views.iter().find(|view| view.key() == witness.key)?;
     Some((view, witness))
 }
 
 /// Returns the user's last operation, while a running workload must not push it out of view.
-pub(in crate::cluster) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
+pub(super) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
     if !snapshot.run.simulation().workload_running() {
         return None;
     }
@@ -70,7 +70,7 @@ fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
 
 /// Returns true if a partition separates a client from the replica of its finished operation. A
 /// write that the replica has accepted does not count, because it explains the value on the card.
-pub(in crate::cluster) fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+pub(super) fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
         return false;
     }
@@ -83,7 +83,7 @@ pub(in crate::cluster) fn is_left_behind(snapshot: &Snapshot, operation: &RunOpe
 }
 
 /// Returns true if an operation's write is lost, unless a question hides that.
-pub(in crate::cluster) fn is_lost(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+pub(super) fn is_lost(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let write = operation.write();
     write.is_some()
         && !snapshot.script.has_question()
@@ -105,11 +105,7 @@ fn has_just_read(snapshot: &Snapshot, operation: &RunOperation) -> bool {
 }
 
 /// Returns true if the replica `node` has changed since it answered an operation.
-pub(in crate::cluster) fn is_outdated(
-    view: &KeyView,
-    operation: &RunOperation,
-    node: NodeId,
-) -> bool {
+pub(super) fn is_outdated(view: &KeyView, operation: &RunOperation, node: NodeId) -> bool {
     let snapshot = &view.snapshot;
     let is_lost = is_lost(snapshot, operation);
     if is_old_failure(snapshot, operation) && !is_lost {
