@@ -6,8 +6,7 @@ use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, CausalContext, ClientOperation, Command,
-        KeyOperation,
+        AntiEntropy, AntiEntropyMode, AntiEntropySchedule, ClientOperation, Command, KeyOperation,
     },
     data::Value,
     net::PartitionShape,
@@ -15,20 +14,10 @@ use laggard_sim::{
 };
 
 fn write(at: u16, value: &str) -> Command {
-    let act = KeyOperation::Write {
-        value: Value::text(value),
-        context: CausalContext::Last,
-        stamp: None,
-        ttl: None,
-    };
+    let act = KeyOperation::write(Value::text(value));
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(at)),
-        key: KeyId(0),
-        action: act,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), act)
     })
 }
 

@@ -50,11 +50,9 @@ impl TurnMessage {
         match self {
             Self::Network(id) => Command::Message { id, fault },
             Self::Cache(name) => Command::Cache(CacheCommand::Fault(CacheFault {
-                cache: None,
-                message: name.kind,
                 client: name.client,
                 key: Some(name.key),
-                fault,
+                ..CacheFault::new(name.kind, fault)
             })),
         }
     }

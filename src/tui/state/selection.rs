@@ -98,13 +98,8 @@ impl Selection {
     /// Returns an operation of the selected client on the focused key.
     pub(crate) fn operation(&self, action: KeyOperation, snapshot: &Snapshot) -> ClientOperation {
         ClientOperation {
-            client: self.client,
             node: self.target(),
-            key: snapshot.focus.key,
-            action,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(self.client, snapshot.focus.key, action)
         }
     }
 

@@ -31,13 +31,8 @@ const E: NodeId = NodeId(4);
 
 fn submit(timeline: &mut Timeline, client: ClientId, node: NodeId, action: KeyOperation) {
     let operation = ClientOperation {
-        client,
         node: Some(node),
-        key: KeyId(0),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(client, KeyId(0), action)
     };
     timeline
         .apply(Command::Submit(operation), CommandSource::Program)

@@ -41,13 +41,9 @@ fn submit(
     level: ConsistencyLevel,
 ) -> Command {
     Command::Submit(ClientOperation {
-        client,
         node: Some(NodeId(at)),
-        key,
-        action,
         level: Some(level),
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(client, key, action)
     })
 }
 

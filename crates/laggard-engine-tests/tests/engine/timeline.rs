@@ -7,7 +7,7 @@ use std::sync::Arc;
 use laggard_run::*;
 use laggard_sim::{
     ClientId, KeyId, NodeId, PartitionId, RunPosition, Seed, SimDuration, SimTime,
-    action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation},
+    action::{ClientOperation, Command, HealTarget, KeyOperation},
     data::Value,
     net::PartitionShape,
     scenario::Scenario,
@@ -25,20 +25,10 @@ fn give(timeline: &mut Timeline, command: Command) {
 }
 
 fn write(timeline: &mut Timeline, value: usize) {
-    let act = KeyOperation::Write {
-        value: Value::text(&value.to_string()),
-        context: CausalContext::Last,
-        stamp: None,
-        ttl: None,
-    };
+    let act = KeyOperation::write(Value::text(&value.to_string()));
     let ask = ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(0)),
-        key: KeyId(0),
-        action: act,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), act)
     };
     give(timeline, Command::Submit(ask));
 }
@@ -215,13 +205,8 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
             give(
                 timeline,
                 Command::Submit(ClientOperation {
-                    client,
                     node,
-                    key,
-                    action,
-                    level: None,
-                    wait: None,
-                    cache: None,
+                    ..ClientOperation::new(client, key, action)
                 }),
             );
         }

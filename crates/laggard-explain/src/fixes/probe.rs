@@ -160,15 +160,7 @@ impl Probe {
             .map(ClientId::at)
             .filter(|id| simulation.has_client(*id) && !simulation.is_waiting(*id))
             .min_by_key(|id| (Some(*id) != client, clients[id.index()].node != node))?;
-        Some(ClientOperation {
-            client,
-            node: None,
-            key,
-            action: KeyOperation::Read,
-            level: None,
-            wait: None,
-            cache: None,
-        })
+        Some(ClientOperation::new(client, key, KeyOperation::Read))
     }
 
     /// Returns `client` if it can reach `node`. If a partition separates them, adds a client with

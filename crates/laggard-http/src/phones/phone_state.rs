@@ -363,13 +363,8 @@ mod tests {
             (ConsistencyLevel::All, "", true),
         ] {
             let ask = ClientOperation {
-                client: ClientId(0),
-                node: None,
-                key: KeyId(0),
-                action: KeyOperation::Read,
                 level: Some(level),
-                wait: None,
-                cache: None,
+                ..ClientOperation::new(ClientId(0), KeyId(0), KeyOperation::Read)
             };
             drop(laboratory.handle(LaboratoryRequest::Execute(
                 vec![Command::Submit(ask)],

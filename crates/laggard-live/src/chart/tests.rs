@@ -6,10 +6,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, DropReason, EventKind, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
-    action::{
-        AntiEntropySchedule, CausalContext, ClientOperation, Command, KeyOperation, NodeFault,
-        NodeStatus,
-    },
+    action::{AntiEntropySchedule, ClientOperation, Command, KeyOperation, NodeFault, NodeStatus},
     data::Value,
     net::PartitionShape,
     scenario::Scenario,
@@ -45,15 +42,7 @@ fn timeline() -> Timeline {
     };
     let write = |node: u16, value: &str| {
         let value = Value::text(value);
-        Command::Submit(ask(
-            node,
-            KeyOperation::Write {
-                value,
-                context: CausalContext::Last,
-                stamp: None,
-                ttl: None,
-            },
-        ))
+        Command::Submit(ask(node, KeyOperation::write(value)))
     };
     give(1, write(0, "green"));
     give(
@@ -75,13 +64,8 @@ fn timeline() -> Timeline {
 
 fn ask(node: u16, act: KeyOperation) -> ClientOperation {
     ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(node)),
-        key: KEY,
-        action: act,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KEY, act)
     }
 }
 

@@ -93,13 +93,9 @@ impl ClassCopy {
             level,
         } = call;
         let request = |client, key, action| ClientOperation {
-            client,
             node,
-            key,
-            action,
             level,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, key, action)
         };
         match operation {
             CopyOperation::Read(key) => {

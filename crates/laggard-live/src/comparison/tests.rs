@@ -5,8 +5,8 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, NodeId, Seed, SimDuration,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
-        MessageFault, SettingChange,
+        ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
+        SettingChange,
     },
     data::Value,
     net::PartitionShape,
@@ -24,23 +24,13 @@ fn scenario() -> Arc<Scenario> {
 
 fn submit(act: KeyOperation, node: u16) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(node)),
-        key: KeyId(0),
-        action: act,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), act)
     })
 }
 
 fn write(value: u64) -> KeyOperation {
-    KeyOperation::Write {
-        value: Value::text(&format!("v{value}")),
-        context: CausalContext::Last,
-        stamp: None,
-        ttl: None,
-    }
+    KeyOperation::write(Value::text(&format!("v{value}")))
 }
 
 /// Returns the state of a run as text, for comparing two runs.

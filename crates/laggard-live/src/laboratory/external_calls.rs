@@ -115,13 +115,9 @@ impl Laboratory {
         let client = resolve_client(simulation, client, participant.as_deref(), &mut commands);
         let key = resolve_key(simulation, key, action.kind(), &mut commands)?;
         commands.push(Command::Submit(ClientOperation {
-            client,
             node,
-            key,
-            action,
             level,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, key, action)
         }));
 
         commands.iter().try_for_each(check_texts)?;

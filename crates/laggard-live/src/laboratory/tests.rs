@@ -6,7 +6,7 @@ use std::sync::Arc;
 use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration,
-    action::{CausalContext, ClientOperation, KeyOperation},
+    action::{ClientOperation, KeyOperation},
     data::Value,
     scenario::{PresetChange, Scenario},
 };
@@ -28,20 +28,10 @@ fn scenario() -> Arc<Scenario> {
 }
 
 fn write(value: &str) -> LaboratoryRequest {
-    let act = KeyOperation::Write {
-        value: Value::text(value),
-        context: CausalContext::Last,
-        stamp: None,
-        ttl: None,
-    };
+    let act = KeyOperation::write(Value::text(value));
     let ask = ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(0)),
-        key: KeyId(0),
-        action: act,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), act)
     };
     LaboratoryRequest::Execute(vec![Command::Submit(ask)], CommandSource::Key("w".into()))
 }

@@ -89,7 +89,7 @@ mod tests {
     use laggard_run::CommandSource;
     use laggard_sim::{
         ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
-        action::{CausalContext, ClientOperation, Command, KeyOperation},
+        action::{ClientOperation, Command, KeyOperation},
         data::Value,
         scenario::Scenario,
     };
@@ -99,18 +99,12 @@ mod tests {
 
     fn write(timeline: &mut Timeline, value: &str) {
         let ask = ClientOperation {
-            client: ClientId(0),
             node: Some(NodeId(0)),
-            key: KeyId(0),
-            action: KeyOperation::Write {
-                value: Value::text(value),
-                context: CausalContext::Last,
-                stamp: None,
-                ttl: None,
-            },
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(
+                ClientId(0),
+                KeyId(0),
+                KeyOperation::write(Value::text(value)),
+            )
         };
         timeline
             .apply(Command::Submit(ask), CommandSource::Key("w".into()))

@@ -18,8 +18,6 @@ use laggard_sim::{
 };
 use laggard_testkit::scenario;
 
-use crate::support::write_action;
-
 const MESSAGES: u64 = 20_000;
 /// The measured number of allocations for 1,000 messages, including the ledger, the journal, the
 /// keyframes and the history.
@@ -52,7 +50,7 @@ fn slow_cluster(rest: &str) -> Arc<Scenario> {
 }
 
 fn write() -> KeyOperation {
-    write_action(Value::text("tea"))
+    KeyOperation::write(Value::text("tea"))
 }
 
 fn apply(timeline: &mut Timeline, command: Command) {
@@ -68,15 +66,7 @@ fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: Ke
         timeline,
         Command::Join(ClientSpec::new(&format!("pupil{}", client.0), node)),
     );
-    let operation = ClientOperation {
-        client,
-        node: None,
-        key,
-        action,
-        level: None,
-        wait: None,
-        cache: None,
-    };
+    let operation = ClientOperation::new(client, key, action);
     apply(timeline, Command::Submit(operation));
 }
 

@@ -19,24 +19,18 @@ use laggard_sim::{
     scenario::{Expectation, Scenario, ScriptStep, StepAction, StepTiming, WorkloadSpec},
 };
 
-use crate::support::write_action;
-
 const CONVERGED: Condition = Condition::Converged { within: None };
 
 fn submit(at: u16, action: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(at)),
-        key: KeyId(0),
-        action,
         level,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), action)
     })
 }
 
 fn write(at: u16, value: &str) -> Command {
-    submit(at, write_action(Value::text(value)), None)
+    submit(at, KeyOperation::write(Value::text(value)), None)
 }
 
 fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {

@@ -5,4 +5,3 @@ mod cost;
 mod headless;
 mod narration;
 mod reload;
-mod support;

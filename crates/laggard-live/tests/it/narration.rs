@@ -17,26 +17,19 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 
-use crate::support::write_action;
-
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 const C: NodeId = NodeId(2);
 
 fn submit(at: NodeId, action: KeyOperation) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(at),
-        key: KeyId(0),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), action)
     })
 }
 
 fn write(at: NodeId, value: &str) -> Command {
-    submit(at, write_action(Value::text(value)))
+    submit(at, KeyOperation::write(Value::text(value)))
 }
 
 fn three_replicas() -> Scenario {
@@ -281,13 +274,13 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
     ];
     for (cause, node) in causes.into_iter().zip([A, B, C, A]) {
         let operation = ClientOperation {
-            client: ClientId(0),
             node: Some(node),
-            key: KeyId(0),
-            action: write_action(Value::text("jam")),
             level: Some(ConsistencyLevel::Quorum),
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(
+                ClientId(0),
+                KeyId(0),
+                KeyOperation::write(Value::text("jam")),
+            )
         };
         timeline.apply(Command::Submit(operation), cause).unwrap();
     }

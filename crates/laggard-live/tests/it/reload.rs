@@ -14,8 +14,6 @@ use laggard_sim::{
 };
 use laggard_testkit::scenario;
 
-use crate::support::write_action;
-
 const CLUSTER: &str = "title: T
 cluster: {replicas: [ams, bern, cork]}
 network: {latency: 200ms}
@@ -65,18 +63,13 @@ fn user_command(command: Command) -> Request {
 
 fn operation(client: usize, node: usize, key: usize, action: KeyOperation) -> Request {
     user_command(Command::Submit(ClientOperation {
-        client: ClientId::at(client),
         node: Some(NodeId::at(node)),
-        key: KeyId::at(key),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId::at(client), KeyId::at(key), action)
     }))
 }
 
 fn write(value: &str) -> KeyOperation {
-    write_action(Value::text(value))
+    KeyOperation::write(Value::text(value))
 }
 
 fn wait(millis: u64) -> Request {
@@ -401,16 +394,8 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
     let mut laboratory = open(&format!(
         "{CLUSTER}lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"
     ));
-    let action = write_action(Value::text("ida"));
-    let write = ClientOperation {
-        client: ClientId(0),
-        node: None,
-        key: KeyId(0),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
-    };
+    let action = KeyOperation::write(Value::text("ida"));
+    let write = ClientOperation::new(ClientId(0), KeyId(0), action);
     let mut progress = Vec::new();
     let wait = Request::Wait(SimDuration::secs(1));
     let home = Request::Seek(RunPosition::default());

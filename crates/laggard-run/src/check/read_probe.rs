@@ -105,13 +105,8 @@ impl ReadProbe {
         }
         simulation.advance_clock(start);
         let operation = ClientOperation {
-            client,
             node: Some(node),
-            key: self.key,
-            action,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, self.key, action)
         };
         simulation
             .apply(&Command::Submit(operation), &mut facts)

@@ -161,13 +161,8 @@ impl ScheduleGenerator {
             .partition(|node| owners[..writers].contains(node));
         let submit = |node, action| {
             Do(Command::Submit(ClientOperation {
-                client,
                 node: Some(node),
-                key,
-                action,
-                level: None,
-                wait: None,
-                cache: None,
+                ..ClientOperation::new(client, key, action)
             }))
         };
         Some(vec![
@@ -344,13 +339,8 @@ impl<'a> ScheduleDraft<'a> {
             .effective_route();
         let node = (route == RoutingPolicy::Fixed && self.chance(75)).then(|| self.node());
         Command::Submit(ClientOperation {
-            client,
             node,
-            key,
-            action,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, key, action)
         })
     }
 

@@ -67,6 +67,17 @@ pub struct CacheFault {
 }
 
 impl CacheFault {
+    /// Returns a fault that names a message of this kind, whatever its client, key and cache.
+    pub fn new(message: CacheMessageKind, fault: MessageFault) -> Self {
+        Self {
+            message,
+            client: None,
+            key: None,
+            cache: None,
+            fault,
+        }
+    }
+
     /// Returns true if the fault names `message`.
     pub fn matches(&self, message: &CacheMessage) -> bool {
         self.message == message.kind

@@ -44,12 +44,10 @@ pub fn any_fault(dice: &mut Dice<'_>, messages: &[CacheMessageKind]) -> Command 
         MessageFault::Drop,
         delay,
     ];
+    let fault = CacheFault::new(dice.pick(messages), dice.pick(&faults));
     Command::Cache(CacheCommand::Fault(CacheFault {
-        cache: None,
-        message: dice.pick(messages),
-        fault: dice.pick(&faults),
-        client: None,
         key: (dice.below(3) == 0).then(|| KeyId::at(dice.below(KEYS))),
+        ..fault
     }))
 }
 

@@ -137,20 +137,19 @@ fn operation_with(
     action: KeyOperation,
 ) -> ClientOperation {
     let kind = action.kind();
+    let client = any_client_id(dice, scenario);
+    let node = dice.one_in(2).then(|| node(dice, scenario));
+    // The key id may be one greater than the scenario's last key id. That key exists only if an
+    // `AddKey` came earlier.
+    let key = KeyId(u32::from(
+        dice.small(u16::try_from(scenario.keys.len()).expect("a small number") + 1),
+    ));
     ClientOperation {
-        client: any_client_id(dice, scenario),
-        node: dice.one_in(2).then(|| node(dice, scenario)),
-        // The key id may be one greater than the scenario's last key id. That key exists only if an
-        // `AddKey` came earlier.
-        key: KeyId(u32::from(dice.small(
-            u16::try_from(scenario.keys.len()).expect("a small number") + 1,
-        ))),
-        action,
+        node,
         level: dice
             .one_in(3)
             .then(|| any_level(dice, &scenario.settings, kind)),
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(client, key, action)
     }
 }
 
@@ -312,12 +311,7 @@ pub(super) fn any_write(
     let action = if scenario.settings.kind(read.key).is_crdt() {
         KeyOperation::Update(CrdtUpdate::Add(value))
     } else {
-        KeyOperation::Write {
-            value,
-            context: CausalContext::Last,
-            stamp: None,
-            ttl: None,
-        }
+        KeyOperation::write(value)
     };
     ClientOperation { action, ..read }
 }

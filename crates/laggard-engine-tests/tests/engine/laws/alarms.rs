@@ -310,13 +310,9 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
     });
     let submit = |action, wait| {
         Command::Submit(ClientOperation {
-            cache: None,
-            client,
             node: at,
-            key,
-            action,
-            level: None,
             wait,
+            ..ClientOperation::new(client, key, action)
         })
     };
 

@@ -360,15 +360,11 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
         scenario.initial = vec![(KEY, start)];
         let at_first = |update: &CrdtUpdate| {
             let action = KeyOperation::Update(update.clone());
-            Move::Apply(Command::Submit(ClientOperation {
-                client: ClientId(0),
-                node: None,
-                key: KEY,
+            Move::Apply(Command::Submit(ClientOperation::new(
+                ClientId(0),
+                KEY,
                 action,
-                level: None,
-                wait: None,
-                cache: None,
-            }))
+            )))
         };
 
         let pause = Move::Advance(SimDuration::secs(1));
@@ -516,13 +512,8 @@ fn a_key_takes_only_what_its_kind_can_do() {
             .chain([write]);
         for (action, expected) in acts.zip(expected) {
             let operation = ClientOperation {
-                client: ClientId(0),
-                node: None,
-                key: KEY,
-                action,
                 level: Some(ConsistencyLevel::One),
-                wait: None,
-                cache: None,
+                ..ClientOperation::new(ClientId(0), KEY, action)
             };
             let before = format!("{simulation:?}");
             let mut facts = Vec::new();

@@ -450,13 +450,8 @@ fn write_fails_anyway(timeline: &Timeline, anomaly: &Anomaly) -> bool {
 fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
     let client = ClientId::at(dice.below(scenario.clients.len()));
     Command::Submit(ClientOperation {
-        client,
         node: Some(node(dice, scenario)),
-        key: KEY,
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(client, KEY, action)
     })
 }
 

@@ -309,13 +309,8 @@ fn submit(client: u16, at: u16, value: Option<&str>, context: CausalContext) -> 
         None => KeyOperation::Read,
     };
     Move::Apply(Command::Submit(ClientOperation {
-        client: ClientId(client),
         node: Some(NodeId(at)),
-        key: KeyId(0),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(client), KeyId(0), action)
     }))
 }
 

@@ -113,13 +113,8 @@ fn a_write_supersedes_only_what_its_client_has_seen() {
                     write_action(Value::text("v"))
                 };
                 let operation = ClientOperation {
-                    client,
                     node,
-                    key: KeyId(0),
-                    action,
-                    level: None,
-                    wait: None,
-                    cache: None,
+                    ..ClientOperation::new(client, KeyId(0), action)
                 };
                 moves.push(Move::Apply(Command::Submit(operation)));
                 moves.push(wait_ms(dice.below(200) as u64));

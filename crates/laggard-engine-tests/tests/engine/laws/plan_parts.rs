@@ -19,13 +19,9 @@ use crate::support::write_action;
 /// Returns an operation of client 0 on key 0, with replica `at` as its coordinator.
 pub(crate) fn submit(at: u16, action: KeyOperation, level: ConsistencyLevel) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(at)),
-        key: KeyId(0),
-        action,
         level: Some(level),
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), KeyId(0), action)
     })
 }
 

@@ -195,18 +195,18 @@ fn what_another_client_does_moves_no_message_of_the_first() {
     let plain = trips(random_links(), &twenty_writes(|_| Vec::new()));
     let other = |i: u64| {
         vec![Move::Apply(Command::Submit(ClientOperation {
-            client: ClientId(1),
             node: Some(NodeId(u16::try_from(i % 4).expect("a small number"))),
-            key: KeyId(1),
-            action: KeyOperation::Write {
-                value: Value::text("other"),
-                context: CausalContext::None,
-                stamp: None,
-                ttl: None,
-            },
             level: Some(ConsistencyLevel::All),
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(
+                ClientId(1),
+                KeyId(1),
+                KeyOperation::Write {
+                    value: Value::text("other"),
+                    context: CausalContext::None,
+                    stamp: None,
+                    ttl: None,
+                },
+            )
         }))]
     };
     let busy = trips(random_links(), &twenty_writes(other));
@@ -376,13 +376,8 @@ fn work(client: u16) -> Vec<Move> {
             },
         };
         moves.push(Move::Apply(Command::Submit(ClientOperation {
-            client: ClientId(client),
             node: Some(NodeId((i * 7 + client) % 5)),
-            key: KeyId(u32::from(client)),
-            action,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(ClientId(client), KeyId(u32::from(client)), action)
         })));
         // The read follows its write so soon that some replicas still lack the write.
         moves.push(wait_ms(if i % 3 == 0 { 10 } else { 150 }));

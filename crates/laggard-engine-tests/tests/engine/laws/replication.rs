@@ -316,13 +316,9 @@ fn what_one_member_acknowledged_may_be_lost() {
             shape: PartitionShape::Isolate(NodeId(0)),
         });
         let operation = ClientOperation {
-            client: ClientId(0),
             node: Some(NodeId(0)),
-            key: KeyId(0),
-            action: write_action(Value::Number(1)),
             level: Some(level),
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(ClientId(0), KeyId(0), write_action(Value::Number(1)))
         };
         checked.apply(&Command::Submit(operation));
         checked.advance(SimDuration::secs(30));
@@ -352,13 +348,9 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
         let mut checked = CheckedRun::start(&scenario, Seed(1));
         let key = KeyId(0);
         let operation = ClientOperation {
-            client: ClientId(0),
             node: Some(NodeId(0)),
-            key,
-            action: write_action(Value::Number(1)),
             level: Some(ConsistencyLevel::One),
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(ClientId(0), key, write_action(Value::Number(1)))
         };
         checked.apply(&Command::Submit(operation));
         checked.apply(&Command::Fault(fault, NodeId(0)));

@@ -128,13 +128,8 @@ fn last_reads(
     for node in places {
         let op = run.simulation().next_op();
         let read = ClientOperation {
-            client,
             node,
-            key,
-            action: KeyOperation::Read,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, key, KeyOperation::Read)
         };
         if run
             .apply(Command::Submit(read), CommandSource::Program)

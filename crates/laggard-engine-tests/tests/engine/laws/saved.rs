@@ -185,15 +185,7 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
             stamp: None,
             ttl: None,
         };
-        let operation = ClientOperation {
-            client: ClientId(0),
-            node: None,
-            key: KeyId(0),
-            action,
-            level: None,
-            wait: None,
-            cache: None,
-        };
+        let operation = ClientOperation::new(ClientId(0), KeyId(0), action);
         timeline
             .apply(Command::Submit(operation), CommandSource::Program)
             .expect("a leader judges it");

@@ -396,13 +396,8 @@ fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
 
     let put = |key: u32| {
         Command::Submit(ClientOperation {
-            client: ClientId(0),
             node: Some(NodeId(0)),
-            key: KeyId(key),
-            action: write_action(Value::Number(1)),
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(ClientId(0), KeyId(key), write_action(Value::Number(1)))
         })
     };
 

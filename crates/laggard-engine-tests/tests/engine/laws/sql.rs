@@ -27,13 +27,8 @@ const KEYS: u32 = 2;
 
 fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId::at(client),
         node,
-        key: KeyId::at(key),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId::at(client), KeyId::at(key), action)
     })
 }
 

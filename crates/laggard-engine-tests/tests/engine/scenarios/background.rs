@@ -41,13 +41,8 @@ data: {x: 0}
         assert_eq!(simulation.messages().count(), 0);
 
         let write = Command::Submit(ClientOperation {
-            client: ClientId(0),
             node: Some(NodeId(0)),
-            key: KeyId(0),
-            action: KeyOperation::write(Value::Number(1)),
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(ClientId(0), KeyId(0), KeyOperation::write(Value::Number(1)))
         });
         simulation
             .apply(&write, &mut Vec::new())

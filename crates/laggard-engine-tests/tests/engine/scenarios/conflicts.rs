@@ -93,13 +93,9 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
                     ttl: None,
                 };
                 let operation = ClientOperation {
-                    client: ClientId(0),
                     node: Some(node(at)),
-                    key: KeyId(0),
-                    action,
                     level: Some(ConsistencyLevel::One),
-                    wait: None,
-                    cache: None,
+                    ..ClientOperation::new(ClientId(0), KeyId(0), action)
                 };
                 simulation
                     .apply(&Command::Submit(operation), &mut facts)

@@ -29,15 +29,7 @@ fn timeline() -> Timeline {
 }
 
 fn submit(client: u16, action: KeyOperation) -> Command {
-    Command::Submit(ClientOperation {
-        client: ClientId(client),
-        node: None,
-        key: KeyId(0),
-        action,
-        level: None,
-        wait: None,
-        cache: None,
-    })
+    Command::Submit(ClientOperation::new(ClientId(client), KeyId(0), action))
 }
 
 fn write(client: u16, value: &str) -> Command {
@@ -181,15 +173,7 @@ fn a_client_that_left_gets_no_answer_until_the_leave_is_undone() {
     let mut timeline = timeline();
     let all = ClientOperation {
         level: Some(ConsistencyLevel::All),
-        ..ClientOperation {
-            client: ClientId(1),
-            node: None,
-            key: KeyId(0),
-            action: KeyOperation::Read,
-            level: None,
-            wait: None,
-            cache: None,
-        }
+        ..ClientOperation::new(ClientId(1), KeyId(0), KeyOperation::Read)
     };
     for command in [
         Command::Join(ann()),

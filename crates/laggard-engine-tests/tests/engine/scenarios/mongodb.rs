@@ -41,13 +41,9 @@ fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
         let fault = |fault| Command::Fault(fault, NodeId(0));
         let submit = |action| {
             Command::Submit(ClientOperation {
-                client: ClientId(0),
                 node: Some(NodeId(0)),
-                key: KeyId(0),
-                action,
                 level: Some(ConsistencyLevel::One),
-                wait: None,
-                cache: None,
+                ..ClientOperation::new(ClientId(0), KeyId(0), action)
             })
         };
         let freeze = fault(NodeFault::Freeze);

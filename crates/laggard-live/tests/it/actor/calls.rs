@@ -15,10 +15,7 @@ use laggard_sim::{
 };
 use tokio::task::JoinHandle;
 
-use crate::{
-    actor::support::{TestActor, held, scripted, three_replicas, wall_ms, write},
-    support::write_action,
-};
+use crate::actor::support::{TestActor, held, scripted, three_replicas, wall_ms, write};
 
 type Answer = Result<RunOperation, CallError>;
 
@@ -38,7 +35,7 @@ fn call(at: u16, key: &str, action: KeyOperation, level: ConsistencyLevel) -> Ex
 }
 
 fn writing(value: &str) -> KeyOperation {
-    write_action(Value::text(value))
+    KeyOperation::write(Value::text(value))
 }
 
 /// Makes the call in a task of its own, so that the test can continue while the call waits.

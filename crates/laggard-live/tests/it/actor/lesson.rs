@@ -22,10 +22,7 @@ use laggard_sim::{
 };
 use laggard_testkit::built_in;
 
-use crate::{
-    actor::support::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write},
-    support::write_action,
-};
+use crate::actor::support::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write};
 
 const CONVERGED: Condition = Condition::Converged { within: None };
 
@@ -330,7 +327,7 @@ async fn no_request_during_a_step_breaks_the_script() {
             until(CONVERGED),
             StepAction::Do(submit(
                 0,
-                write_action(Value::text("fig")),
+                KeyOperation::write(Value::text("fig")),
                 Some(ConsistencyLevel::All),
             )),
             until(Condition::All(vec![
@@ -382,7 +379,7 @@ async fn a_step_waits_until_its_client_is_free() {
     let scenario = scripted([
         StepAction::Do(submit(
             0,
-            write_action(Value::text("jam")),
+            KeyOperation::write(Value::text("jam")),
             Some(ConsistencyLevel::All),
         )),
         read_step(0, None, "jam"),

@@ -22,8 +22,6 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use crate::support::write_action;
-
 pub(crate) const X: KeyId = KeyId(0);
 
 /// The limit for every wait. It is far longer than any test needs, which costs nothing under a
@@ -161,18 +159,14 @@ impl TestActor {
 
 pub(crate) fn submit(at: u16, action: KeyOperation, level: Option<ConsistencyLevel>) -> Command {
     Command::Submit(ClientOperation {
-        client: ClientId(0),
         node: Some(NodeId(at)),
-        key: X,
-        action,
         level,
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), X, action)
     })
 }
 
 pub(crate) fn write(at: u16, value: &str) -> Command {
-    submit(at, write_action(Value::text(value)), None)
+    submit(at, KeyOperation::write(Value::text(value)), None)
 }
 
 pub(crate) fn read(at: u16) -> Command {

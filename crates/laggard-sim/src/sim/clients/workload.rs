@@ -242,13 +242,8 @@ impl DrawnOperation {
             ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(as_value(count % 8))),
         };
         ClientOperation {
-            client,
             node,
-            key,
-            action,
-            level: None,
-            wait: None,
-            cache: None,
+            ..ClientOperation::new(client, key, action)
         }
     }
 }

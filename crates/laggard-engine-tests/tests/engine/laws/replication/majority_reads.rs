@@ -19,13 +19,9 @@ pub(super) fn majority_read(
     key: KeyId,
 ) -> Option<Arc<Version>> {
     let read = ClientOperation {
-        client: ClientId(0),
         node: Some(node),
-        key,
-        action: KeyOperation::Read,
         level: Some(ConsistencyLevel::Majority),
-        wait: None,
-        cache: None,
+        ..ClientOperation::new(ClientId(0), key, KeyOperation::Read)
     };
     let mut facts = Vec::new();
     simulation
