@@ -109,10 +109,11 @@ impl ReplicaSetMember {
         remaining: SimDuration,
         ctx: &MemberContext,
     ) {
-        let session = link.session;
-        if self.follows(link.node) && self.upstream == (ConnectionState::Connecting { session }) {
+        let connection = link.connection;
+        if self.follows(link.node) && self.upstream == (ConnectionState::Connecting { connection })
+        {
             self.incoming_copy = Some(IncomingCopy {
-                session,
+                connection,
                 overdue_at: ctx.now() + remaining + ctx.policy.ack_every,
             });
         }
@@ -122,10 +123,11 @@ impl ReplicaSetMember {
     pub(super) fn is_loading(&self, ctx: &MemberContext) -> bool {
         self.incoming_copy.is_some_and(
             |IncomingCopy {
-                 session,
+                 connection,
                  overdue_at,
              }| {
-                self.upstream == (ConnectionState::Connecting { session }) && ctx.now() < overdue_at
+                self.upstream == (ConnectionState::Connecting { connection })
+                    && ctx.now() < overdue_at
             },
         )
     }
@@ -137,7 +139,7 @@ impl ReplicaSetMember {
             versions: ctx.store.versions(),
         };
         let message = ReplicaSetMessage::Resync {
-            session: link.session,
+            connection: link.connection,
             answer,
         };
         ctx.send(link.node, message);
@@ -149,7 +151,13 @@ impl ReplicaSetMember {
 /// members that elect their primary.
 fn announce_copy(link: PeerLink, remaining: SimDuration, ctx: &mut MemberContext) {
     if !matches!(ctx.policy.failover, FailoverMode::Members { .. }) {
-        let session = link.session;
-        ctx.send(link.node, ReplicaSetMessage::Copying { session, remaining });
+        let connection = link.connection;
+        ctx.send(
+            link.node,
+            ReplicaSetMessage::Copying {
+                connection,
+                remaining,
+            },
+        );
     }
 }

@@ -12,14 +12,14 @@ pub(super) const NO_CONNECTION: ConnectionId = 0;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PeerLink {
     pub(super) node: NodeId,
-    pub(super) session: ConnectionId,
+    pub(super) connection: ConnectionId,
 }
 
 /// A primary's record of a replica that follows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Follower {
     pub(super) node: NodeId,
-    pub(super) session: ConnectionId,
+    pub(super) connection: ConnectionId,
     /// The offset that the replica has acknowledged.
     pub(super) acked: u64,
     /// False while `acked` is only the offset at which the connection began.
@@ -32,13 +32,13 @@ impl Follower {
     /// Returns the connection on which the follower gets the log, or `None` if it copies from
     /// another replica.
     pub(super) fn connection(&self) -> Option<ConnectionId> {
-        Some(self.session).filter(|session| *session != NO_CONNECTION)
+        Some(self.connection).filter(|connection| *connection != NO_CONNECTION)
     }
 
     pub(super) fn link(&self) -> PeerLink {
         PeerLink {
             node: self.node,
-            session: self.session,
+            connection: self.connection,
         }
     }
 }
@@ -52,18 +52,18 @@ pub enum ConnectionState {
     /// The replica has asked the primary, and waits for the answer.
     Connecting {
         /// The number of the connection.
-        session: ConnectionId,
+        connection: ConnectionId,
     },
     /// The primary has answered, and streams its writes.
     Up {
         /// The number of the connection.
-        session: ConnectionId,
+        connection: ConnectionId,
     },
 }
 
 impl ConnectionState {
-    pub(super) fn has_session(self, session: ConnectionId) -> bool {
-        self == Self::Connecting { session } || self == Self::Up { session }
+    pub(super) fn has_connection(self, connection: ConnectionId) -> bool {
+        self == Self::Connecting { connection } || self == Self::Up { connection }
     }
 }
 

@@ -9,7 +9,7 @@
 //!    │ ── Ack ──────────────────► │   every second, and at once after GetAck
 //! ```
 //!
-//! A session is one connection. As in TCP, a member answers a message of an unknown session with
+//! As in TCP, a member answers a message of an unknown connection with
 //! `Reset`.
 
 use std::{slice, sync::Arc};
@@ -55,7 +55,7 @@ pub struct ResyncAnswer {
 pub enum ReplicaSetMessage {
     /// A replica that holds `data` asks for all later writes.
     Psync {
-        session: ConnectionId,
+        connection: ConnectionId,
         data: DataSetInfo,
         /// True if the sender has stepped down in favour of the receiver, which may not know that yet
         /// (Redis: `PSYNC … FAILOVER`).
@@ -63,17 +63,17 @@ pub enum ReplicaSetMessage {
     },
     /// The primary brings the replica up to date.
     Resync {
-        session: ConnectionId,
+        connection: ConnectionId,
         answer: ResyncAnswer,
     },
     /// The primary has begun a full copy, which will be complete after `remaining`.
     Copying {
-        session: ConnectionId,
+        connection: ConnectionId,
         remaining: SimDuration,
     },
     /// The write that follows `start`.
     Data {
-        session: ConnectionId,
+        connection: ConnectionId,
         term: u64,
         start: u64,
         version: Arc<Version>,
@@ -81,26 +81,26 @@ pub enum ReplicaSetMessage {
     /// A replica has the stream up to `offset`. `round` numbers the periodic acknowledgements, and
     /// is `None` in an answer to `GetAck`.
     Ack {
-        session: ConnectionId,
+        connection: ConnectionId,
         offset: u64,
         round: Option<u64>,
     },
     /// The primary asks for an `Ack` at once.
-    GetAck { session: ConnectionId },
+    GetAck { connection: ConnectionId },
     /// The primary is alive, and its log ends at `offset`. A ping to a member that does not follow
-    /// it has no session.
+    /// it has no connection.
     Ping {
-        session: Option<ConnectionId>,
+        connection: Option<ConnectionId>,
         term: u64,
         offset: u64,
         commit_point: Option<u64>,
         round: u64,
     },
     /// The sender does not know this connection.
-    Reset { session: ConnectionId },
+    Reset { connection: ConnectionId },
     /// The sender is not the primary. `primary` is the one that it knows.
     NotPrimary {
-        session: ConnectionId,
+        connection: ConnectionId,
         term: u64,
         primary: Option<NodeId>,
     },
@@ -192,21 +192,23 @@ impl MessageInfo for ReplicaSetMessage {
     fn header(&self) -> MessageHeader {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
-            Self::Psync { session, .. } => (channel::REPLICATION, Kind::Psync, Some(*session)),
-            Self::Resync { session, answer } => match answer.how {
+            Self::Psync { connection, .. } => {
+                (channel::REPLICATION, Kind::Psync, Some(*connection))
+            }
+            Self::Resync { connection, answer } => match answer.how {
                 Resync::Partial { .. } => {
-                    (channel::REPLICATION, Kind::PartialResync, Some(*session))
+                    (channel::REPLICATION, Kind::PartialResync, Some(*connection))
                 }
-                Resync::Full => (channel::REPLICATION, Kind::FullResync, Some(*session)),
+                Resync::Full => (channel::REPLICATION, Kind::FullResync, Some(*connection)),
             },
             Self::Copying { .. } => (channel::REPLICATION, Kind::Ping, None),
             Self::Data { .. } => (channel::REPLICATION, Kind::Stream, None),
             Self::Ack { round, .. } => (channel::REPLICATION, Kind::StreamAck, *round),
             Self::GetAck { .. } => (channel::REPLICATION, Kind::GetAck, None),
             Self::Ping { round, .. } => (channel::REPLICATION, Kind::Ping, Some(*round)),
-            Self::Reset { session } => (channel::REPLICATION, Kind::Reset, Some(*session)),
-            Self::NotPrimary { session, .. } => {
-                (channel::REPLICATION, Kind::NotPrimary, Some(*session))
+            Self::Reset { connection } => (channel::REPLICATION, Kind::Reset, Some(*connection)),
+            Self::NotPrimary { connection, .. } => {
+                (channel::REPLICATION, Kind::NotPrimary, Some(*connection))
             }
             Self::Forward(_) => (channel::REQUESTS, Kind::Forward, None),
             Self::ForwardReply { .. } => (channel::REQUESTS, Kind::ForwardReply, None),
@@ -253,7 +255,7 @@ impl MessageInfo for ReplicaSetMessage {
                 | Self::Ack { .. }
                 | Self::GetAck { .. }
                 | Self::Ping {
-                    session: Some(_),
+                    connection: Some(_),
                     ..
                 }
         )

@@ -51,10 +51,10 @@ impl ReplicaSetMember {
         match *message {
             MongoMessage::Heartbeat { heartbeat, .. } => self.on_heartbeat(from, heartbeat, ctx),
             MongoMessage::Progress(ack) => self.on_relayed_ack(ack, ctx),
-            MongoMessage::TooStale { session } => {
+            MongoMessage::TooStale { connection } => {
                 let link = PeerLink {
                     node: from,
-                    session,
+                    connection,
                 };
                 self.on_too_stale(link, ctx);
             }

@@ -106,18 +106,20 @@ pub(crate) fn brings_new_data(
     };
     let is_connected = match message {
         Message::Forward(request) => return !request.is_read(),
-        Message::Resync { session, .. } | Message::Data { session, .. } => {
-            member.upstream.has_session(*session)
+        Message::Resync { connection, .. } | Message::Data { connection, .. } => {
+            member.upstream.has_connection(*connection)
         }
         Message::Region(message) => {
-            let RegionMessage::Writes { session, .. } = **message else {
+            let RegionMessage::Writes { connection, .. } = **message else {
                 return false;
             };
             let region = run
                 .settings()
                 .primary()
                 .map_or(0, |policy| policy.group_index(from));
-            member.regional.upstreams[region].link.has_session(session)
+            member.regional.upstreams[region]
+                .link
+                .has_connection(connection)
         }
         _ => false,
     };

@@ -62,7 +62,7 @@ pub(super) struct UpstreamRegion {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DownstreamRegion {
     pub(super) node: NodeId,
-    pub(super) session: ConnectionId,
+    pub(super) connection: ConnectionId,
     /// The offset up to which the log was searched for writes to send.
     pub(super) scanned: u64,
     /// The offset that was sent last.
@@ -85,7 +85,7 @@ impl RegionalState {
             let node = group.initial_primary;
             let contact = group.members.iter().position(|member| *member == node);
             let link = if leads && regions.feeds(region, state.home) {
-                ConnectionState::Up { session: 1 }
+                ConnectionState::Up { connection: 1 }
             } else {
                 ConnectionState::Down
             };
@@ -99,7 +99,7 @@ impl RegionalState {
             let sends_writes = leads && regions.feeds(state.home, region);
             let downstream = DownstreamRegion {
                 node,
-                session: 1,
+                connection: 1,
                 scanned: 0,
                 announced: 0,
             };

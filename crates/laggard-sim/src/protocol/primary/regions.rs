@@ -64,24 +64,26 @@ impl ReplicaSetMember {
         message: &RegionMessage,
         ctx: &mut MemberContext,
     ) {
-        let link = |&session| PeerLink {
+        let link = |&connection| PeerLink {
             node: from,
-            session,
+            connection,
         };
         match message {
-            RegionMessage::Resync { session, have } => self.on_resync(link(session), *have, ctx),
-            RegionMessage::NotLeader { session, leader } => {
-                self.on_not_leader(link(session), *leader, ctx);
+            RegionMessage::Resync { connection, have } => {
+                self.on_resync(link(connection), *have, ctx);
             }
-            RegionMessage::Writes { session, batch } => {
-                self.on_region_writes(link(session), batch, ctx);
+            RegionMessage::NotLeader { connection, leader } => {
+                self.on_not_leader(link(connection), *leader, ctx);
+            }
+            RegionMessage::Writes { connection, batch } => {
+                self.on_region_writes(link(connection), batch, ctx);
             }
             RegionMessage::Ack {
-                session, offset, ..
-            } => self.on_region_ack(link(session), *offset, ctx),
+                connection, offset, ..
+            } => self.on_region_ack(link(connection), *offset, ctx),
             RegionMessage::Ping {
-                session, offset, ..
-            } => self.on_region_ping(link(session), *offset, ctx),
+                connection, offset, ..
+            } => self.on_region_ping(link(connection), *offset, ctx),
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
                 // Without an answer, the sender asks the other members.

@@ -58,7 +58,7 @@ pub(crate) struct ReplicaSetMember {
     // These counters only grow, so their values never repeat.
     pub(super) leaderships: u16,
     pub(super) starts: u64,
-    pub(super) sessions: ConnectionId,
+    pub(super) connections: ConnectionId,
     pub(super) cron_count: u64,
 
     // A crash resets these fields.
@@ -124,7 +124,7 @@ pub(super) struct RunningResync {
 /// A copy of all data that a replica is loading.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct IncomingCopy {
-    pub(super) session: ConnectionId,
+    pub(super) connection: ConnectionId,
     /// If the copy is not complete by this time, the replica answers from its old data again.
     pub(super) overdue_at: SimTime,
 }
@@ -153,7 +153,7 @@ impl ReplicaSetMember {
         let is_primary = primary == me;
         let follower = |node| Follower {
             node,
-            session: 1,
+            connection: 1,
             acked: 0,
             has_acked: true,
             last_heard: SimTime::ZERO,
@@ -196,7 +196,7 @@ impl ReplicaSetMember {
             discarded: None,
             leaderships: u16::from(is_primary),
             starts: 0,
-            sessions: 1,
+            connections: 1,
             cron_count: 0,
             run_id: run_id(seed, me, 0),
             replicating_writes: OperationTable::default(),
@@ -204,7 +204,7 @@ impl ReplicaSetMember {
             upstream: if is_primary || is_arbiter {
                 ConnectionState::Down
             } else {
-                ConnectionState::Up { session: 1 }
+                ConnectionState::Up { connection: 1 }
             },
             last_connected: None,
             awaiting_full_resync: Vec::new(),
@@ -319,45 +319,48 @@ impl ReplicaSetMember {
 
     pub(super) fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
         self.note_contact(from, ctx);
-        let link = |&session| PeerLink {
+        let link = |&connection| PeerLink {
             node: from,
-            session,
+            connection,
         };
         match message {
             Message::Psync {
-                session,
+                connection,
                 data,
                 hands_over,
             } => {
                 if *hands_over {
                     self.succeed(from, data.term, ctx);
                 }
-                self.on_psync(link(session), data, ctx);
+                self.on_psync(link(connection), data, ctx);
             }
-            Message::Resync { session, answer } => {
-                self.on_resync_answer(link(session), answer, ctx);
+            Message::Resync { connection, answer } => {
+                self.on_resync_answer(link(connection), answer, ctx);
                 self.commit_received_writes(ctx);
             }
-            Message::Copying { session, remaining } => {
-                self.on_copying(link(session), *remaining, ctx);
+            Message::Copying {
+                connection,
+                remaining,
+            } => {
+                self.on_copying(link(connection), *remaining, ctx);
             }
             Message::Data {
-                session,
+                connection,
                 term,
                 start,
                 version,
             } => {
-                if self.accepts(link(session), *term, ctx) {
+                if self.accepts(link(connection), *term, ctx) {
                     self.on_data(*start, version, ctx);
                     self.commit_received_writes(ctx);
                 }
             }
             Message::Ack {
-                session, offset, ..
-            } => self.on_ack(link(session), *offset, ctx),
-            Message::GetAck { session } => self.on_get_ack(from, *session, ctx),
+                connection, offset, ..
+            } => self.on_ack(link(connection), *offset, ctx),
+            Message::GetAck { connection } => self.on_get_ack(from, *connection, ctx),
             Message::Ping {
-                session,
+                connection,
                 term,
                 offset,
                 commit_point,
@@ -368,9 +371,9 @@ impl ReplicaSetMember {
                     offset: *offset,
                     commit_point: *commit_point,
                 };
-                self.on_ping(from, *session, progress, ctx);
+                self.on_ping(from, *connection, progress, ctx);
             }
-            Message::Reset { session } => self.on_reset(link(session), ctx),
+            Message::Reset { connection } => self.on_reset(link(connection), ctx),
             Message::NotPrimary { term, primary, .. } => {
                 self.on_not_primary(from, *term, *primary, ctx);
             }

@@ -61,10 +61,10 @@ impl ReplicaSetMember {
             // Asking the same source again would bring the same answer.
             ConnectionState::Down if self.state == MemberState::TooStale => {}
             ConnectionState::Down => self.connect(ctx),
-            ConnectionState::Connecting { session } => self.send_psync(source, session, ctx),
-            ConnectionState::Up { session } => {
+            ConnectionState::Connecting { connection } => self.send_psync(source, connection, ctx),
+            ConnectionState::Up { connection } => {
                 let ack = Message::Ack {
-                    session,
+                    connection,
                     offset: self.log.end(),
                     round: Some(self.cron_count),
                 };
@@ -115,10 +115,10 @@ impl ReplicaSetMember {
         let pings_all = ctx.policy.announces_primary();
         for to in self.others(ctx.me) {
             let follower = self.followers.iter().find(|follower| follower.node == to);
-            let session = follower.and_then(Follower::connection);
-            if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
+            let connection = follower.and_then(Follower::connection);
+            if (connection.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let ping = Message::Ping {
-                    session,
+                    connection,
                     term: self.term,
                     offset: self.log.end(),
                     commit_point: self.commit_point,
@@ -143,15 +143,15 @@ impl ReplicaSetMember {
             self.upstream = ConnectionState::Down;
             return;
         }
-        self.sessions += 1;
-        let session = self.sessions;
-        self.upstream = ConnectionState::Connecting { session };
-        self.send_psync(primary, session, ctx);
+        self.connections += 1;
+        let connection = self.connections;
+        self.upstream = ConnectionState::Connecting { connection };
+        self.send_psync(primary, connection, ctx);
     }
 
-    fn send_psync(&self, primary: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
+    fn send_psync(&self, primary: NodeId, connection: ConnectionId, ctx: &mut MemberContext) {
         let message = Message::Psync {
-            session,
+            connection,
             data: self.data_set(),
             hands_over: self.awaits_successor,
         };
@@ -177,7 +177,7 @@ impl ReplicaSetMember {
     ) {
         let PeerLink {
             node: from,
-            session,
+            connection,
         } = link;
         if ctx.is_mongodb() {
             self.enter_term(theirs.term, ctx);
@@ -194,7 +194,7 @@ impl ReplicaSetMember {
                 MemberRole::Primary => None,
             };
             let refusal = Message::NotPrimary {
-                session,
+                connection,
                 term: self.term,
                 primary,
             };
@@ -215,10 +215,10 @@ impl ReplicaSetMember {
                 data: self.data_set(),
                 versions,
             };
-            ctx.send(from, Message::Resync { session, answer });
+            ctx.send(from, Message::Resync { connection, answer });
             self.add_follower(link, start, ctx);
         } else if ctx.is_mongodb() && self.rollback_offset(theirs).is_some() {
-            ctx.send(from, Message::Mongo(MongoMessage::TooStale { session }));
+            ctx.send(from, Message::Mongo(MongoMessage::TooStale { connection }));
         } else {
             self.request_full_resync(link, ctx);
         }
@@ -264,11 +264,11 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
-        let PeerLink { node, session } = link;
+        let PeerLink { node, connection } = link;
         self.followers.retain(|known| known.node != node);
         self.followers.push(Follower {
             node,
-            session,
+            connection,
             acked,
             has_acked: false,
             last_heard: ctx.now(),
@@ -294,7 +294,7 @@ impl ReplicaSetMember {
             }
         } else {
             let message = Message::Reset {
-                session: link.session,
+                connection: link.connection,
             };
             ctx.send(link.node, message);
         }
@@ -307,7 +307,7 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn is_upstream(&self, link: PeerLink) -> bool {
-        self.source() == Some(link.node) && self.upstream.has_session(link.session)
+        self.source() == Some(link.node) && self.upstream.has_connection(link.connection)
     }
 
     /// Handles the answer to `Psync`. A repeated request may get two answers, and the second is
@@ -320,9 +320,9 @@ impl ReplicaSetMember {
     ) {
         let PeerLink {
             node: from,
-            session,
+            connection,
         } = link;
-        if self.upstream == (ConnectionState::Up { session })
+        if self.upstream == (ConnectionState::Up { connection })
             || !self.accepts(link, answer.data.term, ctx)
         {
             return;
@@ -342,7 +342,7 @@ impl ReplicaSetMember {
             self.install_snapshot(answer, ctx);
         }
 
-        self.upstream = ConnectionState::Up { session };
+        self.upstream = ConnectionState::Up { connection };
         self.awaits_successor = false;
         let replid = self.identity.replid;
         let offset = self.log.end();
@@ -353,9 +353,9 @@ impl ReplicaSetMember {
             offset,
         });
         let message = Message::Ack {
-            session,
+            connection,
             offset,
-            round: Some(session << 32),
+            round: Some(connection << 32),
         };
         ctx.send(from, message);
         if ctx.is_mongodb() {
@@ -382,9 +382,9 @@ impl ReplicaSetMember {
         let start = self.log.end();
         self.append(version, ctx);
         self.drop_crashed(ctx);
-        for PeerLink { node, session } in self.connected_followers() {
+        for PeerLink { node, connection } in self.connected_followers() {
             let message = Message::Data {
-                session,
+                connection,
                 term,
                 start,
                 version: Arc::clone(version),
@@ -407,26 +407,29 @@ impl ReplicaSetMember {
             // Its secondaries acknowledge every write without being asked.
             return;
         }
-        for &Follower { node, session, .. } in &self.followers {
-            ctx.send(node, Message::GetAck { session });
+        for &Follower {
+            node, connection, ..
+        } in &self.followers
+        {
+            ctx.send(node, Message::GetAck { connection });
         }
     }
 
     pub(super) fn on_get_ack(
         &mut self,
         from: NodeId,
-        session: ConnectionId,
+        connection: ConnectionId,
         ctx: &mut MemberContext,
     ) {
-        if self.upstream == (ConnectionState::Up { session }) {
+        if self.upstream == (ConnectionState::Up { connection }) {
             let message = Message::Ack {
-                session,
+                connection,
                 offset: self.log.end(),
                 round: None,
             };
             ctx.send(from, message);
-        } else if !self.upstream.has_session(session) {
-            ctx.send(from, Message::Reset { session });
+        } else if !self.upstream.has_connection(connection) {
+            ctx.send(from, Message::Reset { connection });
         }
     }
 
@@ -437,7 +440,7 @@ impl ReplicaSetMember {
             .find(|follower| follower.link() == link)
         else {
             let message = Message::Reset {
-                session: link.session,
+                connection: link.connection,
             };
             return ctx.send(link.node, message);
         };
@@ -464,7 +467,7 @@ impl ReplicaSetMember {
     pub(super) fn on_ping(
         &mut self,
         from: NodeId,
-        session: Option<ConnectionId>,
+        connection: Option<ConnectionId>,
         progress: PrimaryProgress,
         ctx: &mut MemberContext,
     ) {
@@ -475,7 +478,7 @@ impl ReplicaSetMember {
         } = progress;
         if self.is_past_term(term, ctx) {
             let refusal = Message::NotPrimary {
-                session: session.unwrap_or(0),
+                connection: connection.unwrap_or(0),
                 term: self.term,
                 primary: self.role.primary(ctx.me),
             };
@@ -501,10 +504,10 @@ impl ReplicaSetMember {
             }
         }
 
-        let Some(session) = session else { return };
+        let Some(connection) = connection else { return };
         let link = PeerLink {
             node: from,
-            session,
+            connection,
         };
         self.on_source_progress(link, offset, commit_point, ctx);
     }
@@ -519,11 +522,11 @@ impl ReplicaSetMember {
     ) {
         let PeerLink {
             node: from,
-            session,
+            connection,
         } = link;
         if !self.is_upstream(link) {
-            ctx.send(from, Message::Reset { session });
-        } else if self.upstream == (ConnectionState::Up { session }) {
+            ctx.send(from, Message::Reset { connection });
+        } else if self.upstream == (ConnectionState::Up { connection }) {
             if offset > self.log.end() {
                 // Writes arrive before the ping that follows them, so there is a gap.
                 return self.connect(ctx);

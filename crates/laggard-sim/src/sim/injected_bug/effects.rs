@@ -126,15 +126,15 @@ impl InjectedBug {
         message: &ReplicaSetMessage,
     ) -> Option<ReplicaSetMessage> {
         match *message {
-            ReplicaSetMessage::Ack { session, round, .. } if self == Self::AcknowledgesAhead => {
-                Some(ReplicaSetMessage::Ack {
-                    session,
-                    round,
-                    offset: u64::MAX,
-                })
-            }
+            ReplicaSetMessage::Ack {
+                connection, round, ..
+            } if self == Self::AcknowledgesAhead => Some(ReplicaSetMessage::Ack {
+                connection,
+                round,
+                offset: u64::MAX,
+            }),
             ReplicaSetMessage::Resync {
-                session,
+                connection,
                 ref answer,
             } if self == Self::KeepsOldData && answer.how == Resync::Full => {
                 let old_versions = simulation
@@ -144,7 +144,7 @@ impl InjectedBug {
                     versions: old_versions.collect(),
                     ..answer.clone()
                 };
-                Some(ReplicaSetMessage::Resync { session, answer })
+                Some(ReplicaSetMessage::Resync { connection, answer })
             }
             _ => None,
         }

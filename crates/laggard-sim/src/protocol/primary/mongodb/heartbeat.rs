@@ -33,7 +33,7 @@ impl ReplicaSetMember {
             backlog_start: self.backlog_start(ctx),
             offset: self.log.end(),
             commit_point: self.commit_point,
-            session: follower.and_then(Follower::connection),
+            connection: follower.and_then(Follower::connection),
             has_usable_data: self.has_usable_data(),
             hears_primary: self.hears_primary(ctx),
         };
@@ -72,10 +72,10 @@ impl ReplicaSetMember {
             self.drop_source();
         }
 
-        if let Some(session) = heartbeat.session {
+        if let Some(connection) = heartbeat.connection {
             let link = PeerLink {
                 node: from,
-                session,
+                connection,
             };
             if self.is_upstream(link) && heartbeat.hears_primary && heartbeat.term == self.term {
                 // The writes still arrive, so there is no reason for an election (MongoDB rule 9).
@@ -88,13 +88,13 @@ impl ReplicaSetMember {
 
     /// Sends the commit point to the followers at once (MongoDB rule 2).
     pub(super) fn announce_commit_point(&self, ctx: &mut MemberContext) {
-        for PeerLink { node, session } in self.connected_followers() {
+        for PeerLink { node, connection } in self.connected_followers() {
             if !self.is_primary() {
                 self.send_heartbeat(node, ctx);
                 continue;
             }
             let ping = Message::Ping {
-                session: Some(session),
+                connection: Some(connection),
                 term: self.term,
                 offset: self.log.end(),
                 commit_point: self.commit_point,

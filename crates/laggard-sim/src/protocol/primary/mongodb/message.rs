@@ -17,7 +17,7 @@ pub enum MongoMessage {
     /// A secondary passes on the acknowledgement of a member that copies from it.
     Progress(RelayedAck),
     /// The answer to `Psync` if the log no longer reaches back far enough.
-    TooStale { session: ConnectionId },
+    TooStale { connection: ConnectionId },
 }
 
 /// The report that `member` has the log of the primary of `term` up to `offset`.
@@ -35,7 +35,7 @@ impl MongoMessage {
         let (kind, own_cause) = match self {
             Self::Heartbeat { round, .. } => (MessageKind::Heartbeat, Some(*round)),
             Self::Progress(_) => (MessageKind::StreamAck, None),
-            Self::TooStale { session } => (MessageKind::Reset, Some(*session)),
+            Self::TooStale { connection } => (MessageKind::Reset, Some(*connection)),
         };
         MessageHeader {
             own_cause,
@@ -55,7 +55,7 @@ pub struct Heartbeat {
     pub(super) offset: u64,
     pub(super) commit_point: Option<u64>,
     /// The connection on which the receiver copies from the sender, if it does.
-    pub(super) session: Option<ConnectionId>,
+    pub(super) connection: Option<ConnectionId>,
     /// True if the sender may pass its log on.
     pub(super) has_usable_data: bool,
     /// True if the sender is in direct contact with a primary.

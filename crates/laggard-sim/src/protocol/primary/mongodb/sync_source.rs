@@ -142,8 +142,8 @@ impl ReplicaSetMember {
         self.state = MemberState::Ready;
         // The log has changed without them, so those that copy from this member must ask again.
         for follower in mem::take(&mut self.followers) {
-            let session = follower.session;
-            ctx.send(follower.node, Message::Reset { session });
+            let connection = follower.connection;
+            ctx.send(follower.node, Message::Reset { connection });
         }
         if self.mongo.is_catching_up {
             self.take_office(ctx);
@@ -166,9 +166,9 @@ impl ReplicaSetMember {
 
     /// Acknowledges a write to the source at once.
     pub(in crate::protocol::primary) fn report_progress(&self, ctx: &mut MemberContext) {
-        if let (Some(source), ConnectionState::Up { session }) = (self.source(), self.upstream) {
+        if let (Some(source), ConnectionState::Up { connection }) = (self.source(), self.upstream) {
             let ack = Message::Ack {
-                session,
+                connection,
                 offset: self.log.end(),
                 round: None,
             };
@@ -216,7 +216,7 @@ impl ReplicaSetMember {
         if !is_known {
             let link = PeerLink {
                 node: ack.member,
-                session: NO_CONNECTION,
+                connection: NO_CONNECTION,
             };
             self.add_follower(link, ack.offset, ctx);
         }

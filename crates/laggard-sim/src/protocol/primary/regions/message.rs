@@ -42,28 +42,28 @@ pub enum RegionMessage {
     /// The leader of a region asks for another region's writes after `have`, or for all data if
     /// `have` is `None`.
     Resync {
-        session: ConnectionId,
+        connection: ConnectionId,
         have: Option<LogPosition>,
     },
     /// The sender does not lead its region. `leader` is the leader that it knows.
     NotLeader {
-        session: ConnectionId,
+        connection: ConnectionId,
         leader: Option<NodeId>,
     },
     /// The next part of the sender's log.
     Writes {
-        session: ConnectionId,
+        connection: ConnectionId,
         batch: WriteBatch,
     },
     /// A majority of the receiving region has the writes up to `offset`.
     Ack {
-        session: ConnectionId,
+        connection: ConnectionId,
         offset: u64,
         round: Option<u64>,
     },
     /// The leader is alive, and has sent everything up to `offset`.
     Ping {
-        session: ConnectionId,
+        connection: ConnectionId,
         offset: u64,
         round: u64,
     },
@@ -93,16 +93,16 @@ impl RegionMessage {
     pub(in super::super) fn header(&self) -> MessageHeader {
         use MessageKind as Kind;
         let (channel, kind, own_cause) = match self {
-            Self::Resync { session, .. } => {
-                (channel::REPLICATION, Kind::RegionResync, Some(*session))
+            Self::Resync { connection, .. } => {
+                (channel::REPLICATION, Kind::RegionResync, Some(*connection))
             }
-            Self::NotLeader { session, .. } => {
-                (channel::REPLICATION, Kind::NotPrimary, Some(*session))
+            Self::NotLeader { connection, .. } => {
+                (channel::REPLICATION, Kind::NotPrimary, Some(*connection))
             }
-            Self::Writes { session, batch } => (
+            Self::Writes { connection, batch } => (
                 channel::REPLICATION,
                 Kind::RegionWrites,
-                Some((session << 40) ^ batch.end.offset),
+                Some((connection << 40) ^ batch.end.offset),
             ),
             Self::Ack { round, .. } => (channel::REPLICATION, Kind::RegionAck, *round),
             Self::Ping { round, .. } => (channel::REPLICATION, Kind::RegionPing, Some(*round)),

@@ -65,7 +65,7 @@ impl ReplicaSetMember {
         for downstream in &mut self.regional.downstreams {
             let Some(DownstreamRegion {
                 node,
-                session,
+                connection,
                 announced,
                 ..
             }) = *downstream
@@ -74,7 +74,7 @@ impl ReplicaSetMember {
             };
             if ctx.is_believed_up(node) {
                 let message = RegionMessage::Ping {
-                    session,
+                    connection,
                     offset: announced,
                     round,
                 };
@@ -134,11 +134,11 @@ impl ReplicaSetMember {
         };
         upstream.contact = (upstream.contact + next) % members.len();
 
-        self.sessions += 1;
-        let session = self.sessions;
-        upstream.link = ConnectionState::Connecting { session };
+        self.connections += 1;
+        let connection = self.connections;
+        upstream.link = ConnectionState::Connecting { connection };
         upstream.last_heard = ctx.now();
-        let message = RegionMessage::Resync { session, have };
+        let message = RegionMessage::Resync { connection, have };
         ctx.send_to_region(members[upstream.contact], message);
     }
 
@@ -161,10 +161,10 @@ impl ReplicaSetMember {
     ) {
         let PeerLink {
             node: from,
-            session,
+            connection,
         } = link;
         if let MemberRole::Replica { of: leader } = self.role {
-            return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
+            return ctx.send_to_region(from, RegionMessage::NotLeader { connection, leader });
         }
 
         let region = ctx.policy.group_index(from);
@@ -178,7 +178,7 @@ impl ReplicaSetMember {
         let scanned = known.map_or(committed, |have| have.offset);
         self.regional.downstreams[region] = Some(DownstreamRegion {
             node: from,
-            session,
+            connection,
             scanned,
             announced: scanned,
         });
@@ -192,7 +192,7 @@ impl ReplicaSetMember {
                 end: self.log.position_or_offset(committed),
                 writes: self.contents_at(committed, ctx),
             };
-            ctx.send_to_region(from, RegionMessage::Writes { session, batch });
+            ctx.send_to_region(from, RegionMessage::Writes { connection, batch });
         }
     }
 
@@ -241,7 +241,7 @@ impl ReplicaSetMember {
         };
         downstream.announced = offset;
         let message = RegionMessage::Writes {
-            session: downstream.session,
+            connection: downstream.connection,
             batch,
         };
         ctx.send_to_region(downstream.node, message);
@@ -270,7 +270,7 @@ impl ReplicaSetMember {
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
         let has_one_log = ctx.one_log().is_some();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
-            let ConnectionState::Up { session } = upstream.link else {
+            let ConnectionState::Up { connection } = upstream.link else {
                 continue;
             };
             let position = upstream.position.map_or(0, |position| position.offset);
@@ -284,7 +284,7 @@ impl ReplicaSetMember {
                 upstream.acknowledged = offset;
                 let to = ctx.policy.groups[region].members[upstream.contact];
                 let message = RegionMessage::Ack {
-                    session,
+                    connection,
                     offset,
                     round,
                 };
@@ -297,7 +297,8 @@ impl ReplicaSetMember {
     pub(super) fn on_region_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
         let region = ctx.policy.group_index(link.node);
         let downstream = self.regional.downstreams[region].as_ref();
-        if downstream.is_some_and(|known| known.node == link.node && known.session == link.session)
+        if downstream
+            .is_some_and(|known| known.node == link.node && known.connection == link.connection)
         {
             let reached = &mut self.regional.region_offsets[region];
             *reached = offset.max(*reached);
@@ -373,8 +374,8 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(link.node);
         let members = &ctx.policy.groups[region].members;
         let upstream = &mut self.regional.upstreams[region];
-        let session = link.session;
-        if upstream.link == (ConnectionState::Connecting { session }) {
+        let connection = link.connection;
+        if upstream.link == (ConnectionState::Connecting { connection }) {
             upstream.link = ConnectionState::Down;
             let known =
                 leader.and_then(|leader| members.iter().position(|member| *member == leader));
@@ -387,8 +388,8 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
         let upstream = &mut self.regional.upstreams[region];
-        let session = link.session;
-        if upstream.link != (ConnectionState::Up { session }) {
+        let connection = link.connection;
+        if upstream.link != (ConnectionState::Up { connection }) {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -407,7 +408,7 @@ impl ReplicaSetMember {
     ) {
         let PeerLink {
             node: from,
-            session,
+            connection,
         } = link;
         let WriteBatch { start, end, .. } = batch;
         let region = ctx.policy.group_index(from);
@@ -416,7 +417,7 @@ impl ReplicaSetMember {
             .map_or(0, |position| position.offset);
         let is_primary = self.is_primary();
         let upstream = &mut self.regional.upstreams[region];
-        if !is_primary || !upstream.link.has_session(session) {
+        if !is_primary || !upstream.link.has_connection(connection) {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -426,7 +427,7 @@ impl ReplicaSetMember {
         }
 
         let was_connecting = matches!(upstream.link, ConnectionState::Connecting { .. });
-        upstream.link = ConnectionState::Up { session };
+        upstream.link = ConnectionState::Up { connection };
         if end.offset > upstream.position.map_or(0, |position| position.offset) || start.is_none() {
             upstream.position = Some(*end);
         }
@@ -444,7 +445,7 @@ impl ReplicaSetMember {
                 how,
                 offset: end.offset,
             });
-            self.acknowledge_regions(Some(session << 32), ctx);
+            self.acknowledge_regions(Some(connection << 32), ctx);
         }
         self.advance_commit(ctx);
     }
