@@ -57,7 +57,7 @@ impl ReplicaSetMember {
         let round_trip = ctx.inputs.network.slow_round_trip(ctx.me, link.node);
         self.followers.iter().any(|follower| {
             // Until the first acknowledgement, `last_heard` is the time at which the copy was sent.
-            follower.link() == link
+            follower.link() == Some(link)
                 && !follower.has_acked
                 && ctx.now().since(follower.last_heard) <= round_trip
         })
@@ -72,7 +72,7 @@ impl ReplicaSetMember {
             let is_copied = self
                 .followers
                 .iter()
-                .any(|follower| follower.link() == link);
+                .any(|follower| follower.link() == Some(link));
             if is_copied || duration == SimDuration::ZERO {
                 self.send_full_data(link, ctx);
             } else {
@@ -143,7 +143,7 @@ impl ReplicaSetMember {
             answer,
         };
         ctx.send(link.node, message);
-        self.add_follower(link, 0, ctx);
+        self.add_follower(link.node, Some(link.connection), 0, ctx);
     }
 }
 

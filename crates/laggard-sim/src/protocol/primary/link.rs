@@ -5,9 +5,6 @@ use crate::base::{NodeId, OperationId, SimTime};
 /// The number of a connection, unique for the replica that opens it.
 pub(super) type ConnectionId = u64;
 
-/// The connection of a follower that copies from another replica, which passes its reports on.
-pub(super) const NO_CONNECTION: ConnectionId = 0;
-
 /// A connection, and the member at its other end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct PeerLink {
@@ -19,7 +16,8 @@ pub(super) struct PeerLink {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Follower {
     pub(super) node: NodeId,
-    pub(super) connection: ConnectionId,
+    /// `None` if the follower copies from another replica, which passes its reports on.
+    pub(super) connection: Option<ConnectionId>,
     /// The offset that the replica has acknowledged.
     pub(super) acked: u64,
     /// False while `acked` is only the offset at which the connection began.
@@ -29,17 +27,12 @@ pub(super) struct Follower {
 }
 
 impl Follower {
-    /// Returns the connection on which the follower gets the log, or `None` if it copies from
-    /// another replica.
-    pub(super) fn connection(&self) -> Option<ConnectionId> {
-        Some(self.connection).filter(|connection| *connection != NO_CONNECTION)
-    }
-
-    pub(super) fn link(&self) -> PeerLink {
-        PeerLink {
+    /// Returns the link on which the follower gets the log, unless it copies from another replica.
+    pub(super) fn link(&self) -> Option<PeerLink> {
+        Some(PeerLink {
             node: self.node,
-            connection: self.connection,
-        }
+            connection: self.connection?,
+        })
     }
 }
 

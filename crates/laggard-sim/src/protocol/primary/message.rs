@@ -9,8 +9,7 @@
 //!    │ ── Ack ──────────────────► │   every second, and at once after GetAck
 //! ```
 //!
-//! As in TCP, a member answers a message of an unknown connection with
-//! `Reset`.
+//! As in TCP, a member answers a message of an unknown connection with `Reset`.
 
 use std::{slice, sync::Arc};
 
@@ -96,11 +95,11 @@ pub enum ReplicaSetMessage {
         commit_point: Option<u64>,
         round: u64,
     },
-    /// The sender does not know this connection.
-    Reset { connection: ConnectionId },
+    /// The sender does not know this connection. It is `None` for a follower that had none.
+    Reset { connection: Option<ConnectionId> },
     /// The sender is not the primary. `primary` is the one that it knows.
     NotPrimary {
-        connection: ConnectionId,
+        connection: Option<ConnectionId>,
         term: u64,
         primary: Option<NodeId>,
     },
@@ -191,6 +190,8 @@ pub(super) struct PrimaryProgress {
 impl MessageInfo for ReplicaSetMessage {
     fn header(&self) -> MessageHeader {
         use MessageKind as Kind;
+        // Connections are numbered from 1, so the messages without one share a cause of their own.
+        let cause_of = |connection: Option<ConnectionId>| connection.or(Some(0));
         let (channel, kind, own_cause) = match self {
             Self::Psync { connection, .. } => {
                 (channel::REPLICATION, Kind::Psync, Some(*connection))
@@ -206,10 +207,14 @@ impl MessageInfo for ReplicaSetMessage {
             Self::Ack { round, .. } => (channel::REPLICATION, Kind::StreamAck, *round),
             Self::GetAck { .. } => (channel::REPLICATION, Kind::GetAck, None),
             Self::Ping { round, .. } => (channel::REPLICATION, Kind::Ping, Some(*round)),
-            Self::Reset { connection } => (channel::REPLICATION, Kind::Reset, Some(*connection)),
-            Self::NotPrimary { connection, .. } => {
-                (channel::REPLICATION, Kind::NotPrimary, Some(*connection))
+            Self::Reset { connection } => {
+                (channel::REPLICATION, Kind::Reset, cause_of(*connection))
             }
+            Self::NotPrimary { connection, .. } => (
+                channel::REPLICATION,
+                Kind::NotPrimary,
+                cause_of(*connection),
+            ),
             Self::Forward(_) => (channel::REQUESTS, Kind::Forward, None),
             Self::ForwardReply { .. } => (channel::REQUESTS, Kind::ForwardReply, None),
             Self::Probe { round } => (channel::ELECTIONS, Kind::Probe, Some(*round)),

@@ -164,7 +164,7 @@ impl Simulation {
         let followers = member.followers.iter().filter(|follower| {
             let silence = self.position().time.since(follower.last_heard);
             let timeout = self.settings().protocol.connection_timeout();
-            follower.connection().is_some() && timeout.is_none_or(|timeout| silence <= timeout)
+            follower.connection.is_some() && timeout.is_none_or(|timeout| silence <= timeout)
         });
         let online = followers
             .map(|follower| follower.node)

@@ -153,7 +153,7 @@ impl ReplicaSetMember {
         let is_primary = primary == me;
         let follower = |node| Follower {
             node,
-            connection: 1,
+            connection: Some(1),
             acked: 0,
             has_acked: true,
             last_heard: SimTime::ZERO,
@@ -373,7 +373,7 @@ impl ReplicaSetMember {
                 };
                 self.on_ping(from, *connection, progress, ctx);
             }
-            Message::Reset { connection } => self.on_reset(link(connection), ctx),
+            Message::Reset { connection } => self.on_reset(from, *connection, ctx),
             Message::NotPrimary { term, primary, .. } => {
                 self.on_not_primary(from, *term, *primary, ctx);
             }

@@ -115,7 +115,7 @@ impl ReplicaSetMember {
         let pings_all = ctx.policy.announces_primary();
         for to in self.others(ctx.me) {
             let follower = self.followers.iter().find(|follower| follower.node == to);
-            let connection = follower.and_then(Follower::connection);
+            let connection = follower.and_then(|follower| follower.connection);
             if (connection.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let ping = Message::Ping {
                     connection,
@@ -194,7 +194,7 @@ impl ReplicaSetMember {
                 MemberRole::Primary => None,
             };
             let refusal = Message::NotPrimary {
-                connection,
+                connection: Some(connection),
                 term: self.term,
                 primary,
             };
@@ -216,7 +216,7 @@ impl ReplicaSetMember {
                 versions,
             };
             ctx.send(from, Message::Resync { connection, answer });
-            self.add_follower(link, start, ctx);
+            self.add_follower(from, Some(connection), start, ctx);
         } else if ctx.is_mongodb() && self.rollback_offset(theirs).is_some() {
             ctx.send(from, Message::Mongo(MongoMessage::TooStale { connection }));
         } else {
@@ -263,8 +263,13 @@ impl ReplicaSetMember {
         (common >= theirs.log_start).then_some(common)
     }
 
-    pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
-        let PeerLink { node, connection } = link;
+    pub(super) fn add_follower(
+        &mut self,
+        node: NodeId,
+        connection: Option<ConnectionId>,
+        acked: u64,
+        ctx: &MemberContext,
+    ) {
         self.followers.retain(|known| known.node != node);
         self.followers.push(Follower {
             node,
@@ -294,7 +299,7 @@ impl ReplicaSetMember {
             }
         } else {
             let message = Message::Reset {
-                connection: link.connection,
+                connection: Some(link.connection),
             };
             ctx.send(link.node, message);
         }
@@ -395,10 +400,7 @@ impl ReplicaSetMember {
 
     /// Returns the connections of the followers that copy from this member directly.
     pub(super) fn connected_followers(&self) -> impl Iterator<Item = PeerLink> {
-        self.followers
-            .iter()
-            .filter(|follower| follower.connection().is_some())
-            .map(Follower::link)
+        self.followers.iter().filter_map(Follower::link)
     }
 
     /// Asks every replica to acknowledge at once.
@@ -407,10 +409,7 @@ impl ReplicaSetMember {
             // Its secondaries acknowledge every write without being asked.
             return;
         }
-        for &Follower {
-            node, connection, ..
-        } in &self.followers
-        {
+        for PeerLink { node, connection } in self.connected_followers() {
             ctx.send(node, Message::GetAck { connection });
         }
     }
@@ -429,7 +428,12 @@ impl ReplicaSetMember {
             };
             ctx.send(from, message);
         } else if !self.upstream.has_connection(connection) {
-            ctx.send(from, Message::Reset { connection });
+            ctx.send(
+                from,
+                Message::Reset {
+                    connection: Some(connection),
+                },
+            );
         }
     }
 
@@ -437,10 +441,10 @@ impl ReplicaSetMember {
         let Some(follower) = self
             .followers
             .iter_mut()
-            .find(|follower| follower.link() == link)
+            .find(|follower| follower.link() == Some(link))
         else {
             let message = Message::Reset {
-                connection: link.connection,
+                connection: Some(link.connection),
             };
             return ctx.send(link.node, message);
         };
@@ -478,7 +482,7 @@ impl ReplicaSetMember {
         } = progress;
         if self.is_past_term(term, ctx) {
             let refusal = Message::NotPrimary {
-                connection: connection.unwrap_or(0),
+                connection,
                 term: self.term,
                 primary: self.role.primary(ctx.me),
             };
@@ -525,7 +529,12 @@ impl ReplicaSetMember {
             connection,
         } = link;
         if !self.is_upstream(link) {
-            ctx.send(from, Message::Reset { connection });
+            ctx.send(
+                from,
+                Message::Reset {
+                    connection: Some(connection),
+                },
+            );
         } else if self.upstream == (ConnectionState::Up { connection }) {
             if offset > self.log.end() {
                 // Writes arrive before the ping that follows them, so there is a gap.
@@ -536,9 +545,15 @@ impl ReplicaSetMember {
     }
 
     /// Closes a connection that the other end does not know. A replica then reconnects.
-    pub(super) fn on_reset(&mut self, link: PeerLink, ctx: &mut MemberContext) {
-        self.followers.retain(|follower| follower.link() != link);
-        if self.is_upstream(link) {
+    pub(super) fn on_reset(
+        &mut self,
+        node: NodeId,
+        connection: Option<ConnectionId>,
+        ctx: &mut MemberContext,
+    ) {
+        self.followers
+            .retain(|follower| (follower.node, follower.connection) != (node, connection));
+        if connection.is_some_and(|connection| self.is_upstream(PeerLink { node, connection })) {
             self.connect(ctx);
         }
     }

@@ -4,9 +4,7 @@ use crate::{
     base::NodeId,
     protocol::primary::{
         ConnectionState, MemberRole, ReplicaSetMember, ReplicaSetMessage as Message,
-        link::{Follower, PeerLink},
-        member_context::MemberContext,
-        timing::CONTACT_PERIODS,
+        link::PeerLink, member_context::MemberContext, timing::CONTACT_PERIODS,
     },
 };
 
@@ -33,7 +31,7 @@ impl ReplicaSetMember {
             backlog_start: self.backlog_start(ctx),
             offset: self.log.end(),
             commit_point: self.commit_point,
-            connection: follower.and_then(Follower::connection),
+            connection: follower.and_then(|follower| follower.connection),
             has_usable_data: self.has_usable_data(),
             hears_primary: self.hears_primary(ctx),
         };

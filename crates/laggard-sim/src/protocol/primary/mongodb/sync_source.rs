@@ -11,9 +11,7 @@ use crate::{
     base::NodeId,
     protocol::primary::{
         ConnectionState, DataSetInfo, MemberState, ReplicaSetMember, ReplicaSetMessage as Message,
-        ReplicationEvent,
-        link::{NO_CONNECTION, PeerLink},
-        member_context::MemberContext,
+        ReplicationEvent, link::PeerLink, member_context::MemberContext,
     },
 };
 
@@ -214,11 +212,7 @@ impl ReplicaSetMember {
         self.note_contact(ack.member, ctx);
         let is_known = self.followers.iter().any(|known| known.node == ack.member);
         if !is_known {
-            let link = PeerLink {
-                node: ack.member,
-                connection: NO_CONNECTION,
-            };
-            self.add_follower(link, ack.offset, ctx);
+            self.add_follower(ack.member, None, ack.offset, ctx);
         }
         let follower = self
             .followers
