@@ -42,7 +42,7 @@ mod words;
 mod write;
 
 use laggard_run::{LoggedCommand, Timeline};
-use laggard_sim::{EventKind, Fact, OperationId, SimTime, action::Command};
+use laggard_sim::{EventKind, Fact, KeyId, OperationId, SimTime, action::Command};
 
 pub use answer::{Answer, AnswerForm, CitedSetting, Obstacle};
 use builder::CauseBuilder;
@@ -63,6 +63,7 @@ pub(crate) use rule::define_model;
 use state::ReplicaProblem;
 pub use symptom::RerunOutcome;
 use symptom::Symptom;
+use words::Question;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
@@ -76,6 +77,8 @@ const NEARBY_STEPS: u64 = 50_000;
 pub struct Cause {
     /// The question, such as `Why did Ann read color = "blue"?`.
     pub question: String,
+    /// The key that the question names in full, with a value.
+    pub(crate) key_in_question: Option<KeyId>,
     /// The short answer, if one of its forms fits the lines.
     pub answer: Option<Answer>,
     /// A few events and decisive steps, in the order of time.
@@ -170,7 +173,8 @@ impl Cause {
         if let Some(question) = read.and_then(|read| read_question(timeline, read))
             && !matches!(subject, DiagnosisSubject::Violation(_))
         {
-            cause.question = question;
+            cause.question = question.text;
+            cause.key_in_question = question.key;
         }
         if let Some(answer) = read.and_then(|read| past::answer_to(timeline, read))
             && cause.lines.iter().all(|line| match line.event() {
@@ -195,7 +199,8 @@ impl Cause {
         let words = builder.words;
         builder.show_conflict(&words.write(key, one)?, &words.write(key, other)?);
         builder.show_read_of_siblings([one, other]);
-        builder.question = format!("Which writes of {} were concurrent?", words.key_name(key));
+        builder.question =
+            format!("Which writes of {} were concurrent?", words.key_name(key)).into();
         Some(Self::new(builder, Reruns::default()))
     }
 
@@ -207,7 +212,7 @@ impl Cause {
     /// Returns the words of each line for plain text. They name a sole key only once, and give a
     /// version only if two values are equal.
     pub fn brief_lines(&self) -> Vec<String> {
-        line::brief_texts(&self.question, &self.lines)
+        line::brief_texts(self.key_in_question, &self.lines)
     }
 
     /// Explains the mark of the decisive steps, which all have the same outcome.
@@ -283,7 +288,8 @@ impl Cause {
             }),
             answer,
             lines,
-            question: builder.question,
+            question: builder.question.text,
+            key_in_question: builder.question.key,
             notes: Vec::new(),
             rule: builder.rule,
             kinds: builder.kinds,
@@ -320,7 +326,7 @@ fn rerun_without_faults(
 }
 
 /// Returns the question about the answer to a read, or `None` if the run has no such answer.
-pub(crate) fn read_question(timeline: &Timeline, read: OperationId) -> Option<String> {
+pub(crate) fn read_question(timeline: &Timeline, read: OperationId) -> Option<Question> {
     let read = timeline.history().operation(read)?;
     RunWords::new(timeline, read.key).read_question(read)
 }

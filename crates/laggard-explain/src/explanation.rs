@@ -125,7 +125,7 @@ impl Narrator<'_> {
                 "What is the state of {}?",
                 short_name(names.node(*node))
             )),
-            (None, _) => read.and_then(|read| read_question(self.timeline, read)),
+            (None, _) => read.and_then(|read| Some(read_question(self.timeline, read)?.text)),
         };
         let repair = match &findings.repair {
             Some(RepairPlan::ByItself(_)) => None,

@@ -80,8 +80,8 @@ pub use sim::{
     BlockedBy, ClientView, ClusterView, CommandError, ConnectedReplicas, ConvergenceBlocker,
     DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView,
     HintView, IdleMessage, IdleTraffic, IsDispensable, LinkCut, LinksView, MemberError, MemberView,
-    MessageDescription, MessageSignature, MessageView, MonitoredLag, NodeStatus, OperationOutcome,
-    PatroniStatus, Phrase, RegionView, ReplicaView, RingView, Simulation, SqlServerView,
-    StreamView, SubmittedOperation, TransferKind, TransferView, UpstreamView, WordKind, WordMark,
-    WriteMention, client_name, in_prose,
+    MentionForm, MessageDescription, MessageSignature, MessageView, MonitoredLag, NodeStatus,
+    OperationOutcome, PatroniStatus, Phrase, PhrasePart, RegionView, ReplicaView, RingView,
+    Simulation, SqlServerView, StreamView, SubmittedOperation, TransferKind, TransferView,
+    UpstreamView, WordKind, WordMark, WriteMention, client_name, in_prose,
 };

@@ -63,7 +63,7 @@ pub use members::{
 pub use names::{DisplayNames, FORGOTTEN_VERSION, client_name, in_prose};
 pub use network::description::{MessageDescription, MessageSignature, SubmittedOperation};
 pub(crate) use network::message::NetworkMessage;
-pub use phrase::{Phrase, WordKind, WordMark, WriteMention};
+pub use phrase::{MentionForm, Phrase, PhrasePart, WordKind, WordMark, WriteMention};
 pub use queue::EventQueue;
 pub use quiet::traffic::{IdleMessage, IdleTraffic, IsDispensable};
 pub use simulation::Simulation;

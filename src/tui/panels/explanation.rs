@@ -6,6 +6,7 @@ use laggard_explain::{
     diagnosis::DiagnosisSubject,
 };
 use laggard_live::{IncidentKind, Snapshot};
+use laggard_sim::PhrasePart;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -241,27 +242,21 @@ impl<'a> ExplanationPanel<'a> {
     /// Returns the words of a line, with a chip for each write. A chip has its key before it only if
     /// the run has several keys.
     fn spans(&self, line: &CauseLine, role: ColourRole) -> Vec<Span<'static>> {
-        let sentence = line.sentence();
-        // Punctuation would stand alone after a chip.
-        let words = |text: &str| {
-            self.styles
-                .span(text.trim_start_matches([',', '.']).trim(), role)
-        };
         let mut spans = Vec::new();
-        let mut start = 0;
-        for write in &sentence.writes {
-            spans.push(words(&sentence.text[start..write.range.start]));
-            if let Some(key) = write.key
-                && self.snapshot.view.keys.len() > 1
-            {
-                spans.push(self.styles.span(self.snapshot.view.key_name(key), role));
+        for part in line.sentence().parts_around_boxes() {
+            match part {
+                PhrasePart::Words(words) => spans.push(self.styles.span(words, role)),
+                PhrasePart::Write(write) => {
+                    if let Some(key) = write.key
+                        && self.snapshot.view.keys.len() > 1
+                    {
+                        spans.push(self.styles.span(self.snapshot.view.key_name(key), role));
+                    }
+                    let label = format!("{} {}", short_value(&write.value), write.version);
+                    spans.push(self.styles.chip(&write.value, &label));
+                }
             }
-            let label = format!("{} {}", short_value(&write.value), write.version);
-            spans.push(self.styles.chip(&write.value, &label));
-            start = write.range.end;
         }
-        spans.push(words(&sentence.text[start..]));
-        spans.retain(|span| !span.content.is_empty());
         spans
     }
 }

@@ -20,7 +20,7 @@ impl<'a> CauseBuilder<'a> {
     /// Selects the events of `anomaly`, as far as the run remembers them.
     pub(super) fn show_anomaly(&mut self, anomaly: &Anomaly) {
         let (question, likeliest) = general_question_and_kind(anomaly.kind);
-        self.question = question;
+        self.question = question.into();
         let history = self.words.timeline.history();
         let operation = anomaly.op.and_then(|op| history.operation(op));
         let write = anomaly
@@ -257,7 +257,7 @@ impl<'a> CauseBuilder<'a> {
 
     fn show_lost_write(&mut self, anomaly: &Anomaly, write: Write<'a>) {
         let owner = self.words.owner(write.operation);
-        self.question = match write.words.kind {
+        let question = match write.words.kind {
             _ if write.coordinator.is_none() => {
                 format!("Why was the initial value {} lost?", write.words.in_full())
             }
@@ -265,6 +265,7 @@ impl<'a> CauseBuilder<'a> {
             WriteKind::Deletion => format!("Why was {owner} deletion lost?"),
             WriteKind::Update => format!("Why was {owner} update lost?"),
         };
+        self.question = self.words.write_question(question, &write);
         self.show_loss(&write, anomaly.position, Role::Trouble);
         self.write = Some(write);
     }
@@ -285,7 +286,8 @@ impl<'a> CauseBuilder<'a> {
         self.question = format!(
             "Why was {} update lost?",
             words.owner(overwritten.operation)
-        );
+        )
+        .into();
         self.suggest(CauseKind::ReadModifyWrite);
         self.cite(rule::LOST_UPDATE);
         self.show(Role::Essential, self.acceptance(&overwritten));
@@ -338,7 +340,7 @@ impl<'a> CauseBuilder<'a> {
             return self.show_detection(anomaly);
         };
         let names = self.words.replicas(&[one, other]);
-        self.question = format!("Why did both {names} accept writes?");
+        self.question = format!("Why did both {names} accept writes?").into();
     }
 
     fn show_double_count(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
@@ -360,7 +362,8 @@ impl<'a> CauseBuilder<'a> {
             "Why was {} {} counted more than once?",
             self.words.owner(Some(operation)),
             last.words.text
-        );
+        )
+        .into();
     }
 
     /// Returns the event in which the replica of `anomaly` changed its key, or kept it.

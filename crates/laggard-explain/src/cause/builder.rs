@@ -21,7 +21,7 @@ use super::{
     past::{last_step_facts, notable_facts, run_at},
     promotion::is_promotion,
     standing_faults::duration_of,
-    words::{RunWords, Write},
+    words::{Question, RunWords, Write},
 };
 use crate::narrate::{node_of, operation_of};
 
@@ -38,7 +38,7 @@ pub(super) struct OldEntry {
 
 pub(super) struct CauseBuilder<'a> {
     pub(super) words: RunWords<'a>,
-    pub(super) question: String,
+    pub(super) question: Question,
     pub(super) kinds: Vec<CauseKind>,
     pub(super) rule: Option<&'static str>,
     pub(super) old_entry: Option<OldEntry>,
@@ -55,7 +55,7 @@ impl<'a> CauseBuilder<'a> {
     pub(super) fn new(timeline: &'a Timeline, key: KeyId) -> Self {
         Self {
             words: RunWords::new(timeline, key),
-            question: String::new(),
+            question: Question::default(),
             kinds: Vec::new(),
             rule: None,
             old_entry: None,

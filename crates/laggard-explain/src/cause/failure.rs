@@ -52,10 +52,11 @@ impl CauseBuilder<'_> {
     pub(super) fn show_failure(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
         let words = self.words;
         let subject = format!("{} {}", words.owner(Some(operation)), operation.act.verb());
-        self.question = match operation.answer.as_ref().and_then(Failure::of) {
+        let question = match operation.answer.as_ref().and_then(Failure::of) {
             Some(failure) => failure.question(&subject),
             None => format!("Why did {subject} get no answer?"),
         };
+        self.question = question.into();
         self.show_attempts(anomaly, operation);
 
         let is_cut_off = self.show_obstacle(operation);

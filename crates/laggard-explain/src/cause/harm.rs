@@ -72,7 +72,8 @@ impl CauseBuilder<'_> {
                 mid_sentence(&self.words.author(sight)),
                 self.words.key_name(sight.key),
                 self.words.key_name(miss.key)
-            );
+            )
+            .into();
         }
         for read in [sight, miss] {
             self.show(Role::Detail, self.later_answer(read));

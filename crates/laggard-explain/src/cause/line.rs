@@ -4,7 +4,9 @@
 use std::fmt;
 
 use laggard_run::{LoggedCommand, Timeline};
-use laggard_sim::{EventKind, Fact, Phrase, RunPosition, WriteMention};
+use laggard_sim::{
+    EventKind, Fact, KeyId, MentionForm, Phrase, PhrasePart, RunPosition, WriteMention,
+};
 
 use super::{
     experiment::{DecisiveStep, position_after},
@@ -198,40 +200,35 @@ impl Event {
     }
 }
 
-/// Returns the words of `lines`, without the keys and versions that a reader does not need.
-pub(super) fn brief_texts(question: &str, lines: &[CauseLine]) -> Vec<String> {
+/// Returns the words of `lines`, without the keys and versions that a reader does not need. The
+/// reader already knows `known_key` from the question.
+pub(super) fn brief_texts(mut known_key: Option<KeyId>, lines: &[CauseLine]) -> Vec<String> {
     let all: Vec<&WriteMention> = lines
         .iter()
         .flat_map(|line| &line.sentence.writes)
         .collect();
     let has_one_key = all.windows(2).all(|pair| pair[0].key == pair[1].key);
-    let mut is_key_named = false;
-    let mut texts = Vec::new();
-    for CauseLine { sentence, .. } in lines {
-        let mut text = String::new();
-        let mut start = 0;
-        for write in &sentence.writes {
-            let mut words = &sentence.text[write.range.clone()];
-            let has_twin = all.iter().any(|other| {
-                (other.key, &other.value) == (write.key, &write.value)
-                    && other.version != write.version
-            });
-            if !has_twin {
-                words = words
-                    .strip_suffix(&format!(" ({})", write.version))
-                    .unwrap_or(words);
-            }
-            if has_one_key && let Some((key, value)) = words.split_once(" = ") {
-                if is_key_named || question.contains(&format!(" {key} = ")) {
-                    words = value;
-                }
-                is_key_named = true;
-            }
-            text += &sentence.text[start..write.range.start];
-            text += words;
-            start = write.range.end;
+    let mut brief_words = |write: &WriteMention| {
+        let has_twin = all.iter().any(|other| {
+            (other.key, &other.value) == (write.key, &write.value) && other.version != write.version
+        });
+        let names_key = !has_one_key || write.key != known_key;
+        if write.is_assignment() {
+            known_key = write.key;
         }
-        texts.push(text + &sentence.text[start..]);
-    }
-    texts
+        write.words(MentionForm {
+            names_key,
+            names_version: has_twin,
+        })
+    };
+    let brief_text = |line: &CauseLine| {
+        let parts = line.sentence.parts().into_iter();
+        parts
+            .map(|part| match part {
+                PhrasePart::Words(words) => words.to_owned(),
+                PhrasePart::Write(write) => brief_words(write),
+            })
+            .collect()
+    };
+    lines.iter().map(brief_text).collect()
 }

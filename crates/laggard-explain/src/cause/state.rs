@@ -10,7 +10,7 @@ use super::{
     kind::CauseKind,
     line::Role,
     rule,
-    words::{RunWords, Write},
+    words::{Question, RunWords, Write},
 };
 use crate::{
     conflicts::find_conflicts,
@@ -81,7 +81,7 @@ impl<'a> CauseBuilder<'a> {
         self.replica = Some(node);
         match problem {
             ReplicaProblem::Conflict(conflict) => {
-                self.question = "Why do the replicas disagree?".into();
+                self.question = "Why do the replicas disagree?".to_owned().into();
                 self.show_conflict(&conflict.winner, &conflict.loser);
             }
             ReplicaProblem::Behind(write) => {
@@ -89,9 +89,10 @@ impl<'a> CauseBuilder<'a> {
                 // A primary follows nobody, so it cannot be behind.
                 self.question =
                     if words.simulation().is_primary(node) && !words.has_several_regions() {
-                        format!("Why does {name} lack {}?", write.words.in_full())
+                        let text = format!("Why does {name} lack {}?", write.words.in_full());
+                        words.write_question(text, &write)
                     } else {
-                        format!("Why is {name} behind?")
+                        format!("Why is {name} behind?").into()
                     };
                 let absence = Absence {
                     write: &write,
@@ -111,19 +112,22 @@ impl<'a> CauseBuilder<'a> {
         let words = self.words;
         let missed = entry.missed.and_then(|write| words.write(words.key, write));
         self.show_old_entry(entry.cache, &entry.cached, missed.as_ref(), entry.race);
-        self.question = format!(
+        let text = format!(
             "Why does {} have {}, and the store {}?",
             words.simulation().names().cache(entry.cache),
             words.quoted_values(words.key, &entry.cached),
             words.quoted_values(words.key, &entry.stored)
         );
+        let has_value = !entry.cached.shows_nothing() || !entry.stored.shows_nothing();
+        let key = words.whole_key(words.key).filter(|_| has_value);
+        self.question = Question { text, key };
         self.write = missed;
     }
 
     /// Shows the operations with which the checker has proved a violation.
     pub(super) fn show_violation(&mut self, violation: &Violation) {
         let words = self.words;
-        self.question = format!("Why was {} violated?", violation.name);
+        self.question = format!("Why was {} violated?", violation.name).into();
         let history = words.timeline.history();
         for operation in violation
             .operations

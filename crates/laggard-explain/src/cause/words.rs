@@ -46,6 +46,20 @@ pub struct RunWords<'a> {
     names_every_key: bool,
 }
 
+/// The question that a cause answers.
+#[derive(Debug, Default)]
+pub(crate) struct Question {
+    pub(crate) text: String,
+    /// The key that the text names in full, with a value. The lines need not repeat it.
+    pub(super) key: Option<KeyId>,
+}
+
+impl From<String> for Question {
+    fn from(text: String) -> Self {
+        Self { text, key: None }
+    }
+}
+
 /// A write or an initial value, with as much as the run remembers of it.
 #[derive(Debug, Clone)]
 pub(super) struct Write<'a> {
@@ -290,13 +304,30 @@ impl<'a> RunWords<'a> {
     }
 
     /// Returns the question about the answer to `read`, or `None` if it has no value.
-    pub(super) fn read_question(self, read: &RunOperation) -> Option<String> {
+    pub(super) fn read_question(self, read: &RunOperation) -> Option<Question> {
         let found = read.found()?;
         let mut value = self.quoted_values(read.key, found);
         if found.shows_nothing() && self.simulation().keys().len() > 1 {
             value = format!("{value} for {}", self.key_name(read.key));
         }
-        Some(format!("Why did {} read {value}?", self.actor(read)))
+        Some(Question {
+            text: format!("Why did {} read {value}?", self.actor(read)),
+            key: self.whole_key(read.key).filter(|_| !found.shows_nothing()),
+        })
+    }
+
+    /// Returns the question `text`, which names `write` [in full](WriteWords::in_full).
+    pub(super) fn write_question(self, text: String, write: &Write<'_>) -> Question {
+        let has_value = write.words.kind == WriteKind::Value;
+        Question {
+            text,
+            key: self.whole_key(write.version.key).filter(|_| has_value),
+        }
+    }
+
+    /// Returns `key`, unless [`Self::key_name`] has to shorten its name.
+    pub(super) fn whole_key(self, key: KeyId) -> Option<KeyId> {
+        (self.key_name(key) == *self.simulation().keys()[key.index()]).then_some(key)
     }
 
     /// Returns `Ann's` for the middle of a sentence, or `the` if the operation is forgotten.

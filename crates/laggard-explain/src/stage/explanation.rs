@@ -167,6 +167,7 @@ impl<'a> FailureTrace<'a> {
             Some(_) => format!("Why did {} not return {value}?", names.replica(node)),
             None => format!("Why does {} not show {value}?", names.replica(node)),
         };
+        self.cause.key_in_question = Some(write.key);
         self.cause.rule = Some(VERSION_NUMBERS_NOTE);
 
         let written = self.show_acceptance(write.id);

@@ -4,6 +4,7 @@ use std::{fmt, sync::Arc};
 
 use laggard_support::text::capitalize;
 
+use super::phrase::WriteName;
 use crate::{
     Phrase,
     base::{CacheId, ChunkedList, ClientId, KeyId, NodeId},
@@ -194,20 +195,27 @@ impl DisplayNames {
 
     /// Works like [`Self::write`], for a write of which only the name and the value are known.
     pub fn numbered_write(&self, name: VersionName, value: &Value) -> Phrase {
-        let words = self.unnumbered_write(name.key, value);
+        let words = self.write_name(name.key, value);
         Phrase::write(words, Some(name.key), value, format!("v{}", name.number))
     }
 
     /// Works like [`Self::write`], but leaves out the number of the version.
     pub fn unnumbered_write(&self, key: KeyId, value: &Value) -> String {
+        self.write_name(key, value).to_string()
+    }
+
+    fn write_name(&self, key: KeyId, value: &Value) -> WriteName {
         let key = self.key(key);
         let noun = Verb::for_writing(value).noun;
         match value {
-            Value::Tombstone => format!("the {noun} of {key}"),
-            Value::Update(update) => format!("the {noun} of {}", update.words().object(key)),
-            Value::Number(_) | Value::Text(_) | Value::Set(_) => {
-                format!("{key} = {}", value.literal())
+            Value::Tombstone => WriteName::Noun(format!("the {noun} of {key}")),
+            Value::Update(update) => {
+                WriteName::Noun(format!("the {noun} of {}", update.words().object(key)))
             }
+            Value::Number(_) | Value::Text(_) | Value::Set(_) => WriteName::Assignment {
+                key: key.to_owned(),
+                literal: value.literal(),
+            },
         }
     }
 }
