@@ -337,16 +337,19 @@ impl Rerun {
             (Some(key), KeyOperation::Update(_)) => format!("update of {key}"),
             (Some(key), _) => format!("{verb} of {key}"),
         };
-        let mut sentence = answer.sentence(&client_of(run, operation), &noun, key);
+        let client = client_of(run, operation);
+        let told = (operation.client, operation.act.kind());
+        let mut sentence = if self.told_operations.last() == Some(&told) {
+            // Two such sentences would otherwise seem to be about one operation.
+            format!(
+                "Then {}",
+                answer.sentence(mid_sentence(&client), &noun, key)
+            )
+        } else {
+            answer.sentence(&client, &noun, key)
+        };
         if role == AnswerRole::EarlierRead {
             sentence += " in the earlier read";
-        }
-        // Two such sentences would otherwise seem to be about one operation.
-        let told = (operation.client, operation.act.kind());
-        if self.told_operations.last() == Some(&told)
-            && let Some((first, rest)) = sentence.split_once(' ')
-        {
-            sentence = format!("Then {} {rest}", mid_sentence(first));
         }
         self.told_operations.push(told);
         // Without an explanation, the same answer would look as if the fix had failed.
