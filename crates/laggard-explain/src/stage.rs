@@ -93,10 +93,8 @@ impl StageResult {
     pub fn of_error(timeline: &Timeline, step: Option<usize>) -> Option<Self> {
         let error = timeline.simulation().program_failure()?;
         if error.is_inconclusive() {
-            let why = error.to_string();
             return Some(Self::NotGraded(format!(
-                "{}. Try again when the machine is less busy.",
-                why.trim_end_matches('.')
+                "{error}. Try again when the machine is less busy."
             )));
         }
         Some(StageFailure::of_error(timeline, error).in_step(step).into())

@@ -58,7 +58,7 @@ pub(crate) enum WorkerError {
     #[error("the call did not end. Each call must return, and on_tick can do the rest.")]
     Endless,
     #[error(
-        "no result came within {MAX_WALL_SECONDS} s. The machine is too busy, or the call waits for something."
+        "no result came within {MAX_WALL_SECONDS} s, because the machine is too busy or the call waits for something"
     )]
     TimedOut,
     #[error("its process was killed, perhaps because the machine has too little memory")]

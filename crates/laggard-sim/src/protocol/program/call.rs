@@ -188,7 +188,8 @@ impl CallResult {
         }
     }
 
-    /// Returns the result of a call that the machine or a limit in wall time has stopped.
+    /// Returns the result of a call that the machine or a limit in wall time has stopped. `text`
+    /// is a clause without a full stop, because advice may follow it.
     pub fn inconclusive(text: impl Into<String>) -> Self {
         let error = CallError {
             text: text.into(),
