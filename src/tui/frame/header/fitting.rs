@@ -8,7 +8,6 @@ use laggard_support::text::join;
 use unicode_width::UnicodeWidthStr;
 
 pub(super) const SEPARATOR: &str = " · ";
-const VERB: &str = " waits for ";
 
 /// A statement about the cluster, or a part of one, in a long and a short form.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -16,6 +15,8 @@ pub(super) struct Rule {
     pub(super) long: String,
     /// The form for a narrow row. It is empty if the rule is left out there.
     pub(super) short: String,
+    /// For a rule that says what an operation waits for, the long form without its verb.
+    pub(super) without_verb: Option<String>,
     /// The setting that a click on the statement opens.
     pub(super) setting: Option<&'static Setting>,
     pub(super) rank: Rank,
@@ -63,7 +64,7 @@ impl<'a> FittedRules<'a> {
         }
 
         // The levels of writes and reads are compared with each other, so they have the same form.
-        let levels = row.indices(|rule| rule.long.contains(VERB));
+        let levels = row.indices(|rule| rule.without_verb.is_some());
         let mut is_all_long = true;
         // The first rule changes least often, so it is the last to get its long form.
         for index in changed.into_iter().chain(usual.into_iter().rev()) {
@@ -112,9 +113,12 @@ impl<'a> FittedRules<'a> {
             .collect();
         if row_width(&shown) > self.width {
             // Leave out the second verb in "write waits for 2 · read waits for 1".
-            let with_verb = shown.iter_mut().filter(|(_, text)| text.contains(VERB));
-            for (_, text) in with_verb.skip(1) {
-                *text = text.replace(VERB, " for ");
+            let with_verb = shown
+                .iter_mut()
+                .filter(|(rule, text)| *text == rule.long)
+                .filter_map(|(rule, text)| Some((text, rule.without_verb.as_ref()?)));
+            for (text, without_verb) in with_verb.skip(1) {
+                text.clone_from(without_verb);
             }
         }
         shown

@@ -265,6 +265,7 @@ impl Rules {
             short,
             setting: Some(setting),
             rank: Rank::Changed,
+            ..Rule::default()
         });
     }
 
@@ -277,6 +278,23 @@ impl Rules {
         self.list.push(Rule {
             long: long.into(),
             short: short.into(),
+            setting: Some(setting),
+            ..Rule::default()
+        });
+    }
+
+    /// Adds the rule that `subject` waits for `awaited`.
+    fn add_wait(
+        &mut self,
+        setting: &'static Setting,
+        subject: &str,
+        awaited: &str,
+        short: impl Into<String>,
+    ) {
+        self.list.push(Rule {
+            long: format!("{subject} waits for {awaited}"),
+            short: short.into(),
+            without_verb: Some(format!("{subject} for {awaited}")),
             setting: Some(setting),
             rank: Rank::Usual,
         });
@@ -381,6 +399,7 @@ impl Rules {
             } else {
                 Rank::Usual
             },
+            ..Rule::default()
         });
     }
 
@@ -409,9 +428,10 @@ impl Rules {
             }
         } else if extra > 0 {
             let count = settings.block_for(write.level, zone).count;
-            self.add(
+            self.add_wait(
                 &WRITE_LEVEL,
-                format!("{} waits for {count} + {extra}", write.subject),
+                &write.subject,
+                &format!("{count} + {extra}"),
                 format!("W {count} + {extra}"),
             );
         } else if write.level == read.level
@@ -427,11 +447,7 @@ impl Rules {
             );
         } else {
             let Rule { long, short, .. } = counted_replicas(settings, write.level, zone);
-            self.add(
-                &WRITE_LEVEL,
-                format!("{} waits for {long}", write.subject),
-                format!("W {short}"),
-            );
+            self.add_wait(&WRITE_LEVEL, &write.subject, &long, format!("W {short}"));
         }
         self.add_leaderless_read(settings, read, zone);
     }
@@ -459,11 +475,7 @@ impl Rules {
         zone: Option<ZoneId>,
     ) {
         let Rule { long, short, .. } = counted_replicas(settings, read.level, zone);
-        self.add(
-            &READ_LEVEL,
-            format!("{} waits for {long}", read.subject),
-            format!("R {short}"),
-        );
+        self.add_wait(&READ_LEVEL, &read.subject, &long, format!("R {short}"));
     }
 
     fn add_primary(
@@ -475,7 +487,7 @@ impl Rules {
         selection: &Selection,
     ) {
         if let Some(freshness) = read.level.freshness() {
-            self.add(&ACKS, "write waits for a majority", "W majority");
+            self.add_wait(&ACKS, "write", "a majority", "W majority");
             let name = freshness.to_string().replace('_', " ");
             self.add(
                 &READ_LEVEL,
@@ -497,11 +509,7 @@ impl Rules {
             0 | 1 => "the primary only".to_owned(),
             count => format!("the primary + {}", count - 1),
         };
-        self.add(
-            &ACKS,
-            format!("{} waits for {awaited}", write.subject),
-            format!("W {count}"),
-        );
+        self.add_wait(&ACKS, &write.subject, &awaited, format!("W {count}"));
         if cache_chooses_replica(settings) {
             return;
         }
@@ -521,9 +529,10 @@ impl Rules {
                     SynchronousCommit::RemoteApply => " to apply",
                     _ => "",
                 };
-                self.add(
+                self.add_wait(
                     &ACKS,
-                    format!("commit waits for {followers}{until}"),
+                    "commit",
+                    &format!("{followers}{until}"),
                     "synchronous",
                 );
             }
