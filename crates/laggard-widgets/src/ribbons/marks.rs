@@ -33,6 +33,8 @@ struct RibbonMark {
     who: String,
     /// What happened, such as `read green`.
     what: String,
+    /// The form of `what` for a narrow place, such as `read`. A mark of trouble does not use it.
+    verb: &'static str,
     /// The word for what went wrong, such as `STALE`.
     trouble: Option<&'static str>,
 }
@@ -68,6 +70,7 @@ pub(super) fn draw(
         node: promotion.node,
         who: String::new(),
         what: "promoted".to_owned(),
+        verb: "promoted",
         trouble: None,
     }));
     marks.retain(|mark| scene.shows(mark.position));
@@ -83,25 +86,26 @@ pub(super) fn draw(
 }
 
 fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
-    let noun = |kind| match kind {
-        OperationKind::Read => "read".to_owned(),
-        OperationKind::Write => "write".to_owned(),
-    };
     let mut who = clip(
         &scene.snapshot.client_name(mark.client),
         MAX_WORD_WIDTH,
         "…",
     );
-    let (mut what, trouble) = match &mark.kind {
-        MarkKind::Wrote(value) => (write_verb(value), None),
-        MarkKind::Repeated(attempt) => (
-            format!("attempt {attempt}"),
-            times_counted(scene, mark).map(times_label),
-        ),
-        MarkKind::Read if is_stale(scene, mark) => ("read".to_owned(), Some("STALE")),
-        MarkKind::Read => ("read".to_owned(), None),
-        MarkKind::Invalidated => ("deleted".to_owned(), None),
-        MarkKind::Failed(kind, failure) => (noun(*kind), Some(failure.word())),
+    let (verb, trouble) = match &mark.kind {
+        MarkKind::Wrote(value) => (Verb::for_writing(value).past, None),
+        MarkKind::Repeated(_) => ("attempt", times_counted(scene, mark).map(times_label)),
+        MarkKind::Read => (Verb::READ.past, is_stale(scene, mark).then_some("STALE")),
+        MarkKind::Invalidated => (Verb::DELETE.past, None),
+        MarkKind::Failed(OperationKind::Read, failure) => (Verb::READ.noun, Some(failure.word())),
+        MarkKind::Failed(OperationKind::Write, failure) => (Verb::WRITE.noun, Some(failure.word())),
+    };
+    let mut what = match &mark.kind {
+        MarkKind::Wrote(Value::Update(update)) => {
+            let object = clip(&update.words().short_object(), MAX_WORD_WIDTH, "…");
+            format!("{verb} {object}")
+        }
+        MarkKind::Repeated(attempt) => format!("{verb} {attempt}"),
+        _ => verb.to_owned(),
     };
     // The mark of an answer has the words that the operation has in a lane.
     if let Some(operation) = scene.snapshot.operations.operation(mark.op)
@@ -122,17 +126,9 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         node: mark.node,
         who,
         what,
+        verb,
         trouble,
     }
-}
-
-fn write_verb(value: &Value) -> String {
-    let verb = Verb::for_writing(value).past;
-    let Value::Update(update) = value else {
-        return verb.to_owned();
-    };
-    let object = clip(&update.words().short_object(), MAX_WORD_WIDTH, "…");
-    format!("{verb} {object}")
 }
 
 /// Returns true if a read was stale. Returns false during a question, so as not to give away the
@@ -187,6 +183,7 @@ fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
                 node: anomaly.node,
                 who: String::new(),
                 what,
+                verb: "",
                 trouble: Some("LOST"),
             });
         }
@@ -206,6 +203,7 @@ fn freezes(scene: Scene<'_>) -> Vec<RibbonMark> {
                     node,
                     who: String::new(),
                     what: String::new(),
+                    verb: "",
                     trouble: Some("frozen"),
                 });
             }
@@ -227,11 +225,10 @@ fn texts(scene: Scene<'_>, mark: &RibbonMark) -> [Vec<Span<'static>>; 3] {
     }
     full.push(span(&mark.what, ColourRole::Text));
     let Some(trouble) = mark.trouble else {
-        let verb = mark.what.split(' ').next().unwrap_or_default();
         return [
             full,
             vec![span(&mark.what, ColourRole::Text)],
-            vec![span(verb, ColourRole::Text)],
+            vec![span(mark.verb, ColourRole::Text)],
         ];
     };
     if !mark.what.is_empty() {
