@@ -120,6 +120,14 @@ impl CardVersion {
         }
     }
 
+    /// Returns the name of the key, if it stands before the version.
+    fn key(&self) -> Option<&str> {
+        match self {
+            Self::WithKey { key, .. } => Some(key),
+            _ => None,
+        }
+    }
+
     pub(super) fn shortest_form(&self) -> Option<String> {
         self.forms().pop()
     }
@@ -616,19 +624,20 @@ impl CardWidget<'_> {
     fn render_one_row(&self, area: Rect, buffer: &mut Buffer) {
         let version = self.card.short_version();
         let inner = area.inner(Margin::new(1, 0));
-        let row = |text, version| LabelledRow {
+        let row = |text, version, key| LabelledRow {
             text,
             version,
+            key,
             style: self.fill(),
             is_filled: self.is_filled(),
         };
         let summary = self.card.summary();
         let Some(equation) = self.card.equation(inner.width, version.width() + 1) else {
-            return row(&summary, &version).render(area, buffer);
+            return row(&summary, &version, self.card.version.key()).render(area, buffer);
         };
         let mut remarks = self.card.note.iter().chain([&version]);
         let remark = remarks.find(|remark| cells(equation.width() + remark.width()) < inner.width);
-        row("", remark.map_or("", String::as_str)).render(area, buffer);
+        row("", remark.map_or("", String::as_str), None).render(area, buffer);
         equation.render(inner, buffer);
     }
 
@@ -665,6 +674,7 @@ impl CardWidget<'_> {
             let row = LabelledRow {
                 text: &sibling.text,
                 version: &sibling.version,
+                key: self.card.version.key(),
                 style,
                 is_filled: self.styles.is_filled(&sibling.colour),
             };
@@ -771,15 +781,21 @@ impl CardWidget<'_> {
     }
 
     fn chip(&self, colour: &str, text: &str, version: &str, width: u16) -> Line<'static> {
-        let (text, version) = share_row(text, version, width.saturating_sub(2));
+        let key = self.card.version.key().filter(|_| !version.is_empty());
+        let (text, version) = share_row(text, version, key, width.saturating_sub(2));
         Line::from(self.styles.chip(colour, format!("{text} {version}").trim()))
     }
 }
 
 /// Fits a value and its version into `width` columns. If too little of the value would remain, the
 /// version's number gives way, and then the name of the key before it.
-fn share_row<'a>(text: &str, version: &'a str, width: u16) -> (String, &'a str) {
-    let key = version.rsplit_once(' ').map_or(version, |(key, _)| key);
+fn share_row<'a>(
+    text: &str,
+    version: &'a str,
+    key: Option<&'a str>,
+    width: u16,
+) -> (String, &'a str) {
+    let key = key.unwrap_or(version);
     for (label, least) in [(version, MIN_NAME_WIDTH), (key, MIN_VALUE_WIDTH)] {
         let room = usize::from(width).saturating_sub(label.width() + 1);
         if !label.is_empty() && room >= text.width().min(least) {
@@ -793,6 +809,8 @@ fn share_row<'a>(text: &str, version: &'a str, width: u16) -> (String, &'a str) 
 struct LabelledRow<'a> {
     text: &'a str,
     version: &'a str,
+    /// The name of the key, if `version` begins with it.
+    key: Option<&'a str>,
     style: Style,
     is_filled: bool,
 }
@@ -805,7 +823,7 @@ impl Widget for LabelledRow<'_> {
             Line::from("]").right_aligned().render(area, buffer);
         }
         let inner = area.inner(Margin::new(1, 0));
-        let (text, version) = share_row(self.text, self.version, inner.width);
+        let (text, version) = share_row(self.text, self.version, self.key, inner.width);
         Line::from(Span::styled(text, Modifier::BOLD)).render(inner, buffer);
         Line::from(version).right_aligned().render(inner, buffer);
     }
