@@ -292,7 +292,13 @@ impl Narrator<'_> {
         let is_leader = simulation.primaries().any(|primary| primary == report.node);
         if is_leader && let Some(role) = simulation.settings().protocol.leader_role() {
             let later = simulation.promoted_after(report.node);
-            lines.push(self.finding_line(report, &ReplicaFinding::Leader { role, later }));
+            lines.push(self.finding_line(
+                report,
+                &ReplicaFinding::Leader {
+                    role: role.name(),
+                    later,
+                },
+            ));
         }
         lines
     }

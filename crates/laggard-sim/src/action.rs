@@ -58,7 +58,7 @@ pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;
 pub use protocol::{
-    policy::{Durability, ErrorText, IdleRhythm, ProtocolPolicy, SettingGroup},
+    policy::{Durability, ErrorText, IdleRhythm, LeaderRole, ProtocolPolicy, SettingGroup},
     protocol_options::{Protocol, ProtocolOption, ProtocolOptions},
 };
 pub use retry::{TimeoutHandling, WriteRetries};

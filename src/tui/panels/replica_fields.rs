@@ -428,7 +428,8 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         .settings
         .protocol
         .leader_role()
-        .unwrap_or("primary");
+        .unwrap_or_default()
+        .name();
     let role = match member.role {
         Primary if view.status == NodeStatus::Crashed => format!("was {title}"),
         Primary => title.to_owned(),

@@ -108,7 +108,7 @@ impl CommandPlan {
 
     pub(crate) fn repair(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
         if let Some(leader) = snapshot.view.settings.protocol.leader_role() {
-            return Err(Refusal::NoRepair(leader));
+            return Err(Refusal::NoRepair(leader.name()));
         }
         check_several_replicas(snapshot)?;
         check_up(selection, snapshot)?;

@@ -7,7 +7,9 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, DiscardKind, LossReason},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId, action::NodeFault, data::Version,
+    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId,
+    action::{LeaderRole, NodeFault},
+    data::Version,
     protocol::primary::DiscardReason,
 };
 
@@ -378,7 +380,7 @@ impl CauseBuilder<'_> {
             self.suggest(CauseKind::Failover);
         }
         // The rule speaks of a "primary", which is the wrong word for other kinds of leader.
-        if self.words.leader_role() == "primary" {
+        if self.words.leader_role() == LeaderRole::Primary {
             self.cite(rule::ROLLBACK);
         }
     }

@@ -218,7 +218,7 @@ fn primaries_text(simulation: &Simulation, nodes: &[NodeId]) -> String {
         .settings()
         .protocol
         .leader_role()
-        .unwrap_or("primary");
+        .unwrap_or_default();
     let all: Vec<String> = nodes
         .iter()
         .map(|node| names.node(*node).to_owned())

@@ -5,7 +5,9 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
 };
 use laggard_sim::{
-    KeyId, NodeStatus, OperationOutcome, RunPosition, Simulation, WriteId, data::Version,
+    KeyId, NodeStatus, OperationOutcome, RunPosition, Simulation, WriteId,
+    action::KeyOperation,
+    data::{CrdtUpdate, Version},
 };
 
 use super::{observation::has_write, words::RunWords};
@@ -186,10 +188,9 @@ impl<'a> Symptom<'a> {
         let Some(original) = operation else {
             return "the value".to_owned();
         };
-        let noun = match original.act.verb() {
-            "delete" => "deletion",
-            "add" | "remove" => "update",
-            verb => verb,
+        let noun = match &*original.act {
+            KeyOperation::Update(CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => "update",
+            act => act.verb_forms().noun,
         };
         format!(
             "{} {noun}",

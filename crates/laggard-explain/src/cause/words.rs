@@ -6,7 +6,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
-    action::KeyOperation,
+    action::{KeyOperation, LeaderRole},
     data::{KeyState, Value, Version},
 };
 use laggard_support::text::clip;
@@ -155,9 +155,9 @@ impl<'a> RunWords<'a> {
     }
 
     /// Returns the protocol's word for the replica that takes the writes.
-    pub fn leader_role(self) -> &'static str {
+    pub fn leader_role(self) -> LeaderRole {
         let protocol = &self.simulation().settings().protocol;
-        protocol.leader_role().unwrap_or("primary")
+        protocol.leader_role().unwrap_or_default()
     }
 
     pub(super) fn simulation(self) -> &'a Simulation {

@@ -144,7 +144,8 @@ impl FactWords<'_> {
             .settings
             .protocol
             .leader_role()
-            .unwrap_or("primary");
+            .unwrap_or_default()
+            .name();
         let predicate = match event {
             Event::BecamePrimary { how, .. } => promotion_predicate(how, leader),
             Event::BecameReplica { of: Some(of), .. } => format!("began to follow {}", name(of)),

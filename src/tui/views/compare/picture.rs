@@ -77,6 +77,8 @@ struct Figure {
     name: &'static str,
     value: String,
     is_trouble: bool,
+    /// True if there is nothing to report yet.
+    is_blank: bool,
 }
 
 impl<'a> ComparisonPicture<'a> {
@@ -319,11 +321,8 @@ fn compared_setting(change: &str, this: &Snapshot, other: &Snapshot) -> Option<S
 /// that is zero in both runs is left out, except for stale reads.
 fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     const MAX_FIGURES: usize = 3;
-    let is_blank = |figure: &Figure| {
-        figure.name != "stale reads" && matches!(figure.value.as_str(), "0" | "none yet")
-    };
     let mut pairs: Vec<(Figure, Figure)> = figures(this).into_iter().zip(figures(other)).collect();
-    pairs.retain(|(here, there)| !is_blank(here) || !is_blank(there));
+    pairs.retain(|(here, there)| !here.is_blank || !there.is_blank);
     pairs.shared_sort_by_key(|(here, there)| here == there);
     pairs.truncate(MAX_FIGURES);
     let (here, there) = pairs.into_iter().unzip();
@@ -337,31 +336,35 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
             name,
             value: count.to_string(),
             is_trouble: count > 0,
+            is_blank: count == 0 && kind != AnomalyKind::StaleRead,
         }
     };
-    let plain = |name, value| Figure {
+    let plain = |name, value: Option<String>, blank: &str| Figure {
         name,
-        value,
         is_trouble: false,
+        is_blank: value.is_none(),
+        value: value.unwrap_or_else(|| blank.to_owned()),
     };
+    let duration = |name, kind| plain(name, slowest(snapshot, kind), "none yet");
+    let sent = snapshot.findings.tally.sent;
     [
         trouble("stale reads", AnomalyKind::StaleRead),
         trouble("lost writes", AnomalyKind::LostWrite),
         trouble("failed requests", AnomalyKind::Unavailable),
-        plain("slowest read", slowest(snapshot, OperationKind::Read)),
-        plain("slowest write", slowest(snapshot, OperationKind::Write)),
-        plain("messages", snapshot.findings.tally.sent.to_string()),
+        duration("slowest read", OperationKind::Read),
+        duration("slowest write", OperationKind::Write),
+        plain("messages", (sent > 0).then(|| sent.to_string()), "0"),
     ]
 }
 
 /// Returns the longest time that an operation of this kind took, and says so if that operation
 /// failed. Returns "still waits" if a pending operation has already waited longer.
-fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
+fn slowest(snapshot: &Snapshot, kind: OperationKind) -> Option<String> {
     let now = snapshot.view.position.time;
     let mut slowest_ended: Option<(SimDuration, Option<Failure>)> = None;
     let mut longest_wait = None;
     for operation in snapshot.operations.operations.iter() {
-        if (operation.act.verb() == "read") != (kind == OperationKind::Read) {
+        if operation.act.kind() != kind {
             continue;
         }
         let began = operation.invoked.time();
@@ -376,7 +379,7 @@ fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
             None => longest_wait = longest_wait.max(Some(now.since(began))),
         }
     }
-    match slowest_ended {
+    Some(match slowest_ended {
         _ if longest_wait.is_some()
             && longest_wait >= slowest_ended.map(|(duration, _)| duration) =>
         {
@@ -386,8 +389,8 @@ fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
         Some((duration, Some(failure))) => {
             format!("{} after {}", failure.word(), short_duration(duration))
         }
-        None => "none yet".into(),
-    }
+        None => return None,
+    })
 }
 
 /// Returns what the user must know to read the other run correctly.

@@ -275,7 +275,11 @@ impl Story<'_> {
             Obstacle::Unapplied => format!("{had} received {noun} but not applied it yet"),
             Obstacle::Uncommitted => format!("{had} not finished committing {noun}"),
             Obstacle::Outage(start) => {
-                format!("{was} {} when {}", outage_state(start), self.clause(write)?)
+                format!(
+                    "{was} {} when {}",
+                    Outage::of(start).word(),
+                    self.clause(write)?
+                )
             }
             Obstacle::Partition(_) => format!(
                 "{was} cut off from {} when {} there",
@@ -429,11 +433,14 @@ impl Story<'_> {
             _ => "found too few replicas available".to_owned(),
         };
         text += &shortage;
-        let outages = ["down", "frozen"].into_iter().filter_map(|state| {
-            let starts = faults.iter().filter(|fault| outage_state(fault) == state);
-            let nodes: Vec<NodeId> = starts.filter_map(|fault| node_of(&fault.kind)).collect();
-            (!nodes.is_empty()).then(|| format!("{} {state}", words.replicas_in_prose(&nodes)))
-        });
+        let outages = [Outage::Down, Outage::Frozen]
+            .into_iter()
+            .filter_map(|outage| {
+                let starts = faults.iter().filter(|fault| Outage::of(fault) == outage);
+                let nodes: Vec<NodeId> = starts.filter_map(|fault| node_of(&fault.kind)).collect();
+                (!nodes.is_empty())
+                    .then(|| format!("{} {}", words.replicas_in_prose(&nodes), outage.word()))
+            });
         Some(match join(outages, " and ").as_str() {
             "" => format!("{text}."),
             outages => format!("{text}, with {outages}."),
@@ -449,13 +456,29 @@ fn sentence_case(text: &str) -> String {
     }
 }
 
-fn outage_state(start: &Fact) -> &'static str {
-    match start.kind {
-        EventKind::NodeFault {
-            fault: NodeFault::Freeze,
-            ..
-        } => "frozen",
-        _ => "down",
+/// The way in which a replica is out of service.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outage {
+    Down,
+    Frozen,
+}
+
+impl Outage {
+    fn of(start: &Fact) -> Self {
+        match start.kind {
+            EventKind::NodeFault {
+                fault: NodeFault::Freeze,
+                ..
+            } => Self::Frozen,
+            _ => Self::Down,
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::Down => "down",
+            Self::Frozen => "frozen",
+        }
     }
 }
 

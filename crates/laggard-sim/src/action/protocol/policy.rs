@@ -1,5 +1,7 @@
 //! The questions that the rest of the program asks of any protocol.
 
+use std::fmt;
+
 use crate::{
     action::{
         OperationKind, PromotionMethod,
@@ -11,6 +13,35 @@ use crate::{
 
 /// The message of an error in a preset, followed by the advice on what to write instead.
 pub type ErrorText = (&'static str, &'static str);
+
+/// What a protocol calls the replica that takes writes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum LeaderRole {
+    /// The primary of a replica set.
+    #[default]
+    Primary,
+    /// The leader of a region.
+    Leader,
+    /// The head of a chain.
+    Head,
+}
+
+impl LeaderRole {
+    /// Returns the noun, such as `primary`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Primary => "primary",
+            Self::Leader => "leader",
+            Self::Head => "head",
+        }
+    }
+}
+
+impl fmt::Display for LeaderRole {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
 
 /// The properties of one protocol. The default methods describe a protocol that puts all writes in
 /// one order.
@@ -29,8 +60,8 @@ pub trait ProtocolPolicy {
         false
     }
 
-    /// Returns the name of the replica that takes writes, or `None` if every replica does.
-    fn leader_role(&self) -> Option<&'static str>;
+    /// Returns the role of the replica that takes writes, or `None` if every replica does.
+    fn leader_role(&self) -> Option<LeaderRole>;
 
     /// Returns true if the protocol has this group of settings.
     fn supports(&self, settings: SettingGroup) -> bool;

@@ -1,7 +1,10 @@
 //! The rules of chain replication (van Renesse and Schneider, OSDI 2004).
 
 use crate::{
-    action::{ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, ProtocolPolicy, SettingGroup},
+    action::{
+        ConsistencyLevel, ErrorText, IdleRhythm, LeaderRole, LevelUsage, ProtocolPolicy,
+        SettingGroup,
+    },
     base::SimDuration,
 };
 
@@ -24,8 +27,8 @@ impl Default for ChainPolicy {
 }
 
 impl ProtocolPolicy for ChainPolicy {
-    fn leader_role(&self) -> Option<&'static str> {
-        Some("head")
+    fn leader_role(&self) -> Option<LeaderRole> {
+        Some(LeaderRole::Head)
     }
 
     fn supports(&self, _settings: SettingGroup) -> bool {

@@ -8,8 +8,8 @@ use strum::IntoStaticStr;
 
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LevelError, LevelUsage, OperationKind,
-        ProtocolPolicy, SettingGroup,
+        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LeaderRole, LevelError, LevelUsage,
+        OperationKind, ProtocolPolicy, SettingGroup,
     },
     base::SimDuration,
     data::ConflictResolution,
@@ -73,7 +73,7 @@ impl ProtocolPolicy for LeaderlessPolicy {
         true
     }
 
-    fn leader_role(&self) -> Option<&'static str> {
+    fn leader_role(&self) -> Option<LeaderRole> {
         None
     }
 

@@ -10,8 +10,8 @@ use super::timing::{
 };
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LevelError, LevelUsage, OperationKind,
-        PromotionMethod, ProtocolPolicy, SettingGroup,
+        ConsistencyLevel, Durability, ErrorText, IdleRhythm, LeaderRole, LevelError, LevelUsage,
+        OperationKind, PromotionMethod, ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
     data::ConflictResolution,
@@ -263,11 +263,11 @@ impl PrimaryPolicy {
 
     /// Returns the word for the member that accepts writes. It is "leader" in a table with regions,
     /// where several at once are normal, and "primary" otherwise.
-    pub fn leader_name(&self) -> &'static str {
+    pub fn leader_name(&self) -> LeaderRole {
         if self.regions.is_some() {
-            "leader"
+            LeaderRole::Leader
         } else {
-            "primary"
+            LeaderRole::Primary
         }
     }
 
@@ -356,7 +356,7 @@ impl PrimaryPolicy {
 }
 
 impl ProtocolPolicy for PrimaryPolicy {
-    fn leader_role(&self) -> Option<&'static str> {
+    fn leader_role(&self) -> Option<LeaderRole> {
         Some(self.leader_name())
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Program;
 use crate::{
-    action::{IdleRhythm, ProtocolPolicy, SettingGroup},
+    action::{IdleRhythm, LeaderRole, ProtocolPolicy, SettingGroup},
     base::{NodeId, SimDuration, SimTime},
     data::ConflictResolution,
 };
@@ -76,7 +76,7 @@ impl PartialEq for ProgramPolicy {
 
 /// `has_no_leader` stays false, because it stands for rings, quorums and repairs.
 impl ProtocolPolicy for ProgramPolicy {
-    fn leader_role(&self) -> Option<&'static str> {
+    fn leader_role(&self) -> Option<LeaderRole> {
         None
     }
 

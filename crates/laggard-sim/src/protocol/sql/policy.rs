@@ -8,8 +8,8 @@ use strum::IntoStaticStr;
 use super::timing::{MIN_RTO, NOTE_INTERVAL, STATUS_INTERVAL};
 use crate::{
     action::{
-        ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, PromotionMethod, ProtocolPolicy,
-        SettingGroup,
+        ConsistencyLevel, ErrorText, IdleRhythm, LeaderRole, LevelUsage, PromotionMethod,
+        ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
     net::LatencyDistribution,
@@ -356,8 +356,8 @@ impl SqlPolicy {
 }
 
 impl ProtocolPolicy for SqlPolicy {
-    fn leader_role(&self) -> Option<&'static str> {
-        Some("primary")
+    fn leader_role(&self) -> Option<LeaderRole> {
+        Some(LeaderRole::Primary)
     }
 
     fn supports(&self, settings: SettingGroup) -> bool {
