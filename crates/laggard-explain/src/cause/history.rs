@@ -56,11 +56,11 @@ impl WriteHistory {
     pub fn new(timeline: &Timeline, write: WriteId) -> Option<Self> {
         let mut history = Self::find(timeline, |version| version.id == write)?;
         let mut tracker = WriteTracker::new(timeline, &history.version, history.op);
-        replay(timeline, usize::MAX, |then, fact| {
+        let has_arrived = replay(timeline, usize::MAX, |then, fact| {
             tracker.record(then.simulation(), fact);
         });
         history.facts = tracker.facts;
-        Some(history)
+        has_arrived.then_some(history)
     }
 
     /// Returns a problem that involves the write: it was counted twice, a replica lacks it, or it

@@ -50,7 +50,7 @@ pub(super) fn notable_facts(timeline: &Timeline) -> Vec<Fact> {
 }
 
 /// Plays the run again up to its playhead, and visits each notable fact with the run after its
-/// step. Returns false if that needs more than `steps`.
+/// step. Returns false if that needs more than `steps`, or if the replay refuses a command.
 pub(super) fn replay(
     timeline: &Timeline,
     steps: usize,
@@ -60,8 +60,11 @@ pub(super) fn replay(
     run.set_quiet_time(QuietTime::PassAll);
     for _ in 0..steps {
         let before = run.position().step;
-        if run.replay_step(timeline.log(), timeline.position()) != Ok(true) {
-            return true;
+        match run.replay_step(timeline.log(), timeline.position()) {
+            Ok(true) => {}
+            Ok(false) => return true,
+            // The replay has left the original run, so its facts prove nothing.
+            Err(_) => return false,
         }
         run.fact_log().visit_after(before, |fact| {
             if is_notable(fact) {
