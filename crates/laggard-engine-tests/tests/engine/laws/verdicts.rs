@@ -153,7 +153,8 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         if keys.any(|key| simulation.settings().is_crdt(key)) {
             return Ok(());
         }
-        let live = verdicts(&mut ConsistencyChecker::default(), &timeline);
+        let mut checker = ConsistencyChecker::default();
+        let live = verdicts(&mut checker, &timeline);
         let broken = is_violated_by_values(timeline.history(), simulation);
         let judged = live
             .iter()
@@ -163,8 +164,7 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         // The live verdict may admit that it skipped operations, such as a read that found nothing.
         // The checker of histories may then find a violation that the live verdict misses.
         let skips_operations = judged.is_some_and(|judged| {
-            matches!(judged.verdict, Verdict::Unknown(_))
-                || judged.says.contains("could not be judged")
+            matches!(judged.verdict, Verdict::Unknown(_)) || checker.unjudged() > 0
         });
         let agree = broken.ok().is_none_or(|broken| broken == is_violated)
             || has_write_in_a_busy_instant(timeline.history());
@@ -216,11 +216,7 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
             );
             // Conversely, if a client has observed a violation of one of the three guarantees, PRAM
             // does not hold. It may be unknown, because a long history is checked in windows.
-            let pram = live
-                .iter()
-                .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
-            let skips_operations =
-                pram.is_some_and(|pram| pram.says.contains("could not be judged"));
+            let skips_operations = judge.unjudged() > 0;
             let shown = live.iter().any(is_observed_violation_of_pram);
             prop_assert!(
                 statuses[0] != Status::Holds || skips_operations || !shown,
