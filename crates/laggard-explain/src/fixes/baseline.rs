@@ -17,7 +17,8 @@ use super::{
 };
 use crate::{
     cause::{Cause, CauseDepth, CauseKind},
-    operation_of, simplification_lines,
+    narrate::operation_of,
+    simplifications::simplification_lines,
 };
 
 /// The unchanged run, which has the problem.

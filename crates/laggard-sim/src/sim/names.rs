@@ -4,9 +4,8 @@ use std::{fmt, sync::Arc};
 
 use laggard_support::text::capitalize;
 
-use super::phrase::WriteName;
+use super::phrase::{Phrase, WriteName};
 use crate::{
-    Phrase,
     base::{CacheId, ChunkedList, ClientId, KeyId, NodeId},
     data::{Value, Verb, Version, VersionName},
     protocol::{ActorIds, actor_name},

@@ -2,7 +2,7 @@
 
 use std::{fmt, ops::Range};
 
-use crate::{KeyId, data::Value};
+use crate::{base::KeyId, data::Value};
 
 /// Joins strings and [`Phrase`]s into one phrase.
 #[macro_export]
