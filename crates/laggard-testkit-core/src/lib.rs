@@ -7,8 +7,10 @@ mod missing;
 mod presets;
 mod random;
 mod runs;
+mod sample;
 
 pub use missing::missing;
 pub use presets::{lesson_names, preset_names, preset_text, repository};
 pub use random::{TestRng, expect_at_least, proptest_config, rng, seeds};
-pub use runs::{runs, sample, sampled};
+pub use runs::{runs, sampled};
+pub use sample::sample;

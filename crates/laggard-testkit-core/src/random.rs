@@ -70,7 +70,7 @@ thread_local! {
     static CONFIGS: Cell<u64> = const { Cell::new(0) };
 }
 
-fn seed() -> u32 {
+pub(crate) fn seed() -> u32 {
     static HOOK: Once = Once::new();
     HOOK.call_once(print_command_on_panic);
 

@@ -10,7 +10,7 @@
 use std::env;
 
 /// Plain `cargo test` tries this fraction of a sample.
-const QUICK_DIVISOR: u32 = 6;
+pub(crate) const QUICK_DIVISOR: u32 = 6;
 
 #[derive(PartialEq, Eq)]
 pub(crate) enum Runs {
@@ -50,19 +50,4 @@ pub fn runs(more: u32, all: u32) -> u32 {
 /// Works like [`runs`], with a sixth of `all` for `RUNS=more`.
 pub fn sampled(all: u32) -> u32 {
     runs(all.div_ceil(6), all)
-}
-
-/// Returns the first item, and then every `nth` if `RUNS` is `more`. By default, the distance is six
-/// times as large. With any other `RUNS`, it returns all items.
-///
-/// # Panics
-///
-/// Panics if `nth` is 0, or if `RUNS` has an invalid value.
-pub fn sample<I: IntoIterator>(items: I, nth: usize) -> impl Iterator<Item = I::Item> {
-    let interval = match Runs::chosen() {
-        Runs::Few => nth * QUICK_DIVISOR as usize,
-        Runs::More => nth,
-        Runs::All | Runs::Exactly(_) => 1,
-    };
-    items.into_iter().step_by(interval)
 }
