@@ -9,7 +9,8 @@ use laggard_sim::{
             LastOperation, LastRead, LostWrites, Not, Primary, Refused, Replica, Settled,
             StaleReads, TimeToConsistency, TimedOut, Upholds, Violated,
         },
-        CountRange, OperationCondition, OperationKind, ReadCondition, ReplicaCondition,
+        CountRange, ExpectedOutcome, OperationCondition, OperationKind, ReadCondition,
+        ReplicaCondition,
     },
     data::Value,
     scenario::{ScriptStep, StepAction, StepTiming},
@@ -122,7 +123,9 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
                 "write"
             };
             let expected = match expected {
-                OperationCondition::Outcome(outcome) => format!("is {}", outcome.description()),
+                OperationCondition::Outcome(ExpectedOutcome::Ok) => "is OK".to_owned(),
+                OperationCondition::Outcome(ExpectedOutcome::Stale) => "is stale".to_owned(),
+                OperationCondition::Outcome(ExpectedOutcome::Error) => "fails".to_owned(),
                 OperationCondition::TookAtLeast(span) => format!("takes at least {span}"),
             };
             format!("a {operation} {expected}{}", for_client(client))

@@ -381,11 +381,12 @@ impl<'a> ConditionJudge<'a> {
             OperationCondition::TookAtLeast(span) => took >= span,
         };
         let mismatch = || {
-            format!(
-                "the last {} took {took} and was {}",
-                operation.act.verb(),
-                outcome.description()
-            )
+            let ending = match outcome {
+                ExpectedOutcome::Ok => "was OK",
+                ExpectedOutcome::Stale => "was stale",
+                ExpectedOutcome::Error => "failed",
+            };
+            format!("the last {} took {took} and {ending}", operation.act.verb())
         };
         self.verdict((!holds).then_some(&mismatch), returned.position)
     }

@@ -202,17 +202,6 @@ pub enum SessionGuarantee {
     WritesFollowReads,
 }
 
-impl ExpectedOutcome {
-    /// Returns the outcome in words that can follow "is".
-    pub fn description(self) -> &'static str {
-        match self {
-            Self::Ok => "OK",
-            Self::Error => "an error",
-            Self::Stale => "stale",
-        }
-    }
-}
-
 impl HistoryModel {
     /// Returns the name of the model for sentences.
     pub fn name(self) -> &'static str {
