@@ -466,7 +466,7 @@ fn frequency_choice(frequency: Frequency, context: Context<'_>) -> Choice {
         |name: &str, meaning: &str| Choice::new(name, meaning).written("anti_entropy", name);
     match frequency {
         Frequency::Never => {
-            let meaning = "no background repair: a replica may miss a write for ever";
+            let meaning = "replicas never compare their data, so one may miss a write for ever";
             named("off", meaning).by_setting(AntiEntropySchedule::Off)
         }
         Frequency::AfterFault => {
