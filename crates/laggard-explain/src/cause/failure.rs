@@ -21,7 +21,6 @@ use crate::sentences::Failure;
 /// The members whose votes decide a failover.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Voters {
-    pub(crate) total: usize,
     pub(crate) running: usize,
     /// The number of them that must agree.
     pub(super) needed: usize,
@@ -40,7 +39,6 @@ impl Voters {
         };
         let running = nodes.iter().filter(|node| is_running(simulation, **node));
         Some(Self {
-            total: nodes.len(),
             running: running.count(),
             needed: (nodes.len() / 2 + 1).max(quorum.into()),
         })
