@@ -1,4 +1,4 @@
-# says: b remained an owner when the replication factor changed
+# says: b kept the key when N changed, but those with the write did not
 title: A read is stale because a smaller N has dropped the replicas that have the write
 data: {x: 0}
 script:

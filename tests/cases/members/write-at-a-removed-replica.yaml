@@ -1,4 +1,4 @@
-# says: the replica that stores it has left the cluster
+# says: cannot get the write from a replica that has left the cluster
 title: A read misses a write because the replica that has it has left the cluster
 system: redis
 data: {x: 1}

@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{KeyOperation, LeaderRole},
     data::{KeyState, Value, Version},
 };
-use laggard_support::text::clip;
+use laggard_support::text::{clip, compact_value};
 
 use crate::sentences::{
     ConflictRule, WriteKind, WriteWords, client_name, is_second_person, literal, mid_sentence,
@@ -405,7 +405,7 @@ impl<'a> RunWords<'a> {
             KEY_PREFIX_WIDTH,
             "…",
         );
-        short_value(&format!("{name}={value}"))
+        short_value(&format!("{name}={}", compact_value(value)))
     }
 }
 

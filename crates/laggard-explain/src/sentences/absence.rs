@@ -18,23 +18,21 @@ pub(crate) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
             "joined without a bootstrap, so it copied no data"
         }
         AbsenceCause::Gap(GapKind::TookOver, _) => {
-            "took over the key when the membership changed, but did not receive the write"
+            "took over the key when the membership changed, but not the write"
         }
         AbsenceCause::Gap(GapKind::Replaced, _) => {
             "replaced a lost machine, and its copy lacked the write"
         }
         AbsenceCause::Gap(GapKind::CleanedUp, _) => "deleted the key in a cleanup",
         AbsenceCause::MembersChanged(_) => {
-            "remained an owner when the membership changed, but the nodes that had the write \
-             stopped being owners"
+            "kept the key when members changed, but those with the write did not"
         }
         AbsenceCause::HoldersRemoved(_) => {
-            "remained an owner when the replication factor changed, but the nodes that had the \
-             write stopped being owners"
+            "kept the key when N changed, but those with the write did not"
         }
         AbsenceCause::HasLeft => "has left the cluster and receives no more writes",
         AbsenceCause::HoldersLeft => {
-            "cannot receive the write, because the replica that stores it has left the cluster"
+            "cannot get the write from a replica that has left the cluster"
         }
         AbsenceCause::Hinted => "has not yet received the hint that contains the write",
         AbsenceCause::WasDown => "was down when the write was made",

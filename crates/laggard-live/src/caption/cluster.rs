@@ -319,6 +319,16 @@ impl Captions<'_> {
             later.wrote(),
             later.replica
         );
+        let lead = first_fitting(
+            lead,
+            format!(
+                "{} wrote at {}, and {} wrote at {}.",
+                earlier.client,
+                earlier.replica,
+                mid_sentence(&later.client),
+                later.replica
+            ),
+        );
         let pair = [written_version(first)?, written_version(second)?];
         let extent = if self.has_third_concurrent_write(pair) {
             "A third write conflicts too."

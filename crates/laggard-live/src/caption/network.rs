@@ -307,7 +307,10 @@ impl Captions<'_> {
             copy,
             CopyState::WillBeLost | CopyState::Dropped(DropReason::Lost, _)
         ) {
-            return copy.text(write, replica);
+            return first_fitting(
+                copy.text(write, replica),
+                CopyState::Missing.text(write, replica),
+            );
         }
         let settings = &self.snapshot.view.settings;
         let resent = settings.leaderless().and_then(|policy| policy.retransmit);
