@@ -376,6 +376,13 @@ impl Captions<'_> {
         if entry.value.shows_nothing() {
             return format!("{subject} answers \"not found\" {until}.");
         }
+        // A store that has lost its data is behind its cache.
+        let mut owners = simulation.owners(key);
+        if owners.all(|node| simulation.held(node, key).newest() < entry.value.newest())
+            && self.snapshot.cache_staleness(cache, key).is_none()
+        {
+            return format!("{subject} serves {value} {until}.");
+        }
         format!("{subject} serves the old {value} {until}.")
     }
 
