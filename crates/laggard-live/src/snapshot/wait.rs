@@ -4,7 +4,7 @@ use laggard_explain::cause::RunWords;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
     KeyId, MessageView, NodeId, OperationId, OperationOutcome, SimDuration, SimTime, Simulation,
-    action::{Command, ConsistencyLevel, SettingChange},
+    action::{Command, ConsistencyLevel},
 };
 
 use crate::snapshot::Snapshot;
@@ -228,16 +228,13 @@ impl Snapshot {
             return None;
         }
 
-        // If the timeout has changed since the operation began, the present setting may not apply
-        // to it.
+        // If a setting has changed since the operation began, the present ones may not apply to it.
         let faults = self.operations.faults.iter().rev();
         let mut later_faults = faults.take_while(|fault| fault.position > operation.invoked);
         let has_changed = later_faults.any(|fault| {
             matches!(&fault.kind, FaultKind::Turned(command)
-                if matches!(**command, Command::Set(SettingChange::Timeout(_))))
+                if matches!(**command, Command::Set(_)))
         });
-        client
-            .timeout
-            .or((!has_changed).then_some(settings.timeout))
+        (!has_changed).then(|| client.timeout.unwrap_or(settings.timeout))
     }
 }
