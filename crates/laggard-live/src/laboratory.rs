@@ -174,8 +174,23 @@ impl Laboratory {
             self.timeline.next_at()
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
-        let candidates = [event, other_run, awaited];
+        let candidates = [event, other_run, awaited, self.next_partition_timeout()];
         candidates.into_iter().flatten().min()
+    }
+
+    /// Returns the next time at which replicas give up on those behind a partition. That is no event,
+    /// but it changes what each side can do.
+    fn next_partition_timeout(&self) -> Option<SimTime> {
+        let simulation = self.timeline.simulation();
+        let timeout = simulation.settings().leaderless()?.partition_timeout?;
+        let times = simulation
+            .partitions()
+            .active()
+            .iter()
+            .map(|partition| partition.since + timeout);
+        times
+            .filter(|time| *time > simulation.position().time)
+            .min()
     }
 
     /// Returns the time of the next event, visible or not, or `None` if the clock is stopped. This

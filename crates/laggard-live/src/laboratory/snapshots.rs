@@ -50,7 +50,9 @@ impl Laboratory {
     ) -> Snapshot {
         let explanation = self.diagnoses.explanation(&self.timeline, self.clock());
         let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
-        let is_idle = self.is_running() && self.next_visible_at().is_none();
+        // A prompt, and the totals of a burst of operations, disappear when the clock moves on.
+        let will_lapse = self.shows_prompt() || base.has_recent_burst();
+        let is_idle = self.is_running() && self.next_visible_at().is_none() && !will_lapse;
         let forecast = self.forecaster.at(&self.timeline, awaited);
         let diagnosis = DiagnosisView {
             explained: self.diagnoses.explained,

@@ -20,6 +20,11 @@ impl Snapshot {
         if self.run.simulation().workload_running() {
             return self.has_fast_workload();
         }
+        self.has_recent_burst()
+    }
+
+    /// Returns true if the latest operations came too quickly to follow by eye, and only just now.
+    pub(crate) fn has_recent_burst(&self) -> bool {
         let now = self.run.position().time;
         let mut newest_first = self.operations.operations.iter().rev();
         newest_first
