@@ -495,7 +495,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     let level = if snapshot.view.runs_program() {
         0
     } else {
-        widest(levels).clamp(5, 12)
+        widest(levels).max(5)
     };
     let invocations = operations.iter().map(|operation| operation.invoked.time());
     let times = invocations.chain(
@@ -506,13 +506,25 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
             .map(|event| event.position.time),
     );
     let time = widest(times.map(|at| at.to_string().len())).max(MIN_TIME_WIDTH);
-    let replica = widest(view.replicas.iter().map(|replica| replica.name.width())).clamp(5, 12);
-    let reads_of_siblings = operations.iter().filter(|operation| {
-        operation
-            .found()
-            .is_some_and(|held| held.versions().len() > 1)
-    });
-    let what = widest(reads_of_siblings.map(|read| cell_width(&operation_cell(read))));
+    let caches = snapshot
+        .scenario
+        .cache_ids()
+        .filter_map(|cache| snapshot.cache_name(cache));
+    let places = view
+        .replicas
+        .iter()
+        .map(|replica| &*replica.name)
+        .chain(caches);
+    let replica = widest(places.map(UnicodeWidthStr::width)).max(5);
+    // A workload has thousands of operations, and its single values are short.
+    let may_be_wide = |operation: &&RunOperation| {
+        !operation.by_workload
+            || operation
+                .found()
+                .is_some_and(|held| held.versions().len() > 1)
+    };
+    let wide = operations.iter().filter(may_be_wide);
+    let what = widest(wide.map(|operation| cell_width(&operation_cell(operation))));
     let mut anomalies = snapshot.run.ledger().anomalies().iter();
     let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
         GUARANTEE_VERDICT_WIDTH
@@ -522,11 +534,11 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
 
     vec![
         TableColumn::new("time", time..=time),
-        TableColumn::new("who", client.clamp(3, 10)..=client.clamp(3, 16)).drop_priority(1),
-        TableColumn::new("key", key.min(10)..=key.min(20)).drop_priority(3),
+        TableColumn::new("who", client.clamp(3, 10)..=client.max(3)).drop_priority(1),
+        TableColumn::new("key", key.min(10)..=key).drop_priority(3),
         TableColumn::new("what", 16..=what.max(28)),
-        TableColumn::new("at", replica..=replica).drop_priority(4),
-        TableColumn::new("level", level..=level).drop_priority(5),
+        TableColumn::new("at", replica.min(12)..=replica).drop_priority(4),
+        TableColumn::new("level", level.min(12)..=level).drop_priority(5),
         TableColumn::new("verdict", verdict..=34),
     ]
 }
