@@ -212,6 +212,7 @@ impl<'a> ClusterPicture<'a> {
             cards[place.node.index()] = place.area;
         }
         layout.keys = scene.drawn_keys.take();
+        layout.large_verdicts = scene.large_verdicts.take();
         layout.regions = scene.regions;
         layout
     }

@@ -18,7 +18,7 @@ use crate::tui::{
 const MAX_DROP_DISTANCE: u16 = 12;
 
 /// The areas of the last frame that the mouse and the arrow keys refer to.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct LastFrame {
     pub(crate) size: Size,
     /// The position of the text cursor while the user types.
@@ -62,7 +62,7 @@ pub struct LastFrame {
 }
 
 /// The visible part of the settings panel.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct SettingsLayout {
     /// The index of the first visible row.
     pub(crate) first: usize,

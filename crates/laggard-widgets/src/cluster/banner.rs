@@ -111,11 +111,17 @@ impl Banner {
         row_if(with_margins(&self.subject, width).is_some())
     }
 
-    /// Fills `area`, and writes the longest form that fits in its middle.
-    pub(super) fn draw(&self, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
+    /// Fills `area`, and writes the longest form that fits in its middle. Returns that form if it
+    /// is drawn in block letters.
+    pub(super) fn draw(
+        &self,
+        area: Rect,
+        styles: Styles<'_>,
+        buffer: &mut Buffer,
+    ) -> Option<String> {
         let area = area.intersection(buffer.area);
         if area.is_empty() {
-            return;
+            return None;
         }
         let style = self.style(styles);
         let letters = self.letters(area.as_size(), styles);
@@ -132,8 +138,10 @@ impl Banner {
         }
 
         let Some(letters) = letters else {
-            return draw_centred(&self.lines(area.as_size()), area, style, buffer);
+            draw_centred(&self.lines(area.as_size()), area, style, buffer);
+            return None;
         };
+        let word = &self.forms[0];
         // The subject has a strip of its own, which keeps it away from the letters.
         let [subject, band] = split_top(area, self.subject_rows(area.width));
         Self::new(Tone::Strong, &self.subject).draw(subject, styles, buffer);
@@ -142,16 +150,20 @@ impl Banner {
                 let [_, below_margin] = split_top(band, 1);
                 capitals.draw(below_margin, style, buffer);
             }
-            Letters::Tall(size) => {
-                let word = &self.forms[0];
-                BlockLetters { word, size, style }.render(band, buffer);
-            }
+            Letters::Tall(size) => BlockLetters { word, size, style }.render(band, buffer),
         }
+        Some(word.clone())
     }
 
     /// Draws only the word, in a band of [`LETTERED_HEIGHT`] rows. Half a row stays free above it.
-    pub(super) fn draw_word(&self, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
-        Self::new(self.tone, &self.forms).draw(area, styles, buffer);
+    /// Returns the same as [`Self::draw`].
+    pub(super) fn draw_word(
+        &self,
+        area: Rect,
+        styles: Styles<'_>,
+        buffer: &mut Buffer,
+    ) -> Option<String> {
+        let word = Self::new(self.tone, &self.forms).draw(area, styles, buffer);
         if let Some(fill) = self.style(styles).bg {
             let [top, _] = split_top(area, 1);
             for position in top.intersection(buffer.area).positions() {
@@ -161,6 +173,7 @@ impl Banner {
                 buffer[position].set_char('▀').set_style(style);
             }
         }
+        word
     }
 
     /// Returns the lines of a banner without block letters. The text gives up its margins only if

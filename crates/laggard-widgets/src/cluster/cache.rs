@@ -286,9 +286,9 @@ impl<'a> CacheAndStore<'a> {
                 .verdict_at(VerdictPlace::Cache(self.cache), view.key()),
             ..self.card(view)
         };
+        let rows = self.scene.key_rows(card.height);
         self.scene
-            .key_rows(card.height)
-            .draw(&[card], card.width, content, buffer);
+            .note_large_verdicts(rows.draw(&[card], card.width, content, buffer));
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.

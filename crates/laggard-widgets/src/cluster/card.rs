@@ -297,7 +297,8 @@ impl Card {
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words` and
 /// `least_width`, which the cards may have later. A card that has no room for the letters below its
-/// banner gets smaller ones, which changes no other card.
+/// banner gets smaller ones, which changes no other card. Returns the verdicts that are drawn in
+/// block letters.
 pub(super) fn draw_cards(
     cards: &[Card],
     areas: &[Rect],
@@ -305,7 +306,7 @@ pub(super) fn draw_cards(
     least_width: u16,
     styles: Styles<'_>,
     buffer: &mut Buffer,
-) {
+) -> Vec<String> {
     let mut room = Size::new(least_width, u16::MAX);
     for (card, area) in cards.iter().zip(areas) {
         room.width = room.width.min(area.width);
@@ -323,14 +324,16 @@ pub(super) fn draw_cards(
         room = Size::ZERO;
     }
     let letters = LetterSize::largest(&words, room);
+    let mut large_verdicts = Vec::new();
     for (card, area) in cards.iter().zip(areas) {
-        CardWidget {
+        let widget = CardWidget {
             card,
             styles,
             letters,
-        }
-        .render(*area, buffer);
+        };
+        large_verdicts.extend(widget.draw(*area, buffer));
     }
+    large_verdicts
 }
 
 /// Returns the dimmed fill of a value at a frozen replica.
@@ -400,9 +403,10 @@ pub(super) struct CardWidget<'a> {
     pub(super) letters: Option<LetterSize>,
 }
 
-impl Widget for CardWidget<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
-        let area = self.render_banner(area.intersection(buffer.area), buffer);
+impl CardWidget<'_> {
+    /// Draws the card. Returns its verdict if that is drawn in block letters.
+    fn draw(self, area: Rect, buffer: &mut Buffer) -> Option<String> {
+        let (area, large_verdict) = self.render_banner(area.intersection(buffer.area), buffer);
         match &self.card.key {
             _ if area.is_empty() => {}
             Some(key) if !self.has_room_for_equation(key, area) => {
@@ -411,10 +415,9 @@ impl Widget for CardWidget<'_> {
             }
             _ => self.render_value(area, buffer),
         }
+        large_verdict
     }
-}
 
-impl CardWidget<'_> {
     /// Returns true if the key is named before its value, and not before its version.
     fn has_room_for_equation(&self, key: &CardKey, area: Rect) -> bool {
         let card = self.card;
@@ -485,10 +488,11 @@ impl CardWidget<'_> {
         }
     }
 
-    /// Draws the banner if it has room. Returns the rest of the card.
-    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> Rect {
+    /// Draws the banner if it has room. Returns the rest of the card, and the banner's word if that
+    /// is drawn in block letters.
+    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> (Rect, Option<String>) {
         let Some(banner) = &self.card.banner else {
-            return area;
+            return (area, None);
         };
         let room = Size::new(area.width, self.card.banner_rows(banner, area.as_size()));
         if room.height == 0 && self.card.key.is_some() && banner.is_event() {
@@ -501,13 +505,11 @@ impl CardWidget<'_> {
                 Constraint::Fill(1),
                 Constraint::Length(half + u16::from(is_full)),
             ]));
-            banner.draw(event, self.styles, buffer);
-            return value;
+            return (value, banner.draw(event, self.styles, buffer));
         }
 
         let [top, rest] = split_top(area, banner.height(room, self.styles));
-        banner.draw(top, self.styles, buffer);
-        rest
+        (rest, banner.draw(top, self.styles, buffer))
     }
 
     /// Returns the size of the block letters for `word`, or `None` to draw it in bold text.
@@ -597,8 +599,10 @@ impl CardWidget<'_> {
         } else {
             " "
         };
-        Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
-            .render(inner, buffer);
+        if !version.is_empty() {
+            Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
+                .render(inner, buffer);
+        }
         let fits = |note: &&String| version.width() + gap + note.width() <= room;
         if let Some(note) = self.card.note.iter().find(fits) {
             let plain = Style::new().remove_modifier(Modifier::BOLD);

@@ -45,14 +45,15 @@ impl<'a> KeyRows<'a> {
     }
 
     /// Draws a card in each of `areas`. `card_at` returns what the area with an index shows of a key.
-    /// Block letters also suit a card of `least_width`.
+    /// Block letters also suit a card of `least_width`. Returns the verdicts in block letters.
     pub(super) fn draw(
         &self,
         areas: &[Rect],
         least_width: u16,
         card_at: impl Fn(&KeyView, usize) -> Card,
         buffer: &mut Buffer,
-    ) {
+    ) -> Vec<String> {
+        let mut large_verdicts = Vec::new();
         let has_several = self.views.len() > 1;
         let words: Vec<String> = self
             .views
@@ -80,8 +81,16 @@ impl<'a> KeyRows<'a> {
                 colours: &colours,
                 ..self.styles
             };
-            draw_cards(&cards, &rows, words.clone(), least_width, styles, buffer);
+            large_verdicts.extend(draw_cards(
+                &cards,
+                &rows,
+                words.clone(),
+                least_width,
+                styles,
+                buffer,
+            ));
         }
+        large_verdicts
     }
 
     /// Returns the part of `card` for the key with this index. Blank rows separate the keys if that

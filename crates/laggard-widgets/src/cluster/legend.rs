@@ -191,7 +191,8 @@ impl<'a> Legend<'a> {
             (area.height / 5 * 2).clamp(1, MAX_BANNER_HEIGHT),
         );
         let [top, rest] = split_top(area, banner.height(room, styles));
-        banner.draw(top, styles, buffer);
+        self.scene
+            .note_large_verdicts(banner.draw(top, styles, buffer));
         self.draw_entries(rest, is_column, false, buffer);
     }
 

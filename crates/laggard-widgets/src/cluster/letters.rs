@@ -4,7 +4,7 @@
 //! stroke goes on in the next cell. So a vertical stroke always fills whole cells, which are drawn
 //! as background, and half blocks are only used for horizontal strokes.
 
-use std::ops::Range;
+use std::{collections::BTreeMap, ops::Range, sync::LazyLock};
 
 use laggard_term::paint::cells;
 use ratatui::{
@@ -97,6 +97,18 @@ const LETTERS: &[(char, &str)] = &[
     (' ', "."),
 ];
 
+/// The pixel columns of each letter. A frame tries many sizes, so [`LETTERS`] is read only once.
+static COLUMNS: LazyLock<BTreeMap<char, Vec<u16>>> = LazyLock::new(|| {
+    let columns = |rows: &str| {
+        let width = rows.find(' ').unwrap_or(rows.len());
+        (0..width).map(|x| column_bits(rows, x)).collect()
+    };
+    LETTERS
+        .iter()
+        .map(|(letter, rows)| (*letter, columns(rows)))
+        .collect()
+});
+
 /// The size of block letters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LetterSize {
@@ -165,14 +177,14 @@ impl LetterSize {
     fn columns(self, word: &str) -> Option<Vec<u16>> {
         let mut columns = Vec::new();
         for letter in word.chars() {
-            let (_, rows) = LETTERS.iter().find(|(known, _)| *known == letter)?;
+            let pixels = COLUMNS.get(&letter)?;
             if !columns.is_empty() {
                 columns.resize(columns.len() + self.scale, 0);
             }
-            for x in 0..rows.find(' ').unwrap_or(rows.len()) {
+            for (x, bits) in pixels.iter().enumerate() {
                 let is_stretched = x == 1 && STRETCHABLE.contains(letter);
                 let repeats = if is_stretched { self.stretch } else { 1 };
-                columns.resize(columns.len() + repeats * self.scale, column_bits(rows, x));
+                columns.resize(columns.len() + repeats * self.scale, *bits);
             }
         }
         Some(columns)

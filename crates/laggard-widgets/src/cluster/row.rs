@@ -425,9 +425,8 @@ impl<'a> CardRow<'a> {
         let mut labels = self.card_labels(has_banners.then_some(&quorums));
         if let Some(verdict) = enlarged.filter(|_| !below.layers.verdict.is_empty()) {
             labels.extend(verdict.subject_label(scene.snapshot));
-            verdict
-                .banner
-                .draw_word(below.layers.verdict, scene.styles, buffer);
+            let band = below.layers.verdict;
+            scene.note_large_verdicts(verdict.banner.draw_word(band, scene.styles, buffer));
         }
         let faces = draw_printed_lines(
             scene.snapshot,

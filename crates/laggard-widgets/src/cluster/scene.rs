@@ -92,6 +92,8 @@ pub(super) struct Scene<'a> {
     pub(super) acting: Option<ActingClient>,
     /// The keys that the cards have had room for. It is empty until cards are drawn.
     pub(super) drawn_keys: RefCell<Vec<KeyId>>,
+    /// The verdicts that have been drawn in block letters.
+    pub(super) large_verdicts: RefCell<Vec<String>>,
 }
 
 impl<'a> Scene<'a> {
@@ -115,6 +117,7 @@ impl<'a> Scene<'a> {
             views: key_views(snapshot, &keys),
             acting: options.acting,
             drawn_keys: RefCell::default(),
+            large_verdicts: RefCell::default(),
             clients: Vec::new(),
             chips: Vec::new(),
             fork: None,
@@ -374,9 +377,13 @@ impl<'a> Scene<'a> {
                 });
             self.card(view, node, label)
         };
-        rows.draw(&areas, least_width, card_at, buffer);
+        self.note_large_verdicts(rows.draw(&areas, least_width, card_at, buffer));
         self.drawn_keys
             .replace(rows.views.iter().map(KeyView::key).collect());
+    }
+
+    pub(super) fn note_large_verdicts(&self, words: impl IntoIterator<Item = String>) {
+        self.large_verdicts.borrow_mut().extend(words);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its

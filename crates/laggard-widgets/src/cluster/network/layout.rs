@@ -20,6 +20,8 @@ pub struct NetworkLayout {
     pub layers: Vec<(Layer, Rect)>,
     /// The keys on the cards, from the top. The list is empty if the replicas are too small for cards.
     pub keys: Vec<KeyId>,
+    /// The verdicts that are drawn in block letters, which the cells do not hold as text.
+    pub large_verdicts: Vec<String>,
     /// What the clients' row and the cards tell.
     pub regions: Regions,
 }
