@@ -39,7 +39,6 @@ mod key_scenes;
 mod keys;
 mod label_laws;
 mod last_action;
-mod lectures;
 mod lesson_claims;
 mod live;
 mod long_runs;
@@ -59,7 +58,6 @@ mod prompts;
 mod properties;
 mod question_laws;
 mod random;
-mod random_user;
 mod region_laws;
 pub(crate) mod regions;
 mod rehearsal;
@@ -84,10 +82,9 @@ mod travel;
 mod truth;
 mod tutorial;
 mod verdicts;
+mod walk;
 mod wishes;
 mod zones;
-
-use proptest::{collection::vec, sample::select, strategy::Strategy};
 
 /// A named state of the screen. It is played only on demand, because playing all states is slow.
 struct State {
@@ -109,22 +106,4 @@ fn play_sample(
 ) -> impl Iterator<Item = (&'static str, driver::Driver)> {
     let sampled = laggard_testkit::sample(states, nth);
     sampled.map(|state| (state.name, (state.play)()))
-}
-
-/// Returns sequences of about `length` of the `choices`, which shrink by leaving choices out.
-///
-/// Every law starts from the same seed, so a loop passes a new `variant` to get other sequences.
-fn key_sequences(
-    mut choices: Vec<String>,
-    length: usize,
-    variant: usize,
-) -> impl Strategy<Value = Vec<String>> {
-    let count = choices.len();
-    choices.rotate_left(variant % count);
-    // A selection shrinks towards its first item. The extra draws make up for the empty ones.
-    choices.insert(0, String::new());
-    vec(select(choices), length + length.div_ceil(count)).prop_map(|mut sequence| {
-        sequence.retain(|keys| !keys.is_empty());
-        sequence
-    })
 }

@@ -1,11 +1,11 @@
-//! Every claim of a caption is true, and the caption fits two rows, in all presets and under random
-//! keys.
+//! Every claim of a caption is true, and the caption fits two rows, along every script and in the
+//! walk.
 
 use std::collections::BTreeSet;
 
 use laggard_explain::{
     cause::{Event, RunWords, short_name},
-    sentences::{CopyState, name_list, short_duration, values_text},
+    sentences::{CopyState, name_list, short_duration},
 };
 use laggard_live::{
     MitigationKind, Snapshot,
@@ -19,21 +19,37 @@ use laggard_sim::{
     protocol::{MembershipEvent, ReplicaRole},
 };
 use laggard_support::text::capitalize;
-use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
+use laggard_testkit::{expect_at_least, sample, scenario};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
     cache::{SEVERAL, servers},
     driver::{Driver, favourite_colour},
-    key_sequences,
+    walk::{Extra, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised, require},
 };
 use crate::{
     presets::builtin_presets,
-    tui::frame::{
-        caption::Caption,
-        key_line::{KeyLine, MAX_KEYS},
+    tui::{
+        frame::{caption::Caption, key_line::MAX_KEYS},
+        keys::Action,
     },
 };
+
+pub(super) const LAWS: &[Law] = &[
+    Law::when("the caption is true", Moment::has_new_state, |it| {
+        is_true(&it.newest)
+    }),
+    Law::when("the caption fits two rows", Moment::has_new_state, |it| {
+        fits_two_rows(&it.newest)
+    }),
+    Law::when(
+        "a cause has at most ten lines",
+        |it| it.newest.diagnosis.explanation.cause.is_some(),
+        has_a_short_cause,
+    )
+    .at_least(2),
+    Law::always("the line of keys has few keys", has_few_keys),
+];
 
 /// The width of a caption on a screen of 80 columns.
 const WIDTH: u16 = 78;
@@ -187,6 +203,35 @@ fn two_primaries_are_split_brain_and_an_anomaly_once_both_have_taken_a_write() {
 }
 
 #[test]
+fn no_timeout_is_promised_for_a_read_whose_cache_was_switched_off() {
+    let start = Start::new(servers("cluster: {replicas: 3}", SEVERAL[1]));
+    assert_laws_hold(
+        &start,
+        r#"d Enter r (1 s) Space : "cache off" Enter Space (1 s);"#,
+    );
+}
+
+#[test]
+fn a_long_reason_for_a_missing_write_gives_way_to_a_short_sentence() {
+    let cluster = improvised(4, SYSTEMS[0], Extra::Cache("latency: 1s"));
+    let keys = r#"3 c 1 w (6 s) 3 C : "remove-replica" Enter (12 s) r 1 r (12 s);"#;
+    assert_laws_hold(&Start::new(cluster), keys);
+}
+
+#[test]
+fn an_entry_is_not_called_old_if_the_store_has_lost_it() {
+    let start = Start::new(servers("cluster: {replicas: 1}", SEVERAL[3]));
+    assert_laws_hold(&start, r#"r (12 s) r : "add-empty-replica" Enter (1 s);"#);
+}
+
+#[test]
+fn a_json_value_is_shortened_in_the_same_way_beside_its_key() {
+    let mut driver = Driver::built_in("user-profile");
+    driver.keys("W4 key=qc⏎a2pw1w");
+    assert!(!caption(&driver).contains('{'), "{}", caption(&driver));
+}
+
+#[test]
 fn an_exported_caption_names_no_key() {
     let driver = Driver::after(3, "w");
     let exported = Caption::of_snapshot(&driver.snapshot(), driver.ui.styles());
@@ -203,10 +248,7 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
         .and_then(|keys| keys.find("w write"))
         .expect("the key for writing");
     let at = ratatui::layout::Position::new(u16::try_from(column).expect("a column"), 23);
-    assert_eq!(
-        driver.ui.frame.action_at(at),
-        Some(crate::tui::keys::Action::Write)
-    );
+    assert_eq!(driver.ui.frame.action_at(at), Some(Action::Write));
 }
 
 /// Checks a caption against the state of the replicas and the history, and not against the ledger's
@@ -318,7 +360,11 @@ impl Judge<'_> {
                 } else {
                     staleness.is_none()
                 };
-                self.rest.contains(&values_text(held)) && is_right
+                let words = RunWords::new(run, key);
+                let is_named = [words, words.naming_every_key()]
+                    .iter()
+                    .any(|words| self.rest.contains(&words.held_text(key, held)));
+                is_named && is_right
             })
         };
         if snapshot.shows_several_caches()
@@ -396,11 +442,9 @@ impl Judge<'_> {
         let is_hopeless = wait.answers.is_some_and(|count| count.too_few.is_some());
         facts.iter().any(|fact| match &fact.kind {
             EventKind::Answered { op, outcome } if *op == operation.op => {
-                // A session that has waited in vain for its guarantee gets an error of its own.
+                // A read that has waited in vain for a guarantee or a token gets an error of its own.
                 let has_timed_out = matches!(outcome, OperationOutcome::TimedOut { .. })
-                    || (!policy.guarantees.is_empty()
-                        && !outcome.is_ok()
-                        && fact.position.time == deadline);
+                    || (!outcome.is_ok() && fact.position.time == deadline);
                 has_timed_out == (fact.position.time == deadline) && (has_timed_out || !is_hopeless)
             }
             _ => false,
@@ -424,8 +468,18 @@ impl Judge<'_> {
     fn is_true_of_sides(&self) -> bool {
         let snapshot = self.snapshot;
         let topology = snapshot.run.simulation().topology();
-        let members = snapshot.node_ids().filter(|node| !topology.has_left(*node));
-        let sides = snapshot.view.divide_by_walls(&members.collect::<Vec<_>>());
+        let mut nodes: Vec<NodeId> = snapshot.node_ids().collect();
+        // A server that has left may keep running on its own, and can then be cut off.
+        if self.is_true_of_sides_among(&nodes) {
+            return true;
+        }
+        nodes.retain(|node| !topology.has_left(*node));
+        self.is_true_of_sides_among(&nodes)
+    }
+
+    fn is_true_of_sides_among(&self, nodes: &[NodeId]) -> bool {
+        let snapshot = self.snapshot;
+        let sides = snapshot.view.divide_by_walls(nodes);
         let cut_off = self
             .lead
             .strip_prefix("A partition cuts ")
@@ -789,102 +843,82 @@ impl Judge<'_> {
     }
 }
 
-/// Checks the present caption, and returns the name of its kind.
-pub(super) fn check(driver: &Driver, context: &str) -> &'static str {
-    let snapshot = driver.snapshot();
+fn is_true(snapshot: &Snapshot) -> Verdict {
     let caption = snapshot.caption();
     let judge = Judge {
-        snapshot: &snapshot,
+        snapshot,
         lead: &caption.lead,
         rest: &caption.rest,
     };
-    assert!(judge.is_true(caption.kind), "{context}: {caption:?}");
-    for row in [&caption.lead, &caption.rest] {
-        assert!(row.width() <= usize::from(WIDTH), "{context}: {row}");
-        assert!(!row.to_lowercase().contains("you's"), "{context}: {row}");
+    require(judge.is_true(caption.kind), || format!("{caption:?}"))
+}
+
+fn fits_two_rows(snapshot: &Snapshot) -> Verdict {
+    let caption = snapshot.caption();
+    [caption.lead, caption.rest]
+        .into_iter()
+        .try_for_each(|row| {
+            let fits = row.width() <= usize::from(WIDTH);
+            require(fits && !row.to_lowercase().contains("you's"), || row)
+        })
+}
+
+fn has_a_short_cause(moment: &Moment) -> Verdict {
+    let cause = moment
+        .newest
+        .diagnosis
+        .explanation
+        .cause
+        .as_ref()
+        .ok_or("no cause")?;
+    // Each fault that stood in the way has a line, however many the user has caused.
+    let is_fault = |event: &Event| {
+        matches!(
+            event.fact.kind,
+            EventKind::PartitionStarted { .. } | EventKind::NodeFault { .. }
+        )
+    };
+    let lines = cause.lines.iter();
+    let others = lines.filter(|line| !line.event().is_some_and(is_fault));
+    require(others.count() <= 10, || format!("{cause:?}"))
+}
+
+/// The keys for the help and the views always stand at the end, and do not count.
+fn has_few_keys(moment: &Moment) -> Verdict {
+    let key_line = moment.frame.size.height - 1;
+    let hints = moment.frame.hints.iter();
+    let count = hints
+        .filter(|(area, action)| {
+            area.y == key_line && ![Action::Help, Action::NextView].contains(action)
+        })
+        .count();
+    require(count <= MAX_KEYS, || format!("{count} keys"))
+}
+
+/// Checks the present caption, and returns the name of its kind.
+#[track_caller]
+pub(super) fn check(driver: &Driver, context: &str) -> &'static str {
+    let snapshot = driver.snapshot();
+    if let Err(why) = is_true(&snapshot).and_then(|()| fits_two_rows(&snapshot)) {
+        panic!("{context}: {why}");
     }
-    assert!(
-        KeyLine::new(&driver.ui, &snapshot).hints.len() <= MAX_KEYS,
-        "{context}"
-    );
-    if let Some(cause) = &snapshot.diagnosis.explanation.cause {
-        // Each fault that stood in the way has a line, however many the user has caused.
-        let is_fault = |event: &Event| {
-            matches!(
-                event.fact.kind,
-                EventKind::PartitionStarted { .. } | EventKind::NodeFault { .. }
-            )
-        };
-        let lines = cause.lines.iter();
-        let others = lines.filter(|line| !line.event().is_some_and(is_fault));
-        assert!(others.count() <= 10, "{context}: {cause:?}");
-    }
-    caption.kind.into()
+    snapshot.caption().kind.into()
 }
 
 #[test]
-fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
-    const KEYS: [&str; 29] = [
-        super::traffic::MORE_TRAFFIC,
-        "lx",
-        "lo",
-        "l+",
-        "2p",
-        "1",
-        "2",
-        "3",
-        "w",
-        "w",
-        "w",
-        "1w",
-        "3w",
-        "r",
-        "r",
-        "2r",
-        "p",
-        "P",
-        "P",
-        "c",
-        "C",
-        "z",
-        "C",
-        "|",
-        "|||",
-        "||||||",
-        "i",
-        "a",
-        ",",
-    ];
+fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
     let mut kinds = BTreeSet::new();
-    for (index, (name, _)) in sample(builtin_presets().enumerate(), 5) {
-        let sequences = key_sequences(KEYS.map(String::from).into(), 60, index);
-        for_draws(runs(1, 5), &sequences, |sequence| {
-            let mut driver = Driver::built_in(name);
-            let mut pressed = String::new();
-            for keys in sequence {
-                // An anomaly or a step back has stopped the clock.
-                let resume = if keys.starts_with('|') && !driver.snapshot().clock.is_running() {
-                    " "
-                } else {
-                    ""
-                };
-                let keys = format!("{resume}{keys}");
-                driver.keys(&keys);
-                pressed += &keys;
-                kinds.insert(check(&driver, &format!("{name} after {pressed:?}")));
-            }
-            driver.keys("e");
-            check(&driver, &format!("{name} after {pressed:?} and e"));
-            Ok(())
-        });
-    }
-    // Random keys seldom lead to a failover, to quorums that overlap, or to a lost write.
-    for name in ["mariadb-lost-order", "lesson-quorum", "split-brain"] {
+    for (name, _) in sample(builtin_presets(), 4) {
         let mut driver = Driver::built_in(name);
-        for press in 0..40 {
+        for press in 0..200 {
+            let script = driver.snapshot().script.clone();
+            if script.next == script.steps {
+                break;
+            }
             driver.request(laggard_live::LaboratoryRequest::NextStep);
             driver.wait(500);
-            kinds.insert(check(&driver, &format!("{name} after {press} steps")));
+            let context = format!("{name} at step {}, press {press}", script.next);
+            kinds.insert(check(&driver, &context));
         }
     }
     for kind in [
@@ -899,54 +933,6 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
     ] {
         let count = usize::from(kinds.contains(kind));
         expect_at_least(count, 1, &format!("captions of the kind {kind}"));
-    }
-}
-
-#[test]
-fn every_caption_is_true_and_fits_two_rows_with_several_caches_or_an_index() {
-    const KEYS: [&str; 14] = [
-        "w", "1w", "r", "r", "4r", "i", "i", "2p", "4p", "c", "P", "|", "|", "|||",
-    ];
-    let faults = ["drop", "hold", "deliver"].map(|fault| format!("d⏎{fault}⏎⎋⎋"));
-    let keys: Vec<String> = KEYS.map(String::from).into_iter().chain(faults).collect();
-    let shops = SEVERAL.map(|caches| servers("cluster: {replicas: 2}", caches));
-    let presets = ["cache-per-process", "dynamodb-index"].map(laggard_testkit::built_in);
-    for (index, scenario) in shops.into_iter().chain(presets).enumerate() {
-        for_draws(
-            runs(1, 10),
-            &key_sequences(keys.clone(), 60, index),
-            |sequence| {
-                let mut driver = Driver::new(scenario.clone());
-                let mut pressed = String::new();
-                for keys in sequence {
-                    let is_stopped = keys.starts_with('|') && !driver.snapshot().clock.is_running();
-                    let keys = format!("{}{keys}", if is_stopped { " " } else { "" });
-                    driver.keys(&keys);
-                    pressed += &keys;
-                    check(&driver, &format!("scenario {index} after {pressed:?}"));
-                }
-                Ok(())
-            },
-        );
-    }
-}
-
-#[test]
-fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
-    for (name, _) in sample(builtin_presets(), 4) {
-        let mut driver = Driver::built_in(name);
-        for press in 0..200 {
-            let script = driver.snapshot().script.clone();
-            if script.next == script.steps {
-                break;
-            }
-            driver.request(laggard_live::LaboratoryRequest::NextStep);
-            driver.wait(500);
-            check(
-                &driver,
-                &format!("{name} at step {}, press {press}", script.next),
-            );
-        }
     }
 }
 

@@ -13,8 +13,13 @@ use super::{
     driver::{Driver, rows},
     pictures::states,
     play_sample,
+    walk::Law,
 };
 use crate::{presets::builtin_presets, tui::state::View};
+
+pub(super) const LAWS: &[Law] = &[Law::always("all text can be read", |it| {
+    check_contrast(&it.buffer, it.styles().theme)
+})];
 
 const MIN_CONTRAST: f64 = 4.5;
 /// What the light of a bright room adds to each relative luminance.
@@ -116,7 +121,12 @@ fn luminance(colour: [u8; 3]) -> f64 {
 fn check_fills_and_bright_room(buffer: &Buffer, theme: Theme) {
     use ColourRole::{Accent, Border, Dim, Title, Trouble};
     let roles = [Accent, Border, Dim, Title, Trouble].map(|role| theme.style(role).fg);
+    let mut last = None;
     for cell in &buffer.content {
+        // Most cells of a wire or a ground equal their neighbour.
+        if last.replace(cell) == Some(cell) {
+            continue;
+        }
         let is_right = if cell.bg != Color::Reset {
             cell.fg != Color::Reset
         } else if cell.symbol() != " " && roles.contains(&Some(cell.fg)) {

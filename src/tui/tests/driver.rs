@@ -26,6 +26,7 @@ use ratatui::{
     style::{Color, Modifier, Style},
 };
 
+use super::walk::event_of;
 use crate::tui::{
     app::on_key,
     frame::draw::present,
@@ -35,7 +36,7 @@ use crate::tui::{
 
 /// A screen and its actor, on a paused Tokio clock.
 pub(crate) struct Driver {
-    runtime: tokio::runtime::Runtime,
+    runtime: Box<tokio::runtime::Runtime>,
     pub(crate) handle: ActorHandle,
     pub(crate) ui: Ui,
     pub(crate) screen: Screen,
@@ -99,7 +100,7 @@ impl Driver {
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Size::new(80, 24));
         let mut driver = Self {
-            runtime,
+            runtime: Box::new(runtime),
             handle,
             ui,
             screen,
@@ -242,6 +243,13 @@ data: {{user123: blue}}
     pub(crate) fn press(&mut self, key: KeyEvent) {
         let snapshot = self.snapshot();
         let effects = on_key(&mut self.ui, key, &snapshot);
+        self.obey(effects);
+    }
+
+    /// Types `text` at once into the open prompt or list.
+    pub(crate) fn paste(&mut self, text: &str) {
+        let snapshot = self.snapshot();
+        let effects = self.ui.type_text(text, &snapshot);
         self.obey(effects);
     }
 
@@ -455,15 +463,8 @@ pub(crate) fn values(snapshot: &Snapshot) -> Vec<String> {
 
 /// Returns the event for the first key of an action in a layer.
 pub(crate) fn key_event(layer: KeymapLayer, action: Action) -> KeyEvent {
-    use crate::tui::keys::KeyChord;
     let entry = keys::entry(action).expect("in the table");
-    let chord = *entry.keys_in(layer).first().expect("a key in this layer");
-    match chord {
-        KeyChord::Key(code) => KeyEvent::new(code, KeyModifiers::NONE),
-        KeyChord::Control(letter) => KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL),
-        KeyChord::ControlKey(code) => KeyEvent::new(code, KeyModifiers::CONTROL),
-        KeyChord::Range(first, _) => KeyEvent::new(KeyCode::Char(first), KeyModifiers::NONE),
-    }
+    event_of(*entry.keys_in(layer).first().expect("a key in this layer"))
 }
 
 /// Returns a buffer as text, and below it a letter for the style of every cell, with a legend.

@@ -5,19 +5,15 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    panic::{self, AssertUnwindSafe},
     sync::Arc,
 };
 
-use laggard_testkit::{expect_at_least, for_draws, programs::Gossip, runs, sample, scenario};
-use proptest::{collection::vec, option, prelude::*, sample::select};
+use laggard_testkit::{expect_at_least, programs::Gossip, rng, runs, sample, scenario};
+use rand::{RngExt as _, seq::IndexedRandom as _};
 use strum::VariantArray;
 
-use super::{
-    driver::Driver,
-    random_user::{Feature, RandomUser, Transcript},
-};
-use crate::tui::keys::TABLE;
+use super::walk::{Feature, Gesture, RandomUser, Start, Walker};
+use crate::tui::{keys::TABLE, state::Toggle};
 
 type Pair = [Feature; 2];
 
@@ -71,7 +67,7 @@ fn clusters_for(aim: Pair) -> Vec<&'static str> {
     }
 }
 
-fn open(cluster: &str, aim: Pair) -> Driver {
+fn open(cluster: &str, aim: Pair) -> Start {
     let cache = if cluster.contains("instances") {
         ", cache: web2"
     } else {
@@ -92,39 +88,28 @@ script:
             .with_program(Arc::new(Gossip::default()))
             .expect("it suits a program");
     }
-    Driver::new(scenario)
+    Start::new(scenario)
 }
 
 /// Draws a frame after each turn. Returns the pairs that were active together in one of them.
-fn play(
-    mut driver: Driver,
-    aim: Pair,
-    turns: &[Option<u64>],
-    transcript: &mut Transcript,
-) -> BTreeSet<Pair> {
+fn play(user: &mut RandomUser<'_, '_>, aim: Pair) -> BTreeSet<Pair> {
     let mut active = BTreeSet::new();
-    for seed in turns.iter().flatten() {
-        let mut user = RandomUser::new(&mut driver, *seed, transcript);
-        match user.below(12) {
-            0..4 => {
-                user.use_feature(aim[0]);
-                user.use_feature(aim[1]);
-            }
-            4 => user.use_feature(aim[0]),
-            5 => user.use_feature(aim[1]),
-            6 => {
-                let feature = user.pick(Feature::VARIANTS);
-                user.use_feature(feature);
-            }
-            7 => user.wait(),
-            _ => {
-                user.run_any_action();
-                user.run_any_action();
-            }
+    for _ in 0..TURNS {
+        let gestures = match user.below(12) {
+            0..4 => aim.map(Gesture::Use).to_vec(),
+            4 => vec![Gesture::Use(aim[0])],
+            5 => vec![Gesture::Use(aim[1])],
+            6 => vec![Gesture::Use(user.pick(Feature::VARIANTS))],
+            7 => vec![Gesture::Wait],
+            _ => vec![Gesture::AnyAction; 2],
+        };
+        for gesture in gestures {
+            user.make(gesture);
         }
-        user.draw();
+        user.choose_usual_size();
+        user.look();
 
-        let snapshot = driver.snapshot();
+        let snapshot = user.walker.driver.snapshot();
         let is_active = |pair: &Pair| pair.iter().all(|feature| feature.is_active(&snapshot));
         active.extend(possible_pairs().into_iter().filter(is_active));
     }
@@ -143,33 +128,24 @@ fn no_pair_of_features_panics() {
         TABLE.iter().map(|entry| (entry.name, 0)).collect();
 
     let pair_count = u32::try_from(pairs.len()).expect("a small number");
-    // A turn shrinks to `None`, which leaves it out.
-    let turn = option::weighted(0.99, any::<u64>().no_shrink());
+    let mut rng = rng();
     for aim in sample(pairs, 1) {
-        let draws = (select(clusters_for(aim)), vec(turn.clone(), TURNS));
-        for_draws(
-            runs(pair_count, 400).div_ceil(pair_count),
-            &draws,
-            |(cluster, turns)| {
-                let mut transcript = Transcript::default();
-                let played = panic::catch_unwind(AssertUnwindSafe(|| {
-                    play(open(cluster, aim), aim, &turns, &mut transcript)
-                }));
-                let Ok(active) = played else {
-                    let inputs = transcript.inputs.join(" ");
-                    return Err(TestCaseError::fail(format!(
-                        "{aim:?} panics after\n {inputs}"
-                    )));
-                };
-                for pair in active {
+        for _ in 0..runs(pair_count, 400).div_ceil(pair_count) {
+            let mut start = open(clusters_for(aim).choose(&mut rng).expect("a cluster"), aim);
+            if rng.random_ratio(1, 3) {
+                start.remote = Toggle::On;
+            }
+            let walked = Walker::walk(&start, &[], |walker| {
+                let mut user = RandomUser::new(walker, &mut rng);
+                for pair in play(&mut user, aim) {
                     *runs_by_pair.entry(pair).or_default() += 1;
                 }
-                for name in transcript.actions {
+                for name in user.actions {
                     *runs_by_action.entry(name).or_default() += 1;
                 }
-                Ok(())
-            },
-        );
+            });
+            walked.unwrap_or_else(|report| panic!("{aim:?}: {report}"));
+        }
     }
 
     eprintln!("Runs by pair: {runs_by_pair:?}\nRuns by action: {runs_by_action:?}");

@@ -10,13 +10,31 @@ use ratatui::{
 
 use super::{
     driver::{Driver, rows},
-    lectures::for_each_moment,
+    walk::{Law, require},
 };
 use crate::{
     presets::builtin_presets,
     tui::{frame::lab_stage, panels::QuestionWidget},
 };
 
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "a blank row separates the picture from the story and the caption",
+    |it| {
+        it.tab.is_some()
+            && it.frame.footer_text.is_some()
+            && it.has_plain_ground()
+            && it.frame.size.height >= MIN_HEIGHT_FOR_BLANKS
+    },
+    |it| {
+        let text = it.frame.footer_text.ok_or("no text")?;
+        require(is_blank_row(&it.buffer, text.y - 1), || {
+            "the row is used".to_owned()
+        })
+    },
+)];
+
+/// A lower screen has no blank rows.
+const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
 /// More key presses than any script needs.
 const MAX_PRESSES: usize = 200;
 
@@ -32,7 +50,7 @@ pub(super) fn is_blank_row(buffer: &Buffer, y: u16) -> bool {
 pub(super) fn check_blank_row(driver: &mut Driver, width: u16, height: u16) {
     let buffer = driver.buffer(width, height);
     if let Some(text) = driver.ui.frame.footer_text
-        && height >= 22
+        && height >= MIN_HEIGHT_FOR_BLANKS
     {
         assert!(
             is_blank_row(&buffer, text.y - 1),
@@ -195,13 +213,4 @@ fn only_a_refusal_takes_the_row_below_the_caption() {
         assert_eq!(rows[22].is_empty(), row != 22, "{text}");
         assert_eq!(driver.ui.frame.views[0].0.height, 16, "{text}");
     }
-}
-
-#[test]
-fn a_blank_row_separates_the_picture_from_the_story_and_the_caption() {
-    for_each_moment(|driver| {
-        for (width, height) in [(80, 24), (64, 22), (40, 28)] {
-            check_blank_row(driver, width, height);
-        }
-    });
 }

@@ -1,85 +1,82 @@
-//! Laws of the grid, the stack and the picture with a cache, over random keys.
+//! Laws of the grid, the stack and the picture with a cache.
 
-use laggard_live::{Snapshot, TraceSide, TraceStep, TraceTarget};
+use laggard_live::{TraceSide, TraceStep, TraceTarget};
 use laggard_run::check::run_history::{Point, RunOperation};
-use laggard_sim::{cache::CacheMessageKind, data::KeyState, scenario::Scenario};
-use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
-use laggard_testkit::{proptest_config, runs};
-use proptest::prelude::*;
+use laggard_sim::{cache::CacheMessageKind, data::KeyState};
+use laggard_term::theme::ColourRole;
+use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{
-    buffer::Buffer,
     layout::{Position, Rect},
     style::Color,
 };
 
-use super::{
-    cache::{SEVERAL, servers},
-    contrast::check_contrast,
-    driver::{Driver, rows},
-};
+use super::walk::{Law, Moment, Verdict, require};
 
-/// The settings of `replication`. `N` stands for the number of replicas.
-const SYSTEMS: [&str; 3] = [
-    "leaderless: {n: N, write: one, read: one, timeout: 4s, anti_entropy: {every: 5s}}",
-    "leaderless: {n: N, write: quorum, read: quorum, timeout: 4s}",
-    "primary: {}",
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "a card shows its version",
+        |it| {
+            // A counter or a set has no version, and one of several keys has it only if there is room.
+            let is_plain = !it.snapshot.view.settings.is_crdt(it.snapshot.focus.key);
+            it.shows_cluster()
+                && !it.hides_verdicts()
+                && is_plain
+                && it.frame.network.keys.len() <= 1
+        },
+        Moment::hides_no_version,
+    ),
+    Law::when(
+        "an anomaly of this instant has a band, as have two primaries",
+        |it| {
+            let has_rivals = !it.snapshot.view.split_brain_primaries().is_empty();
+            it.shows_cluster()
+                && it.has_room_for_band()
+                && !it.hides_verdicts()
+                && (has_rivals || it.anomaly().is_some())
+        },
+        Moment::has_a_band_for_the_anomaly,
+    ),
+    Law::when(
+        "a grid keeps its cards, walls and flights apart",
+        |it| {
+            it.shows_cluster() && ClusterPicture::is_grid(&it.snapshot) && !it.snapshot.has_cache()
+        },
+        Moment::keeps_cards_walls_and_flights_apart,
+    ),
+    Law::when(
+        "the steps of a cache run downwards",
+        |it| it.shows_cache() && !it.snapshot.cache_trace().is_empty(),
+        Moment::has_steps_that_run_downwards,
+    ),
+    Law::when(
+        "no wire lies on a cache or on its store",
+        Moment::shows_cache,
+        Moment::keeps_wires_off_the_cards,
+    ),
+    Law::when(
+        "each of several caches is drawn truly",
+        |it| it.shows_cache() && it.snapshot.shows_several_caches() && !it.hides_verdicts(),
+        Moment::shows_the_other_caches,
+    ),
+    Law::when(
+        "only its own steps lead to the card of a cache",
+        |it| it.has_new_state() && it.snapshot.shows_several_caches(),
+        Moment::leads_only_own_steps_to_the_card,
+    ),
 ];
-const CACHES: [&str; 3] = ["", "fill: lease", "on_write: set"];
-const MIN_BAND_WIDTH: usize = 11;
+
 const WALL_SIGNS: &str = "┃━┛┓┫┗┏┣┻┳╋";
 const WIRE_SIGNS: &str = "─│╭╮╰╯▼◄";
 
-type Verdict = Result<(), String>;
-type Law = fn(&Frame<'_>) -> Verdict;
-
-fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
-    if holds { Ok(()) } else { Err(why()) }
-}
-
-/// Returns a cluster of `replicas`. `more` holds further lines of its preset.
-fn scenario(replicas: usize, system: &str, more: &str) -> Scenario {
-    let replication = system.replace('N', &replicas.to_string());
-    let text = format!(
-        "title: Improvised\n\
-         cluster: {{replicas: {replicas}, replication: {{{replication}}}}}\n\
-         network: {{latency: 900ms}}\n\
-         clients: [{{name: ann}}, {{name: ben}}]\n\
-         data: {{color: blue}}\n{more}"
-    );
-    laggard_testkit::scenario(&text)
-}
-
-/// Returns groups of keys. The picture is checked after each group.
-fn phrases() -> impl Strategy<Value = Vec<String>> {
-    let one_of = |keys: &[&'static str]| prop::sample::select(keys.to_vec());
-    let phrase = prop_oneof![
-        6 => (1..=9_u8, one_of(&["w", "w", "r", "r", "r", "p", "pp"]))
-            .prop_map(|(digit, keys)| format!("{digit}{keys}")),
-        2 => one_of(&["P", "P", "c", "C", "z", "i", " ", "1l2x⎋"]).prop_map(str::to_owned),
-        4 => one_of(&["|·", "|·", "||·", "|||||·"]).prop_map(str::to_owned),
-    ];
-    prop::collection::vec(phrase, 4..20)
-}
-
-struct Frame<'a> {
-    snapshot: &'a Snapshot,
-    buffer: &'a Buffer,
-    /// The area of the picture.
-    body: Rect,
-    cards: &'a [Rect],
-    amber: Option<Color>,
-    alarm: Option<Color>,
-}
-
-impl Frame<'_> {
-    fn text_of(&self, area: Rect) -> String {
-        let symbols = area.positions().map(|at| self.buffer[at].symbol());
-        symbols.collect()
+impl Moment {
+    /// Returns true if a cache is drawn in a window that has room for its steps.
+    fn shows_cache(&self) -> bool {
+        self.shows_cluster() && self.snapshot.has_cache() && self.is_at_least(80, 24)
     }
 
     /// Returns the first place of `text`, which has a column for each character.
     fn find(&self, text: &str) -> Option<Position> {
-        self.body.rows().find_map(|row| {
+        self.body().rows().find_map(|row| {
             let line = self.text_of(row);
             let column = line.split_once(text)?.0.chars().count();
             Some(Position::new(row.x + u16::try_from(column).ok()?, row.y))
@@ -93,11 +90,11 @@ impl Frame<'_> {
 
     /// Each cache without a card is followed by its version, and by STALE exactly if it is stale.
     fn shows_the_other_caches(&self) -> Verdict {
-        let snapshot = self.snapshot;
+        let snapshot = &self.snapshot;
         let simulation = snapshot.run.simulation();
         let row = self.text_of(Rect {
             height: 1,
-            ..self.body
+            ..self.body()
         });
         let others = snapshot
             .scenario
@@ -106,7 +103,20 @@ impl Frame<'_> {
         for cache in others {
             let name = snapshot.view.names.cache_name(cache).ok_or("no name")?;
             let (_, rest) = row.split_once(name).ok_or(format!("no {name}"))?;
-            let words = rest.split("web").next().unwrap_or_default();
+            let names = snapshot
+                .scenario
+                .cache_ids()
+                .filter_map(|other| snapshot.view.names.cache_name(other));
+            let words = &rest[..names
+                .filter_map(|next| rest.find(next))
+                .min()
+                .unwrap_or(rest.len())];
+            if snapshot.view.is_cache_down(cache) {
+                require(words.contains("DOWN"), || {
+                    format!("{name} is not drawn as down")
+                })?;
+                continue;
+            }
             let held = simulation.cached(cache, snapshot.focus.key);
             let is_stale = held.is_some_and(|held| {
                 snapshot
@@ -128,7 +138,7 @@ impl Frame<'_> {
 
     /// A writer's step leads to the card only if the write has sent that cache something.
     fn leads_only_own_steps_to_the_card(&self) -> Verdict {
-        let snapshot = self.snapshot;
+        let snapshot = &self.snapshot;
         let shown = snapshot.shown_cache();
         let steps = snapshot.cache_trace().into_iter();
         for step in
@@ -150,15 +160,15 @@ impl Frame<'_> {
 
     fn is_wall(&self, at: Position) -> bool {
         let cell = &self.buffer[at];
-        WALL_SIGNS.contains(cell.symbol()) && Some(cell.fg) == self.amber
+        WALL_SIGNS.contains(cell.symbol()) && cell.fg == self.ink(ColourRole::Trouble)
     }
 
     /// The gaps of a grid hold no text, and no wall lies on a card or shares a row with a flight.
     fn keeps_cards_walls_and_flights_apart(&self) -> Verdict {
-        let square = self.cards.iter().copied().reduce(Rect::union);
+        let square = self.drawn_cards().map(|(_, card)| card).reduce(Rect::union);
         for at in square.unwrap_or_default().positions() {
             let cell = &self.buffer[at];
-            if self.cards.iter().any(|card| card.contains(at)) {
+            if self.frame.cards.iter().any(|card| card.contains(at)) {
                 require(!self.is_wall(at), || format!("a wall on a card at {at}"))?;
             } else {
                 let is_text = cell.symbol().chars().any(char::is_alphanumeric);
@@ -166,8 +176,8 @@ impl Frame<'_> {
                 require(is_free, || format!("text in a gap at {at}"))?;
             }
         }
-        for card in self.cards {
-            let below = Rect::new(card.x, card.bottom(), card.width, 1).intersection(self.body);
+        for (_, card) in self.drawn_cards() {
+            let below = Rect::new(card.x, card.bottom(), card.width, 1).intersection(self.body());
             let has_wall = below.positions().any(|at| self.is_wall(at));
             let is_whole = below.positions().all(|at| self.is_wall(at));
             require(is_whole || !has_wall, || {
@@ -179,26 +189,29 @@ impl Frame<'_> {
 
     /// Each running replica with one value shows its version, whatever else its card shows.
     fn hides_no_version(&self) -> Verdict {
-        let snapshot = self.snapshot;
-        for (node, card) in snapshot.node_ids().zip(self.cards) {
-            let held = snapshot.run.simulation().held(node, snapshot.focus.key);
+        let snapshot = &self.snapshot;
+        for (node, card) in self.drawn_cards() {
+            let held = self.shown_state(node, snapshot.focus.key);
             if let [version] = held.versions()
                 && snapshot.view.is_up(node)
+                && snapshot.run.simulation().is_owner(node, snapshot.focus.key)
                 && card.width > 5
             {
-                let text = self.text_of(*card);
+                // The bar of a copy in flight fills the blanks of that row.
+                let text = self.text_of(card).replace('▃', " ");
                 let forms = ["v", "version "].map(|word| format!("{word}{}", version.number));
-                let is_shown = forms.iter().any(|form| text.contains(form));
+                // On a narrow tile, marks matter more.
+                let is_clipped = card.width < 10 && text.contains('…');
+                let is_shown = is_clipped || forms.iter().any(|form| text.contains(form));
                 require(is_shown, || format!("{node} lacks its version"))?;
             }
         }
         Ok(())
     }
 
-    /// An operation that has just gone wrong, with no fault since, has a band, as have two primaries. The band of a stale
-    /// hit lies on the cache.
-    fn has_a_band_for_the_anomaly(&self) -> Verdict {
-        let snapshot = self.snapshot;
+    /// Returns the operation that has just gone wrong, if there has been no fault since.
+    fn anomaly(&self) -> Option<&RunOperation> {
+        let snapshot = &self.snapshot;
         let latest = snapshot.operations.operations.last().filter(|operation| {
             operation.returned.map(Point::time) == Some(snapshot.view.position.time)
         });
@@ -214,21 +227,30 @@ impl Frame<'_> {
             .faults
             .last()
             .map(|fault| fault.position);
-        let anomaly = latest
+        latest
             .filter(has_gone_wrong)
-            .filter(|operation| operation.returned >= last_fault);
-        if anomaly.is_none() && snapshot.view.split_brain_primaries().is_empty() {
-            return Ok(());
-        }
-        let is_amber = |at: Position| Some(self.buffer[at].bg) == self.alarm;
+            .filter(|operation| operation.returned >= last_fault && !operation.by_workload)
+    }
+
+    /// The band of a stale hit lies on the cache.
+    fn has_a_band_for_the_anomaly(&self) -> Verdict {
+        let anomaly = self.anomaly();
+        let is_amber = |at: Position| self.buffer[at].bg == self.alarm();
         if anomaly.is_some_and(|read| read.cached.is_some()) {
-            let name = self.find_cache().ok_or("no cache")?;
-            let is_on_cache = is_amber(Position::new(name.x, name.y + 1));
+            // With several keys, the cache has a card for each.
+            let mut cache = self.cache_area()?;
+            let tops = self.drawn_cards().map(|(_, card)| card.y);
+            cache.height = tops
+                .min()
+                .unwrap_or_default()
+                .saturating_sub(cache.y)
+                .max(cache.height);
+            let is_on_cache = cache.positions().any(is_amber);
             require(is_on_cache, || "the cache has no band".to_owned())?;
         }
         let is_band =
-            |row: Rect| row.positions().filter(|at| is_amber(*at)).count() >= MIN_BAND_WIDTH;
-        require(self.body.rows().any(is_band), || {
+            |row: Rect| row.positions().filter(|at| is_amber(*at)).count() >= self.smallest_band();
+        require(self.body().rows().any(is_band), || {
             "the anomaly has no band".to_owned()
         })
     }
@@ -257,119 +279,37 @@ impl Frame<'_> {
         Ok(())
     }
 
-    /// No wire or step lies on the cache or on a replica, and a free column is beside the cache.
-    fn keeps_wires_off_the_cards(&self) -> Verdict {
+    /// Returns the card of the cache, with its title and with a column on each side.
+    fn cache_area(&self) -> Result<Rect, &str> {
         let name = self.find_cache().ok_or("no cache")?;
         let is_filled = |x, y| self.buffer[(x, y)].bg != Color::Reset;
-        let right = (name.x..self.body.right()).find(|x| !is_filled(*x, name.y + 1));
-        let bottom = (name.y + 1..self.body.bottom()).find(|y| !is_filled(name.x, *y));
+        let right = (name.x..self.body().right()).find(|x| !is_filled(*x, name.y + 1));
+        let bottom = (name.y + 1..self.body().bottom()).find(|y| !is_filled(name.x, *y));
         let (right, bottom) = right.zip(bottom).ok_or("the cache has no end")?;
-        let cache = Rect::new(name.x - 1, name.y, right + 2 - name.x, bottom - name.y);
-        for card in self.cards.iter().chain([&cache]) {
+        Ok(Rect::new(
+            name.x - 1,
+            name.y,
+            right + 2 - name.x,
+            bottom - name.y,
+        ))
+    }
+
+    /// No wire or step lies on the cache or on a replica, and a free column is beside the cache.
+    fn keeps_wires_off_the_cards(&self) -> Verdict {
+        // The card of a replica without a copy has an outline.
+        let simulation = self.snapshot.run.simulation();
+        let keys = self.snapshot.shown_keys();
+        let is_owner = |node| keys.iter().all(|key| simulation.is_owner(node, *key));
+        let cards = self
+            .drawn_cards()
+            .filter(|(node, _)| is_owner(*node))
+            .map(|(_, card)| card);
+        for card in cards.chain([self.cache_area()?]) {
             let has_wire = self
-                .text_of(*card)
+                .text_of(card)
                 .contains(|sign| WIRE_SIGNS.contains(sign));
             require(!has_wire, || format!("a wire lies on {card}"))?;
         }
         Ok(())
-    }
-}
-
-/// Presses the keys of each phrase, and then checks the contrast, the versions, the band and each of
-/// `laws`.
-fn check(scenario: Scenario, size: (u16, u16), phrases: &[String], laws: &[Law]) -> Verdict {
-    let mut driver = Driver::new(scenario);
-    driver.theme(ThemeKind::Dark, ColourDepth::True);
-    for (index, phrase) in phrases.iter().enumerate() {
-        driver.keys(phrase);
-        if driver.ui.overlay.is_open() {
-            driver.keys("⎋");
-        }
-        let buffer = driver.buffer(size.0, size.1);
-        let frame = Frame {
-            snapshot: &driver.snapshot(),
-            buffer: &buffer,
-            body: driver.ui.frame.views[0].0,
-            cards: &driver.ui.frame.cards,
-            amber: driver.ui.styles().style(ColourRole::Trouble).fg,
-            alarm: driver.ui.styles().alarm().bg,
-        };
-        check_contrast(&buffer, driver.ui.theme)?;
-        let always: [Law; 2] = [
-            |frame| frame.hides_no_version(),
-            |frame| frame.has_a_band_for_the_anomaly(),
-        ];
-        if let Some(why) = laws.iter().chain(&always).find_map(|law| law(&frame).err()) {
-            let pressed = phrases[..=index].concat();
-            return Err(format!(
-                "after {pressed:?}: {why}\n{}\n",
-                rows(&buffer).join("\n")
-            ));
-        }
-    }
-    Ok(())
-}
-
-proptest! {
-    #![proptest_config(proptest_config(runs(10, 200)))]
-
-    #[test]
-    fn a_grid_keeps_its_layers_apart_and_shows_the_anomaly(
-        replicas in prop_oneof![3 => 7..=16_usize, 1 => 17..=64_usize],
-        system in prop::sample::select(&SYSTEMS[..]),
-        size in prop::sample::select(&[(80, 24), (80, 24), (120, 36), (60, 18), (40, 28)][..]),
-        phrases in phrases(),
-    ) {
-        let laws: &[Law] = &[|frame| frame.keeps_cards_walls_and_flights_apart()];
-        check(scenario(replicas, system, ""), size, &phrases, laws).map_err(TestCaseError::fail)?;
-    }
-
-    #[test]
-    fn a_stack_shows_the_anomaly_and_every_version(
-        replicas in 2..=6_usize,
-        system in prop::sample::select(&SYSTEMS[..]),
-        phrases in phrases(),
-    ) {
-        check(scenario(replicas, system, ""), (40, 28), &phrases, &[]).map_err(TestCaseError::fail)?;
-    }
-
-    #[test]
-    fn a_cache_keeps_its_layers_apart_and_shows_the_anomaly(
-        replicas in 1..=9_usize,
-        system in prop::sample::select(&SYSTEMS[..]),
-        cache in prop::sample::select(&CACHES[..]),
-        size in prop::sample::select(&[(80, 24), (120, 36)][..]),
-        phrases in phrases(),
-    ) {
-        let laws: &[Law] = &[
-            |frame| frame.has_steps_that_run_downwards(),
-            |frame| frame.keeps_wires_off_the_cards(),
-        ];
-        let cache = format!("cache: {{latency: 1s, {cache}}}");
-        check(scenario(replicas, system, &cache), size, &phrases, laws).map_err(TestCaseError::fail)?;
-    }
-
-    #[test]
-    fn several_caches_are_all_drawn_and_keep_their_steps_apart(
-        replicas in 1..=9_usize,
-        system in prop::sample::select(&SYSTEMS[..]),
-        caches in prop::sample::select(&SEVERAL[..]),
-        size in prop::sample::select(&[(80, 24), (120, 36)][..]),
-        phrases in prop::collection::vec(
-            prop::sample::select(&["w", "r", "r", "i", "i", "2p", "P", "|·", "|·", "|||·"][..])
-                .prop_map(str::to_owned),
-            10..40,
-        ),
-    ) {
-        let laws: &[Law] = &[
-            |frame| frame.has_steps_that_run_downwards(),
-            |frame| frame.keeps_wires_off_the_cards(),
-            |frame| frame.shows_the_other_caches(),
-            |frame| frame.leads_only_own_steps_to_the_card(),
-        ];
-        let replication = system.replace('N', &replicas.to_string());
-        let cluster = format!("cluster: {{replicas: {replicas}, replication: {{{replication}}}}}");
-        let scenario = servers(&cluster, caches);
-        check(scenario, size, &phrases, laws).map_err(TestCaseError::fail)?;
     }
 }

@@ -1,57 +1,25 @@
 //! An idle screen is not drawn again, so it must show the state in which the run really rests.
 
-use laggard_testkit::expect_at_least;
-use ratatui::buffer::Buffer;
-use strum::VariantArray;
-
 use super::{
-    driver::{Driver, rows},
-    lectures::{FAILOVER, for_each_moment},
+    driver::Driver,
+    walk::{Input, Law, Start, assert_laws_hold, require},
 };
-use crate::tui::state::View;
 
-fn frames(driver: &mut Driver, other: View) -> [Buffer; 4] {
-    [
-        (other, 80, 24),
-        (other, 120, 36),
-        (View::Replicas, 120, 36),
-        (View::Replicas, 80, 24),
-    ]
-    .map(|(view, width, height)| {
-        driver.ui.view = view;
-        driver.buffer(width, height)
-    })
-}
-
-#[test]
-fn an_idle_screen_equals_the_screen_drawn_a_minute_later() {
-    let mut rests = 0;
-    let mut other_views = View::VARIANTS[1..].iter().cycle();
-    for_each_moment(|driver| {
-        if !driver.snapshot().clock.is_idle {
-            return;
-        }
-        rests += 1;
-        let other = *other_views.next().expect("an endless list");
-        let idle = frames(driver, other);
-        driver.wait(60_000);
-        driver.frame();
-        for (idle, later) in idle.iter().zip(&frames(driver, other)) {
-            assert!(
-                idle == later,
-                "idle:\n{}\nlater:\n{}",
-                rows(idle).join("\n"),
-                rows(later).join("\n")
-            );
-        }
-    });
-    expect_at_least(rests, 200, "idle screens");
-}
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "an idle screen equals the screen drawn later",
+    |it| it.before().newest.clock.is_idle && matches!(it.gesture[..], [Input::Wait(_)]),
+    |it| {
+        require(it.buffer == it.before().buffer, || {
+            format!("the idle screen was\n{}", it.before().rows().join("\n"))
+        })
+    },
+)
+.at_least(3)];
 
 #[test]
 fn the_commit_point_moves_before_the_screen_rests() {
     let mut driver = Driver::built_in("favorite-color");
-    driver.keys(FAILOVER);
+    driver.keys(":primary⏎:failover⏎");
     for writes in 1..=2 {
         driver.keys("w");
         let snapshot = driver.wait_secs(16).snapshot();
@@ -61,4 +29,21 @@ fn the_commit_point_moves_before_the_screen_rests() {
             assert_eq!(log.committed, Some(writes));
         }
     }
+}
+
+#[test]
+fn a_screen_is_not_idle_before_a_sloppy_quorum_has_given_up_on_the_other_side() {
+    assert_laws_hold(&Start::built_in("dynamo-sloppy"), "p 2 p; (60 s); (60 s);");
+}
+
+#[test]
+fn a_screen_with_a_hidden_question_is_not_idle_before_the_question_has_gone() {
+    let keys = r#": "practice" Enter Esc l x; (60 s); (60 s);"#;
+    assert_laws_hold(&Start::built_in("lesson-copies"), keys);
+}
+
+#[test]
+fn a_screen_is_not_idle_while_it_shows_the_totals_of_a_burst() {
+    let keys = "r×12 Space×2 (300 ms); (60 s); (60 s);";
+    assert_laws_hold(&Start::built_in("postgres-price"), keys);
 }

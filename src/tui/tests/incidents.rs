@@ -1,14 +1,19 @@
 //! An anomaly of several operations stops the clock and gets its textbook name, and a mitigation is shown.
 
-use laggard_live::{IncidentKind, Snapshot};
-use laggard_run::check::{AnomalyKind, Verdict, VerdictSubject};
-use laggard_testkit::{for_draws, runs};
+use laggard_live::IncidentKind;
+use laggard_run::check::{self, AnomalyKind, VerdictSubject};
 
 use super::{
     captions::{caption, check},
     driver::Driver,
-    key_sequences,
+    walk::{Law, Moment, Verdict, require},
 };
+
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "the checkers confirm the name of an anomaly",
+    |it| it.has_new_state() && it.newest.latest_incident().is_some(),
+    is_confirmed_by_the_checkers,
+)];
 
 const QUORUM: &str = ":write level⏎►▼►⎋";
 const NO_GOSSIP: &str = ":anti-entropy⏎◄⎋";
@@ -126,17 +131,15 @@ fn repeated_changes_are_one_event_and_end_the_advice_to_partition() {
 }
 
 /// Checks the latest incident against the verdicts on the whole run.
-fn check_incident(snapshot: &Snapshot) {
-    let Some(incident) = snapshot.latest_incident() else {
-        return;
-    };
-    assert!(incident.operations.contains(&incident.witness));
+fn is_confirmed_by_the_checkers(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let incident = snapshot.latest_incident().ok_or("no incident")?;
     let operation = |op| snapshot.operations.operation(op).expect("an operation");
     let witness = operation(incident.witness);
-    if let Some(premise) = incident.premise {
-        assert!(incident.operations.contains(&premise));
-        assert!(operation(premise).invoked < witness.invoked, "{incident:?}");
-    }
+    let has_its_operations = incident.operations.contains(&incident.witness)
+        && incident.premise.is_none_or(|premise| {
+            incident.operations.contains(&premise) && operation(premise).invoked < witness.invoked
+        });
     let is_logged = |kind| snapshot.run.ledger().anomalies().count_of(kind) > 0;
     let is_confirmed = match incident.kind {
         IncidentKind::StaleRead => witness.staleness.is_some(),
@@ -147,59 +150,13 @@ fn check_incident(snapshot: &Snapshot) {
         IncidentKind::Inversion
         | IncidentKind::EffectBeforeCause
         | IncidentKind::InconsistentPrefix => snapshot.findings.verdicts.iter().any(|judged| {
-            judged.subject == VerdictSubject::Linearizable && judged.verdict != Verdict::Holds
+            judged.subject == VerdictSubject::Linearizable
+                && judged.verdict != check::Verdict::Holds
         }),
     };
-    assert!(is_confirmed, "{incident:?}");
-}
-
-#[test]
-fn forecasts_come_true_and_the_checkers_confirm_each_name_under_random_keys() {
-    const KEYS: [&str; 21] = [
-        "1w",
-        "3w",
-        "1r",
-        "2r",
-        "3r",
-        "r",
-        "i",
-        "i",
-        "a",
-        "W1 key=x⏎",
-        "1l3++⎋",
-        "1l3--⎋",
-        "1l2x⎋",
-        "2p",
-        "P",
-        "3c",
-        "3C",
-        "|",
-        "|",
-        "|||",
-        "||||||",
-    ];
-    let setups: [&[&str]; 5] = [
-        &["1l3+++⎋"],
-        &[QUORUM, NO_GOSSIP, SLOW_WRITE],
-        &[QUORUM, NO_GOSSIP, READ_REPAIR, "3c1w||||||3C"],
-        &[":primary⏎K▼▼►►►⎋"],
-        &[":traffic⏎"],
-    ];
-    for (index, setup) in setups.into_iter().enumerate() {
-        let sequences = key_sequences(KEYS.map(String::from).into(), 25, index);
-        for_draws(runs(1, 60), &sequences, |sequence| {
-            let mut driver = played(setup);
-            for keys in &sequence {
-                if keys.starts_with('|') && !driver.snapshot().clock.is_running() {
-                    driver.keys(" ");
-                }
-                driver.keys(keys);
-                check(&driver, &format!("{setup:?} {sequence:?}"));
-                check_incident(&driver.snapshot());
-            }
-            Ok(())
-        });
-    }
+    require(has_its_operations && is_confirmed, || {
+        format!("{incident:?}")
+    })
 }
 
 #[test]

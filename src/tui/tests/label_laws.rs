@@ -1,97 +1,77 @@
 //! Laws of the labels on the main view: they are true, and they can be read from the last row.
-//!
-//! The random walks of [`super::network_laws`] and [`super::card_laws`] check them on every frame.
 
-use laggard_live::Snapshot;
 use laggard_preset::settings::requests::{COPIES, READ_LEVEL, WRITE_LEVEL};
-use laggard_sim::NodeId;
-use laggard_widgets::cluster::Layer;
-use ratatui::{
-    buffer::Buffer,
-    layout::{Margin, Position, Rect},
-    style::{Color, Modifier},
+use laggard_sim::{
+    NodeId,
+    action::{ConsistencyLevel, OperationKind},
+    data::Value,
 };
+use laggard_widgets::cluster::Layer;
+use ratatui::layout::{Margin, Position, Rect};
 
 use super::{
-    driver::{Driver, rows},
-    network_laws::{Extra, SYSTEMS, Verdict, require, scenario},
-    region_laws::check_regions,
+    driver::Driver,
+    walk::{Extra, Law, Moment, Verdict, improvised, require, value_word},
 };
-use crate::tui::state::LastFrame;
 
-/// Checks the frame that `driver` has just drawn into `buffer`.
-pub(super) fn check_labels(driver: &Driver, buffer: &Buffer) -> Verdict {
-    let snapshot = driver.snapshot();
-    let screen = Screen {
-        snapshot: driver.ui.picture_throttle.shown(&snapshot),
-        frame: &driver.ui.frame,
-        buffer,
-    };
-    screen.equal_sides_have_equal_labels()?;
-    screen.header_follows_from_the_settings()?;
-    screen.overlap_has_two_quorums()?;
-    if driver.ui.selection.link.is_none() {
-        screen.all_cuts_have_wires_or_none()?;
-    }
-    for (node, card) in screen.cards() {
-        screen.text_touches_nothing(card)?;
-        screen.value_is_shown(node, card)?;
-    }
-    check_regions(&screen, &driver.ui)
-}
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "equal sides have equal labels",
+        |it| it.shows_cluster() && it.layer(Layer::Sides).is_some(),
+        Moment::equal_sides_have_equal_labels,
+    ),
+    Law::when(
+        "the header follows from the settings",
+        |it| it.tab.is_some() && !it.frame.stated_settings.is_empty(),
+        Moment::header_follows_from_the_settings,
+    ),
+    Law::when(
+        "a card in both quorums has answered the write and the read",
+        |it| it.shows_cluster() && it.body_says(OVERLAP),
+        Moment::overlap_has_two_quorums,
+    )
+    .at_least(2),
+    Law::when(
+        "all cuts have wires, or none",
+        |it| {
+            it.shows_row() && it.selection.link.is_none() && !it.snapshot.view.partitions.is_empty()
+        },
+        Moment::all_cuts_have_wires_or_none,
+    ),
+    Law::when(
+        "the text on a card touches nothing",
+        Moment::shows_faces,
+        |it| {
+            it.card_faces()
+                .into_iter()
+                .try_for_each(|(_, face)| it.text_touches_nothing(face))
+        },
+    ),
+    Law::when(
+        "a card shows its value",
+        |it| it.shows_faces() && !it.hides_verdicts(),
+        |it| {
+            it.card_faces()
+                .into_iter()
+                .try_for_each(|(node, face)| it.value_is_shown(node, face))
+        },
+    ),
+];
 
-pub(super) struct Screen<'a> {
-    pub(super) snapshot: &'a Snapshot,
-    pub(super) frame: &'a LastFrame,
-    pub(super) buffer: &'a Buffer,
-}
+const OVERLAP: &str = "IN BOTH";
 
-impl Screen<'_> {
-    pub(super) fn text_of(&self, area: Rect) -> String {
-        area.positions()
-            .map(|at| self.buffer[at].symbol())
-            .collect()
-    }
-
-    pub(super) fn layer(&self, wanted: Layer) -> Option<Rect> {
-        let mut layers = self.frame.network.layers.iter();
-        layers
-            .find(|(layer, _)| *layer == wanted)
-            .map(|(_, area)| *area)
-    }
-
-    /// Returns the cards of a row or a grid, without their names.
-    pub(super) fn cards(&self) -> Vec<(NodeId, Rect)> {
-        if self.frame.network.keys.is_empty() {
-            return Vec::new();
-        }
-        let body = |card: &Rect| match self.layer(Layer::Cards) {
-            Some(row) => card.intersection(row),
-            None => Rect::new(
-                card.x,
-                card.y + 1,
-                card.width,
-                card.height.saturating_sub(1),
-            ),
-        };
-        let cards = self
-            .snapshot
-            .node_ids()
-            .zip(self.frame.cards.iter().map(body));
-        cards.filter(|(_, card)| !card.is_empty()).collect()
-    }
-
-    pub(super) fn is_block_letter(&self, at: Position) -> bool {
-        let cell = &self.buffer[at];
-        let is_inverted = cell.modifier.contains(Modifier::REVERSED) && cell.bg != Color::Reset;
-        matches!(cell.symbol(), "▀" | "▄") || (is_inverted && cell.symbol() == " ")
+impl Moment {
+    fn shows_faces(&self) -> bool {
+        self.shows_cluster() && self.is_at_least(80, 24) && !self.frame.network.keys.is_empty()
     }
 
     fn equal_sides_have_equal_labels(&self) -> Verdict {
-        let Some(row) = self.layer(Layer::Sides) else {
-            return Ok(());
-        };
-        let nodes: Vec<NodeId> = self.cards().into_iter().map(|(node, _)| node).collect();
+        let row = self.layer(Layer::Sides).ok_or("no sides")?;
+        let nodes: Vec<NodeId> = self
+            .card_faces()
+            .into_iter()
+            .map(|(node, _)| node)
+            .collect();
         let mut seen = Vec::new();
         for side in self.snapshot.view.divide_by_walls(&nodes) {
             let Some(state) = self.snapshot.side_availability(side[0]) else {
@@ -117,34 +97,77 @@ impl Screen<'_> {
     }
 
     fn header_follows_from_the_settings(&self) -> Verdict {
-        let settings = &self.snapshot.view.settings;
+        let snapshot = &self.newest;
+        let settings = &snapshot.view.settings;
+        let owners: Vec<NodeId> = snapshot
+            .run
+            .simulation()
+            .owners(snapshot.focus.key)
+            .collect();
+        let required = |level: ConsistencyLevel, kind: OperationKind| {
+            let mut counts = vec![usize::from(level.required(settings.copies))];
+            if level.needs_zones() {
+                // A local level counts the copies in the zone of whichever replica is asked.
+                let zone = |node: &NodeId| snapshot.view.zones[node.index()];
+                let local = |one| {
+                    owners
+                        .iter()
+                        .filter(|other| zone(other) == zone(&one))
+                        .count()
+                };
+                counts = snapshot
+                    .node_ids()
+                    .map(|one| u16::try_from(local(one)).expect("few copies"))
+                    .map(|copies| level.required(copies).into())
+                    .collect();
+            }
+            // The header states the level of the latest operation, if that has one of its own.
+            let mut operations = snapshot.operations.operations.iter();
+            let latest = operations.rfind(|it| it.act.kind() == kind && !it.by_workload);
+            counts.extend(
+                latest
+                    .filter(|it| it.level != level)
+                    .into_iter()
+                    .flat_map(|it| [it.required, it.level.required(settings.copies)])
+                    .map(usize::from),
+            );
+            counts
+        };
         for (area, setting) in &self.frame.stated_settings {
-            let expected = if *setting == &COPIES {
-                self.snapshot
-                    .run
-                    .simulation()
-                    .owners(self.snapshot.focus.key)
-                    .count()
+            let text = self.text_of(*area);
+            let mut figures = text
+                .split(' ')
+                .filter_map(|word| word.parse::<usize>().ok());
+            let (expected, stated) = if *setting == &COPIES {
+                (vec![owners.len()], Some(figures.sum()))
             } else if *setting == &WRITE_LEVEL {
-                settings.write_level.required(settings.copies).into()
+                // A second figure counts the replicas that are joining.
+                (
+                    required(settings.write_level, OperationKind::Write),
+                    figures.next(),
+                )
             } else if *setting == &READ_LEVEL {
-                settings.read_level.required(settings.copies).into()
+                (
+                    required(settings.read_level, OperationKind::Read),
+                    figures.next(),
+                )
             } else {
                 continue;
             };
-            let text = self.text_of(*area);
-            let figures = text
-                .split(' ')
-                .filter_map(|word| word.parse::<usize>().ok());
-            require(figures.sum::<usize>() == expected, || {
-                format!("the header says {text:?} for {expected}")
+            // With a leader, or with a quorum in each zone, a level has a name and no figure.
+            let has_name = !settings.protocol.has_no_leader()
+                || [settings.write_level, settings.read_level]
+                    .contains(&ConsistencyLevel::EachQuorum);
+            let is_true = stated.map_or(has_name, |it| expected.contains(&it));
+            require(is_true, || {
+                format!("the header says {text:?} for {expected:?}")
             })?;
         }
         Ok(())
     }
 
     fn overlap_has_two_quorums(&self) -> Verdict {
-        let snapshot = self.snapshot;
+        let snapshot = &self.snapshot;
         for (node, card) in snapshot.node_ids().zip(&self.frame.cards) {
             let is_in_quorum = |is_read: bool| {
                 let mut operations = snapshot.operations.operations.iter();
@@ -154,7 +177,7 @@ impl Screen<'_> {
                         last.answered.contains(&node) && last.answered.len() >= last.required.into()
                     })
             };
-            if self.text_of(*card).contains("IN BOTH") {
+            if self.text_of(*card).contains(OVERLAP) {
                 require(is_in_quorum(true) && is_in_quorum(false), || {
                     format!("{node} is not in two quorums")
                 })?;
@@ -173,7 +196,7 @@ impl Screen<'_> {
                     .next()
                     .is_some()
         };
-        let cards = self.cards();
+        let cards = self.card_faces();
         let pairs = cards
             .iter()
             .flat_map(|(one, _)| cards.iter().map(|(other, _)| [*one, *other]));
@@ -215,9 +238,21 @@ impl Screen<'_> {
             if !simulation.is_owner(node, key) {
                 continue;
             }
-            for version in simulation.held(node, key).versions() {
-                let value = version.value.to_string();
-                let mut beginnings = (1..value.len()).map(|end| format!("{}…", &value[..end]));
+            let state = self.shown_state(node, key);
+            // Siblings without a row of their own are counted. A hint may cover that count.
+            if state.versions().len() > 1 && (text.contains(" more") || text.contains("hint")) {
+                continue;
+            }
+            for version in state.versions() {
+                // A card that is too low for the elements of a set has their beginning.
+                let value = match &version.value {
+                    Value::Set(elements) => elements.first().map(value_word).unwrap_or_default(),
+                    value => value_word(value),
+                };
+                let mut beginnings = value
+                    .char_indices()
+                    .skip(1)
+                    .map(|(end, _)| format!("{}…", &value[..end]));
                 let is_written =
                     text.contains(&value) || beginnings.any(|start| text.contains(&start));
                 require(has_letters || is_written, || {
@@ -229,35 +264,16 @@ impl Screen<'_> {
     }
 }
 
-/// Presses `keys`, checks the laws at both usual sizes, and returns the text at the smaller one.
-#[track_caller]
+/// Presses `keys`, and returns the text of the screen.
 fn play(replicas: usize, system: &str, keys: &str) -> String {
-    let mut driver = Driver::played(scenario(replicas, system, Extra::Nothing), keys);
-    for (width, height) in [(120, 36), (80, 24)] {
-        let buffer = driver.buffer(width, height);
-        if let Err(why) = check_labels(&driver, &buffer) {
-            panic!("after {keys:?}: {why}\n{}", rows(&buffer).join("\n"));
-        }
-    }
-    driver.text(80, 24)
-}
-
-#[test]
-fn the_laws_hold_where_few_random_walks_lead() {
-    let [_, one, quorum, ..] = SYSTEMS;
-    play(3, one, "w2r3p");
-    play(3, one, "1wi3w||·");
-    play(3, quorum, "w|||r|||·");
-    play(5, quorum, "1p2p1w|||||||||·r|||·");
-    play(5, one, "1l4x⎋1l5x⎋2l4x⎋2l5x⎋1l3x⎋2l3x⎋3l5x⎋");
-    play(6, one, "W7 key=size⏎c2p");
+    Driver::played(improvised(replicas, system, Extra::Nothing), keys).text(80, 24)
 }
 
 #[test]
 fn a_copy_from_a_crashed_primary_travels_on_only_if_it_will_be_accepted() {
     let mut fates = Vec::new();
     for delay in (0..1_000).step_by(100) {
-        let mut driver = Driver::played(scenario(3, "primary: {}", Extra::Nothing), "w");
+        let mut driver = Driver::played(improvised(3, "primary: {}", Extra::Nothing), "w");
         driver.wait(delay / 2);
         driver.keys("w");
         driver.wait(delay / 2);
@@ -285,7 +301,7 @@ fn a_write_that_the_new_primary_lacks_is_not_shown_as_lag() {
 #[test]
 fn a_stand_in_shows_the_write_that_it_keeps() {
     let system = "leaderless: {n: 3, write: quorum, sloppy: true}";
-    let driver = Driver::new(scenario(5, system, Extra::Nothing));
+    let driver = Driver::new(improvised(5, system, Extra::Nothing));
     let snapshot = driver.snapshot();
     let owners = snapshot.run.simulation().owners(snapshot.focus.key);
     let digits: Vec<usize> = owners.map(|node| node.index() + 1).collect();

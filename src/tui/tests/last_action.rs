@@ -1,76 +1,45 @@
 //! The caption names the user's last action, its advice is true, and a wait says how long it takes.
 
 use laggard_live::caption::CaptionKind;
-use laggard_testkit::{for_draws, sample, scenario};
+use laggard_testkit::scenario;
 
-use super::{captions::caption, driver::Driver, key_sequences};
-use crate::{presets::builtin_presets, tui::frame::caption::is_from_script};
+use super::{
+    captions::caption,
+    driver::Driver,
+    walk::{Law, Moment, Verdict, require},
+};
+use crate::tui::frame::caption::is_from_script;
 
-/// Actions that change the run. The law adds turns of the first few settings.
-const ACTIONS: [&str; 24] = [
-    "w",
-    "2w",
-    "r",
-    "p",
-    "3p",
-    "P",
-    "c",
-    "C",
-    "z",
-    "zC",
-    "+",
-    "-",
-    "f",
-    "i",
-    "lx",
-    "lo",
-    "l+",
-    ":skew-clock⏎+10s⏎",
-    ":promote⏎⏎",
-    ":write level⏎►⎋",
-    ":read-level⏎►⎋",
-    ":add-replica⏎",
-    ":cleanup⏎",
-    ":messages⏎⏎▼⏎",
-];
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "the caption names the action that has changed the run",
+    |it| it.typed_commands().next().is_some(),
+    names_the_last_action,
+)];
 
-#[test]
-fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
-    let actions = ACTIONS.iter().map(|keys| format!("{keys}⎋⎋"));
-    let turns = (0..ACTIONS.len()).map(|turn| format!("K{}►⎋⎋", "▼".repeat(turn % 6)));
-    let choices: Vec<String> = actions.chain(turns).collect();
-    for (index, (name, _)) in sample(builtin_presets().enumerate(), 6) {
-        for_draws(1, &key_sequences(choices.clone(), 40, index), |sequence| {
-            check_captions(name, &sequence);
-            Ok(())
-        });
-    }
-}
+fn names_the_last_action(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let began = moment.typed_commands().next().ok_or("no command")?.position;
+    let latest = snapshot.caption();
+    let is_new =
+        snapshot.captions().caption_step() > began.step && latest.kind != CaptionKind::Start;
+    // If the action has lost a client's message, the caption reports that older operation.
+    let has_lost_message = matches!(latest.kind, CaptionKind::MessageLost(_));
+    require(is_new || has_lost_message, || {
+        format!("{latest:?} is older")
+    })?;
 
-fn check_captions(name: &str, sequence: &[String]) {
-    let mut driver = Driver::built_in(name);
-    let mut pressed = String::new();
-    for keys in sequence {
-        let before = driver.snapshot();
-        driver.keys(keys);
-        pressed += keys;
-
-        let after = driver.snapshot();
-        let is_same_run = std::sync::Arc::ptr_eq(&before.scenario, &after.scenario);
-        if is_same_run && after.playhead.commands.so_far > before.playhead.commands.so_far {
-            let latest = after.caption();
-            let shown = caption(&driver);
-            let context = format!("{name} after {pressed:?}: {shown}");
-            let began = after.run.log()[before.run.applied_commands()].position;
-            assert!(after.captions().caption_step() > began.step, "{context}");
-            assert_ne!(latest.kind, CaptionKind::Start, "{context}");
-            if !is_from_script(&after) {
-                assert!(shown.starts_with(&latest.lead), "{context}");
-                assert!(shown.lines().count() <= 2, "{context}");
-            }
-        }
-        driver.wait(700);
-    }
+    // A picked link, a comparison and the scores of traffic have captions of their own.
+    let has_other_subject = is_from_script(snapshot)
+        || moment.selection.link.is_some()
+        || snapshot.comparison.is_some()
+        || snapshot.captions().fault_scores().is_some();
+    let shown = &moment.caption;
+    // What a script waits for may take a further row.
+    let fits = shown.lines().count() <= 2 || snapshot.script.waits_for.is_some();
+    let is_shown = shown.starts_with(&latest.lead) && fits;
+    require(is_shown || has_other_subject, || {
+        format!("{shown:?} is not {latest:?}")
+    })
 }
 
 #[test]

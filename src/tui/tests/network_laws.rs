@@ -1,192 +1,119 @@
-//! Laws of the picture while a teacher improvises: random keys and clicks, on clusters of 1 to 64 replicas.
+//! Laws of the operations, cuts and messages in the picture of the cluster.
 //!
 //! What the picture must show is worked out from the simulation, and not by the code that draws it.
-//! A failure prints the shortest key sequence that was found, and the frame.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_live::Snapshot;
-use laggard_run::check::{
-    AnomalyKind,
-    run_history::{FaultKind, RunOperation},
+use laggard_run::{
+    CommandSource, LoggedCommand,
+    check::{
+        AnomalyKind,
+        run_history::{FaultKind, RunOperation},
+    },
 };
-use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
-use laggard_term::{
-    platform::events::{MouseButton, MouseEventKind},
-    theme::ColourRole,
+use laggard_sim::{
+    MessageView, NodeId, OperationOutcome,
+    action::{Command, RoutingPolicy},
+    data::Verb,
+    net::PartitionShape,
 };
-use laggard_testkit::{proptest_config, runs};
-use laggard_widgets::cluster::{Layer, NetworkLayout};
-use proptest::prelude::*;
+use laggard_term::theme::ColourRole;
+use laggard_widgets::cluster::Layer;
 use ratatui::{
-    buffer::Buffer,
     layout::{Position, Rect},
     style::Color,
 };
 
-use super::{
-    contrast::{MEASURABLE_THEMES, check_contrast},
-    driver::{Driver, rows},
-    label_laws::check_labels,
+use super::walk::{
+    Extra, Input, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised, require,
 };
 
-const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
-/// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.
-pub(super) const SYSTEMS: [&str; 6] = [
-    "leaderless: {n: M, write: quorum, read: one, timeout: 8s}",
-    "leaderless: {n: N, write: one, read: one, timeout: 8s, anti_entropy: {every: 5s}}",
-    "leaderless: {n: N, write: quorum, read: quorum, timeout: 8s}",
-    "primary: {}",
-    "postgres: {}",
-    "chain: {}",
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "the picture shows the latest operation",
+        |it| it.has_room() && !it.hides_verdicts() && it.latest_operation().is_some(),
+        Moment::shows_the_latest_operation,
+    ),
+    Law::when(
+        "the picture shows exactly the cuts",
+        Moment::has_room,
+        Moment::shows_exactly_the_cuts,
+    ),
+    Law::when(
+        "no message passes a cut",
+        |it| it.shows_cluster() && !it.frame.network.chips.is_empty(),
+        Moment::shows_no_message_past_a_cut,
+    ),
+    Law::when(
+        "no chip touches a card of its colour",
+        Moment::has_room,
+        Moment::has_no_chip_at_a_card_of_its_colour,
+    ),
+    Law::when(
+        "the layers of a row stay apart",
+        Moment::shows_row,
+        Moment::keeps_the_layers_apart,
+    ),
+    Law::when(
+        "a new anomaly gets a band",
+        |it| {
+            it.has_room() && it.has_room_for_band() && !it.hides_verdicts() && it.has_new_anomaly()
+        },
+        Moment::has_an_amber_band,
+    )
+    .at_least(5),
+    Law::when(
+        "no client crosses a wall",
+        |it| it.crossing().is_some(),
+        Moment::keeps_the_client_on_its_side,
+    ),
+    Law::when(
+        "a card moves only with the sides or the owners",
+        Moment::keeps_the_seating,
+        |it| {
+            require(it.frame.cards == it.before().frame.cards, || {
+                "a card has moved".to_owned()
+            })
+        },
+    ),
 ];
 
-/// The cells of the smallest band, which is one row of the narrowest card.
-const MIN_BAND_CELLS: usize = 9;
-
-pub(super) type Verdict = Result<(), String>;
-
-/// What a cluster has besides its replicas.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Extra {
-    Nothing,
-    Zones(usize),
-    Cache,
-}
-
-pub(super) fn scenario(replicas: usize, system: &str, extra: Extra) -> Scenario {
-    let replication = system
-        .replace('N', &replicas.to_string())
-        .replace('M', &replicas.min(3).to_string());
-    let replica = |index: usize| match extra {
-        Extra::Zones(count) => {
-            let zone = index * count / replicas;
-            format!("{{name: r{}, zone: z{zone}}}", index + 1)
-        }
-        Extra::Nothing | Extra::Cache => format!("r{}", index + 1),
-    };
-    let names: Vec<String> = (0..replicas).map(replica).collect();
-    let cache = if extra == Extra::Cache {
-        "cache: {latency: 500ms}"
-    } else {
-        ""
-    };
-    let text = format!(
-        "title: Improvised\n\
-         cluster: {{replicas: [{}], replication: {{{replication}}}}}\n\
-         network: {{latency: 900ms}}\n\
-         clients: [{{name: ann, at: r1}}, {{name: ben, at: r{replicas}}}]\n\
-         data: {{color: blue}}\n{cache}",
-        names.join(", ")
-    );
-    laggard_testkit::scenario(&text)
-}
-
-/// Returns a few keys that belong together. `|` waits for a second, and `·` draws a frame. For
-/// the mouse, see [`press`].
-fn phrase() -> impl Strategy<Value = String> {
-    let digit = || prop_oneof![4 => 1..=5_u8, 1 => 6..=9_u8];
-    let one_of = |keys: &[&'static str]| prop::sample::select(keys.to_vec());
-    prop_oneof![
-        6 => (digit(), one_of(&["w", "iw", "r", "ir", "p", "p", "pp"]))
-            .prop_map(|(digit, keys)| format!("{digit}{keys}")),
-        3 => (digit(), digit(), one_of(&["x", "o", "oo", "+", "x⎋", "o⎋", "++⎋"]))
-            .prop_map(|(from, to, keys)| format!("{from}l{to}{keys}")),
-        2 => one_of(&["w", "r", "P", "P", "c", "C", "z", "C", "u", "▼▼►w", "▼►►r", " ", ".", ","])
-            .prop_map(str::to_owned),
-        2 => (digit(), one_of(&["┃", "┃", "⇨", "┴x", "┴+⎋", "●⎋"]))
-            .prop_map(|(digit, keys)| format!("{digit}{keys}")),
-        1 => one_of(&["W7 key=size⏎", "Wred key=color⏎"]).prop_map(str::to_owned),
-        4 => one_of(&["|·", "|·", "||·", "|||||·"]).prop_map(str::to_owned),
-    ]
-}
-
-/// Presses a key, or uses the mouse. `┃` clicks beside the selected card, and `⇨` drags that card to
-/// the first. `┴` clicks on the end of a wire, and `●` on a message.
-fn press(driver: &mut Driver, key: char) {
-    let frame = &driver.ui.frame;
-    let card = frame.cards[driver.ui.selection.replica.index()];
-    let wire_end = frame.network.links.last().map(|(_, cells)| cells[0]);
-    let chip = frame
-        .network
-        .chips
-        .first()
-        .map(|(_, chip)| chip.as_position());
-    let click = |at: Position| [at, at];
-    let path = match key {
-        '┃' => Some(click(Position::new(card.right(), card.y))),
-        '⇨' => Some([card.as_position(), frame.cards[0].as_position()]),
-        '┴' => wire_end.map(click),
-        '●' => chip.map(click),
-        _ => return driver.keys(&key.to_string()),
-    };
-    if let Some([from, to]) = path {
-        driver.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
-        driver.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
-    }
-}
-
-/// One frame, with the truth that it must show.
-struct Frame<'a> {
-    snapshot: &'a Snapshot,
-    buffer: Buffer,
-    /// The text of the picture, without the header and the caption.
-    picture: String,
-    /// True if the screen has the row of commands or the ribbons, or a refusal in their place.
-    shows_past: bool,
-    cards: Vec<Rect>,
-    network: NetworkLayout,
-    amber: Option<Color>,
-    /// The fill of a band that announces trouble.
-    alarm: Option<Color>,
-    grey: Option<Color>,
-    body: Rect,
-}
-
-impl<'a> Frame<'a> {
-    fn draw(driver: &mut Driver, snapshot: &'a Snapshot, (width, height): (u16, u16)) -> Self {
-        let buffer = driver.buffer(width, height);
-        let (body, _) = driver.ui.frame.views[0];
-        let lines = &rows(&buffer)[body.top().into()..body.bottom().into()];
-        let styles = driver.ui.styles();
-        Self {
-            snapshot,
-            picture: lines.join("\n"),
-            shows_past: driver.ui.frame.story.is_some()
-                || driver.ui.frame.ribbons.is_some()
-                || driver.refusal().is_some(),
-            buffer,
-            cards: driver.ui.frame.cards.clone(),
-            network: driver.ui.frame.network.clone(),
-            amber: styles.style(ColourRole::Trouble).fg,
-            alarm: styles.alarm().bg,
-            body,
-            grey: styles.fill("").bg,
-        }
+impl Moment {
+    /// Returns true if the cluster is shown in a window of at least the usual size.
+    fn has_room(&self) -> bool {
+        self.shows_cluster() && self.is_at_least(80, 24)
     }
 
     fn expect(&self, text: &str) -> Verdict {
-        require(self.picture.contains(text), || format!("no {text:?}"))
+        require(self.body_says(text), || format!("no {text:?}"))
     }
 
-    fn shows_the_latest_operation(&self, before: &Snapshot) -> Verdict {
-        let snapshot = self.snapshot;
-        let Some(latest) = snapshot.operations.operations.last() else {
-            return Ok(());
-        };
-        let Some(&node) = latest.contacts.last() else {
-            return Ok(());
-        };
+    /// Returns the latest operation with its replica, if the picture must show it.
+    fn latest_operation(&self) -> Option<(&RunOperation, NodeId)> {
+        let latest = self.snapshot.operations.operations.last()?;
         // After a step back or an undo, the picture stays at its key.
-        let is_new = before.operations.operation(latest.op).is_none();
-        if latest.key != snapshot.focus.key
-            && !(is_new && before.playhead.branch_end == before.view.position)
-        {
-            return Ok(());
-        }
+        let is_new = self.typed_commands().any(|logged| logged.op == latest.op);
+        let is_due = !latest.by_workload && (latest.key == self.snapshot.focus.key || is_new);
+        let node = *latest.contacts.last()?;
+        let has_left = self.snapshot.run.simulation().topology().has_left(node);
+        (is_due && !has_left).then_some((latest, node))
+    }
+
+    fn shows_the_latest_operation(&self) -> Verdict {
+        let snapshot = &self.snapshot;
+        let (latest, node) = self.latest_operation().ok_or("no operation")?;
         let name = snapshot.client_name(latest.client);
-        if !self.network.regions.is_present(latest.op) {
-            return require(self.shows_past && latest.answer.is_some(), || {
+        if !self.frame.network.regions.is_present(latest.op) {
+            // A refusal takes the place of the story, and a script tells its own.
+            let is_told = self.is_scripted(latest.op)
+                || snapshot.script.said.is_some()
+                || self.shows_question;
+            let shows_past = self.frame.story.is_some()
+                || self.frame.ribbons.is_some()
+                || self.has_refusal
+                || is_told;
+            return require(shows_past && latest.answer.is_some(), || {
                 format!("{name}'s operation is neither present nor past")
             });
         }
@@ -196,7 +123,20 @@ impl<'a> Frame<'a> {
         match &latest.answer {
             _ if losses.any(|loss| Some(loss.write) == latest.write()) => self.expect("LOST"),
             Some(OperationOutcome::Written(_)) => {
-                self.expect("OK").or_else(|_| self.expect("wrote"))
+                // The shortest form of an update has only its argument, such as `+1`.
+                let argument = latest
+                    .act
+                    .argument()
+                    .map(|it| it.to_string())
+                    .unwrap_or_default();
+                self.expect("OK")
+                    .or_else(|_| self.expect(latest.act.verb_forms().past))
+                    .or_else(|why| {
+                        require(
+                            latest.act.verb_forms() != Verb::WRITE && self.body_says(&argument),
+                            || why,
+                        )
+                    })
             }
             Some(OperationOutcome::TimedOut { .. }) => self.expect("TIMEOUT"),
             Some(outcome) if outcome.last_answer().is_refusal() => self.expect("REFUSED"),
@@ -212,13 +152,17 @@ impl<'a> Frame<'a> {
     /// Where links are drawn, each pair of replicas has a wall or a mark between them exactly if
     /// their link is cut. Elsewhere the cuts are counted.
     fn shows_exactly_the_cuts(&self) -> Verdict {
-        let sides = sides(self.snapshot);
+        let sides = sides(&self.snapshot);
+        let topology = self.snapshot.run.simulation().topology();
+        let is_seen =
+            |node: &NodeId| !topology.has_left(*node) || !self.frame.cards[node.index()].is_empty();
+        let nodes = || self.snapshot.node_ids().filter(is_seen);
         let mut cuts = BTreeSet::new();
-        for one in self.snapshot.node_ids() {
-            for other in self.snapshot.node_ids().filter(|other| *other > one) {
+        for one in nodes() {
+            for other in nodes().filter(|other| *other > one) {
                 let is_walled = sides[one.index()] != sides[other.index()];
                 let is_drawn = self.has_wire(one) && self.has_wire(other);
-                let [from, to] = [one, other].map(|node| self.cards[node.index()].x);
+                let [from, to] = [one, other].map(|node| self.frame.cards[node.index()].x);
                 if is_drawn && self.has_wall_between(from, to) != is_walled {
                     return Err(format!("the wall between {one} and {other} is wrong"));
                 }
@@ -227,20 +171,20 @@ impl<'a> Frame<'a> {
                 }
             }
         }
-        let has_wall = sides.iter().any(|side| *side != sides[0]);
+        let seen: BTreeSet<_> = nodes().map(|node| sides[node.index()]).collect();
+        let has_wall = seen.len() > 1;
         let has_sides = self.layer(Layer::Sides).is_some();
-        require(
-            (has_sides || self.picture.contains("PARTITION")) == has_wall,
-            || "the partition is announced wrongly".to_owned(),
-        )?;
+        let is_announced = has_sides || self.body_says("PARTITION") || self.body_says("side A");
+        // An exception: a cache above a ring can take all rows that would name a cut.
+        let lacks_room = self.snapshot.has_cache() && self.layer(Layer::Wires).is_none();
+        require(is_announced == has_wall || (has_wall && lacks_room), || {
+            "the partition is announced wrongly".to_owned()
+        })?;
 
         let mut marked = BTreeSet::new();
-        for (ends @ [one, other], mark) in &self.network.cuts {
-            let is_amber = |at| Some(self.buffer[at].fg) == self.amber;
-            let text: String = mark
-                .positions()
-                .map(|at| self.buffer[at].symbol())
-                .collect();
+        for (ends @ [one, other], mark) in &self.frame.network.cuts {
+            let is_amber = |at| self.buffer[at].fg == self.ink(ColourRole::Trouble);
+            let text = self.text_of(*mark);
             let is_both_ways = self.is_cut(*one, *other) && self.is_cut(*other, *one);
             let is_right = mark.positions().all(is_amber) && text.contains('×') == is_both_ways;
             require(is_right && cuts.contains(ends), || {
@@ -248,8 +192,8 @@ impl<'a> Frame<'a> {
             })?;
             marked.insert(*ends);
         }
-        let is_counted = self.picture.contains(" link cut") || self.picture.contains(" links cut");
-        if marked == cuts && !is_counted {
+        let is_counted = self.body_says(" link cut") || self.body_says(" links cut");
+        if (marked == cuts || lacks_room) && !is_counted {
             return Ok(());
         }
         let noun = if cuts.len() == 1 { "link" } else { "links" };
@@ -257,14 +201,14 @@ impl<'a> Frame<'a> {
     }
 
     fn shows_no_message_past_a_cut(&self) -> Verdict {
-        for (id, chip) in &self.network.chips {
+        for (id, chip) in &self.frame.network.chips {
             let messages = &self.snapshot.view.messages;
             let Some(&MessageView { from, to, .. }) =
                 messages.iter().find(|message| message.id == *id)
             else {
                 return Err(format!("the message {id:?} does not exist"));
             };
-            let sender = self.cards[from.index()].x;
+            let sender = self.frame.cards[from.index()].x;
             let is_past_wall = [chip.left(), chip.right() - 1]
                 .into_iter()
                 .any(|x| self.has_wall_between(sender, x));
@@ -278,8 +222,18 @@ impl<'a> Frame<'a> {
 
     fn is_past_mark(&self, from: NodeId, to: NodeId, chip: Rect) -> bool {
         let ends = [from.min(to), from.max(to)];
-        let wire = self.network.links.iter().find(|(link, _)| *link == ends);
-        let mark = self.network.cuts.iter().find(|(link, _)| *link == ends);
+        let wire = self
+            .frame
+            .network
+            .links
+            .iter()
+            .find(|(link, _)| *link == ends);
+        let mark = self
+            .frame
+            .network
+            .cuts
+            .iter()
+            .find(|(link, _)| *link == ends);
         let (Some((_, cells)), Some((_, mark))) = (wire, mark) else {
             return false;
         };
@@ -292,7 +246,8 @@ impl<'a> Frame<'a> {
     }
 
     fn has_no_chip_at_a_card_of_its_colour(&self) -> Verdict {
-        for card in &self.cards {
+        let grey = self.styles().fill("").bg;
+        for card in &self.frame.cards {
             let sideways = card.rows().flat_map(|Rect { y, .. }| {
                 [
                     ((card.left(), y), (card.left().wrapping_sub(1), y)),
@@ -307,14 +262,13 @@ impl<'a> Frame<'a> {
             });
             for (inside, outside) in sideways.chain(upright) {
                 let fill = self.buffer[inside].bg;
-                let is_value =
-                    fill != Color::Reset && Some(fill) != self.grey && !self.is_band(fill);
+                let is_value = fill != Color::Reset && Some(fill) != grey && fill != self.alarm();
                 let is_card = |card: &Rect| card.contains(Position::from(outside));
                 let touches = self
                     .buffer
                     .cell(outside)
                     .is_some_and(|cell| cell.bg == fill);
-                if is_value && touches && !self.cards.iter().any(is_card) {
+                if is_value && touches && !self.frame.cards.iter().any(is_card) {
                     return Err(format!("a chip touches a card at {outside:?}"));
                 }
             }
@@ -324,16 +278,17 @@ impl<'a> Frame<'a> {
 
     /// The layers of a row of cards share no row, and each holds only what belongs to it.
     fn keeps_the_layers_apart(&self) -> Verdict {
-        let layers = &self.network.layers;
+        let layers = &self.frame.network.layers;
         let are_in_order = layers.is_sorted_by(|(_, upper), (_, lower)| upper.bottom() <= lower.y);
         require(are_in_order, || format!("layers overlap: {layers:?}"))?;
         let is_on_wires = |at: Position| {
             let mut wires = layers.iter().filter(|(layer, _)| *layer == Layer::Wires);
             wires.any(|(_, area)| area.contains(at))
         };
-        let chips = self.network.chips.iter().map(|(_, chip)| chip);
-        let marks = self.network.cuts.iter().map(|(_, mark)| mark);
+        let chips = self.frame.network.chips.iter().map(|(_, chip)| chip);
+        let marks = self.frame.network.cuts.iter().map(|(_, mark)| mark);
         let lines = self
+            .frame
             .network
             .links
             .iter()
@@ -363,17 +318,27 @@ impl<'a> Frame<'a> {
         Ok(())
     }
 
-    /// An amber band announces a stale read, a failure or a loss that the last key has brought about.
-    fn has_a_band_for_the_latest_anomaly(&self, before: &Snapshot) -> Verdict {
-        let snapshot = self.snapshot;
+    /// Returns true if the last gesture has brought about a stale read, a failure or a loss.
+    fn has_new_anomaly(&self) -> bool {
+        if !self.continues_the_run() {
+            return false;
+        }
+        let [before, snapshot] = [&self.before().snapshot, &self.snapshot];
         let is_new_here = |operation: &&RunOperation| {
             let was_open = before
                 .operations
                 .operation(operation.op)
                 .is_none_or(|then| then.answer.is_none());
+            // A later fault ends the band.
+            let last_fault = snapshot
+                .operations
+                .faults
+                .last()
+                .map(|fault| fault.position);
             was_open
                 && operation.key == snapshot.focus.key
-                && before.playhead.branch_end == before.view.position
+                && !operation.by_workload
+                && operation.returned >= last_fault
         };
         let latest = snapshot.operations.operations.last().filter(is_new_here);
         let has_gone_wrong = |operation: &RunOperation| match &operation.answer {
@@ -391,8 +356,9 @@ impl<'a> Frame<'a> {
                 .filter(|loss| loss.key == self.snapshot.focus.key)
                 .count()
         };
+        // The losses of a workload are only counted.
         let is_loss_new =
-            losses(snapshot) > losses(before) && before.playhead.branch_end == before.view.position;
+            losses(snapshot) > losses(before) && !snapshot.run.simulation().has_had_workload();
         // The next write of the key ends the band of a loss, and one press can bring about both.
         let ledger = snapshot.run.ledger();
         let mut anomalies = ledger.anomalies().iter().rev();
@@ -401,26 +367,101 @@ impl<'a> Frame<'a> {
         let is_written_again = loss
             .zip(ledger.records(snapshot.focus.key).last())
             .is_some_and(|(loss, write)| write.accepted.step > loss.position.step);
-        let is_due = latest.is_some_and(has_gone_wrong) || (is_loss_new && !is_written_again);
+        latest.is_some_and(has_gone_wrong) || (is_loss_new && !is_written_again)
+    }
+
+    fn has_an_amber_band(&self) -> Verdict {
         let sides = self.layer(Layer::Sides).unwrap_or_default();
         let amber_cells = self
-            .body
+            .body()
             .positions()
-            .filter(|at| Some(self.buffer[*at].bg) == self.alarm && !sides.contains(*at));
-        require(!is_due || amber_cells.count() >= MIN_BAND_CELLS, || {
+            .filter(|at| self.buffer[*at].bg == self.alarm() && !sides.contains(*at));
+        require(amber_cells.count() >= self.smallest_band(), || {
             "the latest anomaly has no band".to_owned()
         })
     }
 
-    fn is_band(&self, fill: Color) -> bool {
-        Some(fill) == self.alarm
+    /// Returns the replicas at which the client of a newly typed operation has acted before and now,
+    /// if it has acted since the newest wall was set.
+    fn crossing(&self) -> Option<[NodeId; 2]> {
+        let snapshot = &self.newest;
+        let request_of = |logged: &LoggedCommand| match (&logged.command, &logged.cause) {
+            (Command::Submit(request), CommandSource::Key(_)) => {
+                Some((request.client, request.node?))
+            }
+            _ => None,
+        };
+        let typed = self.typed_commands().last()?;
+        let (client, node) = request_of(typed)?;
+        let mut faults = snapshot.operations.faults.iter();
+        let wall = faults.rfind(
+            |fault| matches!(&fault.kind, FaultKind::Partition { shape, .. } if shape.is_wall()),
+        )?;
+        let earlier = self
+            .before()
+            .newest
+            .operations
+            .operations
+            .iter()
+            .rfind(|it| it.client == client);
+        let earlier = earlier.filter(|it| it.invoked > wall.position)?;
+        let (_, earlier_node) = request_of(snapshot.run.logged_op(earlier.op)?)?;
+        // A prompt may name any client at any replica.
+        let has_prompt = self
+            .gesture
+            .iter()
+            .any(|input| matches!(input, Input::Text(_)));
+        // The client called "you" stands for the keyboard, which reaches every side.
+        let is_free = has_prompt || snapshot.run.simulation().is_keyboard(client);
+        (!is_free).then_some([earlier_node, node])
     }
 
-    fn layer(&self, wanted: Layer) -> Option<Rect> {
-        let mut layers = self.network.layers.iter();
-        layers
-            .find(|(layer, _)| *layer == wanted)
-            .map(|(_, area)| *area)
+    fn keeps_the_client_on_its_side(&self) -> Verdict {
+        let [from, to] = self.crossing().ok_or("no operation")?;
+        let sides = sides(&self.newest);
+        require(sides[from.index()] == sides[to.index()], || {
+            format!("a client has crossed from {from} to {to}")
+        })
+    }
+
+    /// Returns true if nothing has changed on which the places of the cards may depend.
+    fn keeps_the_seating(&self) -> bool {
+        let before = self.before();
+        let members = |moment: &Self| -> Vec<_> {
+            let replicas = moment.snapshot.view.replicas.iter();
+            replicas.map(|replica| replica.membership).collect()
+        };
+        // Each of these takes rows from the cards.
+        let design = |moment: &Self| {
+            let snapshot = &moment.snapshot;
+            let simulation = snapshot.run.simulation();
+            let routes = snapshot
+                .view
+                .clients
+                .iter()
+                .map(|client| client.policy.route);
+            let routes: Vec<_> = routes
+                .filter(|route| *route != RoutingPolicy::Fixed)
+                .collect();
+            let owners: BTreeSet<_> = simulation.owners(snapshot.focus.key).collect();
+            let has_scores = simulation.has_had_workload();
+            (snapshot.has_cache(), has_scores, routes, owners)
+        };
+        // The story and a caption of two rows leave the cards in place. A longer text may not.
+        let has_usual_footer = |moment: &Self| {
+            let rows = moment.frame.footer_text.map_or(0, |text| text.height);
+            rows <= 3 && !moment.shows_question && moment.newest.script.said.is_none()
+        };
+        self.has_room()
+            && before.has_room()
+            && self.frame.size == before.frame.size
+            && (self.body() == before.body()
+                || (has_usual_footer(self) && has_usual_footer(before)))
+            && Arc::ptr_eq(&self.snapshot.scenario, &before.snapshot.scenario)
+            && design(self) == design(before)
+            && members(self) == members(before)
+            && sides(&self.snapshot) == sides(&before.snapshot)
+            && !has_other_owners(&before.snapshot, &self.snapshot)
     }
 
     /// Returns true if the single link is cut in this direction, whatever the walls do.
@@ -435,7 +476,8 @@ impl<'a> Frame<'a> {
     }
 
     fn has_wire(&self, node: NodeId) -> bool {
-        self.network
+        self.frame
+            .network
             .links
             .iter()
             .any(|(ends, _)| ends.contains(&node))
@@ -447,13 +489,9 @@ impl<'a> Frame<'a> {
 
     fn has_wall_between(&self, one: u16, other: u16) -> bool {
         let is_drawn = |wall: &&Rect| wall.positions().any(|at| self.buffer[at].symbol() == "┃");
-        let mut walls = self.network.walls.iter().filter(is_drawn);
+        let mut walls = self.frame.network.walls.iter().filter(is_drawn);
         walls.any(|wall| (one.min(other)..=one.max(other)).contains(&wall.x))
     }
-}
-
-pub(super) fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
-    if holds { Ok(()) } else { Err(why()) }
 }
 
 /// Returns for each replica the lowest id on its side. The cut of a single link makes no sides.
@@ -463,14 +501,7 @@ fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
         .partitions
         .iter()
         .map(|partition| &partition.shape);
-    let walls: Vec<&PartitionShape> = shapes
-        .filter(|shape| {
-            matches!(
-                shape,
-                PartitionShape::Groups(_) | PartitionShape::Isolate(_)
-            )
-        })
-        .collect();
+    let walls: Vec<&PartitionShape> = shapes.filter(|shape| shape.is_wall()).collect();
     let lowest = |node| {
         let is_beside = |other: &NodeId| walls.iter().all(|wall| !wall.blocks(node, *other));
         snapshot.node_ids().find(is_beside).unwrap_or(node)
@@ -489,124 +520,14 @@ fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
         )
     };
     let copies = usize::from(after.view.settings.copies);
-    copies < after.view.replicas.len() && keys(before) != keys(after)
-}
-
-/// Checks that the operation of the last key began on the side on which its client has acted since
-/// the newest wall was set.
-fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
-    let latest = |snapshot: &Snapshot| {
-        snapshot
-            .operations
-            .operations
-            .last()
-            .map(|operation| operation.op)
-    };
-    let has_new_command = after.playhead.commands.so_far > before.playhead.commands.so_far;
-    let Some(operation) = after.operations.operations.last() else {
-        return Ok(());
-    };
-    if !has_new_command || latest(before) >= latest(after) {
-        return Ok(());
-    }
-    let mut faults = before.operations.faults.iter();
-    let newest = faults.rfind(
-        |fault| matches!(&fault.kind, FaultKind::Partition { shape, .. } if shape.is_wall()),
-    );
-    let began = newest.map(|fault| fault.position);
-    let is_own = |earlier: &&RunOperation| {
-        earlier.client == operation.client && Some(earlier.invoked) > began
-    };
-    let earlier = before.operations.operations.iter().rfind(is_own);
-    let place = earlier.and_then(|operation| operation.contacts.first());
-    let sides = sides(after);
-    let (Some(from), Some(to)) = (place, operation.contacts.first()) else {
-        return Ok(());
-    };
-    require(sides[from.index()] == sides[to.index()], || {
-        format!("a client has crossed from {from} to {to}")
-    })
-}
-
-/// Presses `keys`, and checks every law after each of them.
-fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
-    let mut driver = Driver::new(scenario);
-    driver.ui.theme = MEASURABLE_THEMES[keys.len() % MEASURABLE_THEMES.len()];
-    let mut before = driver.snapshot();
-    driver.buffer(size.0, size.1);
-    let mut cards = driver.ui.frame.cards.clone();
-    for (index, key) in keys.char_indices() {
-        press(&mut driver, key);
-        // A digit only selects, the frame after a wait follows at once, and a prompt is a panel.
-        if key.is_ascii_digit() || key == '|' || driver.ui.overlay.is_open() {
-            before = driver.snapshot();
-            continue;
-        }
-        let snapshot = driver.snapshot();
-        let frame = Frame::draw(&mut driver, &snapshot, size);
-        let may_move = sides(&before) != sides(&snapshot) || has_other_owners(&before, &snapshot);
-        let verdicts = [
-            frame.shows_the_latest_operation(&before),
-            frame.shows_exactly_the_cuts(),
-            frame.shows_no_message_past_a_cut(),
-            frame.has_no_chip_at_a_card_of_its_colour(),
-            frame.keeps_the_layers_apart(),
-            frame.has_a_band_for_the_latest_anomaly(&before),
-            check_labels(&driver, &frame.buffer),
-            check_contrast(&frame.buffer, driver.ui.theme),
-            no_client_has_crossed(&before, &snapshot),
-            require(may_move || frame.cards == cards, || {
-                "a card has moved".to_owned()
-            }),
-        ];
-        if let Some(why) = verdicts.into_iter().find_map(Result::err) {
-            let pressed = &keys[..index + key.len_utf8()];
-            let screen = rows(&frame.buffer).join("\n");
-            return Err(format!("after {pressed:?}: {why}\n{screen}\n"));
-        }
-        cards = frame.cards;
-        before = snapshot;
-    }
-    Ok(())
-}
-
-/// The few random sequences of a quick run seldom reach a fork or four sides.
-#[test]
-fn the_laws_hold_around_a_fork_and_between_many_walls() {
-    let [_, one, quorum, ..] = SYSTEMS;
-    for (replicas, system, keys) in [
-        (3, one, "1wi3w|·2p|·P||||||·"),
-        (4, quorum, "1w1w▼▼►w|·1p"),
-        (6, quorum, "1p3pp2ppw"),
-        (6, quorum, "1w2w||·,1wWred key=color⏎"),
-    ] {
-        if let Err(why) = check(scenario(replicas, system, Extra::Nothing), SIZES[0], keys) {
-            panic!("{why}");
-        }
-    }
+    let has_ring = copies < after.view.replicas.len() || after.view.transfer.is_some();
+    has_ring && keys(before) != keys(after)
 }
 
 #[test]
 fn the_cards_below_a_cache_stay_when_the_ribbons_appear() {
     for replicas in 1..=3 {
-        if let Err(why) = check(scenario(replicas, SYSTEMS[1], Extra::Cache), SIZES[1], "w") {
-            panic!("{why}");
-        }
-    }
-}
-
-proptest! {
-    #![proptest_config(proptest_config(runs(12, 300)))]
-
-    #[test]
-    fn the_picture_is_true_and_still_whatever_is_pressed(
-        replicas in prop_oneof![6 => 1..=6_usize, 3 => 7..=16_usize, 1 => 17..=64_usize],
-        system in prop::sample::select(&SYSTEMS[..]),
-        extra in prop_oneof![3 => Just(Extra::Nothing), 1 => (2..=3_usize).prop_map(Extra::Zones), 1 => Just(Extra::Cache)],
-        size in prop_oneof![3 => Just(SIZES[0]), 1 => Just(SIZES[1]), 1 => Just(SIZES[2])],
-        phrases in prop::collection::vec(phrase(), 0..16),
-    ) {
-        let scenario = scenario(replicas, system, extra);
-        check(scenario, size, &phrases.concat()).map_err(TestCaseError::fail)?;
+        let cluster = improvised(replicas, SYSTEMS[1], Extra::Cache("latency: 500ms"));
+        assert_laws_hold(&Start::new(cluster), "(resize 120x36); w;");
     }
 }

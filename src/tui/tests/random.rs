@@ -5,10 +5,12 @@ use laggard_term::platform::events::{
     KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind,
 };
 use laggard_testkit::{
+    TestRng,
     programs::{Faulty, Gossip, Template},
     proptest_config, runs,
 };
 use proptest::prelude::*;
+use rand::SeedableRng as _;
 use strum::VariantArray;
 
 use super::{
@@ -17,19 +19,20 @@ use super::{
     members::on_ring,
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     programs::running,
-    random_user::{Feature, RandomUser, Transcript},
     regions::driver as of_preset,
+    walk::{Feature, Gesture, RandomUser, Walker},
 };
-use crate::tui::keys::{Action, KeymapLayer, TABLE};
+use crate::tui::{
+    keys::{Action, KeymapLayer, TABLE},
+    state::Toggle,
+};
 
 #[derive(Debug, Clone)]
 enum Input {
     /// Runs the action with this index in the table, by its first key or else by its name.
     Bound(usize),
-    /// Runs any action and answers what it asks, with the choices that follow from this seed.
-    Complete(u64),
-    /// Uses a feature, with the choices that follow from this seed.
-    Use(Feature, u64),
+    /// Makes a gesture, with the choices that follow from this seed.
+    Make(Gesture, u64),
     Key(char),
     Code(KeyCode),
     Paste(String),
@@ -65,9 +68,9 @@ fn input() -> impl Strategy<Value = Input> {
     ];
     prop_oneof![
         2 => (0..TABLE.len()).prop_map(Input::Bound),
-        4 => any::<u64>().prop_map(Input::Complete),
+        4 => any::<u64>().prop_map(|seed| Input::Make(Gesture::AnyAction, seed)),
         4 => prop::char::range(' ', '~').prop_map(Input::Key),
-        1 => (features, any::<u64>()).prop_map(|(feature, seed)| Input::Use(feature, seed)),
+        1 => (features, any::<u64>()).prop_map(|(feature, seed)| Input::Make(Gesture::Use(feature), seed)),
         2 => codes.prop_map(Input::Code),
         1 => "\\PC{0,20}|[\\x00-\\x20a-z=]{0,30}".prop_map(Input::Paste),
         1 => (mouse, 0..90_u16, 0..30_u16).prop_map(|(kind, x, y)| Input::Mouse(kind, x, y)),
@@ -76,8 +79,8 @@ fn input() -> impl Strategy<Value = Input> {
     ]
 }
 
-fn perform(driver: &mut Driver, input: &Input) {
-    let snapshot = driver.snapshot();
+fn perform(walker: &mut Walker<'_>, input: &Input) {
+    let driver = &mut walker.driver;
     match input {
         Input::Bound(index) => {
             let entry = &TABLE[*index];
@@ -86,22 +89,24 @@ fn perform(driver: &mut Driver, input: &Input) {
                 None => driver.run(entry.name),
             }
         }
-        Input::Complete(seed) => {
-            RandomUser::new(driver, *seed, &mut Transcript::default()).run_any_action();
-        }
-        Input::Use(feature, seed) => {
-            RandomUser::new(driver, *seed, &mut Transcript::default()).use_feature(*feature);
+        Input::Make(gesture, seed) => {
+            RandomUser::new(walker, &mut TestRng::seed_from_u64(*seed)).make(*gesture);
         }
         Input::Key(character) => driver.code(KeyCode::Char(*character)),
         Input::Code(code) => driver.press(KeyEvent::new(*code, KeyModifiers::NONE)),
-        Input::Paste(text) => {
-            let effects = driver.ui.type_text(text, &snapshot);
-            driver.obey(effects);
-        }
+        Input::Paste(text) => driver.paste(text),
         Input::Mouse(kind, column, row) => driver.mouse(*kind, *column, *row),
         Input::Wait(millis) => driver.wait(*millis),
         Input::Draw(width, height) => drop(driver.text(*width, *height)),
     }
+}
+
+fn after_inputs(driver: Driver, inputs: &[Input]) -> Driver {
+    let mut walker = Walker::new(driver, &[]);
+    for input in inputs {
+        perform(&mut walker, input);
+    }
+    walker.driver
 }
 
 fn open(which: usize) -> Driver {
@@ -131,10 +136,8 @@ proptest! {
         inputs in prop::collection::vec(input(), 200..300),
     ) {
         let drivers = [running(Gossip::default(), ""), running(Template, ""), running(Faulty, "")];
-        for mut driver in drivers {
-            for input in &inputs {
-                perform(&mut driver, input);
-            }
+        for driver in drivers {
+            let mut driver = after_inputs(driver, &inputs);
             driver.text(80, 24);
             prop_assert!(driver.snapshot().view.runs_program());
         }
@@ -145,11 +148,10 @@ proptest! {
         which in 0..14_usize,
         inputs in prop::collection::vec(input(), 200..400),
     ) {
-        let mut driver = open(which);
-        for input in &inputs {
-            perform(&mut driver, input);
-        }
+        let mut driver = after_inputs(open(which), &inputs);
         driver.text(80, 24);
+        // The search can switch the keys of a remote on, and Esc leaves them on.
+        driver.ui.options.remote = Toggle::Off;
         for _ in 0..5 {
             driver.code(KeyCode::Esc);
         }

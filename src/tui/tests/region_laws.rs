@@ -1,12 +1,9 @@
 //! Each region of the main view has one job, and its labels follow from the run.
-//!
-//! The random walks of [`super::network_laws`] and [`super::card_laws`] call [`check_regions`] on
-//! every frame.
 
 use laggard_live::LaboratoryRequest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, EventKind, MessageId, NodeId, OperationOutcome,
+    ClientId, EventKind, MessageId, OperationOutcome,
     action::{Command, MessageFault},
     data::Value,
 };
@@ -19,38 +16,57 @@ use ratatui::{
 };
 
 use super::{
-    driver::{Driver, rows},
-    label_laws::Screen,
-    network_laws::{Extra, Verdict, require, scenario},
+    driver::Driver,
     truth::text_of,
+    walk::{Extra, Law, Moment, Verdict, improvised, require},
 };
-use crate::tui::state::Ui;
+
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "a client appears once",
+        has_row_of_clients,
+        clients_appear_once,
+    ),
+    Law::when(
+        "the arrow of the acting client is above the selected card",
+        has_row_of_clients,
+        arrow_is_above_the_selected_card,
+    ),
+    Law::when(
+        "a loss is stated once",
+        |it| it.shows_cluster() && !it.snapshot.findings.losses.is_empty(),
+        loss_is_on_a_card_or_in_the_past,
+    )
+    .at_least(3),
+    Law::when(
+        "a log has one labelled row",
+        |it| it.shows_row() && it.layer(Layer::Details).is_some(),
+        logs_have_one_labelled_row,
+    ),
+    Law::when(
+        "a verdict is large if rows are free",
+        |it| it.shows_row() && it.selection.link.is_none() && has_verdict_of_one_key(it),
+        verdict_is_large_if_rows_are_free,
+    )
+    .at_least(5),
+];
 
 /// Five replicas, with an elected primary that waits for a majority.
 const RAFT: &str = "K►►▼►▼►►▼►⎋";
 /// The rows of the lowest band with block letters.
 const BAND_HEIGHT: usize = 4;
 
-pub(super) fn check_regions(screen: &Screen<'_>, ui: &Ui) -> Verdict {
-    clients_appear_once(screen)?;
-    arrow_is_above_the_selected_card(screen, ui.selection.replica)?;
-    loss_is_on_a_card_or_in_the_past(screen)?;
-    logs_have_one_labelled_row(screen)?;
-    if ui.selection.link.is_none() {
-        verdict_is_large_if_rows_are_free(screen, ui)?;
-    }
-    Ok(())
+fn has_row_of_clients(moment: &Moment) -> bool {
+    moment.shows_cluster() && moment.layer(Layer::Clients).is_some()
 }
 
 /// A client appears more than once only with the operations of the latest anomaly.
-fn clients_appear_once(screen: &Screen<'_>) -> Verdict {
-    let Some(row) = screen.layer(Layer::Clients) else {
-        return Ok(());
-    };
-    let snapshot = screen.snapshot;
+fn clients_appear_once(moment: &Moment) -> Verdict {
+    let row = moment.layer(Layer::Clients).ok_or("no clients")?;
+    let snapshot = &moment.snapshot;
     let mut newest_first = snapshot.operations.operations.iter().rev();
     let latest =
-        newest_first.find(|it| !it.by_workload && screen.frame.network.keys.contains(&it.key));
+        newest_first.find(|it| !it.by_workload && moment.frame.network.keys.contains(&it.key));
     let incident = latest.and_then(|latest| snapshot.incident_of(latest));
     let steps = incident
         .map(|incident| incident.operations)
@@ -62,9 +78,18 @@ fn clients_appear_once(screen: &Screen<'_>) -> Verdict {
         operations.filter(|step| step.client == client).count()
     };
     for (client, _) in snapshot.view.active_clients() {
-        let names = screen.frame.clients.iter();
+        let names = moment.frame.clients.iter();
+        // A chip is a value, even if it spells a name.
         let count = names
             .filter(|(area, named)| *named == client && area.y == row.y)
+            .filter(|(area, _)| moment.buffer[area.as_position()].bg == Color::Reset)
+            // A name before a colon announces a fault that waits for the client's next request.
+            .filter(|(area, _)| {
+                moment
+                    .buffer
+                    .cell((area.right(), area.y))
+                    .is_none_or(|next| next.symbol() != ":")
+            })
             .count();
         require(count <= steps_of(client).max(1), || {
             format!("{} appears {count} times", snapshot.client_name(client))
@@ -73,15 +98,13 @@ fn clients_appear_once(screen: &Screen<'_>) -> Verdict {
     Ok(())
 }
 
-fn arrow_is_above_the_selected_card(screen: &Screen<'_>, selected: NodeId) -> Verdict {
-    let Some(row) = screen.layer(Layer::Clients) else {
-        return Ok(());
-    };
-    let card = screen.frame.cards[selected.index()];
+fn arrow_is_above_the_selected_card(moment: &Moment) -> Verdict {
+    let row = moment.layer(Layer::Clients).ok_or("no clients")?;
+    let card = moment.frame.cards[moment.selection.replica.index()];
     let above = Rect { height: 2, ..row };
-    let is_arrow = |at: &Position| screen.buffer[*at].symbol() == "►" && at.y < card.y;
+    let is_arrow = |at: &Position| moment.buffer[*at].symbol() == "►" && at.y < card.y;
     // A strip of all replicas has arrows of its own, and the clients stand above its cells.
-    let has_strip = screen.cards().len() < screen.snapshot.view.replicas.len();
+    let has_strip = moment.card_faces().len() < moment.snapshot.view.replicas.len();
     let mut arrows = above.positions().filter(is_arrow);
     require(
         has_strip || arrows.all(|at| (card.left()..card.right()).contains(&at.x)),
@@ -89,16 +112,16 @@ fn arrow_is_above_the_selected_card(screen: &Screen<'_>, selected: NodeId) -> Ve
     )
 }
 
-fn loss_is_on_a_card_or_in_the_past(screen: &Screen<'_>) -> Verdict {
+fn loss_is_on_a_card_or_in_the_past(moment: &Moment) -> Verdict {
     let count = |area: Option<Rect>| {
-        let text = area.map(|area| screen.text_of(area)).unwrap_or_default();
+        let text = area.map(|area| moment.text_of(area)).unwrap_or_default();
         text.matches("LOST").count() - text.matches("LOST UPDATE").count()
     };
-    let snapshot = screen.snapshot;
+    let snapshot = &moment.snapshot;
     let is_past_loss = |write: &&RunOperation| {
         let mut losses = snapshot.findings.losses.iter();
         losses.any(|loss| Some(loss.write) == write.write())
-            && !screen.frame.network.regions.is_judged_on_card(write.op)
+            && !moment.frame.network.regions.is_judged_on_card(write.op)
     };
     let past = snapshot
         .operations
@@ -106,29 +129,27 @@ fn loss_is_on_a_card_or_in_the_past(screen: &Screen<'_>) -> Verdict {
         .iter()
         .filter(is_past_loss)
         .count();
-    let elsewhere = count(screen.layer(Layer::Clients)) + count(screen.layer(Layer::Details));
-    require(elsewhere == 0 && count(screen.frame.story) <= past, || {
+    let elsewhere = count(moment.layer(Layer::Clients)) + count(moment.layer(Layer::Details));
+    require(elsewhere == 0 && count(moment.frame.story) <= past, || {
         "a loss is stated twice".to_owned()
     })
 }
 
 /// Only the first row under a card has entries, which are filled or in brackets.
-fn logs_have_one_labelled_row(screen: &Screen<'_>) -> Verdict {
-    let Some(details) = screen.layer(Layer::Details) else {
-        return Ok(());
-    };
-    for (node, card) in screen.cards() {
+fn logs_have_one_labelled_row(moment: &Moment) -> Verdict {
+    let details = moment.layer(Layer::Details).ok_or("no details")?;
+    for (node, card) in moment.card_faces() {
         let column = Rect {
             x: card.x,
             width: card.width,
             ..details
         };
         for row in column.rows() {
-            let text = screen.text_of(row);
+            let text = moment.text_of(row);
             let has_entry = text.contains('[')
                 || row
                     .positions()
-                    .any(|at| screen.buffer[at].bg != Color::Reset);
+                    .any(|at| moment.buffer[at].bg != Color::Reset);
             require(
                 !has_entry || (row.y == details.y && text.starts_with("log ")),
                 || format!("the log of {node} has the row {text:?}"),
@@ -138,61 +159,29 @@ fn logs_have_one_labelled_row(screen: &Screen<'_>) -> Verdict {
     Ok(())
 }
 
-/// Blank rows are free, and so are those that only make the wires longer.
-fn verdict_is_large_if_rows_are_free(screen: &Screen<'_>, ui: &Ui) -> Verdict {
-    let Some(cards) = screen.layer(Layer::Cards) else {
-        return Ok(());
-    };
-    let is_amber = |at: &Position| Some(screen.buffer[*at].bg) == ui.styles().alarm().bg;
-    let amber: Vec<Position> = cards.positions().filter(is_amber).collect();
-    let is_large = screen.layer(Layer::Verdict).is_some()
-        || amber.iter().any(|at| screen.is_block_letter(*at));
-    let (body, _) = screen.frame.views[0];
-    let below = body.rows().filter(|row| row.y >= cards.bottom());
-    let blank = below.filter(|row| screen.text_of(*row).trim().is_empty());
-    let wires = screen.layer(Layer::Wires).unwrap_or_default();
-    let free = blank.count() + usize::from(wires.height.saturating_sub(2));
-    // The cards of several keys and those beside a cache share their rows with other things.
-    let is_plain = screen.frame.network.keys.len() == 1 && !screen.snapshot.has_cache();
-    let has_ribbons = screen.frame.ribbons.is_some();
-    require(
-        amber.is_empty() || is_large || free <= BAND_HEIGHT || !is_plain || has_ribbons,
-        || format!("the verdict is small above {free} free rows"),
-    )
+/// The cards of several keys, and those beside a cache or above ribbons, share their rows with other
+/// things.
+fn has_verdict_of_one_key(moment: &Moment) -> bool {
+    let cards = moment.layer(Layer::Cards).unwrap_or_default();
+    moment.frame.network.keys.len() == 1
+        && !moment.snapshot.has_cache()
+        && moment.frame.ribbons.is_none()
+        && cards
+            .positions()
+            .any(|at| moment.buffer[at].bg == moment.alarm())
 }
 
-/// A lecture on a design, which begins with a lost write or a stale read more often than a random
-/// walk does.
-#[test]
-fn each_region_has_one_job_throughout_a_lecture() {
-    let designs = ["", "K►►⎋", "K►⎋", RAFT, ":primary⏎", "K►►⎋:quorum⏎"];
-    let openings = ["1p2p1w3w||||P|||||||", "w2r", "1w||||1pw"];
-    let gesture = select(&["w", "r", "iw", "ir", "p", "P", "c", "C", "||||"][..]);
-    let sizes = select(&[(80, 24), (80, 24), (100, 30), (120, 36)][..]);
-    let draws = (vec((1..=5_u8, gesture), 0..8), sizes);
-    for (design, opening) in designs
-        .iter()
-        .flat_map(|design| openings.map(|keys| (design, keys)))
-    {
-        for_draws(runs(1, 20), &draws, |(turns, (width, height))| {
-            let mut driver = Driver::built_in("favorite-color");
-            driver.keys(design);
-            let turns = turns.iter().map(|(digit, keys)| format!("{digit}{keys}"));
-            for keys in [opening.to_owned()].into_iter().chain(turns) {
-                driver.keys(&keys);
-                let buffer = driver.buffer(width, height);
-                let screen = Screen {
-                    snapshot: &driver.snapshot(),
-                    frame: &driver.ui.frame,
-                    buffer: &buffer,
-                };
-                check_regions(&screen, &driver.ui).map_err(|why| {
-                    TestCaseError::fail(format!("{design}: {why}\n{}", rows(&buffer).join("\n")))
-                })?;
-            }
-            Ok(())
-        });
-    }
+/// Blank rows are free, and so are those that only make the wires longer.
+fn verdict_is_large_if_rows_are_free(moment: &Moment) -> Verdict {
+    let cards = moment.layer(Layer::Cards).ok_or("no cards")?;
+    let is_large = !moment.frame.network.large_verdicts.is_empty();
+    let below = moment.body().rows().filter(|row| row.y >= cards.bottom());
+    let blank = below.filter(|row| moment.text_of(*row).trim().is_empty());
+    let wires = moment.layer(Layer::Wires).unwrap_or_default();
+    let free = blank.count() + usize::from(wires.height.saturating_sub(2));
+    require(is_large || free <= BAND_HEIGHT, || {
+        format!("the verdict is small above {free} free rows")
+    })
 }
 
 #[test]
@@ -269,7 +258,7 @@ fn a_write_at_a_primary_names_the_followers_that_it_waited_for() {
     let designs = [
         (opening.clone(), ":primary⏎K▼▼►⎋"),
         (opening, RAFT),
-        (scenario(3, synchronous, Extra::Nothing), ""),
+        (improvised(3, synchronous, Extra::Nothing), ""),
     ];
     let gestures = select(&["1w", "1w", "2w", "2p", "3p", "3c", "3C", "P", "|", "|||"][..]);
     let draws = (0..designs.len(), vec(gestures, 1..12));
@@ -313,7 +302,7 @@ fn a_primary_that_has_stepped_down_still_counts_the_follower_on_its_side() {
 #[test]
 fn the_band_of_a_sloppy_write_names_its_stand_in() {
     let system = "leaderless: {n: 3, write: all, sloppy: true}";
-    let mut driver = Driver::new(scenario(4, system, Extra::Nothing));
+    let mut driver = Driver::new(improvised(4, system, Extra::Nothing));
     let snapshot = driver.snapshot();
     let owners = snapshot.run.simulation().owners(snapshot.focus.key);
     let digits: Vec<usize> = owners.map(|node| node.index() + 1).collect();

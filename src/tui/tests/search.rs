@@ -1,10 +1,13 @@
 //! `:`, `?` and `Ctrl-O` find the same things by the words of the textbooks, and every result leads
 //! somewhere.
 
+use std::sync::Arc;
+
 use laggard_live::sentences::Refusal;
 use laggard_preset::terms::TERMS;
+use laggard_sim::scenario::Scenario;
 use laggard_term::platform::events::{KeyCode, MouseEventKind};
-use laggard_testkit::{programs::Template, rng, runs, sample};
+use laggard_testkit::{built_in, programs::Template, rng, runs, sample};
 use rand::seq::IndexedRandom;
 
 use super::{driver::Driver, programs::running};
@@ -78,7 +81,14 @@ const REPLICATIONS: [(&str, &str); 8] = [
 ];
 
 fn after(preset: &str, keys: &str) -> Driver {
-    Driver::played(crate::presets::find(preset).expect("built in"), keys)
+    Driver::played(built_in(preset), keys)
+}
+
+/// Returns a function that opens the design to which `design` leads, and presses `keys`. The keys of
+/// the design are slow, so they are pressed only once.
+fn stage(preset: &str, design: &str, keys: String) -> impl Fn() -> Driver + use<> {
+    let scenario = Arc::clone(&after(preset, design).snapshot().scenario);
+    move || Driver::played(Scenario::clone(&scenario), &keys)
 }
 
 fn index(driver: &Driver) -> Vec<ListEntry> {
@@ -140,7 +150,7 @@ fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Driver) {
 
 #[test]
 fn no_result_is_refused_with_any_kind_of_replication() {
-    for (preset, keys) in REPLICATIONS.into_iter().take(runs(5, 8) as usize) {
+    for (preset, keys) in sample(REPLICATIONS, 2) {
         press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, keys));
     }
     press_enter_on_every_result("a program", || running(Template, ""));
@@ -157,7 +167,7 @@ fn no_result_is_refused_in_a_lesson_a_comparison_or_the_past() {
         ("mongodb-arbiter", "|,.w11.|2|"),
         ("favorite-color", ":primary⏎⎋Cw.|w3,|z,"),
     ];
-    for (preset, keys) in states.into_iter().take(runs(3, 7) as usize) {
+    for (preset, keys) in sample(states, 3) {
         press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, keys));
     }
 }
@@ -168,9 +178,11 @@ fn no_result_is_refused_after_random_keys() {
     let mut rng = rng();
     for _ in 0..runs(1, 30) {
         let (preset, start) = REPLICATIONS.choose(&mut rng).expect("not empty");
-        let mut keys = (*start).to_owned();
-        keys.extend((0..10).filter_map(|_| all.choose(&mut rng)));
-        press_enter_on_every_result(&format!("{preset} {keys}"), || after(preset, &keys));
+        let keys: String = (0..10).filter_map(|_| all.choose(&mut rng)).collect();
+        press_enter_on_every_result(
+            &format!("{preset} {start}{keys}"),
+            stage(preset, start, keys),
+        );
     }
 }
 

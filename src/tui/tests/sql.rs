@@ -234,9 +234,7 @@ fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
 
 #[test]
 fn no_screen_of_a_sql_database_has_the_words_of_redis() {
-    let is_sql = |name: &&str| {
-        crate::presets::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some())
-    };
+    let is_sql = |name: &&str| built_in(name).settings.sql().is_some();
     for preset in laggard_testkit::sample(builtin_presets().map(|(name, _)| name).filter(is_sql), 3)
     {
         let mut driver = driver(preset);

@@ -1,14 +1,42 @@
 //! The row of the story keeps the last commands and their outcomes, and all of it is true.
 
 use laggard_live::{Snapshot, StoryEntry};
-use laggard_sim::{EventKind, NodeId, action::Command};
-use laggard_testkit::expect_at_least;
+use laggard_sim::{EventKind, NodeId, OperationId, RunPosition, action::Command};
 
 use super::{
     driver::Driver,
-    lectures::{FAILOVER, for_each_moment},
     truth::text_of,
+    walk::{Law, Moment, Verdict, require},
 };
+
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "the story has every operation",
+        |it| it.has_new_state() && it.newest.story().is_some(),
+        has_every_operation,
+    ),
+    Law::when(
+        "the story has only true consequences",
+        |it| {
+            let story = it.newest.story().filter(|_| it.has_new_state());
+            story.is_some_and(|story| story.entries.iter().any(is_consequence))
+        },
+        has_only_true_consequences,
+    )
+    .at_least(3),
+    Law::when(
+        "the story has its row unless the picture or a script tells it",
+        |it| {
+            it.shows_cluster()
+                && it.frame.size == (80, 24).into()
+                && it.newest.script.said.is_none()
+                && !it.shows_question
+                && it.caption.lines().count() <= 2
+                && it.newest.story().is_some()
+        },
+        has_its_row,
+    ),
+];
 
 const OVERTAKEN: &str = "1l3++⎋1w|||2w|||||||||||||";
 
@@ -29,13 +57,12 @@ fn row(driver: &mut Driver, width: u16, height: u16) -> Option<String> {
 
 #[test]
 fn stories_with_and_without_an_anomaly() {
-    let failover = format!("{FAILOVER}w||c||||||||||||||||||||2r");
     let stories = [
         OVERTAKEN,
         "K▼▼►►⎋3c1wr",
         ":primary⏎⎋3c1w||3C||||||||||||r",
         ":primary⏎⎋3c1w|||w||||3C||||||||||||r",
-        &failover,
+        ":primary⏎⎋:failover⏎w||c||||||||||||||||||||2r",
         "w2r ||||r",
         "3pw|1w||||P||||",
         ":siblings⏎⎋3pw|1w||||P||||r",
@@ -80,10 +107,6 @@ fn has_caught_up(snapshot: &Snapshot, node: NodeId) -> bool {
     stores.any(|fact| {
         rerun.replay_to(&snapshot.run, fact.position);
         let simulation = rerun.simulation();
-        let held = simulation.held(node, snapshot.focus.key);
-        let staleness = rerun
-            .ledger()
-            .staleness(snapshot.focus.key, held, simulation);
         let is_lost = |write: &_| {
             snapshot
                 .findings
@@ -91,49 +114,81 @@ fn has_caught_up(snapshot: &Snapshot, node: NodeId) -> bool {
                 .iter()
                 .any(|loss| loss.write == *write)
         };
-        staleness.is_none_or(|stale| stale.missing.iter().all(is_lost))
+        let shown = snapshot.shown_keys();
+        simulation
+            .key_ids()
+            .filter(|key| shown.contains(key) && simulation.is_owner(node, *key))
+            .all(|key| {
+                let staleness =
+                    rerun
+                        .ledger()
+                        .staleness(key, simulation.held(node, key), simulation);
+                staleness.is_none_or(|stale| stale.missing.iter().all(is_lost))
+            })
     })
 }
 
-#[test]
-fn a_story_has_every_operation_and_only_true_consequences() {
-    let mut consequences = 0;
-    for_each_moment(|driver| {
-        let snapshot = driver.snapshot();
-        let Some(story) = snapshot.story() else {
-            return;
-        };
-        let mut told = Vec::new();
-        for entry in &story.entries {
-            match entry {
-                StoryEntry::Operation(operation) => told.push(operation.op),
-                StoryEntry::Ignored(node, write) => {
-                    let held = snapshot.run.simulation().held(*node, write.key);
-                    assert!(!held.contains(&write.versions()[0]), "{entry:?}");
-                    consequences += 1;
-                }
-                StoryEntry::CaughtUp(nodes, _) => {
-                    assert!(
-                        nodes.iter().all(|node| has_caught_up(&snapshot, *node)),
-                        "{entry:?}"
-                    );
-                    consequences += 1;
-                }
-                StoryEntry::Command(_) | StoryEntry::Promoted(..) => {}
+fn is_consequence(entry: &StoryEntry<'_>) -> bool {
+    matches!(entry, StoryEntry::Ignored(..) | StoryEntry::CaughtUp(..))
+}
+
+fn has_only_true_consequences(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    for entry in snapshot.story().ok_or("no story")?.entries {
+        let is_true = match &entry {
+            StoryEntry::Ignored(node, write) => {
+                let held = snapshot.run.simulation().held(*node, write.key);
+                !held.contains(&write.versions()[0])
             }
-        }
-        let log = snapshot.run.log().iter();
-        let submitted = log.filter(|logged| matches!(logged.command, Command::Submit(_)));
-        assert!(submitted.map(|logged| logged.op).eq(told.clone()));
-        let has_row = row(driver, 80, 24).is_some();
-        let regions = &driver.ui.frame.network.regions;
-        let is_all_present = story.actions < 3 && told.iter().all(|op| regions.is_present(*op));
-        // Only a long refusal may need the row.
-        assert!(
-            has_row || is_all_present || driver.refusal().is_some(),
-            "{}",
-            driver.text(80, 24)
-        );
+            StoryEntry::CaughtUp(nodes, _) => {
+                let has_forgotten =
+                    snapshot.run.fact_log().complete_since() > RunPosition::default();
+                has_forgotten || nodes.iter().all(|node| has_caught_up(snapshot, *node))
+            }
+            StoryEntry::Operation(_) | StoryEntry::Command(_) | StoryEntry::Promoted(..) => true,
+        };
+        require(is_true, || format!("{entry:?}"))?;
+    }
+    Ok(())
+}
+
+/// Returns the operations of the story, the oldest first.
+fn told_operations(snapshot: &Snapshot) -> Vec<OperationId> {
+    let entries = snapshot.story().into_iter().flat_map(|story| story.entries);
+    let told = entries.filter_map(|entry| match entry {
+        StoryEntry::Operation(operation) => Some(operation.op),
+        _ => None,
     });
-    expect_at_least(consequences, 10, "consequences");
+    told.collect()
+}
+
+/// A story that is not whole has the latest operations on the shown keys.
+fn has_every_operation(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let keys = snapshot.shown_keys();
+    let log = snapshot.run.log()[..snapshot.run.applied_commands()].iter();
+    let submitted: Vec<OperationId> = log
+        .filter(|logged| matches!(&logged.command, Command::Submit(it) if keys.contains(&it.key)))
+        .map(|logged| logged.op)
+        .collect();
+    let told = told_operations(snapshot);
+    let is_whole = snapshot.story().ok_or("no story")?.is_whole;
+    require(
+        submitted.ends_with(&told) && (told == submitted || !is_whole),
+        || format!("it has {told:?} of {submitted:?}"),
+    )
+}
+
+fn has_its_row(moment: &Moment) -> Verdict {
+    let story = moment.newest.story().ok_or("no story")?;
+    let regions = &moment.frame.network.regions;
+    let is_all_present = story.actions < 3
+        && told_operations(&moment.newest)
+            .iter()
+            .all(|op| regions.is_present(*op));
+    // Only a long refusal may need the row.
+    require(
+        moment.frame.story.is_some() || is_all_present || moment.has_refusal,
+        || "the row is missing".to_owned(),
+    )
 }

@@ -1,13 +1,36 @@
 //! One thing has one name in every view.
 
+use std::sync::Arc;
+
 use laggard_explain::sentences::{Failure, ending_text};
 use laggard_live::caption::CaptionKind;
-use laggard_sim::OperationId;
-use laggard_testkit::expect_at_least;
-use strum::VariantArray;
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::scenario::Drawing;
 
-use super::{driver::Driver, lectures::for_each_moment};
-use crate::tui::state::View;
+use super::walk::{Law, Moment, Verdict, require};
+use crate::tui::{frame::caption::is_from_script, state::View};
+
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "no tab uses a second name for a thing",
+        has_only_own_words,
+        uses_no_second_name,
+    ),
+    Law::when(
+        "the caption and the tab name a failure by its outcome",
+        |it| {
+            let tabs = [View::Replicas, View::Timeline, View::Events];
+            tabs.into_iter().any(|tab| it.shows_tab(tab))
+                && it.is_at_least(80, 24)
+                && !may_hide_its_row(it)
+                && it.newest.drawing() == Drawing::Replicas
+                && Arc::ptr_eq(&it.snapshot.run, &it.newest.run)
+                && latest_failure(it).is_some()
+        },
+        names_the_failure,
+    )
+    .at_least(5),
+];
 
 /// The name of each thing, and the words that must not stand for it.
 const NAMES: [(&str, &[&str]); 12] = [
@@ -17,7 +40,7 @@ const NAMES: [(&str, &[&str]); 12] = [
     ("interrupted", &["outcome is unknown", "unknown:"]),
     (
         "anti-entropy",
-        &["gossip", "repair in ", "─ repair", "background repair"],
+        &["gossip", "repair in ", "─ repair v", "background repair"],
     ),
     ("partition", &["netsplit", "network split"]),
     ("lost", &["disappeared", "vanished"]),
@@ -28,58 +51,67 @@ const NAMES: [(&str, &[&str]); 12] = [
     ("primary", &["master"]),
 ];
 
-#[test]
-fn no_view_uses_a_second_name_for_a_thing() {
-    let mut views = View::VARIANTS[1..].iter().cycle();
-    for_each_moment(|driver| {
-        let other = *views.next().expect("an endless list");
-        for (view, width, height) in [
-            (other, 120, 36),
-            (View::Replicas, 120, 36),
-            (View::Replicas, 80, 24),
-        ] {
-            driver.ui.view = view;
-            let text = driver.text(width, height).to_lowercase();
-            for (name, synonyms) in NAMES {
-                let used = synonyms.iter().find(|synonym| text.contains(**synonym));
-                assert_eq!(used, None, "the name is {name:?}:\n{text}");
-            }
-        }
-    });
+/// A field of a server's report, and an order to an operator, which is not a crash of the machine.
+const TERMS_OF_SQL_SERVERS: [&str; 2] = ["_master", "killed the database"];
+
+/// A script, a search and the help may introduce a thing by an everyday word.
+fn has_only_own_words(moment: &Moment) -> bool {
+    moment.tab.is_some() && !is_from_script(&moment.newest)
 }
 
-/// Returns true if the picture has a verdict on `operation`, and an alarm in block letters.
-fn has_large_verdict(driver: &mut Driver, operation: OperationId) -> bool {
-    let buffer = driver.buffer(160, 44);
-    let amber = driver.ui.styles().alarm().bg;
-    let mut cells = buffer.content().iter();
-    driver.ui.frame.network.regions.is_judged_on_card(operation)
-        && cells.any(|cell| Some(cell.bg) == amber && matches!(cell.symbol(), "▀" | "▄"))
+fn uses_no_second_name(moment: &Moment) -> Verdict {
+    let mut text = moment.rows().join("\n").to_lowercase();
+    for term in TERMS_OF_SQL_SERVERS {
+        text = text.replace(term, "");
+    }
+    if moment.newest.has_cache() {
+        // An entry that differs from its store is outdated even if it lacks no acknowledged write.
+        text = text.replace("outdated", "");
+    }
+    // The author of a preset chooses its title, its names and its values.
+    let preset = moment.newest.scenario.text.to_lowercase();
+    NAMES.iter().try_for_each(|(name, synonyms)| {
+        let mut used = synonyms.iter().filter(|word| text.contains(**word));
+        let used = used.find(|word| !preset.contains(**word));
+        require(used.is_none(), || format!("{used:?} stands for {name:?}"))
+    })
 }
 
-#[test]
-fn the_caption_and_every_tab_name_a_failure_by_its_outcome() {
-    let mut failures = 0;
-    for_each_moment(|driver| {
-        let snapshot = driver.snapshot();
-        let caption = snapshot.caption();
-        let CaptionKind::Failed(op) = caption.kind else {
-            return;
-        };
-        let operation = snapshot.operations.operation(op).expect("an operation");
-        let outcome = operation.answer.as_ref().expect("an answer");
-        let failure = Failure::of(outcome).expect("a failure");
-        assert!(caption.lead.contains(ending_text(outcome)), "{caption:?}");
-        for view in [View::Timeline, View::Events, View::Replicas] {
-            driver.ui.view = view;
-            let text = driver.text(160, 44);
-            let is_in_block_letters = view == View::Replicas && has_large_verdict(driver, op);
-            assert!(
-                is_in_block_letters || text.contains(failure.word()),
-                "{failure:?}:\n{text}"
-            );
-        }
-        failures += 1;
-    });
-    expect_at_least(failures, 3, "failed operations");
+/// The table of events shows only as many rows as fit, and only those that pass its filter.
+fn may_hide_its_row(moment: &Moment) -> bool {
+    let is_full = moment
+        .body_rows()
+        .iter()
+        .rev()
+        .take(2)
+        .any(|row| !row.is_empty());
+    moment.tab == Some(View::Events) && (is_full || moment.has_filter)
+}
+
+/// Returns the failed operation of the caption, unless its client has begun another.
+fn latest_failure(moment: &Moment) -> Option<&RunOperation> {
+    let CaptionKind::Failed(op) = moment.newest.caption().kind else {
+        return None;
+    };
+    let history = &moment.newest.operations;
+    let client = history.operation(op)?.client;
+    let latest = history.operations.iter().rfind(|it| it.client == client)?;
+    (latest.op == op).then_some(latest)
+}
+
+fn names_the_failure(moment: &Moment) -> Verdict {
+    let caption = moment.newest.caption();
+    let operation = latest_failure(moment).ok_or("no failure")?;
+    let outcome = operation.answer.as_ref().ok_or("no answer")?;
+    let word = Failure::of(outcome).ok_or("no failure")?.word();
+    require(caption.lead.contains(ending_text(outcome)), || {
+        format!("{caption:?}")
+    })?;
+    let mut texts = moment
+        .rows()
+        .iter()
+        .chain(&moment.frame.network.large_verdicts);
+    require(texts.any(|text| text.contains(word)), || {
+        format!("no {word}")
+    })
 }

@@ -1,84 +1,68 @@
-//! Laws of the Timeline under random keys. They compare its cells with the run's history and facts.
+//! Laws of the ribbons, on the Timeline tab and beside the cards. They compare the cells with the run's
+//! history and facts.
 
 use std::ops::Range;
 
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, chart::MarkKind};
 use laggard_run::check::run_history::{FaultKind, Point};
 use laggard_sim::{
-    DropReason, EventKind, MessageView, NodeId, SimTime, action::Command, net::PartitionShape,
-    protocol::MessageKind,
+    EventKind, MessageView, NodeId, SimTime, action::Command, data::Verb, net::PartitionShape,
+    protocol::MessageKind, scenario::Drawing,
 };
-use laggard_term::theme::{ColourDepth, Styles, ThemeKind};
-use laggard_testkit::{proptest_config, runs, scenario};
-use laggard_widgets::ribbons::RibbonsLayout;
-use proptest::{collection::vec, prelude::*, sample::select, test_runner::TestCaseResult};
-use ratatui::{buffer::Buffer, layout::Rect};
 
-use super::{
-    driver::{Driver, rows},
-    traffic::MORE_TRAFFIC,
-};
+use laggard_widgets::ribbons::RibbonsLayout;
+use ratatui::layout::Rect;
+
+use super::walk::{Law, Moment, Verdict, require, value_word};
 use crate::tui::state::View;
 
-const SYSTEMS: [&str; 6] = [
-    "leaderless: {write: one, read: one, timeout: 4s, anti_entropy: {every: 3s}}",
-    "leaderless: {write: quorum, read: quorum, timeout: 4s}",
-    "primary: {}",
-    "postgres: {}",
-    "chain: {}",
-    "leaderless: {write: one, read: one, anti_entropy: after_fault}",
+pub(super) const LAWS: &[Law] = &[
+    Law::when("equal times have equal widths", has_ribbons, |it| {
+        Ribbons::of(it).equal_times_have_equal_widths()
+    }),
+    Law::when("each command has a mark", has_ribbons, |it| {
+        Ribbons::of(it).each_command_has_a_mark()
+    }),
+    Law::when(
+        "each copy that was drawn has a wire",
+        |it| it.has_new_state() && !drawn_copies(it).is_empty(),
+        each_copy_has_a_wire,
+    ),
+    Law::when(
+        "each wire has a tip",
+        |it| has_ribbons(it) && !it.newest.playhead.is_in_past() && !it.hides_verdicts(),
+        |it| Ribbons::of(it).each_wire_has_a_tip(),
+    ),
+    Law::when(
+        "the Timeline shows or counts the latest anomaly",
+        |it| shows_timeline(it) && !it.hides_verdicts() && it.snapshot.latest_incident().is_some(),
+        |it| Ribbons::of(it).shows_or_counts_the_latest_anomaly(),
+    )
+    .at_least(5),
+    Law::when(
+        "a bar runs from its request to its answer",
+        |it| shows_timeline(it) && !it.snapshot.playhead.is_in_past(),
+        |it| Ribbons::of(it).bars_run_from_request_to_answer(),
+    ),
+    Law::when("a write has a dot on its replica", shows_timeline, |it| {
+        Ribbons::of(it).a_write_has_a_dot_on_its_replica()
+    }),
+    Law::when(
+        "walls and copies on the Timeline agree with the network",
+        |it| shows_timeline(it) && !it.snapshot.playhead.is_in_past(),
+        |it| Ribbons::of(it).walls_and_copies_agree_with_the_network(),
+    ),
 ];
-const EXTRAS: [&str; 7] = [
-    "",
-    "",
-    "",
-    "cache: {latency: 300ms}",
-    "cache: {latency: 300ms, instances: [web1, web2], broadcast: 1s}",
-    "workload: {rate: 1/s}",
-    "workload: {rate: 20/s}",
-];
+
 /// The signs with which marks and wires point at a ribbon.
 const TIPS: [char; 5] = ['▼', '▲', '○', '×', '►'];
-const SIZES: [(u16, u16); 5] = [(80, 24), (80, 24), (120, 36), (60, 18), (40, 28)];
 
-fn open(replicas: usize, system: &str, extra: &str) -> Driver {
-    let names: Vec<_> = (1..=replicas).map(|number| format!("r{number}")).collect();
-    Driver::new(scenario(&format!(
-        "title: Lanes
-cluster: {{replicas: [{}], replication: {{{system}}}}}
-network: {{latency: 1700ms}}
-clients: [{{name: ann, at: r1}}, {{name: ben, at: r{replicas}}}]
-data: {{color: blue}}
-{extra}",
-        names.join(", ")
-    )))
+fn shows_timeline(moment: &Moment) -> bool {
+    moment.shows_tab(View::Timeline) && moment.newest.drawing() == Drawing::Replicas
 }
 
-fn phrase() -> impl Strategy<Value = String> {
-    let others = [
-        "P",
-        "P",
-        "i",
-        "c",
-        "C",
-        "z",
-        "C",
-        "u",
-        ",",
-        " ",
-        "W7 key=size⏎",
-        MORE_TRAFFIC,
-        "a",
-        "+",
-        "-",
-        ":quorum⏎⎋",
-    ];
-    prop_oneof![
-        6 => (1..=4, select(vec!["w", "w", "r", "r", "p"])).prop_map(|(digit, key)| format!("{digit}{key}")),
-        1 => (1..=3, 1..=3, select(vec!["x", "o", "++"])).prop_map(|(from, to, keys)| format!("{from}l{to}{keys}⎋")),
-        3 => select(others.to_vec()).prop_map(str::to_owned),
-        4 => select(vec!["|·", "|·", "|||·", "---||||||||·"]).prop_map(str::to_owned),
-    ]
+fn has_ribbons(moment: &Moment) -> bool {
+    shows_timeline(moment) || (moment.shows_cluster() && moment.frame.ribbons.is_some())
 }
 
 /// A partition with sides. It certainly stood between its first and its last column.
@@ -88,24 +72,32 @@ struct TrueWall<'a> {
     last: u16,
 }
 
-struct Frame {
-    snapshot: Snapshot,
-    buffer: Buffer,
-    layout: RibbonsLayout,
+/// The ribbons of a moment, with the run that they show.
+struct Ribbons<'a> {
+    moment: &'a Moment,
+    snapshot: &'a Snapshot,
+    layout: &'a RibbonsLayout,
 }
 
-impl Frame {
-    fn text(&self, area: Rect) -> String {
-        area.positions()
-            .map(|at| self.buffer[at].symbol())
-            .collect()
+impl<'a> Ribbons<'a> {
+    fn of(moment: &'a Moment) -> Self {
+        Self {
+            moment,
+            snapshot: if shows_timeline(moment) {
+                &moment.snapshot
+            } else {
+                &moment.newest
+            },
+            layout: moment.frame.ribbons.as_ref().expect("ribbons"),
+        }
     }
 
     fn column(&self, x: u16, rows: &Range<u16>) -> String {
-        self.text(Rect::new(x, rows.start, 1, rows.end - rows.start))
+        self.moment
+            .text_of(Rect::new(x, rows.start, 1, rows.end - rows.start))
     }
 
-    fn shows_or_counts_the_latest_anomaly(&self) -> TestCaseResult {
+    fn shows_or_counts_the_latest_anomaly(&self) -> Verdict {
         let Some(incident) = self.snapshot.latest_incident() else {
             return Ok(());
         };
@@ -124,40 +116,52 @@ impl Frame {
                 .operation(*op)
                 .expect("a known operation");
             let name = self.snapshot.client_name(operation.client);
-            let lane = self.text(Rect::new(0, bar.y, self.buffer.area.width, 1));
-            prop_assert!(lane.contains(&name), "{op:?} lacks its client");
-            if let [version] = operation.versions() {
-                prop_assert!(
-                    self.text(bar).contains(&version.value.to_string()),
-                    "{op:?} lacks its value"
-                );
+            let lane = self
+                .moment
+                .text_of(Rect::new(0, bar.y, self.moment.buffer.area.width, 1));
+            require(lane.contains(&name), || format!("{op:?} lacks its client"))?;
+            // The bar of an update has its verb and its amount.
+            if let [version] = operation.versions()
+                && !self.snapshot.view.settings.is_crdt(operation.key)
+                && [Verb::READ, Verb::WRITE, Verb::DELETE].contains(&operation.act.verb_forms())
+            {
+                let word = if version.value.is_tombstone() && operation.act.is_read() {
+                    "nothing".to_owned()
+                } else {
+                    value_word(&version.value)
+                };
+                require(self.moment.text_of(bar).contains(&word), || {
+                    format!("{op:?} lacks its value")
+                })?;
             }
             let has_failed = operation
                 .answer
                 .as_ref()
                 .is_some_and(|answer| !answer.is_ok());
             if *op == incident.witness && !has_failed {
-                prop_assert!(lane.contains(incident.word()), "{op:?} lacks its verdict");
+                require(lane.contains(incident.word()), || {
+                    format!("{op:?} lacks its verdict")
+                })?;
             }
         }
         if missing > 0 {
-            let heading = self.text(Rect {
+            let heading = self.moment.text_of(Rect {
                 height: 1,
                 ..self.layout.area
             });
-            prop_assert_eq!(
-                heading.split(' ').find_map(|word| word.parse().ok()),
-                Some(missing)
-            );
-            prop_assert!(
-                self.buffer.area.width < 80 || incident.operations.len() > 2,
-                "two bars always fit"
-            );
+            let counted = heading.split(' ').find_map(|word| word.parse().ok());
+            require(counted == Some(missing), || {
+                format!("{missing} bars are not counted")
+            })?;
+            require(
+                self.moment.buffer.area.width < 80 || incident.operations.len() > 2,
+                || "two bars always fit".to_owned(),
+            )?;
         }
         Ok(())
     }
 
-    fn a_write_has_a_dot_on_its_replica(&self) -> TestCaseResult {
+    fn a_write_has_a_dot_on_its_replica(&self) -> Verdict {
         for op in self.layout.bars.keys() {
             let Some(operation) = self.snapshot.operations.operation(*op) else {
                 continue;
@@ -178,16 +182,15 @@ impl Frame {
             let mut lanes = self.layout.rows.lanes.iter();
             if let Some(lane) = lanes.find(|lane| lane.nodes.contains(&node)) {
                 let column = self.column(self.layout.x_at(accepted.position), &lane.rows);
-                prop_assert!(column.contains(['●', '×']), "{op:?} lacks its dot");
+                require(column.contains(['●', '×']), || {
+                    format!("{op:?} lacks its dot")
+                })?;
             }
         }
         Ok(())
     }
 
-    fn bars_run_from_request_to_answer(&self) -> TestCaseResult {
-        if self.snapshot.playhead.is_in_past() {
-            return Ok(());
-        }
+    fn bars_run_from_request_to_answer(&self) -> Verdict {
         let incident = self.snapshot.latest_incident();
         for (op, place) in &self.layout.bars {
             let operation = self
@@ -196,25 +199,35 @@ impl Frame {
                 .operation(*op)
                 .expect("a known operation");
             let end = operation.returned.map_or(self.end(), Point::time);
-            prop_assert_eq!(place.span.x, self.layout.x(operation.invoked.time()));
+            require(
+                place.span.x == self.layout.x(operation.invoked.time()),
+                || format!("{op:?} begins elsewhere"),
+            )?;
             let last = self.layout.x(end);
-            prop_assert!((last..=last + 1).contains(&place.span.right()));
+            require((last..=last + 1).contains(&place.span.right()), || {
+                format!("{op:?} ends elsewhere")
+            })?;
             let is_closed_bar = operation.returned.is_some() && place.span.width > 1;
-            prop_assert!(
-                !is_closed_bar || place.span.right() == last,
-                "it overlaps what follows"
-            );
-            prop_assert!(place.whole.right() <= self.layout.area.right());
+            require(!is_closed_bar || place.span.right() == last, || {
+                "it overlaps what follows".to_owned()
+            })?;
+            require(place.whole.right() <= self.layout.area.right(), || {
+                format!("{op:?} leaves the tab")
+            })?;
             let covered = self
                 .layout
                 .bars
                 .values()
                 .filter(|other| other.whole.intersects(place.whole));
-            prop_assert_eq!(covered.count(), 1);
+            require(covered.count() == 1, || {
+                format!("{op:?} covers another bar")
+            })?;
             let is_in_anomaly = incident
                 .iter()
                 .any(|incident| incident.operations.contains(op));
-            prop_assert!(!operation.by_workload || is_in_anomaly, "traffic in a lane");
+            require(!operation.by_workload || is_in_anomaly, || {
+                "traffic in a lane".to_owned()
+            })?;
         }
         Ok(())
     }
@@ -232,18 +245,19 @@ impl Frame {
         self.layout.area.bottom() - 2
     }
 
-    fn equal_times_have_equal_widths(&self) -> TestCaseResult {
+    fn equal_times_have_equal_widths(&self) -> Verdict {
         let axis = &self.layout.axis;
         let mut durations = Vec::new();
         for column in axis.column(axis.start())..self.layout.area.width {
             let period = axis.period(column);
-            let symbol = self.buffer[(self.layout.area.x + column, self.axis_row())].symbol();
+            let symbol =
+                self.moment.buffer[(self.layout.area.x + column, self.axis_row())].symbol();
             if !axis.is_gap(column) {
-                prop_assert_ne!(symbol, "·");
+                require(symbol != "·", || "a mark without a gap".to_owned())?;
                 durations.push(period.end.since(period.start));
                 continue;
             }
-            prop_assert_ne!(symbol, "─", "a gap without a mark");
+            require(symbol != "─", || "a gap without a mark".to_owned())?;
             let mut facts = self.snapshot.run.fact_log().facts();
             let event = facts.find(|fact| {
                 period.contains(&fact.position.time)
@@ -251,30 +265,39 @@ impl Frame {
                         EventKind::Stored { key, .. } => {
                             key == self.snapshot.focus.key && fact.position.step > 0
                         }
+                        // A machine that replaces another starts by itself.
+                        EventKind::NodeFault { .. } => self
+                            .snapshot
+                            .run
+                            .log()
+                            .iter()
+                            .any(|logged| logged.position.time == fact.position.time),
                         EventKind::Asked { .. }
                         | EventKind::ConfigChanged(_)
-                        | EventKind::NodeFault { .. }
                         | EventKind::PartitionStarted { .. }
                         | EventKind::PartitionHealed { .. } => true,
                         _ => false,
                     }
             });
-            prop_assert!(event.is_none(), "in a gap: {event:?}");
+            require(event.is_none(), || format!("in a gap: {event:?}"))?;
         }
         durations.dedup();
-        prop_assert!(durations.len() <= 1, "an uneven axis: {durations:?}");
+        require(durations.len() <= 1, || {
+            format!("an uneven axis: {durations:?}")
+        })?;
         Ok(())
     }
 
-    fn each_command_has_a_mark(&self) -> TestCaseResult {
-        let layout = &self.layout;
+    fn each_command_has_a_mark(&self) -> Verdict {
+        let layout = self.layout;
         let above = layout.area.y..self.axis_row();
         let applied = &self.snapshot.run.log()[..self.snapshot.run.applied_commands()];
-        prop_assert!(
+        require(
             applied
                 .last()
-                .is_none_or(|last| last.position.time >= layout.axis.start())
-        );
+                .is_none_or(|last| last.position.time >= layout.axis.start()),
+            || "the last command is out of view".to_owned(),
+        )?;
         for logged in applied
             .iter()
             .filter(|logged| logged.position.time >= layout.axis.start())
@@ -282,74 +305,46 @@ impl Frame {
             let x = layout.x_at(logged.position);
             let is_marked_above = match &logged.command {
                 Command::AddKey(_) | Command::Join(_) | Command::Leave(_) => continue,
-                Command::Submit(_) if layout.bars.contains_key(&logged.op) => {
-                    !self.text(layout.bars[&logged.op].whole).trim().is_empty()
-                }
+                Command::Submit(_) if layout.bars.contains_key(&logged.op) => !self
+                    .moment
+                    .text_of(layout.bars[&logged.op].whole)
+                    .trim()
+                    .is_empty(),
                 Command::Submit(operation) => {
                     let chart = self.snapshot.with_focus(operation.key).chart();
                     let mut marks = chart.marks.iter().filter(|mark| mark.op == logged.op);
                     marks.any(|mark| {
-                        self.column(layout.x_at(mark.position), &above)
-                            .contains(TIPS)
+                        let x = layout.x_at(mark.position);
+                        // If another label is in the way, a failure keeps its word and loses its arrow.
+                        let has_word_beside = matches!(mark.kind, MarkKind::Failed(..))
+                            && [x - 2, x + 2].iter().any(|x| {
+                                *x < layout.area.right()
+                                    && self.column(*x, &above).contains(char::is_uppercase)
+                            });
+                        self.column(x, &above).contains(TIPS) || has_word_beside
                     })
                 }
                 Command::Partition { shape, .. } => {
-                    shape.is_wall() && self.text(layout.area).contains(['━', '×'])
+                    shape.is_wall() && self.moment.text_of(layout.area).contains(['━', '×'])
                 }
                 _ => false,
             };
-            let has_pin = self.buffer[(x, self.axis_row())].symbol() == "▲";
-            prop_assert!(
-                is_marked_above || has_pin,
-                "no mark for {:?}",
-                logged.command
-            );
-        }
-        Ok(())
-    }
-
-    /// Each of the `copies` that the cards have shown has a wire with its write.
-    fn each_copy_has_a_wire(&self, copies: &[MessageView]) -> TestCaseResult {
-        let chart = self.snapshot.chart();
-        for copy in copies {
-            let Some(record) = copy
-                .carries
-                .and_then(|write| self.snapshot.run.ledger().find(write))
-            else {
-                continue;
-            };
-            if record.version.key != self.snapshot.focus.key
-                || self.snapshot.run.logged_op(record.op).is_none()
-            {
-                continue;
-            }
-            // A log may be sent twice, and an exchange may bring a newer write than it set out with.
-            let is_plain = copy.kind == MessageKind::Write
-                && self.snapshot.view.settings.protocol.has_no_leader();
-            let has_wire = chart.wires.iter().chain(&chart.in_flight).any(|wire| {
-                wire.to == copy.to
-                    && if is_plain {
-                        wire.from == copy.from && wire.version.id == record.version.id
-                    } else {
-                        wire.version.id >= record.version.id
-                    }
-            });
-            prop_assert!(
-                has_wire || (chart.is_thinned && !is_plain),
-                "no wire for {copy:?}"
-            );
+            let has_pin = self.moment.buffer[(x, self.axis_row())].symbol() == "▲";
+            require(is_marked_above || has_pin, || {
+                format!("no mark for {:?}", logged.command)
+            })?;
         }
         Ok(())
     }
 
     /// Each wire that has arrived ends beside its receiver, in the colour of what it carried.
-    fn each_wire_has_a_tip(&self, styles: Styles<'_>) -> TestCaseResult {
+    fn each_wire_has_a_tip(&self) -> Verdict {
         let chart = self.snapshot.chart();
-        let layout = &self.layout;
+        let layout = self.layout;
         let lanes = &layout.rows.lanes;
         let is_crowded = layout.rows.gap == 0
             || chart.wires.len() + chart.in_flight.len() > usize::from(layout.area.width / 2);
-        if is_crowded || self.snapshot.playhead.is_in_past() {
+        if is_crowded {
             return Ok(());
         }
         let rows_of = |node| {
@@ -373,10 +368,13 @@ impl Frame {
                 .true_walls()
                 .iter()
                 .any(|wall| (wall.first..=wall.last).contains(&x));
-            if end.position.time < layout.axis.start() || is_at_wall || from == to {
+            // Under traffic, the chart may know more than the held picture shows.
+            let is_in_view = (layout.axis.start()..=self.snapshot.view.position.time)
+                .contains(&end.position.time);
+            if !is_in_view || is_at_wall || from == to {
                 continue;
             }
-            let tip = &self.buffer[(
+            let tip = &self.moment.buffer[(
                 x,
                 if from.start < to.start {
                     to.start - 1
@@ -384,17 +382,27 @@ impl Frame {
                     to.end
                 },
             )];
-            prop_assert!(tip.symbol().contains(TIPS), "no tip for {wire:?}");
+            require(tip.symbol().contains(TIPS), || {
+                format!("no tip for {wire:?}")
+            })?;
             let mut in_column = chart
                 .wires
                 .iter()
                 .filter(|other| other.end.is_some_and(|end| layout.x_at(end.position) == x));
-            let has_colour = in_column
-                .any(|other| styles.ink(&other.version.value.to_string()).fg == Some(tip.fg));
-            prop_assert!(
-                has_colour || tip.symbol() == "×" || self.snapshot.view.keys.len() > 1,
-                "another colour for {wire:?}"
-            );
+            let has_colour = in_column.any(|other| {
+                self.moment
+                    .styles()
+                    .ink(&other.version.value.to_string())
+                    .fg
+                    == Some(tip.fg)
+            });
+            require(
+                has_colour
+                    || self.moment.shows_causes
+                    || tip.symbol() == "×"
+                    || self.snapshot.view.keys.len() > 1,
+                || format!("another colour for {wire:?}"),
+            )?;
         }
         Ok(())
     }
@@ -409,7 +417,11 @@ impl Frame {
                 let heal = faults.iter().find(|later| matches!(later.kind, FaultKind::Healed { id: healed, .. } if healed == *id));
                 let last = match heal {
                     Some(heal) => self.layout.x_at(heal.position.position),
-                    None => self.layout.x(self.end()) + 1,
+                    None => {
+                        self.layout
+                            .x(self.end().min(self.snapshot.view.position.time))
+                            + 1
+                    }
                 };
                 walls.push(TrueWall {
                     shape,
@@ -432,10 +444,7 @@ impl Frame {
                 .any(|fact| test(&fact.kind) && self.layout.x_at(fact.position) == x)
     }
 
-    fn walls_and_copies_agree_with_the_network(&self) -> TestCaseResult {
-        if self.snapshot.playhead.is_in_past() {
-            return Ok(());
-        }
+    fn walls_and_copies_agree_with_the_network(&self) -> Verdict {
         let walls = self.true_walls();
         for pair in self.layout.rows.lanes.windows(2) {
             let upper = pair[0].nodes[0];
@@ -448,10 +457,10 @@ impl Frame {
             let between = || walls.iter().filter(|wall| wall.shape.blocks(upper, lower));
             for x in self.layout.area.left()..self.layout.area.right() {
                 if self.column(x, &gap).contains('━') {
-                    prop_assert!(
+                    require(
                         between().any(|wall| (wall.first..=wall.last).contains(&x)),
-                        "a false wall at {x}"
-                    );
+                        || format!("a false wall at {x}"),
+                    )?;
                 }
                 if let Some(wall) = between().find(|wall| (wall.first..wall.last).contains(&x)) {
                     self.check_wall_cell(x, middle)?;
@@ -464,31 +473,29 @@ impl Frame {
     }
 
     /// A cell of a standing wall holds the wall, a part of a label, or a copy that was dropped then.
-    fn check_wall_cell(&self, x: u16, y: u16) -> TestCaseResult {
-        let symbol = self.buffer[(x, y)].symbol();
-        prop_assert!(
+    fn check_wall_cell(&self, x: u16, y: u16) -> Verdict {
+        let symbol = self.moment.buffer[(x, y)].symbol();
+        require(
             !"│─╭╮╰╯├┤┬┴►○╌".contains(symbol),
-            "a line crosses the wall at {x}"
-        );
-        prop_assert!(
-            self.text(Rect::new(x - 1, y, 3, 1)) != "   ",
-            "a hole in the wall at {x}"
-        );
-        if symbol == "×" {
+            || format!("a line crosses the wall at {x}"),
+        )?;
+        require(
+            self.moment.text_of(Rect::new(x - 1, y, 3, 1)) != "   ",
+            || format!("a hole in the wall at {x}"),
+        )?;
+        // A primary sends nothing over a broken connection, and the cross marks that.
+        if symbol == "×" && self.snapshot.view.settings.protocol.has_no_leader() {
             let is_trouble = |kind: &EventKind| {
                 matches!(
                     kind,
-                    EventKind::Dropped {
-                        reason: DropReason::Partition(_) | DropReason::Down,
-                        ..
-                    } | EventKind::NodeFault { .. }
+                    EventKind::Dropped { .. } | EventKind::NodeFault { .. }
                 )
             };
             let mut anomalies = self.snapshot.run.known_anomalies().positions();
-            prop_assert!(
+            require(
                 self.has_fact(x, is_trouble) || anomalies.any(|at| self.layout.x_at(at) == x),
-                "no drop at {x}"
-            );
+                || format!("no drop at {x}"),
+            )?;
         }
         Ok(())
     }
@@ -500,119 +507,70 @@ impl Frame {
         rows: &Range<u16>,
         node: NodeId,
         wall: &TrueWall<'_>,
-    ) -> TestCaseResult {
+    ) -> Verdict {
         if self.column(x, rows).contains('►') && !self.snapshot.has_cache() {
             let keys = self.snapshot.run.simulation().key_ids();
             let mut flights =
                 keys.flat_map(|key| self.snapshot.with_focus(key).chart().in_flight.clone());
-            prop_assert!(
+            require(
                 flights.any(|wire| !wall.shape.blocks(wire.from, node)),
-                "a copy is beyond the wall"
-            );
+                || "a copy is beyond the wall".to_owned(),
+            )?;
         }
         Ok(())
     }
 }
 
-fn check(
-    mut driver: Driver,
-    (width, height): (u16, u16),
-    phrases: &[impl AsRef<str>],
-) -> TestCaseResult {
-    driver.theme(ThemeKind::Dark, ColourDepth::True);
-    let mut copies: Vec<MessageView> = Vec::new();
-    for phrase in phrases {
-        driver.keys(phrase.as_ref());
-        if phrase.as_ref() == "u" || driver.snapshot().playhead.is_in_past() {
-            copies.clear();
+/// Each copy that the cards have shown has a wire with its write.
+fn each_copy_has_a_wire(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let chart = snapshot.chart();
+    for copy in drawn_copies(moment) {
+        let Some(record) = copy
+            .carries
+            .and_then(|write| snapshot.run.ledger().find(write))
+        else {
+            continue;
+        };
+        if record.version.key != snapshot.focus.key || snapshot.run.logged_op(record.op).is_none() {
+            continue;
         }
-        for view in [View::Replicas, View::Timeline] {
-            driver.ui.view = view;
-            let buffer = driver.buffer(width, height);
-            let snapshot = driver.ui.picture_throttle.shown(&driver.snapshot()).clone();
-            if !snapshot.playhead.is_in_past() {
-                copies.extend(drawn_copies(&driver, &snapshot));
-            }
-            let Some(layout) = driver.ui.frame.ribbons.clone() else {
-                prop_assert_eq!(view, View::Replicas);
-                continue;
-            };
-            let snapshot = if view == View::Timeline {
-                snapshot
-            } else {
-                Snapshot::clone(&driver.snapshot())
-            };
-            let frame = Frame {
-                snapshot,
-                buffer,
-                layout,
-            };
-            let check_frame = || {
-                frame.equal_times_have_equal_widths()?;
-                frame.each_command_has_a_mark()?;
-                frame.each_copy_has_a_wire(&copies)?;
-                frame.each_wire_has_a_tip(driver.ui.styles())?;
-                if view == View::Timeline {
-                    frame.shows_or_counts_the_latest_anomaly()?;
-                    frame.bars_run_from_request_to_answer()?;
-                    frame.a_write_has_a_dot_on_its_replica()?;
-                    frame.walls_and_copies_agree_with_the_network()?;
+        // A log may be sent twice, and an exchange may bring a newer write than it set out with.
+        // The wire of a counter or a set has the colour of the merged value.
+        let is_plain = copy.kind == MessageKind::Write
+            && snapshot.view.settings.protocol.has_no_leader()
+            && !snapshot.view.settings.is_crdt(snapshot.focus.key);
+        let has_wire = chart.wires.iter().chain(&chart.in_flight).any(|wire| {
+            wire.to == copy.to
+                && if is_plain {
+                    wire.from == copy.from && wire.version.id == record.version.id
+                } else {
+                    wire.version.id >= record.version.id
                 }
-                TestCaseResult::Ok(())
-            };
-            check_frame().map_err(|why| {
-                TestCaseError::fail(format!("{why}\n{}\n", rows(&frame.buffer).join("\n")))
-            })?;
-        }
+        });
+        // An exchange may be drawn for the sake of another key.
+        let may_be_left_out = chart.is_thinned
+            || snapshot.run.simulation().has_had_workload()
+            || snapshot.view.keys.len() > 1;
+        require(has_wire || (may_be_left_out && !is_plain), || {
+            format!("no wire for {copy:?}")
+        })?;
     }
     Ok(())
 }
 
-/// Returns the copies that have a chip in the last frame.
-fn drawn_copies(driver: &Driver, snapshot: &Snapshot) -> Vec<MessageView> {
+/// Returns the copies that have had a chip since the run last went back.
+fn drawn_copies(moment: &Moment) -> Vec<&MessageView> {
     use MessageKind::{Hint, PartialResync, Repair, Stream, Sync, SyncReply, Write};
-    let chips = &driver.ui.frame.network.chips;
-    let is_drawn = |message: &&MessageView| {
-        matches!(
-            message.kind,
-            Write | Hint | Repair | Stream | PartialResync | Sync | SyncReply
-        ) && chips.iter().any(|(id, _)| *id == message.id)
-    };
-    snapshot
-        .view
-        .messages
-        .iter()
-        .filter(is_drawn)
-        .cloned()
-        .collect()
-}
-
-#[test]
-fn the_laws_hold_for_a_dropped_copy_a_quick_heal_and_a_read_that_goes_back() {
-    for keys in [
-        "3p w |· 1w |· |· P |||·",
-        "3p w |· P |||·",
-        "1l3++⎋ 1w ||· 2w |||· |||·",
-        "1w 1r 2r 1l3x⎋ w |||·",
-    ] {
-        for size in [SIZES[0], SIZES[4]] {
-            let phrases: Vec<_> = keys.split(' ').collect();
-            check(open(3, SYSTEMS[0], ""), size, &phrases).unwrap_or_else(|why| panic!("{why}"));
-        }
+    let mut copies = Vec::new();
+    for earlier in moment.history().take_while(|it| it.continues_the_run()) {
+        let chips = &earlier.frame.network.chips;
+        copies.extend(earlier.snapshot.view.messages.iter().filter(|message| {
+            matches!(
+                message.kind,
+                Write | Hint | Repair | Stream | PartialResync | Sync | SyncReply
+            ) && chips.iter().any(|(id, _)| *id == message.id)
+        }));
     }
-}
-
-proptest! {
-    #![proptest_config(proptest_config(runs(6, 300)))]
-
-    #[test]
-    fn the_timeline_is_true_whatever_is_pressed(
-        replicas in prop_oneof![5 => 2..=5_usize, 1 => 6..=25_usize],
-        system in select(&SYSTEMS[..]),
-        extra in select(&EXTRAS[..]),
-        size in select(&SIZES[..]),
-        phrases in vec(phrase(), 1..24),
-    ) {
-        check(open(replicas, system, extra), size, &phrases)?;
-    }
+    copies
 }

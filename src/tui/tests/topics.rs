@@ -10,7 +10,7 @@ use laggard_sim::{
     action::Protocol,
     data::{ConflictResolution, ValueKind},
 };
-use laggard_testkit::{proptest_config, runs, sample};
+use laggard_testkit::{built_in, proptest_config, runs, sample};
 use proptest::prelude::*;
 
 use super::driver::Driver;
@@ -125,7 +125,7 @@ fn a_switch_or_a_value_takes_effect_at_once_and_any_other_setting_opens_its_row(
         ("redis-failover", ""),
         ("postgres-price", ""),
     ] {
-        let start = || Driver::played(find(preset).expect("built in"), keys);
+        let start = || Driver::played(built_in(preset), keys);
         let snapshot = start().snapshot();
         for row in sample(SettingRow::all(&snapshot), 1) {
             let mut driver = start();

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_explain::diagnosis::DiagnosisSubject;
-use laggard_live::{LaboratoryRequest, Snapshot, encode_session, sentences::level_label};
+use laggard_live::{Snapshot, encode_session, sentences::level_label};
 use laggard_preset::WithChanges as _;
 use laggard_run::{
     Player, Progress, Timeline,
@@ -11,19 +11,48 @@ use laggard_run::{
 };
 use laggard_sim::{
     SimDuration, Simulation,
-    action::TrafficLevel,
+    action::{Command, TrafficLevel},
     scenario::{Scenario, StepAction},
 };
-use laggard_testkit::{built_in, expect_at_least, for_draws, preset_names, runs, sample, scenario};
+use laggard_testkit::{built_in, expect_at_least, preset_names, runs, sample, scenario};
 use rand::RngExt as _;
 
-use super::{driver::Driver, key_sequences};
-use crate::tui::keys::View;
+use super::{
+    driver::Driver,
+    walk::{
+        FAULTS, Feature, Gesture, Input, Law, Moment, RandomUser, Start, Verdict, Walker, Weights,
+        require,
+    },
+};
+use crate::tui::keys::{Action, View};
+
+pub(super) const LAWS: &[Law] = &[
+    Law::when(
+        "traffic never stops the clock or takes the caption",
+        has_only_traffic,
+        leaves_the_clock_and_the_caption,
+    ),
+    Law::when(
+        "a partition is blamed only for what went wrong in one",
+        |it| it.has_new_state() && it.newest.captions().fault_scores().is_some(),
+        blames_a_partition_only_for_its_harm,
+    )
+    .at_least(5),
+    Law::when(
+        "a column of the chart has its operations and the lag of its writes",
+        |it| {
+            let run = &it.newest.run;
+            it.has_new_state()
+                && run.simulation().has_had_workload()
+                && run.history().operations.forgotten() == 0
+        },
+        has_true_columns,
+    ),
+];
 
 /// The keys that raise the traffic by one level.
 /// The row of the traffic is above that of the latency.
 pub(super) const MORE_TRAFFIC: &str = ":latency⏎▲►⎋";
-const LESS_TRAFFIC: &str = ":latency⏎▲◄⎋";
 const HEAVY_TRAFFIC: &str = ":heavy⏎";
 
 const PRESETS: [&str; 10] = [
@@ -267,53 +296,36 @@ fn a_comparison_under_traffic_runs_on_and_states_its_totals() {
     driver.assert_shows(&[&format!("The change prevents {stale_reads} stale reads")]);
 }
 
-/// Starts traffic in several presets, presses random `keys`, and calls `check` after each.
-fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut Driver)) {
-    let faults = [
-        "1p",
-        "2p",
-        "P",
-        "P",
-        "1c",
-        "3c",
-        "1C",
-        "3C",
-        "lx⎋",
-        "|",
-        "|||",
-        "|||",
-        "|||||",
-        MORE_TRAFFIC,
-        LESS_TRAFFIC,
-        ":read-level⏎►⎋",
-    ];
-    let choices: Vec<String> = faults.iter().chain(keys).map(ToString::to_string).collect();
-    for (index, preset) in sample(PRESETS.into_iter().enumerate(), 4) {
-        for_draws(
-            runs(1, 8),
-            &key_sequences(choices.clone(), length, index),
-            |sequence| {
-                let mut driver = Driver::launched(preset);
-                driver.keys(HEAVY_TRAFFIC);
-                for keys in sequence {
-                    driver.keys(&keys);
-                    check(&mut driver);
-                }
-                Ok(())
-            },
-        );
-    }
+/// What the user does under traffic besides [`FAULTS`].
+const OWN_COMMANDS: &Weights = &[
+    (2, Gesture::Anywhere(Action::Write)),
+    (1, Gesture::Anywhere(Action::Read)),
+    (1, Gesture::WriteOtherKey),
+    (1, Gesture::Here(Action::StepBack)),
+    (1, Gesture::Here(Action::Undo)),
+];
+
+/// Returns true if only the clients of the traffic have read and written, in the last gesture too.
+fn has_only_traffic(moment: &Moment) -> bool {
+    let snapshot = &moment.newest;
+    let mut log = snapshot.run.log().iter();
+    moment.continues_the_run()
+        && moment.before().newest.run.simulation().traffic().is_some()
+        && snapshot.run.simulation().traffic().is_some()
+        && !log.any(|logged| matches!(logged.command, Command::Submit(_)))
 }
 
-#[test]
-fn traffic_never_stops_the_clock_or_takes_the_caption() {
-    after_random_keys(&[], 30, |driver| {
-        let snapshot = driver.snapshot();
-        assert!(snapshot.clock.is_running());
-        assert!(
-            snapshot.run.simulation().traffic().is_none() || !snapshot.caption().kind.is_trouble()
-        );
-    });
+fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let has_only_waited = matches!(moment.gesture[..], [Input::Wait(_)])
+        && moment.before().newest.clock.is_running()
+        && moment.before().newest.script.waits_for.is_none();
+    require(snapshot.clock.is_running() || !has_only_waited, || {
+        "the clock has stopped".to_owned()
+    })?;
+    require(!snapshot.caption().kind.is_trouble(), || {
+        format!("{:?}", snapshot.caption())
+    })
 }
 
 /// Saves the session up to the playhead, and plays that file without a screen.
@@ -343,108 +355,92 @@ fn numbers_beside(word: &str, screen: &str) -> Vec<u64> {
         .collect()
 }
 
+/// Compares the totals on two tabs with a replay. Returns the replay's counts of trouble.
+fn check_totals(driver: &mut Driver) -> [u64; 3] {
+    let run = replay_saved(&driver.snapshot());
+    if !run.simulation().has_had_workload() {
+        return [0; 3];
+    }
+    let tally = run.ledger().tally;
+    let trouble = [
+        tally.stale_reads,
+        run.ledger().lost_writes(run.simulation()),
+        tally.refused + tally.timed_out,
+    ];
+    driver.ui.view = View::Metrics;
+    let metrics = driver.text(80, 24);
+    let lost = if metrics.contains("lost writes ") {
+        numbers_beside("lost writes ", &metrics)
+    } else {
+        vec![0]
+    };
+    let totals = [
+        numbers_beside("Consistency ", &metrics),
+        lost,
+        numbers_beside("Availability ", &metrics),
+    ];
+    assert_eq!(totals.concat(), trouble, "{metrics}");
+    driver.ui.view = View::Replicas;
+    let line = numbers_beside(" fresh    ", &driver.text(80, 24));
+    assert_eq!(
+        line,
+        [&[tally.reads - tally.stale_reads][..], &trouble].concat()
+    );
+    trouble
+}
+
 #[test]
 fn the_totals_on_the_screen_are_those_of_the_saved_session() {
+    let mut rng = laggard_testkit::rng();
     let mut seen = [0; 3];
-    after_random_keys(
-        &["w", "3w", "2r", ",", "u", "W1 key=x⏎⎋"],
-        20,
-        |driver| {
-            driver.request(LaboratoryRequest::Pause);
-            let run = replay_saved(&driver.snapshot());
-            if run.simulation().has_had_workload() {
-                let tally = run.ledger().tally;
-                let trouble = [
-                    tally.stale_reads,
-                    run.ledger().lost_writes(run.simulation()),
-                    tally.refused + tally.timed_out,
-                ];
-                driver.ui.view = View::Metrics;
-                let metrics = driver.text(80, 24);
-                let lost = if metrics.contains("lost writes ") {
-                    numbers_beside("lost writes ", &metrics)
-                } else {
-                    vec![0]
-                };
-                let totals = [
-                    numbers_beside("Consistency ", &metrics),
-                    lost,
-                    numbers_beside("Availability ", &metrics),
-                ];
-                assert_eq!(totals.concat(), trouble, "{metrics}");
-                driver.ui.view = View::Replicas;
-                let line = numbers_beside(" fresh    ", &driver.text(80, 24));
-                assert_eq!(
-                    line,
-                    [&[tally.reads - tally.stale_reads][..], &trouble].concat()
-                );
-                for (seen, count) in seen.iter_mut().zip(trouble) {
-                    *seen += usize::from(count > 0);
+    for preset in sample(PRESETS, 4) {
+        for _ in 0..runs(1, 8) {
+            let walked = Walker::walk(&Start::built_in(preset), &[], |walker| {
+                let mut user = RandomUser::new(walker, &mut rng);
+                user.make(Gesture::Use(Feature::Traffic));
+                for _ in 0..20 {
+                    user.make_any(&[FAULTS, OWN_COMMANDS].concat());
+                    user.return_to(View::Replicas);
+                    if user.walker.driver.snapshot().clock.is_running() {
+                        user.make(Gesture::Here(Action::PauseOrRun));
+                    }
+                    let trouble = check_totals(&mut user.walker.driver);
+                    for (seen, count) in seen.iter_mut().zip(trouble) {
+                        *seen += usize::from(count > 0);
+                    }
                 }
-            }
-            driver.keys(" ");
-        },
-    );
+            });
+            walked.unwrap_or_else(|report| panic!("{report}"));
+        }
+    }
     for count in seen {
         expect_at_least(count, 5, "screens with each kind of trouble");
     }
 }
 
-#[test]
-fn a_partition_is_blamed_only_for_what_went_wrong_in_one() {
-    let mut prices = 0;
-    let mut check = |driver: &mut Driver| {
-        let snapshot = driver.snapshot();
-        let Some(headline) = snapshot.captions().fault_scores() else {
-            return;
+/// The subject of this law is that the words of the caption agree with the scores.
+fn blames_a_partition_only_for_its_harm(moment: &Moment) -> Verdict {
+    let snapshot = &moment.newest;
+    let headline = snapshot.captions().fault_scores().ok_or("no scores")?;
+    let phases = snapshot.run.ledger().phases().iter();
+    let cuts: Vec<_> = phases
+        .filter(|phase| *phase.faults == [StandingFault::Partition])
+        .collect();
+    for sentence in headline.lead.split(". ") {
+        let has_level = |phase: &Phase| {
+            level_label(&phase.settings).is_none_or(|level| sentence.contains(&level))
         };
-        let phases = snapshot.run.ledger().phases().iter();
-        let cuts: Vec<_> = phases
-            .filter(|phase| *phase.faults == [StandingFault::Partition])
-            .collect();
-        for sentence in headline.lead.split(". ") {
-            let has_level = |phase: &Phase| {
-                level_label(&phase.settings).is_none_or(|level| sentence.contains(&level))
-            };
-            let mut scores = cuts.iter().filter(|phase| has_level(phase));
-            if sentence.contains("consistency") {
-                assert!(
-                    scores.any(|phase| phase.score.stale_reads > 0),
-                    "{sentence}"
-                );
-                prices += 1;
-            } else if sentence.contains("availability") {
-                assert!(scores.any(|phase| phase.score.failed() > 0), "{sentence}");
-                prices += 1;
-            }
-        }
-    };
-    let choices = [
-        "1p||||",
-        "2p||",
-        "P||",
-        "P||",
-        ":quorum⏎",
-        "3c|",
-        "3C",
-        "|||",
-    ]
-    .map(str::to_owned);
-    for_draws(
-        runs(2, 12),
-        &key_sequences(choices.to_vec(), 12, 0),
-        |sequence| {
-            let mut driver = Driver::launched("cap");
-            driver.keys("||p|||");
-            check(&mut driver);
-            for keys in sequence {
-                driver.keys(&keys);
-                check(&mut driver);
-            }
-            Ok(())
-        },
-    );
-    expect_at_least(prices, 2, "captions that name a price");
+        let mut scores = cuts.iter().filter(|phase| has_level(phase));
+        let is_true = if sentence.contains("consistency") {
+            scores.any(|phase| phase.score.stale_reads > 0)
+        } else if sentence.contains("availability") {
+            scores.any(|phase| phase.score.failed() > 0)
+        } else {
+            true
+        };
+        require(is_true, || sentence.to_owned())?;
+    }
+    Ok(())
 }
 
 #[test]
@@ -457,59 +453,57 @@ fn a_partition_is_not_blamed_for_reads_that_were_as_stale_before_it() {
         .assert_shows(&["Requests made in the partition (ONE)"]);
 }
 
-#[test]
-fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
-    after_random_keys(&[], 20, |driver| {
-        let run = Arc::clone(&driver.snapshot().run);
-        let operations = &run.history().operations;
-        if operations.forgotten() > 0 {
-            return;
+fn has_true_columns(moment: &Moment) -> Verdict {
+    let run = &moment.newest.run;
+    let operations = &run.history().operations;
+    let chart = run
+        .ledger()
+        .score_columns(54, SimDuration::ZERO, run.position().time);
+    require(chart.columns.len() <= 54, || "too many columns".to_owned())?;
+    // A cache, and a replica that has lost data, can be stale although no write is lagging.
+    let simulation = run.simulation();
+    let has_gap = |node| {
+        simulation
+            .key_ids()
+            .any(|key| run.ledger().last_gap(node, key).is_some())
+    };
+    let is_stale_without_lag = run.ledger().lost_writes(simulation) > 0
+        || simulation.node_ids().any(has_gap)
+        || moment.newest.has_cache();
+    // Replicas also agree once the only one with a write has stopped being an owner.
+    let scenario = simulation.scenario();
+    let has_new_owners = simulation.settings().copies != scenario.settings.copies
+        || simulation.member_ids().count() != scenario.replicas.len();
+    let mut start = chart.start;
+    for column in &chart.columns {
+        let period = start..start + chart.length;
+        let mut stale = 0;
+        let mut failed = 0;
+        for operation in operations
+            .iter()
+            .filter(|operation| period.contains(&operation.invoked.time()))
+        {
+            match operation.status() {
+                OperationStatus::Stale(_) => stale += 1,
+                OperationStatus::Refused | OperationStatus::Unknown => failed += 1,
+                _ => {}
+            }
         }
-        let chart = run
+        let has_converged = run
             .ledger()
-            .score_columns(54, SimDuration::ZERO, run.position().time);
-        assert!(chart.columns.len() <= 54);
-        // A replica that has lost data is stale although no write is lagging.
-        let simulation = run.simulation();
-        let has_gap = |node| {
-            simulation
-                .key_ids()
-                .any(|key| run.ledger().last_gap(node, key).is_some())
-        };
-        let has_lost_data =
-            run.ledger().lost_writes(simulation) > 0 || simulation.node_ids().any(has_gap);
-        let mut start = chart.start;
-        for column in &chart.columns {
-            let period = start..start + chart.length;
-            let mut stale = 0;
-            let mut failed = 0;
-            for operation in operations
-                .iter()
-                .filter(|operation| period.contains(&operation.invoked.time()))
-            {
-                match operation.status() {
-                    OperationStatus::Stale(_) => stale += 1,
-                    OperationStatus::Refused | OperationStatus::Unknown => failed += 1,
-                    _ => {}
-                }
-            }
-            assert_eq!(
-                (column.score.stale_reads, column.score.failed()),
-                (stale, failed)
-            );
-            if run
-                .ledger()
-                .converged_since
-                .is_some_and(|since| since < start)
-            {
-                assert_eq!(column.lag, SimDuration::ZERO);
-            }
-            if stale > 0 && !has_lost_data {
-                assert!(column.lag > SimDuration::ZERO);
-            }
-            start = period.end;
-        }
-    });
+            .converged_since
+            .is_some_and(|since| since < start);
+        // A write of this very instant has not lagged yet.
+        let is_open = period.contains(&run.position().time);
+        let is_true = (column.score.stale_reads, column.score.failed()) == (stale, failed)
+            && (!has_converged || has_new_owners || column.lag == SimDuration::ZERO)
+            && (stale == 0 || is_stale_without_lag || is_open || column.lag > SimDuration::ZERO);
+        require(is_true, || {
+            format!("{stale} stale and {failed} failed in {period:?}: {column:?}")
+        })?;
+        start = period.end;
+    }
+    Ok(())
 }
 
 #[test]

@@ -1,0 +1,290 @@
+//! Everything that a law may read: one frame, the run that it shows, and the moment before it.
+
+use std::{cell::OnceCell, iter::successors, rc::Rc, sync::Arc};
+
+use laggard_live::Snapshot;
+use laggard_run::{CommandSource, LoggedCommand};
+use laggard_sim::{
+    KeyId, NodeId, OperationId,
+    data::{KeyState, Value},
+    scenario::Drawing,
+};
+use laggard_support::text::compact_value;
+use laggard_term::theme::{ColourRole, Glyphs, Styles, Theme, ValueColours};
+use laggard_widgets::cluster::Layer;
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect, Size},
+    style::{Color, Modifier},
+};
+
+use super::input::Input;
+use crate::tui::{
+    panels::QuestionWidget,
+    state::{LastFrame, Selection, SidePanel, SummaryPage, View},
+    tests::{
+        captions::caption,
+        driver::{Driver, rows},
+    },
+};
+
+/// The screen after a gesture.
+pub(crate) struct Moment {
+    /// What the user has done since the moment before.
+    pub(crate) gesture: Vec<Input>,
+    /// The run as the caption, the Events tab and the ribbons beside the cards show it.
+    pub(crate) newest: Arc<Snapshot>,
+    /// The run as the cards and the other tabs show it. Under traffic, it may be a little older.
+    pub(crate) snapshot: Arc<Snapshot>,
+    pub(crate) buffer: Buffer,
+    pub(crate) frame: LastFrame,
+    pub(crate) selection: Selection,
+    /// The tab in view, or `None` if a panel, a list, a question or a page is open.
+    pub(crate) tab: Option<View>,
+    pub(crate) has_refusal: bool,
+    /// True if the Events tab has a filter.
+    pub(crate) has_filter: bool,
+    /// True if the Timeline dims all but the causes of an event.
+    pub(crate) shows_causes: bool,
+    /// True if a question with its choices takes the place of the caption.
+    pub(crate) shows_question: bool,
+    /// The rows of the caption on a screen of 80 columns.
+    pub(crate) caption: String,
+    theme: Theme,
+    glyphs: &'static Glyphs,
+    colours: ValueColours,
+    rows: OnceCell<Vec<String>>,
+    before: Option<Rc<Self>>,
+}
+
+impl Moment {
+    /// Draws the screen of `driver`.
+    pub(super) fn draw(
+        driver: &mut Driver,
+        size: Size,
+        gesture: Vec<Input>,
+        before: Option<Rc<Self>>,
+    ) -> Self {
+        let newest = driver.snapshot();
+        let buffer = driver.buffer(size.width, size.height);
+        let ui = &driver.ui;
+        let is_covered = ui.overlay.is_open()
+            || ui.side_panel != SidePanel::Closed
+            || ui.summary_page != SummaryPage::Hidden
+            || ui.views.join.is_open;
+        let shows_question = QuestionWidget::of(ui, &newest).is_some();
+        Self {
+            gesture,
+            has_filter: ui.views.events.table.is_filtered(),
+            shows_causes: ui.views.timeline.shows_causes,
+            shows_question,
+            snapshot: Arc::new(ui.picture_throttle.shown(&newest).clone()),
+            newest,
+            buffer,
+            frame: ui.frame.clone(),
+            selection: ui.selection.clone(),
+            tab: (!is_covered).then_some(ui.view),
+            has_refusal: driver.refusal().is_some(),
+            caption: caption(driver),
+            theme: ui.theme,
+            glyphs: ui.glyphs,
+            colours: ui.colours.colours.clone(),
+            rows: OnceCell::new(),
+            before,
+        }
+    }
+
+    /// Returns the moment before the gesture. The first moment of a walk is its own predecessor.
+    pub(crate) fn before(&self) -> &Self {
+        self.before.as_deref().unwrap_or(self)
+    }
+
+    /// Returns this moment and all earlier ones, the newest first.
+    pub(crate) fn history(&self) -> impl Iterator<Item = &Self> {
+        successors(Some(self), |moment| moment.before.as_deref())
+    }
+
+    /// Returns false if the gesture has only changed the view, so that the run needs no new check.
+    pub(crate) fn has_new_state(&self) -> bool {
+        self.before.as_ref().is_none_or(|before| {
+            !Arc::ptr_eq(&before.newest.run, &self.newest.run)
+                || before.newest.focus.key != self.newest.focus.key
+        })
+    }
+
+    /// Returns true if the run has gone on from the moment before, without an undo, a step back or
+    /// a replay of earlier commands.
+    pub(crate) fn continues_the_run(&self) -> bool {
+        let [before, after] = [&self.before().newest, &self.newest];
+        Arc::ptr_eq(&before.scenario, &after.scenario)
+            && before.run.generation() == after.run.generation()
+            && !before.playhead.is_in_past()
+            && !after.playhead.is_in_past()
+    }
+
+    /// Returns the commands that the keys of the gesture have added to the run.
+    pub(crate) fn typed_commands(&self) -> impl Iterator<Item = &LoggedCommand> {
+        let known = self.before().newest.run.log().len();
+        let new = self
+            .newest
+            .run
+            .log()
+            .get(known..)
+            .filter(|_| self.continues_the_run());
+        let new = new.unwrap_or_default().iter();
+        new.filter(|logged| matches!(logged.cause, CommandSource::Key(_)))
+    }
+
+    /// Returns true if the script has submitted an operation.
+    pub(crate) fn is_scripted(&self, op: OperationId) -> bool {
+        let logged = self.newest.run.logged_op(op);
+        logged.is_some_and(|logged| matches!(logged.cause, CommandSource::Script(_)))
+    }
+
+    /// Returns true if only cards, chips and bands have a background colour.
+    pub(crate) fn has_plain_ground(&self) -> bool {
+        !self.theme.is_painted
+    }
+
+    /// Returns true if the screen shows one run on the tab `view`, with fills on a plain ground.
+    pub(crate) fn shows_tab(&self, view: View) -> bool {
+        self.tab == Some(view)
+            && self.newest.comparison.is_none()
+            && self.styles().has_fills()
+            && self.has_plain_ground()
+    }
+
+    /// Returns true if the picture of the cluster has the whole body, apart from the ribbons.
+    pub(crate) fn shows_cluster(&self) -> bool {
+        self.shows_tab(View::Replicas) && self.newest.drawing() == Drawing::Replicas
+    }
+
+    /// Returns true if the cluster is one row of cards with its layers.
+    pub(crate) fn shows_row(&self) -> bool {
+        self.shows_cluster() && self.layer(Layer::Cards).is_some()
+    }
+
+    /// Returns true if the window has at least this size.
+    pub(crate) fn is_at_least(&self, width: u16, height: u16) -> bool {
+        self.frame.size.width >= width && self.frame.size.height >= height
+    }
+
+    /// Returns true if a question of the script is open, so that the screen hides its verdicts.
+    pub(crate) fn hides_verdicts(&self) -> bool {
+        self.snapshot.script.has_question()
+    }
+
+    /// Returns the area of the tab, without any cards above it.
+    pub(crate) fn body(&self) -> Rect {
+        self.frame.views[0].0
+    }
+
+    pub(crate) fn layer(&self, wanted: Layer) -> Option<Rect> {
+        let mut layers = self.frame.network.layers.iter();
+        let (_, area) = layers.find(|(layer, _)| *layer == wanted)?;
+        Some(*area)
+    }
+
+    /// Returns the cards that are drawn, each with the row of its name.
+    pub(crate) fn drawn_cards(&self) -> impl Iterator<Item = (NodeId, Rect)> {
+        let cards = self
+            .snapshot
+            .node_ids()
+            .zip(self.frame.cards.iter().copied());
+        cards.filter(|(_, card)| !card.is_empty())
+    }
+
+    /// Returns the cards of a row or a grid, without their names.
+    pub(crate) fn card_faces(&self) -> Vec<(NodeId, Rect)> {
+        if self.frame.network.keys.is_empty() {
+            return Vec::new();
+        }
+        let face = |card: Rect| match self.layer(Layer::Cards) {
+            Some(row) => card.intersection(row),
+            None => Rect::new(card.x, card.y + 1, card.width, card.height - 1),
+        };
+        let faces = self.drawn_cards().map(|(node, card)| (node, face(card)));
+        faces.filter(|(_, face)| !face.is_empty()).collect()
+    }
+
+    /// Returns what a card must show. It leaves out the uncommitted writes that a replica hides from
+    /// its readers.
+    pub(crate) fn shown_state(&self, node: NodeId, key: KeyId) -> KeyState {
+        let simulation = self.snapshot.run.simulation();
+        let committed = simulation.committed_state(node, key);
+        committed.unwrap_or_else(|| simulation.held(node, key).clone())
+    }
+
+    /// Returns the text of each row of the screen.
+    pub(crate) fn rows(&self) -> &[String] {
+        self.rows.get_or_init(|| rows(&self.buffer))
+    }
+
+    /// Returns the text of each row of the tab.
+    pub(crate) fn body_rows(&self) -> &[String] {
+        &self.rows()[self.body().top().into()..self.body().bottom().into()]
+    }
+
+    /// Returns true if the tab has `words`, in ordinary type or as a verdict in block letters.
+    pub(crate) fn body_says(&self, words: &str) -> bool {
+        let large = &self.frame.network.large_verdicts;
+        self.body_rows()
+            .iter()
+            .chain(large)
+            .any(|text| text.contains(words))
+    }
+
+    /// Returns the symbols in `area`, without line breaks.
+    pub(crate) fn text_of(&self, area: Rect) -> String {
+        let symbols = area.positions().map(|at| self.buffer[at].symbol());
+        symbols.collect()
+    }
+
+    pub(crate) fn styles(&self) -> Styles<'_> {
+        Styles {
+            theme: self.theme,
+            glyphs: self.glyphs,
+            colours: &self.colours,
+        }
+    }
+
+    /// Returns the fill of a band that announces trouble.
+    pub(crate) fn alarm(&self) -> Color {
+        self.styles().alarm().bg.expect("a theme with fills")
+    }
+
+    /// Returns false if a cache leaves the cards too few rows for a band.
+    pub(crate) fn has_room_for_band(&self) -> bool {
+        let cards = self.layer(Layer::Cards).unwrap_or_default();
+        !self.snapshot.has_cache() || (self.is_at_least(80, 24) && cards.height >= 3)
+    }
+
+    /// Returns the width of the smallest band. Among several keys, it may be only a mark.
+    pub(crate) fn smallest_band(&self) -> usize {
+        if self.frame.network.keys.len() > 1 {
+            1
+        } else {
+            " TIMEOUT ".len()
+        }
+    }
+
+    /// Returns the colour of text and lines with this role.
+    pub(crate) fn ink(&self, role: ColourRole) -> Color {
+        self.styles().style(role).fg.expect("a theme with colours")
+    }
+
+    pub(crate) fn is_block_letter(&self, at: Position) -> bool {
+        let cell = &self.buffer[at];
+        let is_inverted = cell.modifier.contains(Modifier::REVERSED) && cell.bg != Color::Reset;
+        matches!(cell.symbol(), "▀" | "▄") || (is_inverted && cell.symbol() == " ")
+    }
+}
+
+/// Returns the word for a value on the screen.
+pub(crate) fn value_word(value: &Value) -> String {
+    if value.is_tombstone() {
+        "deleted".to_owned()
+    } else {
+        compact_value(&value.to_string()).into_owned()
+    }
+}

@@ -1,0 +1,104 @@
+//! Fixed walks, which lead to the situation of every law whatever the seed is.
+
+use super::start::{Extra, FAILOVER, RAFT, SYSTEMS, Start, improvised};
+use crate::tui::tests::cache::{SEVERAL, servers};
+
+/// Returns each start with its keys.
+pub(super) fn all() -> Vec<(Start, String)> {
+    let [_, one, quorum, primary, ..] = SYSTEMS;
+    let plain = |replicas, system| Start::new(improvised(replicas, system, Extra::Nothing));
+    let opening = || Start::built_in("favorite-color");
+    let cache_race = "; r; (1 s); i w; (1 s); (1 s); i r; (1 s); w; (1 s); (1 s); i r; (3 s);";
+    let stories = vec![
+        // A fork, and four sides.
+        (plain(3, one), "; 1 w; i 3 w; (1 s); 2 p; (1 s); P; (6 s);"),
+        (plain(4, quorum), "; 1 w; 1 w; Right w; (1 s); 1 p;"),
+        (plain(6, quorum), "; 1 p; 3 p; p; 2 p; p; w;"),
+        (
+            plain(6, quorum),
+            r#"; 1 w; 2 w; (2 s); ,; 1 w; W "red key=color" Enter;"#,
+        ),
+        // Quorums that overlap, and one that cannot be reached.
+        (
+            plain(3, quorum),
+            "; w; Space (3 s); r; (3 s); (resize 120x36); (resize 200x50);",
+        ),
+        (
+            plain(5, quorum),
+            "; 1 p; 2 p; 1 w; (9 s); (resize 200x50); Tab; Tab; Tab; Tab; r; (9 s);",
+        ),
+        // More cuts than there is room for, and a second key.
+        (
+            plain(5, one),
+            "; 1 l 4 x Esc; 1 w; 1 l 5 x Esc; 2 l 4 x Esc; 2 l 5 x Esc; 1 l 3 x Esc; 2 l 3 x Esc; 3 l 5 x Esc;",
+        ),
+        (
+            plain(6, one),
+            r#"; W "7 key=qa" Enter; c; 2 p; a; r; a; r; w; (1 s);"#,
+        ),
+        // The Timeline with a dropped copy, a quick heal, and a read that goes back.
+        (
+            plain(3, one),
+            "Tab; 3 p; w; (500 ms); 1 w; (1 s); (1 s); P; (3 s);",
+        ),
+        (
+            plain(3, one),
+            "(resize 40x28) Tab; 3 p; w; (500 ms); P; (3 s);",
+        ),
+        (plain(3, one), "Tab; 1 w; 1 r; 2 r; 1 l 3 x Esc; w; (3 s);"),
+        (
+            plain(3, primary),
+            "; 1 l 3 +×2 Esc; 1 w; Space (1 s); i 2 r; 3 r; (resize 80x30) Tab; (resize 80x31); Tab; (resize 80x32);",
+        ),
+        // A grid and a stack.
+        (
+            plain(9, one),
+            "; w; 2 r; 3 p; w; (1 s); 1 w; P; (1 s); c; r;",
+        ),
+        (plain(3, one), "(resize 40x28); w; 2 r; p; w; (1 s);"),
+        // Caches.
+        (
+            Start::new(improvised(2, one, Extra::Cache("latency: 1s"))),
+            cache_race,
+        ),
+        (
+            Start::new(servers("cluster: {replicas: 2}", SEVERAL[1])),
+            cache_race,
+        ),
+        // A stale read, a lost write, a late copy that is ignored, and idle screens.
+        (
+            opening(),
+            "; (60 s); w; 2 r; Space (4 s); (60 s); Tab; (60 s);",
+        ),
+        (opening(), "; 3 p w; (1 s); 1 w; (4 s); P; (4 s); r;"),
+        (
+            opening(),
+            "; 1 l 3 +×2 Esc; 1 w; Space (3 s); 2 w; (13 s); r;",
+        ),
+        (
+            opening(),
+            "; w; 2 r; e; Down; Esc; 3 r; r; Space (5 s); (60 s); (60 s);",
+        ),
+        // Clients on both sides of a wall.
+        (opening(), "; 1 p; w; r; 2 w; r; 3 r; 1 r; w; 2 r; 1 r;"),
+        // Traffic alone, and the price of a partition.
+        (
+            opening(),
+            r#": "traffic light" Enter; (1 s); 1 c; (3 s); C; (1 s); p; (1 s); (3 s); P; (3 s);"#,
+        ),
+        (
+            Start::built_in("cap"),
+            r#"(3 s); p; (5 s); (4 s); P; (3 s); : "quorum" Enter; (2 s); p; (5 s); (4 s);"#,
+        ),
+    ];
+    let stories = stories
+        .into_iter()
+        .map(|(start, keys)| (start, keys.to_owned()));
+    let elections = [
+        format!("{FAILOVER}; w; Space (2 s); c; (20 s); 2 r; w; (9 s);"),
+        format!("{RAFT}; 1 p; 2 p; 1 w; (21 s);"),
+    ];
+    stories
+        .chain(elections.map(|keys| (opening(), keys)))
+        .collect()
+}
