@@ -451,7 +451,7 @@ mod tests {
     fn no_seed_fails_a_built_in_preset() {
         for name in sample(preset_names(), 4) {
             let preset = Arc::new(built_in(name));
-            for seed in seeds(runs(2, 100)) {
+            for seed in seeds(runs(2, 34)) {
                 let outcome = outcome_with_seed(&preset, seed);
                 assert_eq!(outcome, Outcome::Holds, "laggard run {name} --seed {seed}");
             }

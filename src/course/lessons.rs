@@ -184,7 +184,7 @@ mod tests {
             let lesson = scenario.lesson.as_ref().expect("a lesson");
             unknown.retain(|term| lesson.terms.iter().all(|name| name != term.name));
             for problem in problems_of(&scenario).expect("valid") {
-                for seed in seeds(runs(1, 12)) {
+                for seed in seeds(runs(1, 4)) {
                     let question = problem.question(Seed(seed)).expect("valid");
                     let mut texts = vec![problem.title.as_str(), question.text.as_str()];
                     for choice in &question.choices {

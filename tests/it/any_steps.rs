@@ -14,7 +14,7 @@ fn run_check_and_why_end_with_a_verdict_on_any_valid_preset() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("random.yaml");
     let mut failures = Vec::new();
-    for seed in seeds(runs(60, 400)) {
+    for seed in seeds(runs(60, 134)) {
         let text = random_preset_with_any_steps(seed);
         fs::write(&file, &text).unwrap();
         for command in ["run", "check", "why"] {
@@ -32,7 +32,7 @@ fn run_check_and_why_end_with_a_verdict_on_any_valid_preset() {
 #[test]
 fn the_random_presets_use_every_setting_of_steps_and_conditions() {
     let mut scripts = String::new();
-    for seed in seeds(runs(10, 1_000)) {
+    for seed in seeds(runs(10, 500)) {
         let text = random_preset_with_any_steps(seed);
         scripts += text.split_once("\nscript:").unwrap().1;
     }

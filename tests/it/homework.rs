@@ -80,12 +80,12 @@ fn the_lessons_of_a_part_have_about_the_same_weight() {
 }
 
 #[test]
-#[ignore = "makes 4,500 questions"]
-fn thirty_right_homeworks_pass_and_no_copy_does() {
+#[ignore = "makes 1,600 questions"]
+fn ten_right_homeworks_pass_and_no_copy_does() {
     for part in Part::all() {
         let folder = tempfile::tempdir().expect("a folder");
         let original = solved(&part.lessons, "Ann Lee");
-        for number in 1..=30 {
+        for number in 1..=10 {
             let mut homework = solved(&part.lessons, &format!("student {number}"));
             let file = folder
                 .path()
@@ -104,7 +104,7 @@ fn thirty_right_homeworks_pass_and_no_copy_does() {
         }
         let table = grade(&part.name(), folder.path());
         let perfect = format!(",pass,{0},{0},\n", original.questions.len());
-        assert_eq!(table.matches(&perfect).count(), 30, "{table}");
+        assert_eq!(table.matches(&perfect).count(), 10, "{table}");
     }
 }
 

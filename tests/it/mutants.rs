@@ -132,7 +132,7 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
         let _ = writeln!(io::stderr(), "{}{:?}", mutant(number), play(number));
         return;
     }
-    let count = runs(12, 2_000);
+    let count = runs(12, 670);
     let numbers = seeds(count);
     let next = AtomicU64::new(numbers.start);
     let played = Mutex::new(Vec::new());

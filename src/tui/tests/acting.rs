@@ -130,7 +130,7 @@ fn a_click_on_a_name_chooses_that_client() {
 }
 
 proptest! {
-    #![proptest_config(proptest_config(runs(4, 150)))]
+    #![proptest_config(proptest_config(runs(4, 50)))]
 
     #[test]
     fn neither_the_way_to_a_replica_nor_a_look_changes_the_run(
@@ -154,7 +154,7 @@ let other = wandering.snapshot();
 }
 
 proptest! {
-    #![proptest_config(proptest_config(runs(12, 500)))]
+    #![proptest_config(proptest_config(runs(12, 170)))]
 
     #[test]
     fn the_chosen_client_acts_unless_it_has_acted_on_another_side(

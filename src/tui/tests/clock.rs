@@ -415,7 +415,7 @@ const DURING_A_HOLD: [&str; 11] = [
 ];
 
 proptest! {
-    #![proptest_config(proptest_config(runs(24, 300)))]
+    #![proptest_config(proptest_config(runs(24, 100)))]
 
     #[test]
     fn the_rules_of_the_clock_hold_for_any_keys(

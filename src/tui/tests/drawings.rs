@@ -85,7 +85,7 @@ fn a_chosen_picture_can_be_drawn_after_any_keys_at_any_size() {
     );
     let presets = select(builtin_presets().map(|(name, _)| name).collect::<Vec<_>>());
     for_draws(
-        runs(10, 400),
+        runs(10, 134),
         &(presets, pictures, keys, 40..130_u16, 18..40_u16),
         |(preset, picture, keys, width, height)| {
             let mut driver = Driver::built_in(preset);

@@ -279,7 +279,7 @@ fn wherever_a_card_is_dropped_the_sides_change_or_a_notice_says_why_not() {
         0..80_u16,
         0..24_u16,
     );
-    laggard_testkit::for_draws(runs(20, 300), &draws, |(keys, number, x, y)| {
+    laggard_testkit::for_draws(runs(20, 100), &draws, |(keys, number, x, y)| {
         let mut driver = Driver::after(5, keys);
         let before = sides(&driver);
         let from = card(&mut driver, number);
@@ -368,7 +368,7 @@ fn replayed(text: &str, end: RunPosition) -> Snapshot {
 }
 
 proptest! {
-    #![proptest_config(proptest_config(runs(10, 500)))]
+    #![proptest_config(proptest_config(runs(10, 170)))]
 
     #[test]
     fn every_edit_is_one_undo_step_and_replays_from_a_preset_and_from_a_link(

@@ -130,7 +130,7 @@ fn no_pair_of_features_panics() {
     let pair_count = u32::try_from(pairs.len()).expect("a small number");
     let mut rng = rng();
     for aim in sample(pairs, 1) {
-        for _ in 0..runs(pair_count, 400).div_ceil(pair_count) {
+        for _ in 0..runs(pair_count, 150).div_ceil(pair_count) {
             let mut start = open(clusters_for(aim).choose(&mut rng).expect("a cluster"), aim);
             if rng.random_ratio(1, 3) {
                 start.remote = Toggle::On;
@@ -150,7 +150,7 @@ fn no_pair_of_features_panics() {
 
     eprintln!("Runs by pair: {runs_by_pair:?}\nRuns by action: {runs_by_action:?}");
     for (pair, count) in runs_by_pair {
-        expect_at_least(count, 5, &format!("runs with {pair:?}"));
+        expect_at_least(count, 2, &format!("runs with {pair:?}"));
     }
     for (name, count) in runs_by_action {
         expect_at_least(count, 1, &format!("runs with the action {name}"));

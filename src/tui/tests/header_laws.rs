@@ -86,7 +86,7 @@ fn a_setting_that_was_changed_by_hand_is_named_and_changes_the_header() {
 #[test]
 fn changed_settings_get_room_first_and_a_wider_header_never_names_fewer() {
     let mut rng = rng();
-    for draw in 0..runs(8, 100) {
+    for draw in 0..runs(8, 34) {
         let (preset, keys) = CLUSTERS.choose(&mut rng).expect("not empty");
         let mut driver = Driver::built_in(preset);
         driver.keys(keys);

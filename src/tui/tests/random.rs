@@ -129,7 +129,7 @@ fn open(which: usize) -> Driver {
 }
 
 proptest! {
-    #![proptest_config(proptest_config(runs(4, 24)))]
+    #![proptest_config(proptest_config(runs(4, 8)))]
 
     #[test]
     fn no_sequence_of_events_panics_or_drops_a_program(

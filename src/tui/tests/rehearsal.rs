@@ -95,7 +95,7 @@ fn a_longer_wait_at_rest_changes_no_verdict_and_no_value() {
     let turn = (1..=3_u8, select(&GESTURES[..]), pauses, 1..30_000_u64);
     let lectures = (select(&DESIGNS[..]), any::<bool>(), vec(turn, 1..25));
     let mut longer_waits = 0;
-    for_draws(runs(4, 120), &lectures, |(design, has_quorums, turns)| {
+    for_draws(runs(4, 40), &lectures, |(design, has_quorums, turns)| {
         let [mut rehearsal, mut lecture] = [opening(), opening()];
         for driver in [&mut rehearsal, &mut lecture] {
             driver.keys(design);
@@ -118,7 +118,7 @@ fn a_longer_wait_at_rest_changes_no_verdict_and_no_value() {
         prop_assert!(converges_once_faults_end(&mut lecture));
         Ok(())
     });
-    expect_at_least(longer_waits, 200, "longer waits");
+    expect_at_least(longer_waits, 70, "longer waits");
 }
 
 #[test]

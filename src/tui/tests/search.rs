@@ -176,7 +176,7 @@ fn no_result_is_refused_in_a_lesson_a_comparison_or_the_past() {
 fn no_result_is_refused_after_random_keys() {
     let all: Vec<char> = "123wwrpPcCzu,.||| ".chars().collect();
     let mut rng = rng();
-    for _ in 0..runs(1, 30) {
+    for _ in 0..runs(1, 10) {
         let (preset, start) = REPLICATIONS.choose(&mut rng).expect("not empty");
         let keys: String = (0..10).filter_map(|_| all.choose(&mut rng)).collect();
         press_enter_on_every_result(

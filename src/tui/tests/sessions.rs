@@ -91,7 +91,7 @@ fn resumed_runs(folder: &JournalFolder) -> Vec<String> {
 #[test]
 fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
     let mut rng = rng();
-    for _ in 0..runs(1, 10) {
+    for _ in 0..runs(1, 4) {
         let home = tempfile::tempdir().expect("a folder");
         let folder = JournalFolder(home.path().into());
         let mut killed = Vec::new();

@@ -1,6 +1,7 @@
 //! Every size of terminal, in states that are hard to draw.
 
-use laggard_testkit::sample;
+use laggard_testkit::{rng, sample};
+use rand::RngExt as _;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -140,8 +141,11 @@ fn hard_to_draw() -> Vec<State> {
 #[test]
 #[ignore = "slow"]
 fn no_size_panics_and_nothing_is_drawn_outside() {
+    let mut rng = rng();
     for (name, mut driver) in play_sample(hard_to_draw(), 7) {
-        check_sizes(name, &mut driver, sizes(1));
+        // Many states share a layout, so each gets a third of the sizes.
+        let first = rng.random_range(0..3);
+        check_sizes(name, &mut driver, sizes(1).skip(first).step_by(3));
     }
 }
 

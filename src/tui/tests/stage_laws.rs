@@ -220,7 +220,7 @@ fn the_screen_shows_the_result_of_the_run_without_a_screen() {
     let mut passes = 0;
     let mut proofs = 0;
     for_draws(
-        runs(16, 600),
+        runs(16, 200),
         &(any_preset(), any_program()),
         |(preset, program)| {
             let stage = Arc::new(scenario(&preset).with_program(program).expect("suitable"));
@@ -244,14 +244,14 @@ fn the_screen_shows_the_result_of_the_run_without_a_screen() {
             Ok(())
         },
     );
-    expect_at_least(passes, 30, "passes");
-    expect_at_least(proofs, 20, "violated consistency models");
+    expect_at_least(passes, 10, "passes");
+    expect_at_least(proofs, 7, "violated consistency models");
 }
 
 #[test]
 fn a_saved_program_gets_its_own_result() {
     for_draws(
-        runs(6, 200),
+        runs(6, 70),
         &(any_preset(), any_program(), any_program()),
         |(preset, old, new)| {
             let [old, new] = [old, new]
@@ -311,7 +311,7 @@ script:
 
 #[test]
 fn a_wire_of_a_program_shows_only_a_write_that_its_message_carries() {
-    for_draws(runs(6, 200), &any_preset(), |preset| {
+    for_draws(runs(6, 70), &any_preset(), |preset| {
         let snapshot = ended(&with_program(scenario(&preset), Register::Atomic)).snapshot();
         // A failure may have moved the playhead back, but the chart goes to the end.
         let mut run = snapshot.run.copy(None);

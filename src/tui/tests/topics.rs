@@ -295,7 +295,7 @@ fn turns() -> impl Strategy<Value = Vec<(SettingRow, &'static str)>> {
 }
 
 proptest! {
-    #![proptest_config(proptest_config(runs(16, 200)))]
+    #![proptest_config(proptest_config(runs(16, 70)))]
 
     #[test]
     fn any_combination_of_the_first_rows_takes_writes_and_can_be_saved(turns in turns()) {

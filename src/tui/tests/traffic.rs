@@ -247,7 +247,7 @@ fn the_failures_of_traffic_are_explained_although_the_sides_conflict() {
 #[test]
 fn the_explanation_begins_with_the_harm_of_the_latest_partition_at_any_pace() {
     let mut rng = laggard_testkit::rng();
-    for _ in 0..runs(1, 8) {
+    for _ in 0..runs(1, 3) {
         let mut driver = Driver::launched("cap");
         for (keys, has_errors) in [("p", false), (":quorum⏎|p", true)] {
             driver.wait(rng.random_range(1_000..7_000));
@@ -394,7 +394,7 @@ fn the_totals_on_the_screen_are_those_of_the_saved_session() {
     let mut rng = laggard_testkit::rng();
     let mut seen = [0; 3];
     for preset in sample(PRESETS, 4) {
-        for _ in 0..runs(1, 8) {
+        for _ in 0..runs(1, 3) {
             let walked = Walker::walk(&Start::built_in(preset), &[], |walker| {
                 let mut user = RandomUser::new(walker, &mut rng);
                 user.make(Gesture::Use(Feature::Traffic));

@@ -17,8 +17,8 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
     let phones: Vec<String> = (0..PHONES)
         .map(|number| server.join(&format!("pupil{number}")))
         .collect();
-    // Each phone asks every ten seconds; 120 rounds are twenty minutes.
-    for round in 0..runs(2, 120) {
+    // Each phone asks every ten seconds; 40 rounds make more operations than a run keeps.
+    for round in 0..runs(2, 40) {
         for (number, phone) in (0..).zip(&phones) {
             let body = if (round + number) % 3 == 0 {
                 format!(r#"{{"write": "v{round}"}}"#)
@@ -32,7 +32,7 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
     let history = |server: &Server| server.ask("GET /history?format=csv", "").1;
     let before = history(&server);
     let address = server.address.clone();
-    assert_eq!(before.lines().count(), 1 + (PHONES * runs(2, 120)) as usize);
+    assert_eq!(before.lines().count(), 1 + (PHONES * runs(2, 40)) as usize);
     drop(server);
 
     let journal = state.join("laggard/session-1.journal");

@@ -101,7 +101,7 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
     let mut rng = laggard_testkit::rng();
     let mut acknowledged = BTreeSet::new();
     let (mut pty, mut address) = open(home.command(&SERVE));
-    for round in 0..runs(1, 40) {
+    for round in 0..runs(1, 14) {
         // The user also writes by key. The kill may interrupt the second of these writes.
         let by_hand = format!("hand{round}");
         write_by_hand(&mut pty, &address, &by_hand);

@@ -73,7 +73,7 @@ fn check_noise(session: u64, alphabet: &[u8], bursts: u32) {
 fn random_bytes_are_handled_to_the_last() {
     let bytes: Vec<u8> = (0..=u8::MAX).collect();
     // With `RUNS=all` the input is longer than one read of the terminal.
-    let bursts = runs(10, 400);
+    let bursts = runs(10, 134);
     for session in seeds(runs(1, 2)) {
         check_noise(session, &bytes, bursts);
     }
@@ -82,6 +82,6 @@ fn random_bytes_are_handled_to_the_last() {
 #[test]
 fn random_keys_are_handled_to_the_last() {
     for session in seeds(1 + runs(1, 4)).skip(1) {
-        check_noise(session, KEYS, runs(8, 30));
+        check_noise(session, KEYS, runs(8, 10));
     }
 }

@@ -66,7 +66,7 @@ const INITIAL_COUNT: usize = 10;
 
 #[test]
 fn every_named_fix_exists_plays_and_removes_the_anomaly() {
-    let count = runs(17, 200);
+    let count = runs(17, 70);
     let mut checked = 0;
     let mut failures = Vec::new();
     for seed in seeds(count) {

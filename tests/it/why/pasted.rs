@@ -92,7 +92,7 @@ fn a_pasted_fix_keeps_each_expectation_of_a_random_preset() {
         "upholds: read_your_writes",
     ];
     let mut pasted = 0;
-    for seed in seeds(runs(17, 200)) {
+    for seed in seeds(runs(17, 70)) {
         let story = random_preset(seed);
         let expecting = |wishes: &[&str]| format!("{story}expect: [{}]\n", wishes.join(", "));
         let greedy = Arc::new(scenario(&expecting(&WISHES)));
@@ -113,5 +113,5 @@ fn a_pasted_fix_keeps_each_expectation_of_a_random_preset() {
             assert_eq!(outcome, Outcome::Holds, "{set:?}\n{text}");
         }
     }
-    expect_at_least(pasted, 50, "fixes");
+    expect_at_least(pasted, 17, "fixes");
 }

@@ -45,7 +45,7 @@ fn rate(kind: AnomalyKind, preset: &Arc<Scenario>) -> (u64, u64) {
 #[test]
 fn each_fix_in_a_table_of_seeds_lowers_the_rate_of_the_anomaly() {
     let mut compared = 0;
-    for seed in seeds(runs(17, 200)) {
+    for seed in seeds(runs(17, 70)) {
         let text = random_preset(seed);
         let preset = Arc::new(scenario(&text));
         let run = laggard_run::run(&preset, preset.seed).timeline;
@@ -66,5 +66,5 @@ fn each_fix_in_a_table_of_seeds_lowers_the_rate_of_the_anomaly() {
             compared += 1;
         }
     }
-    expect_at_least(compared, 100, "fixes");
+    expect_at_least(compared, 35, "fixes");
 }

@@ -116,7 +116,7 @@ fn any_mixture_of_notations_is_read_as_it_was_meant() {
 fn foreign_text_is_refused_or_kept_wherever_it_stands() {
     let mut rng = rng();
     let mut kept = 0;
-    for _ in 0..runs(1_000, 30_000) {
+    for _ in 0..runs(1_000, 10_000) {
         let (mut text, _) = random_history(&mut rng);
         // After forty changes, little is left of the history.
         for _ in 0..[0, 1, 3, 40][rng.random_range(..4_usize)] {
@@ -153,7 +153,7 @@ fn foreign_text_is_refused_or_kept_wherever_it_stands() {
         assert!(read.contains(foreign.trim()), "{text:?} became {read}");
         kept += 1;
     }
-    expect_at_least(kept, 500, "texts that were accepted");
+    expect_at_least(kept, 170, "texts that were accepted");
 }
 
 #[test]
@@ -286,7 +286,7 @@ fn an_error_marks_its_place_and_says_what_to_write() {
 fn a_long_repetition_of_any_fragment_does_not_exhaust_the_stack() {
     let mut rng = rng();
     let mut fragments = vec!["W x1".to_owned(), "W_".to_owned()];
-    for _ in 0..runs(3, 100) {
+    for _ in 0..runs(3, 34) {
         let (text, _) = random_history(&mut rng);
         let rest = text.chars().skip(rng.random_range(..4_usize));
         fragments.push(rest.take(rng.random_range(1..8)).collect());

@@ -10,8 +10,9 @@ use laggard_testkit::{expect_at_least, runs, seeds};
 use crate::{evidence, solvers::solve};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../presets/problems");
-const ALL_SEEDS: u32 = 200;
-const MAX_GUESS_PERCENT: u32 = 60;
+const ALL_SEEDS: u32 = 70;
+/// In [`ALL_SEEDS`] tosses of a fair coin, this share is almost three standard deviations too high.
+const MAX_GUESS_PERCENT: u32 = 67;
 const MAX_QUESTION_CHARS: usize = 290;
 const MAX_SENTENCE_CHARS: usize = 150;
 

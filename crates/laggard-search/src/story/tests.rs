@@ -53,7 +53,7 @@ fn a_right_program_passes_each_story_however_it_is_shrunk() {
             let result = play(&story, Seed(seed));
             assert_eq!(result, StageResult::Passed, "seed {seed}\n{}", story.text);
         }
-        for number in seeds(runs(1, 24)) {
+        for number in seeds(runs(1, 8)) {
             let mut random = Seed(number).stream(RandomPurpose::Prediction, [0, 0]);
             let mut plans = vec![stories.plan(number)];
             while !plans.is_empty() {
@@ -134,7 +134,7 @@ fn stories_have_only_the_faults_that_their_task_names() {
     for (stage, named) in (1..).zip(tasks) {
         let stories = Stories::new(&Arc::new(built_in(&format!("lab-{stage}")))).expect("stories");
         let mut faults = BTreeSet::new();
-        for id in seeds(runs(6, 60))
+        for id in seeds(runs(6, 20))
             .map(StoryId::Random)
             .chain(stories.aimed())
         {

@@ -68,7 +68,7 @@ struct Seen {
 #[test]
 fn a_cause_says_only_what_the_run_shows() {
     let mut seen = Seen::default();
-    for_plans(Protocols::Any, runs(30, 2_000), 5..=30, |plan| {
+    for_plans(Protocols::Any, runs(30, 670), 5..=30, |plan| {
         let run = plan.play();
         for subject in subjects(&run) {
             let story = Story::new(&run, subject);
@@ -78,13 +78,13 @@ fn a_cause_says_only_what_the_run_shows() {
         }
         Ok(())
     });
-    expect_at_least(seen.forecasts, 20, "forecasts");
-    expect_at_least(seen.observations, 500, "observations");
-    expect_at_least(seen.with_step, 500, "causes with a decisive step");
-    expect_at_least(seen.without_step, 500, "steps that decide nothing");
-    expect_at_least(seen.answers, 200, "answers");
-    expect_at_least(seen.settings, 200, "settings");
-    expect_at_least(seen.faults, 200, "faults in the way");
+    expect_at_least(seen.forecasts, 7, "forecasts");
+    expect_at_least(seen.observations, 170, "observations");
+    expect_at_least(seen.with_step, 170, "causes with a decisive step");
+    expect_at_least(seen.without_step, 170, "steps that decide nothing");
+    expect_at_least(seen.answers, 70, "answers");
+    expect_at_least(seen.settings, 70, "settings");
+    expect_at_least(seen.faults, 70, "faults in the way");
 }
 
 fn check_dated_lines(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {

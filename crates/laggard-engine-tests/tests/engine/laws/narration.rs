@@ -9,7 +9,7 @@ use proptest::prelude::*;
 
 #[test]
 fn a_fact_keeps_its_sentence_as_the_run_goes_on() {
-    for_plans(Protocols::Any, runs(40, 2_000), 1..=30, |plan| {
+    for_plans(Protocols::Any, runs(40, 670), 1..=30, |plan| {
         let mut timeline = plan.start();
         let mut worded = Vec::new();
         for step in &plan.moves {

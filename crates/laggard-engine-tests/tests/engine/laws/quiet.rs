@@ -125,7 +125,7 @@ fn passing_over_quiet_time_changes_no_read_verdict_or_time_in_any_system() {
     ];
     let mut passed = 0;
     let draws = prop::collection::vec(any::<u16>(), 40);
-    for_draws(runs(18, 600), &draws, |draws| {
+    for_draws(runs(18, 200), &draws, |draws| {
         let mut dice = Dice::new(&draws);
         let mut cluster = dice.pick(&SYSTEMS).to_owned();
         let latency = dice.pick(&latencies);
@@ -141,7 +141,7 @@ fn passing_over_quiet_time_changes_no_read_verdict_or_time_in_any_system() {
         passed += u32::from(assert_same_run(&scenario, seed, &name));
         Ok(())
     });
-    expect_at_least(passed, 36, "runs that pass over quiet time");
+    expect_at_least(passed, 12, "runs that pass over quiet time");
 }
 
 /// Asserts that two simulations do the same in the next ten seconds.

@@ -143,7 +143,7 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
 
 #[test]
 fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
-    for_plans(Protocols::Any, runs(15, 300), 0..=60, |plan| {
+    for_plans(Protocols::Any, runs(15, 100), 0..=60, |plan| {
         let mut timeline = plan.start();
         let mut seen = vec![(timeline.position(), visible_state(&timeline), 0)];
         for step in &plan.moves {

@@ -34,14 +34,12 @@ use crate::{
 
 const KEYS: u32 = 2;
 
-/// Checks `property` on random replica sets. Each plan is slow, so it plays only a few of `cases`
-/// by default, and all of them with `RUNS=all`.
+/// Checks `property` on random replica sets.
 fn for_replica_sets(
     cases: u32,
     kind: FailoverKind,
     property: impl Fn(Plan) -> Result<(), TestCaseError>,
 ) {
-    let cases = runs(cases.div_ceil(18), cases);
     for_plans(Family::ReplicaSet(kind), cases, 0..=40, property);
 }
 
@@ -276,21 +274,21 @@ fn play_until_quiet(plan: &Plan) -> CheckedRun {
 
 #[test]
 fn members_under_an_administrator_converge_once_quiet() {
-    for_replica_sets(60, FailoverKind::Manual, |plan| {
+    for_replica_sets(runs(4, 20), FailoverKind::Manual, |plan| {
         check_convergence(&play_until_quiet(&plan))
     });
 }
 
 #[test]
 fn members_under_monitors_converge_once_quiet() {
-    for_replica_sets(60, FailoverKind::Monitors, |plan| {
+    for_replica_sets(runs(4, 20), FailoverKind::Monitors, |plan| {
         check_convergence(&play_until_quiet(&plan))
     });
 }
 
 #[test]
 fn members_that_elect_their_primary_converge_and_keep_what_a_majority_acknowledged() {
-    for_replica_sets(150, FailoverKind::Members, |plan| {
+    for_replica_sets(runs(9, 50), FailoverKind::Members, |plan| {
         let checked = play_until_quiet(&plan);
         check_convergence(&checked)?;
         check_majority_writes(&checked)

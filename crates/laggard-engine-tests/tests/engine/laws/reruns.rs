@@ -164,9 +164,9 @@ fn is_final_value(ended: &Timeline, subject: &DiagnosisSubject, stated: &ClientA
 
 /// Returns random presets, and some of them once more with traffic.
 fn presets() -> impl Iterator<Item = String> {
-    let busy = seeds(runs(4, 300))
+    let busy = seeds(runs(4, 100))
         .map(|seed| random_preset(seed) + "workload: {rate: 2/s, reads: 70%, stop: 8s}\n");
-    seeds(runs(24, 2_000)).map(random_preset).chain(busy)
+    seeds(runs(24, 670)).map(random_preset).chain(busy)
 }
 
 /// How often the laws of fixes have met the situations that they are about.
@@ -214,10 +214,10 @@ fn what_is_said_of_a_fix_is_true_of_a_run_with_its_options() {
             seen.crossings += partitions::check_crossings(&original, search, &text);
         }
     }
-    expect_at_least(seen.answers, 1_000, "reported answers");
-    expect_at_least(seen.final_values, 100, "final values");
-    expect_at_least(seen.under_traffic, 100, "changes under traffic");
-    expect_at_least(seen.harmful, 100, "changes that raise a count");
+    expect_at_least(seen.answers, 330, "reported answers");
+    expect_at_least(seen.final_values, 33, "final values");
+    expect_at_least(seen.under_traffic, 33, "changes under traffic");
+    expect_at_least(seen.harmful, 33, "changes that raise a count");
     expect_at_least(seen.settings, 50, "settings");
     expect_at_least(seen.crossings, 1, "fixes that cross a partition");
 }

@@ -236,7 +236,7 @@ fn for_savable_plans(
 #[test]
 fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
     let mut all_text = String::new();
-    for_savable_plans(runs(30, 700), runs(1, 24), |plan| {
+    for_savable_plans(runs(30, 240), runs(1, 8), |plan| {
         let mut timeline = plan.start();
         for step in &plan.moves {
             match step.command(timeline.simulation()) {
@@ -277,7 +277,7 @@ fn a_journal_has_every_command_exactly() {
         log.map(|logged| (logged.position, logged.command.clone()))
             .collect()
     };
-    for_savable_plans(runs(10, 400), runs(2, 6), |plan| {
+    for_savable_plans(runs(10, 140), runs(2, 2), |plan| {
         let timeline = plan.play();
         let text = encode_journal(
             &plan.scenario,

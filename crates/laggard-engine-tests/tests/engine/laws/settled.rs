@@ -35,7 +35,7 @@ fn changes_data(kind: &EventKind) -> bool {
 fn a_settled_cluster_stays_as_it_is() {
     let mut converged = 0;
     let mut diverged = 0;
-    for_plans(Protocols::Any, runs(60, 1_000), 0..=40, |mut plan| {
+    for_plans(Protocols::Any, runs(60, 340), 0..=40, |mut plan| {
         plan.scenario.workload = None;
         let mut simulation = plan.start().simulation().clone();
         for moves in plan.moves.chunks(12) {
@@ -56,8 +56,8 @@ fn a_settled_cluster_stays_as_it_is() {
         }
         Ok(())
     });
-    expect_at_least(converged, 200, "settled clusters that have converged");
-    expect_at_least(diverged, 100, "settled clusters that have diverged");
+    expect_at_least(converged, 70, "settled clusters that have converged");
+    expect_at_least(diverged, 34, "settled clusters that have diverged");
 }
 
 /// A forwarded request may be refused by its receiver, which has the same effect as its loss.

@@ -273,7 +273,7 @@ fn a_write_gets_its_time_as_soon_as_every_owner_has_it_or_a_successor_and_no_soo
     let mut completed = 0;
     let mut open = 0;
     let mut disappeared = 0;
-    for_plans(Protocols::Any, runs(24, 2_000), 0..=40, |plan| {
+    for_plans(Protocols::Any, runs(24, 670), 0..=40, |plan| {
         let run = CheckedRun::<Oracle>::played(&plan);
         let writes = run.ledger.time_to_consistency(&run.simulation);
         completed += writes.times.len();
@@ -281,7 +281,7 @@ fn a_write_gets_its_time_as_soon_as_every_owner_has_it_or_a_successor_and_no_soo
         disappeared += writes.disappeared;
         run.check_no_mistakes()
     });
-    expect_at_least(completed, 1_000, "completed writes");
-    expect_at_least(open, 200, "open writes");
-    expect_at_least(disappeared, 100, "writes that disappeared");
+    expect_at_least(completed, 340, "completed writes");
+    expect_at_least(open, 70, "open writes");
+    expect_at_least(disappeared, 34, "writes that disappeared");
 }

@@ -256,7 +256,10 @@ fn retry_refusal(context: &FixContext, failure: &Failure) -> Option<WrittenChang
 fn more_voters(context: &FixContext, failure: &Failure) -> Option<WrittenChange> {
     let voters = failure.voters?;
     let machines = context.scenario.replicas.len();
-    let monitors = context.settings.primary().and_then(|policy| policy.monitors());
+    let monitors = context
+        .settings
+        .primary()
+        .and_then(|policy| policy.monitors());
     let lacks_monitors = monitors.is_some_and(|monitors| monitors.nodes.len() < machines);
     // A majority runs if 2 * (running + missing) > machines + missing.
     let missing = (machines + 1).saturating_sub(2 * failure.standbys.len().max(voters.running));

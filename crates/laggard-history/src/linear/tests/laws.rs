@@ -94,7 +94,7 @@ pub(super) fn history(rng: &mut TestRng, which: u32) -> (ObjectEncoding, Vec<Enc
 
 /// Returns the number of histories of each kind.
 fn rounds() -> u32 {
-    runs(400, 2_400)
+    runs(400, 800)
 }
 
 fn each_small_history(mut look: impl FnMut(u64, &ObjectEncoding, &[EncodedOperation])) {

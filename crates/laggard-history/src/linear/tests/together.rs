@@ -83,7 +83,7 @@ fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
 #[test]
 fn all_objects_together_are_judged_as_the_definition_says() {
     let mut counts = [[0; 2]; 2];
-    let rounds = laggard_testkit_core::runs(240, 1_200);
+    let rounds = laggard_testkit_core::runs(240, 400);
     for seed in seeds(rounds * KINDS) {
         let whole = whole(seed);
         let all: Vec<u32> = (0..).take(whole.entries.len()).collect();

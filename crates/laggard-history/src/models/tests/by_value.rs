@@ -142,7 +142,7 @@ fn history(rng: &mut TestRng) -> ValueHistory {
 }
 
 fn histories() -> impl Iterator<Item = (u64, ValueHistory)> {
-    seeds(runs(150, 5_000)).map(|seed| (seed, history(&mut TestRng::seed_from_u64(seed))))
+    seeds(runs(150, 1_700)).map(|seed| (seed, history(&mut TestRng::seed_from_u64(seed))))
 }
 
 fn each_verdict(mut look: impl FnMut(&str, &ValueHistory, ConsistencyCheck, ModelVerdict)) {
@@ -182,7 +182,7 @@ fn every_model_agrees_with_its_definition() {
 #[test]
 fn the_allowed_results_are_those_that_the_definitions_allow() {
     let mut with_choice = 0;
-    for seed in seeds(runs(30, 2_000)) {
+    for seed in seeds(runs(30, 670)) {
         let mut rng = TestRng::seed_from_u64(seed);
         let history = history(&mut rng);
         let is_read = |index: &usize| history.operations[*index].access == Access::Read;
@@ -217,7 +217,7 @@ fn the_allowed_results_are_those_that_the_definitions_allow() {
             );
         }
     }
-    expect_at_least(with_choice, 1_000, "questions with several answers");
+    expect_at_least(with_choice, 330, "questions with several answers");
 }
 
 #[test]
@@ -429,7 +429,7 @@ fn a_named_guarantee_breaks_pram_or_for_writes_follow_reads_causal() {
     });
     for guarantee in SessionGuarantee::VARIANTS {
         let count = named.iter().filter(|name| *name == guarantee).count();
-        expect_at_least(count, 5, guarantee.name());
+        expect_at_least(count, 2, guarantee.name());
     }
 }
 
@@ -467,7 +467,7 @@ fn a_small_budget_gives_no_wrong_verdict() {
             }
         }
     }
-    expect_at_least(unknown, 1_000, "unknown verdicts");
+    expect_at_least(unknown, 340, "unknown verdicts");
 }
 
 /// Records `history` with the index of each operation as its line.

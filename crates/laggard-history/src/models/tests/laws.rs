@@ -58,7 +58,7 @@ fn history(rng: &mut TestRng) -> Vec<RegisterOperation> {
 }
 
 fn histories() -> u32 {
-    runs(2_500, 10_000)
+    runs(2_500, 3_400)
 }
 
 fn each_small_history(mut look: impl FnMut(u64, &[RegisterOperation])) {

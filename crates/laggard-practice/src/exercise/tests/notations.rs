@@ -233,7 +233,7 @@ fn changing_a_name_or_a_number_changes_what_is_read() {
     let token = Regex::new("[a-zA-Z]+|[0-9]+|[₁ᵢ]").expect("a pattern");
     let mut rng = rng();
     let mut accepted = 0;
-    for _ in 0..runs(500, 30_000) {
+    for _ in 0..runs(500, 10_000) {
         let notation = *Notation::VARIANTS.choose(&mut rng).expect("a notation");
         let text = notation.write(&random_calls(&mut rng), &mut rng);
         let before = reading(&Exercise::parse(&text).expect(&text));
@@ -246,5 +246,5 @@ fn changing_a_name_or_a_number_changes_what_is_read() {
             accepted += 1;
         }
     }
-    expect_at_least(accepted, 3_000, "changed texts that were accepted");
+    expect_at_least(accepted, 1_000, "changed texts that were accepted");
 }

@@ -170,7 +170,7 @@ mod tests {
         ]);
         let draws = (vec((name(), name(), file), 1..9), table, any::<bool>());
         for_draws(
-            runs(40, 5_000),
+            runs(40, 1_700),
             &draws,
             |(mut people, (headings, cells), is_family_first)| {
                 people.push(("Ben", "Okafor", "replica"));

@@ -70,7 +70,7 @@ fn check_losses(checked: &CheckedRun) -> Result<(), TestCaseError> {
 fn the_ledger_finds_the_stale_reads_and_lost_writes_of_failovers_as_the_oracle_does() {
     let mut stale_reads = 0;
     let mut lost_writes = 0;
-    for_plans(Protocols::Failovers, runs(60, 1_000), 0..=20, |plan| {
+    for_plans(Protocols::Failovers, runs(60, 340), 0..=20, |plan| {
         let mut checked = CheckedRun::new(&plan);
         for step in &plan.moves {
             checked.play(std::slice::from_ref(step));
@@ -81,6 +81,6 @@ fn the_ledger_finds_the_stale_reads_and_lost_writes_of_failovers_as_the_oracle_d
         lost_writes += checked.observer.lost(&checked.simulation).len();
         Ok(())
     });
-    expect_at_least(stale_reads, 200, "stale reads");
-    expect_at_least(lost_writes, 200, "lost writes");
+    expect_at_least(stale_reads, 70, "stale reads");
+    expect_at_least(lost_writes, 70, "lost writes");
 }

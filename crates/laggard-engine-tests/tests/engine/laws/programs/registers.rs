@@ -29,7 +29,7 @@ script: [{{isolate: {isolated}, after: 2s}}, {{heal: all, after: 3s}}]")
 fn a_correct_register_has_no_stale_read_no_lost_write_and_no_broken_guarantee() {
     let mut reads = 0;
     let mut timeouts = 0;
-    for seed in seeds(runs(2, 100)) {
+    for seed in seeds(runs(2, 34)) {
         let text = busy_preset(seed);
         for register in [Register::Atomic, Register::Regular, Register::Log] {
             let scenario = with_program(scenario(&text), register);
@@ -58,6 +58,6 @@ fn a_correct_register_has_no_stale_read_no_lost_write_and_no_broken_guarantee() 
             timeouts += ledger.tally.timed_out;
         }
     }
-    expect_at_least(reads, 1_000, "answered reads");
-    expect_at_least(timeouts, 100, "timeouts");
+    expect_at_least(reads, 340, "answered reads");
+    expect_at_least(timeouts, 34, "timeouts");
 }

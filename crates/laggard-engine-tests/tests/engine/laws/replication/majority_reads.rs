@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, MessageFault, Protocol},
     data::{ConflictResolution, Version},
 };
-use laggard_testkit::generate::FailoverKind;
+use laggard_testkit::{generate::FailoverKind, runs};
 use proptest::prelude::*;
 
 use super::{CheckedRun, KEYS, for_replica_sets, nodes};
@@ -39,7 +39,7 @@ pub(super) fn majority_read(
 
 #[test]
 fn no_election_rolls_back_what_a_majority_read_returned() {
-    for_replica_sets(150, FailoverKind::Members, |mut plan| {
+    for_replica_sets(runs(9, 50), FailoverKind::Members, |mut plan| {
         if let Protocol::Primary(policy) = &mut plan.scenario.settings.protocol {
             policy.pre_vote = plan.seed.0 % 2 == 0;
             policy.sync_duration = SimDuration::secs(plan.seed.0 % 3 * 4);

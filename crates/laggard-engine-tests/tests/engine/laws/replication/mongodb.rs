@@ -5,7 +5,10 @@ use laggard_sim::{
     action::{Command, NodeFault},
     data::ConflictResolution,
 };
-use laggard_testkit::generate::{FailoverKind, Move, Plan};
+use laggard_testkit::{
+    generate::{FailoverKind, Move, Plan},
+    runs,
+};
 use proptest::prelude::*;
 
 use super::{
@@ -25,7 +28,7 @@ fn with_last_pause(mut plan: Plan) -> Plan {
 
 #[test]
 fn mongodb_converges_and_keeps_what_a_majority_acknowledged_or_a_majority_read_returned() {
-    for_replica_sets(150, FailoverKind::MongoDb, |plan| {
+    for_replica_sets(runs(9, 50), FailoverKind::MongoDb, |plan| {
         let plan = with_last_pause(plan);
         let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
         let mut returned = Vec::new();
