@@ -232,6 +232,18 @@ fn a_json_value_is_shortened_in_the_same_way_beside_its_key() {
 }
 
 #[test]
+fn no_timeout_is_promised_for_a_read_that_will_settle_for_one_replica() {
+    let preset = "title: A table
+system: dynamodb
+cluster: {replicas: [a, b, c], replication: {multi_region: {read: eventual, timeout: 1s}}}
+network: {latency: 100ms}
+clients: [{name: ben, at: c}]
+keys: [x]
+script: [{isolate: c}, {read: {by: ben, at: c, key: x}}]";
+    assert_laws_hold(&Start::new(scenario(preset)), "n;");
+}
+
+#[test]
 fn an_exported_caption_names_no_key() {
     let driver = Driver::after(3, "w");
     let exported = Caption::of_snapshot(&driver.snapshot(), driver.ui.styles());

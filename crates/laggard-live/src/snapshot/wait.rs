@@ -218,7 +218,10 @@ impl Snapshot {
         let has_replica_wait = self.run.logged_op(operation.op).is_some_and(
             |logged| matches!(&logged.command, Command::Submit(asked) if asked.wait.is_some()),
         );
+        // When its time is up, such a read may answer with what one replica has.
+        let may_settle_for_less = settings.regions().is_some() && operation.act.is_read();
         let has_other_limits = has_replica_wait
+            || may_settle_for_less
             || self.has_cache()
             || settings.is_mongodb()
             || settings
