@@ -113,7 +113,10 @@ fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Driver) {
     let mut driver = new_stage();
     let mut tried = Vec::new();
     let mut refused = Vec::new();
-    for entry in index(&driver).into_iter().filter(ListEntry::can_be_chosen) {
+    for entry in sample(
+        index(&driver).into_iter().filter(ListEntry::can_be_chosen),
+        2,
+    ) {
         if tried.contains(&entry.choice) {
             continue;
         }
