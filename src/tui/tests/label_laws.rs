@@ -235,7 +235,10 @@ impl Moment {
         let text = self.text_of(card);
         let has_letters = card.positions().any(|at| self.is_block_letter(at));
         for &key in &self.frame.network.keys {
-            if !simulation.is_owner(node, key) {
+            // On a crashed card, an event may take the two rows of one key among several.
+            let may_be_covered =
+                self.frame.network.keys.len() > 1 && !self.snapshot.view.is_up(node);
+            if !simulation.is_owner(node, key) || may_be_covered {
                 continue;
             }
             let state = self.shown_state(node, key);

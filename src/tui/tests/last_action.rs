@@ -12,7 +12,7 @@ use crate::tui::frame::caption::is_from_script;
 
 pub(super) const LAWS: &[Law] = &[Law::when(
     "the caption names the action that has changed the run",
-    |it| it.typed_commands().next().is_some(),
+    |it| it.typed_commands().next().is_some() && !it.has_refusal,
     names_the_last_action,
 )];
 

@@ -412,7 +412,10 @@ impl Moment {
             .iter()
             .any(|input| matches!(input, Input::Text(_)));
         // The client called "you" stands for the keyboard, which reaches every side.
-        let is_free = has_prompt || snapshot.run.simulation().is_keyboard(client);
+        // Traffic gives each client a home.
+        let is_free = has_prompt
+            || snapshot.run.simulation().has_had_workload()
+            || snapshot.run.simulation().is_keyboard(client);
         (!is_free).then_some([earlier_node, node])
     }
 

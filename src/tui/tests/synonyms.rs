@@ -85,10 +85,10 @@ fn may_hide_its_row(moment: &Moment) -> bool {
         .rev()
         .take(2)
         .any(|row| !row.is_empty());
-    moment.tab == Some(View::Events) && (is_full || moment.has_filter)
+    moment.tab == Some(View::Events) && (is_full || moment.is_filtered)
 }
 
-/// Returns the failed operation of the caption, unless its client has begun another.
+/// Returns the failed operation of the caption, unless its client or the picture has moved on.
 fn latest_failure(moment: &Moment) -> Option<&RunOperation> {
     let CaptionKind::Failed(op) = moment.newest.caption().kind else {
         return None;
@@ -96,7 +96,7 @@ fn latest_failure(moment: &Moment) -> Option<&RunOperation> {
     let history = &moment.newest.operations;
     let client = history.operation(op)?.client;
     let latest = history.operations.iter().rfind(|it| it.client == client)?;
-    (latest.op == op).then_some(latest)
+    (latest.op == op && latest.key == moment.newest.focus.key).then_some(latest)
 }
 
 fn names_the_failure(moment: &Moment) -> Verdict {

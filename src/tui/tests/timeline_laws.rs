@@ -398,7 +398,7 @@ impl<'a> Ribbons<'a> {
             });
             require(
                 has_colour
-                    || self.moment.shows_causes
+                    || self.moment.is_filtered
                     || tip.symbol() == "×"
                     || self.snapshot.view.keys.len() > 1,
                 || format!("another colour for {wire:?}"),

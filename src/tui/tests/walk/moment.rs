@@ -42,10 +42,9 @@ pub(crate) struct Moment {
     /// The tab in view, or `None` if a panel, a list, a question or a page is open.
     pub(crate) tab: Option<View>,
     pub(crate) has_refusal: bool,
-    /// True if the Events tab has a filter.
-    pub(crate) has_filter: bool,
-    /// True if the Timeline dims all but the causes of an event.
-    pub(crate) shows_causes: bool,
+
+    /// True if the Events tab has a filter, or the Timeline dims all but the causes of an event.
+    pub(crate) is_filtered: bool,
     /// True if a question with its choices takes the place of the caption.
     pub(crate) shows_question: bool,
     /// The rows of the caption on a screen of 80 columns.
@@ -75,8 +74,11 @@ impl Moment {
         let shows_question = QuestionWidget::of(ui, &newest).is_some();
         Self {
             gesture,
-            has_filter: ui.views.events.table.is_filtered(),
-            shows_causes: ui.views.timeline.shows_causes,
+
+            is_filtered: match ui.view {
+                View::Events => ui.views.events.table.is_filtered(),
+                _ => ui.views.timeline.shows_causes,
+            },
             shows_question,
             snapshot: Arc::new(ui.picture_throttle.shown(&newest).clone()),
             newest,
