@@ -14,7 +14,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     MessageView, NodeId, OperationOutcome,
-    action::{Command, RoutingPolicy},
+    action::{Command, Membership, RoutingPolicy},
     data::Verb,
     net::PartitionShape,
 };
@@ -430,9 +430,9 @@ impl Moment {
     /// Returns true if nothing has changed on which the places of the cards may depend.
     fn keeps_the_seating(&self) -> bool {
         let before = self.before();
-        let members = |moment: &Self| -> Vec<_> {
-            let replicas = moment.snapshot.view.replicas.iter();
-            replicas.map(|replica| replica.membership).collect()
+        let has_only_full_members = |moment: &Self| {
+            let mut replicas = moment.snapshot.view.replicas.iter();
+            replicas.all(|replica| replica.membership == Membership::Member)
         };
         // Each of these takes rows from the cards.
         let design = |moment: &Self| {
@@ -462,7 +462,9 @@ impl Moment {
                 || (has_usual_footer(self) && has_usual_footer(before)))
             && Arc::ptr_eq(&self.snapshot.scenario, &before.snapshot.scenario)
             && design(self) == design(before)
-            && members(self) == members(before)
+            && has_only_full_members(self)
+            && has_only_full_members(before)
+            && self.frame.cards.len() == before.frame.cards.len()
             && sides(&self.snapshot) == sides(&before.snapshot)
             && !has_other_owners(&before.snapshot, &self.snapshot)
     }
@@ -523,8 +525,7 @@ fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
         )
     };
     let copies = usize::from(after.view.settings.copies);
-    let has_ring = copies < after.view.replicas.len() || after.view.transfer.is_some();
-    has_ring && keys(before) != keys(after)
+    copies < after.view.replicas.len() && keys(before) != keys(after)
 }
 
 #[test]
