@@ -183,7 +183,7 @@ fn the_check_refuses_dark_red_text_but_not_a_dark_red_bar() {
 fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
     for (name, _) in sample(builtin_presets(), 11) {
         let mut driver = Driver::built_in(name);
-        for _ in 0..3 {
+        for _ in 0..8 {
             driver.keys("n|");
             check_themes(name, &mut driver);
         }
