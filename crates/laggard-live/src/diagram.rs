@@ -29,7 +29,7 @@ pub use model::{
     Actor, ActorState, Arrow, Banner, Content, Diagram, Fate, Label, Lifeline, Presence, Row, Sign,
     State,
 };
-pub use order::{CausalPast, ClockedEvent};
+pub use order::{CausalPast, ClockedEvent, VectorClock};
 pub(crate) use recorder::Recorder;
 
 use crate::snapshot::Snapshot;

@@ -3,10 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use laggard_sim::{
-    NodeId, SharedSort,
-    data::{CausalOrder, VersionVector},
-};
+use laggard_sim::{NodeId, SharedSort, data::CausalOrder};
 
 use super::model::{Actor, Arrow, Diagram, Fate};
 
@@ -36,6 +33,39 @@ impl CausalPast {
     }
 }
 
+/// A number of events for each replica. A version vector differs in that it counts writes, and has
+/// an entry for each epoch of a replica.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct VectorClock(Vec<u32>);
+
+impl VectorClock {
+    /// Returns the number of events of `node`.
+    pub fn get(&self, node: NodeId) -> u32 {
+        self.0.get(node.index()).copied().unwrap_or(0)
+    }
+
+    fn count_event(&mut self, node: NodeId) {
+        self.grow_to(node.index() + 1);
+        self.0[node.index()] += 1;
+    }
+
+    fn join(&mut self, other: &Self) {
+        self.grow_to(other.0.len());
+        for (own, other) in self.0.iter_mut().zip(&other.0) {
+            *own = (*own).max(*other);
+        }
+    }
+
+    fn includes(&self, other: &Self) -> bool {
+        let mut counts = other.0.iter().enumerate();
+        counts.all(|(index, count)| *count <= self.get(NodeId::at(index)))
+    }
+
+    fn grow_to(&mut self, len: usize) {
+        self.0.resize(len.max(self.0.len()), 0);
+    }
+}
+
 /// A write or the arrival of a copy, with its logical clocks.
 ///
 /// Sending is not a separate event, so a message carries the clock of its sender's last event. These
@@ -51,7 +81,7 @@ pub struct ClockedEvent {
     /// The Lamport clock, from 1.
     pub lamport: u32,
     /// For each replica, how many of its events this one knows of, itself included.
-    pub vector: VersionVector,
+    pub vector: VectorClock,
 }
 
 impl ClockedEvent {
@@ -123,7 +153,7 @@ impl Diagram {
                 node,
                 is_write: arrival.is_none(),
                 lamport: 0,
-                vector: VersionVector::default(),
+                vector: VectorClock::default(),
             };
             for cause in last_at(Actor::Replica(node), index)
                 .into_iter()
@@ -133,7 +163,7 @@ impl Diagram {
                 event.vector.join(&cause.vector);
             }
             event.lamport += 1;
-            event.vector.raise(node, event.vector.get(node) + 1);
+            event.vector.count_event(node);
             events.push(event);
         }
         events
