@@ -342,7 +342,7 @@ impl VersionJson {
                 count: version.stamp.count,
             },
             dot: DotJson {
-                actor: names.actor(version.dot.node),
+                actor: names.actor(version.dot.actor),
                 counter: version.dot.counter,
             },
             context: vector_json(&version.context, names),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{NodeId, action::CausalContext, data::VersionVector};
+use laggard_sim::{ActorId, action::CausalContext, data::VersionVector};
 use serde_json::Value as Json;
 
 use crate::problem::{HttpError, HttpResult};
@@ -50,7 +50,7 @@ pub(crate) fn parse_context(
         }
     }
 
-    let actors: BTreeMap<String, NodeId> = known
+    let actors: BTreeMap<String, ActorId> = known
         .entries()
         .map(|(actor, _)| (snapshot.view.actor_name(actor), actor))
         .collect();

@@ -9,7 +9,7 @@ use crate::file::{
     self, Literal, OffKeyword, SettingsStep, SignedDuration, StepConfig, WriteStep, to_inline_yaml,
 };
 use laggard_sim::{
-    ClientId, NodeId, Simulation,
+    ActorId, ClientId, NodeId, Simulation,
     action::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
         ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MemberChange,
@@ -236,7 +236,7 @@ impl<'a> ScriptEncoder<'a> {
     }
 
     /// Returns the name of an actor, or a name that no preset accepts if it has no replica.
-    fn actor(&self, actor: NodeId) -> String {
+    fn actor(&self, actor: ActorId) -> String {
         let replica = self.actors.replica_of(actor);
         actor_name(
             self.replicas

@@ -1,6 +1,7 @@
 //! Time, identifiers, probabilities, random numbers and a few containers. Nothing here reads a
 //! clock or the environment, or depends on the rest of the crate.
 
+mod actor_id;
 mod chunked_list;
 mod ids;
 mod lazy_value;
@@ -14,6 +15,7 @@ mod shared_sort;
 mod short_list;
 mod time;
 
+pub use actor_id::ActorId;
 pub use chunked_list::ChunkedList;
 pub use ids::{
     CacheId, ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId,

@@ -70,8 +70,8 @@ pub mod units;
 pub mod work;
 
 pub use base::{
-    CacheId, ChunkedList, ClientId, KeyId, LazyValue, LocalTime, MessageId, NodeId, NodeSet,
-    OperationId, OperationTable, PartitionId, Probability, RandomPurpose, RandomStream,
+    ActorId, CacheId, ChunkedList, ClientId, KeyId, LazyValue, LocalTime, MessageId, NodeId,
+    NodeSet, OperationId, OperationTable, PartitionId, Probability, RandomPurpose, RandomStream,
     RunPosition, Seed, SharedSort, ShortList, SimDuration, SimTime, WriteId, ZoneId, describe_skew,
     percentile,
 };

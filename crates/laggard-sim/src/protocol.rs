@@ -51,7 +51,7 @@ pub mod sql;
 mod store;
 pub(crate) mod table;
 
-pub use actors::{ActorIds, ReplicaEpoch, actor, actor_name, replica_of};
+pub use actors::{ActorIds, ReplicaEpoch, actor_name};
 pub use answer::{CoordinatorAction, OperationOutcome};
 pub use attempts::WriteAttempts;
 pub use event_kind::{DropReason, EventKind};

@@ -238,7 +238,7 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
     parts.push(format!(
         "write {} of {}",
         version.dot.counter,
-        snapshot.view.actor_name(version.dot.node)
+        snapshot.view.actor_name(version.dot.actor)
     ));
     if snapshot.focus.convergence.unconfirmed.contains(&version.id) {
         parts.push("unacknowledged".into());

@@ -242,9 +242,9 @@ fn a_chip_of_a_counter_names_the_change_that_its_arrival_makes_even_in_a_pause()
         );
         let is_number = matches!(new.as_version().value, Value::Number(_));
         prop_assert!(is_number && new != old, "{} has changed nothing", label);
-        for node in before.node_ids() {
-            let sum = format!("{}: {}", before.view.replica_name(node), new.added_at(node));
-            let has_changed = new.added_at(node) != old.added_at(node);
+        for actor in before.view.first_actors() {
+            let sum = format!("{}: {}", before.view.actor_name(actor), new.added_at(actor));
+            let has_changed = new.added_at(actor) != old.added_at(actor);
             prop_assert_eq!(label.contains(&sum), has_changed, "{} in {}", sum, label);
         }
         Ok(())

@@ -18,7 +18,7 @@ use laggard_sim::{
     },
     net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
     protocol::{
-        AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs,
+        ActorIds, AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs,
         ReplicaOutput, Topology, chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
     },
     scenario::Scenario,
@@ -34,7 +34,7 @@ fn version(key: KeyId, id: WriteId) -> Version {
         value: Value::text("rumour"),
         stamp: Timestamp::default(),
         dot: Dot {
-            node: NodeId(0),
+            actor: ActorIds::new(1).actor(NodeId(0), 0),
             counter: 1,
         },
         context: VersionVector::EMPTY,

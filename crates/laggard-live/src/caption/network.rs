@@ -306,7 +306,7 @@ impl Captions<'_> {
             .take(MAX_LOOKBACK);
         let write =
             recent.find(|operation| operation.invoked > *began && self.is_discarded(operation))?;
-        let at = write.accepted.as_ref()?.version.dot.node;
+        let at = self.accepting_replica(written_version(write)?);
         let side: Vec<NodeId> = snapshot
             .node_ids()
             .filter(|node| !shape.blocks(at, *node))
@@ -330,7 +330,8 @@ impl Captions<'_> {
         let Some(version) = written_version(write) else {
             return false;
         };
-        let log = self.snapshot.run.simulation().log_view(version.dot.node);
+        let node = self.accepting_replica(version);
+        let log = self.snapshot.run.simulation().log_view(node);
         let branch = log.and_then(|log| log.discarded);
         branch.is_some_and(|branch| {
             branch
@@ -338,6 +339,11 @@ impl Captions<'_> {
                 .iter()
                 .any(|entry| *entry.version == *version)
         })
+    }
+
+    /// Returns the replica that accepted the write of `version`.
+    fn accepting_replica(&self, version: &Version) -> NodeId {
+        self.snapshot.view.names.actors().node_of(version.dot.actor)
     }
 
     /// Says how the replicas differ. The text is empty if they agree.

@@ -74,7 +74,7 @@ fn version(id: WriteId, value: Value) -> Arc<Version> {
         value,
         stamp: Timestamp::at(0),
         dot: Dot {
-            node: AMS,
+            actor: names().actors().actor(AMS, 0),
             counter: id.0,
         },
         context: VersionVector::default(),

@@ -213,7 +213,7 @@ impl PresetResolver<'_> {
             } else {
                 let help = "write ams#2 for what ams wrote on its second disk";
                 self.add_error(at, "disks are numbered from 1", help);
-                entries.push((node, *count));
+                entries.push((actors.actor(node, 0), *count));
             }
         }
         CausalContext::Vector(VersionVector::from_entries(entries))

@@ -219,13 +219,13 @@ impl<'a> ConditionJudge<'a> {
             if let ReplicaCondition::Vector(counts) = expected {
                 actual = format!(
                     "{actual} with {}",
-                    format_vector(&vector_counts(held, counts.len()))
+                    format_vector(&vector_counts(held, counts.len(), self.simulation))
                 );
             }
             format!("{actual}, expected {}", format_expected(expected))
         };
         self.verdict(
-            (!satisfies(held, expected)).then_some(&mismatch),
+            (!satisfies(held, expected, self.simulation)).then_some(&mismatch),
             self.simulation.position(),
         )
     }
@@ -244,7 +244,7 @@ impl<'a> ConditionJudge<'a> {
             )
         };
         self.verdict(
-            (!satisfies(&held, expected)).then_some(&mismatch),
+            (!satisfies(&held, expected, self.simulation)).then_some(&mismatch),
             self.simulation.position(),
         )
     }
@@ -467,7 +467,7 @@ struct PartVerdicts {
     unknown: Option<String>,
 }
 
-fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {
+fn satisfies(held: &KeyState, condition: &ReplicaCondition, simulation: &Simulation) -> bool {
     match condition {
         ReplicaCondition::Holds(value) if held.as_crdt().is_some() => {
             same_values(held.versions(), std::slice::from_ref(value))
@@ -481,7 +481,9 @@ fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {
                 .any(|version| has(&version.value))
         }
         ReplicaCondition::Siblings(values) => same_values(held.all_versions(), values),
-        ReplicaCondition::Vector(counts) => vector_counts(held, counts.len()) == *counts,
+        ReplicaCondition::Vector(counts) => {
+            vector_counts(held, counts.len(), simulation) == *counts
+        }
         ReplicaCondition::SiblingCount(wanted) => wanted.contains(
             held.all_versions()
                 .iter()
@@ -530,12 +532,16 @@ fn list_values<'a>(values: impl Iterator<Item = &'a Value>) -> String {
     }
 }
 
-/// Returns the version vector of `held`, with at least `length` counts.
-fn vector_counts(held: &KeyState, length: usize) -> Vec<u32> {
+/// Returns the version vector of `held`, with at least `length` counts. Each replica has one
+/// count for its first epoch, and the counts of later epochs follow in the same order.
+fn vector_counts(held: &KeyState, length: usize, simulation: &Simulation) -> Vec<u32> {
+    let actors = simulation.names().actors();
     let mut counts = vec![0; length];
-    for (node, count) in held.history().entries().filter(|(_, count)| *count > 0) {
-        counts.resize(counts.len().max(node.index() + 1), 0);
-        counts[node.index()] = count;
+    for (actor, count) in held.history().entries() {
+        let replica = actors.replica_of(actor);
+        let index = usize::from(replica.epoch) * simulation.replicas().len() + replica.node.index();
+        counts.resize(counts.len().max(index + 1), 0);
+        counts[index] = count;
     }
     counts
 }

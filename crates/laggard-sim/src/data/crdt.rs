@@ -2,7 +2,7 @@
 //! Zawirski 2011).
 //!
 //! ```text
-//! counter   increments and decrements by node; merge: the larger of each; value: their sums, subtracted
+//! counter   increments and decrements by actor; merge: the larger of each; value: their sums, subtracted
 //! set       elements, each with the dot of its add; merge keeps an element that both sides have, and one
 //!           that only one side has if the other has not seen its dot: else the other has removed it
 //! ```
@@ -15,7 +15,7 @@
 use std::sync::Arc;
 
 use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionName, VersionVector};
-use crate::base::{KeyId, NodeId, WriteId};
+use crate::base::{ActorId, KeyId, WriteId};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -39,7 +39,7 @@ pub enum ValueKind {
 pub struct CrdtState {
     contents: CrdtContents,
     origin: CrdtOrigin,
-    /// For each node, the id of that node's newest update that this state has seen.
+    /// For each actor, the id of that actor's newest update that this state has seen.
     newest: Vec<WriteId>,
     /// The current value, under the id of the newest update seen. The context covers every update
     /// seen, that one included.
@@ -67,7 +67,7 @@ struct PnCounter {
     decrements: GCounter,
 }
 
-/// A sum for each node, dense by node index.
+/// A sum for each actor, dense by actor index.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct GCounter(Vec<u64>);
 
@@ -137,17 +137,13 @@ impl CrdtState {
     /// Returns the state of a replica that lost its disk: it has seen nothing, not even the initial
     /// value.
     pub(crate) fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
-        let dot = Dot {
-            node: NodeId(0),
-            counter: 0,
-        };
         let name = VersionName { key, number: 0 };
         let version = Version::new(
             WriteId(0),
             name,
             Value::Tombstone,
             Timestamp::at(i64::MIN),
-            dot,
+            Dot::INITIAL,
         );
         Self {
             origin: CrdtOrigin::DiskLoss,
@@ -175,7 +171,7 @@ impl CrdtState {
         }
     }
 
-    /// Returns the state after `update`. `version` names that update by a new dot of its node.
+    /// Returns the state after `update`. `version` names that update by a new dot of its actor.
     #[must_use]
     pub fn with_update(&self, update: &CrdtUpdate, version: &Version) -> Self {
         let mut contents = self.contents.clone();
@@ -183,9 +179,9 @@ impl CrdtState {
         let mut seen = self.seen().clone();
         seen.add(version.dot, version.stamp);
         let mut newest = self.newest.clone();
-        let node = version.dot.node.index();
-        newest.resize(newest.len().max(node + 1), WriteId(0));
-        newest[node] = version.id;
+        let index = version.dot.actor.vector_index();
+        newest.resize(newest.len().max(index + 1), WriteId(0));
+        newest[index] = version.id;
         Self::from_parts(contents, self.origin, newest, seen, version)
     }
 
@@ -217,10 +213,10 @@ impl CrdtState {
             &self.version
         };
         let newest_of =
-            |state: &Self, node: usize| state.newest.get(node).copied().unwrap_or(WriteId(0));
-        let nodes = 0..self.newest.len().max(other.newest.len());
-        let newest = nodes
-            .map(|node| newest_of(self, node).max(newest_of(other, node)))
+            |state: &Self, index: usize| state.newest.get(index).copied().unwrap_or(WriteId(0));
+        let indices = 0..self.newest.len().max(other.newest.len());
+        let newest = indices
+            .map(|index| newest_of(self, index).max(newest_of(other, index)))
             .collect();
         Self::from_parts(contents, origin, newest, seen, name)
     }
@@ -243,18 +239,18 @@ impl CrdtState {
         }
     }
 
-    /// Returns the sum of a counter's increments at `node`, as far as this state has seen them.
-    pub fn added_at(&self, node: NodeId) -> u64 {
+    /// Returns the sum of a counter's increments by `actor`, as far as this state has seen them.
+    pub fn added_at(&self, actor: ActorId) -> u64 {
         match &self.contents {
-            CrdtContents::Counter(counter) => counter.increments.of(node),
+            CrdtContents::Counter(counter) => counter.increments.of(actor),
             CrdtContents::Set(_) => 0,
         }
     }
 
-    /// Returns the sum of a counter's decrements at `node`, as far as this state has seen them.
-    pub fn subtracted_at(&self, node: NodeId) -> u64 {
+    /// Returns the sum of a counter's decrements by `actor`, as far as this state has seen them.
+    pub fn subtracted_at(&self, actor: ActorId) -> u64 {
         match &self.contents {
-            CrdtContents::Counter(counter) => counter.decrements.of(node),
+            CrdtContents::Counter(counter) => counter.decrements.of(actor),
             CrdtContents::Set(_) => 0,
         }
     }
@@ -274,8 +270,8 @@ impl CrdtState {
     pub(crate) fn newest_unseen_by(&self, other: &Self) -> Option<WriteId> {
         self.seen()
             .entries()
-            .filter(|(node, counter)| *counter > other.seen().get(*node))
-            .filter_map(|(node, _)| self.newest.get(node.index()).copied())
+            .filter(|(actor, counter)| *counter > other.seen().get(*actor))
+            .filter_map(|(actor, _)| self.newest.get(actor.vector_index()).copied())
             .max()
     }
 
@@ -310,10 +306,10 @@ impl CrdtContents {
     fn update(&mut self, update: &CrdtUpdate, dot: Dot) {
         match (self, update) {
             (Self::Counter(counter), CrdtUpdate::Increment(amount)) => {
-                counter.increments.add(dot.node, *amount);
+                counter.increments.add(dot.actor, *amount);
             }
             (Self::Counter(counter), CrdtUpdate::Decrement(amount)) => {
-                counter.decrements.add(dot.node, *amount);
+                counter.decrements.add(dot.actor, *amount);
             }
             (Self::Set(elements), CrdtUpdate::Add(element)) => elements.add(element, dot),
             (Self::Set(elements), CrdtUpdate::Remove(element)) => elements.remove(element),
@@ -346,15 +342,15 @@ impl PnCounter {
 }
 
 impl GCounter {
-    fn of(&self, node: NodeId) -> u64 {
-        self.0.get(node.index()).copied().unwrap_or(0)
+    fn of(&self, actor: ActorId) -> u64 {
+        self.0.get(actor.vector_index()).copied().unwrap_or(0)
     }
 
-    fn add(&mut self, node: NodeId, amount: u32) {
-        if self.0.len() <= node.index() {
-            self.0.resize(node.index() + 1, 0);
+    fn add(&mut self, actor: ActorId, amount: u32) {
+        if self.0.len() <= actor.vector_index() {
+            self.0.resize(actor.vector_index() + 1, 0);
         }
-        let sum = &mut self.0[node.index()];
+        let sum = &mut self.0[actor.vector_index()];
         *sum = sum.saturating_add(u64::from(amount));
     }
 

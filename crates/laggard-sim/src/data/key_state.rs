@@ -326,7 +326,7 @@ impl KeyState {
         match self {
             Self::One(version) if !version.context.is_dated() && !vector.is_dated() => {
                 vector.join(&version.context);
-                vector.raise(version.dot.node, version.dot.counter);
+                vector.raise(version.dot.actor, version.dot.counter);
             }
             _ => vector.join(&self.history()),
         }
@@ -475,7 +475,7 @@ impl KeyState {
             }
         };
         if conflicts.uses_timestamps() || conflicts.is_opaque() {
-            context.raise(dot.node, dot.counter - 1);
+            context.raise(dot.actor, dot.counter - 1);
         }
         if let Some(seen) = seen {
             context.join(seen);
@@ -502,7 +502,7 @@ impl KeyState {
         }
         vector.join(&version.history());
         if let Some(max_entries) = truncate_at {
-            vector.truncate(usize::from(max_entries), version.dot.node);
+            vector.truncate(usize::from(max_entries), version.dot.actor);
         }
         let versions = [self.versions(), &[version]].concat();
         Self::VectorSiblings(Arc::new(VectorSiblings {
@@ -640,8 +640,8 @@ impl KeyState {
 
 fn digest_vector(vector: &VersionVector) -> u64 {
     let mut hash = mix(u64::MAX);
-    for (node, counter) in vector.entries() {
-        hash = mix(hash ^ (u64::from(node.0) << 32 | u64::from(counter)));
+    for (actor, counter) in vector.entries() {
+        hash = mix(hash ^ (u64::from(actor.number()) << 32 | u64::from(counter)));
     }
     hash
 }

@@ -125,7 +125,7 @@ pub(super) fn versions_missing_from(
 mod tests {
     use super::*;
     use crate::{
-        base::{KeyId, NodeId},
+        base::{ActorId, KeyId},
         data::{
             ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, VersionName,
             conflicts::revision_order,
@@ -139,7 +139,7 @@ mod tests {
             number: number.into(),
         };
         let dot = Dot {
-            node: NodeId(number),
+            actor: ActorId::from_number(number),
             counter: 1,
         };
         let path = parent.map_or(&RevisionPath::NONE, |parent| &parent.revisions);

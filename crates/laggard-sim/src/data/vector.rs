@@ -1,21 +1,29 @@
-//! Names (dots) and timestamps of writes, and version vectors: for each coordinator, how many of
-//! its writes a version descends from.
+//! Names (dots) and timestamps of writes, and version vectors: for each actor, how many of its
+//! writes a version descends from.
 
 use std::fmt;
 
 use VectorCounters::{Heap, Inline};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::base::NodeId;
+use crate::base::ActorId;
 
-/// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names
-/// the key's initial value, which every vector covers.
+/// The name of a write: the `counter`-th write of one key that `actor` made. Counter 0 names the
+/// key's initial value, which every vector covers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Dot {
-    /// The replica that coordinated the write.
-    pub node: NodeId,
-    /// The number of the write among that replica's writes of the key, from 1.
+    /// The actor under which a replica coordinated the write.
+    pub actor: ActorId,
+    /// The number of the write among that actor's writes of the key, from 1.
     pub counter: u32,
+}
+
+impl Dot {
+    /// The name of a key's initial value, which no actor has written.
+    pub const INITIAL: Self = Self {
+        actor: ActorId::LOWEST,
+        counter: 0,
+    };
 }
 
 /// The timestamp of a write, from its coordinator's clock or from its client. Ordered by time, then
@@ -43,7 +51,7 @@ impl Timestamp {
     }
 }
 
-/// A counter for each node, dense by node index; a missing entry is 0. Trailing zeros are never
+/// A counter for each actor, dense by actor index; a missing entry is 0. Trailing zeros are never
 /// stored, so equal vectors have equal counters.
 ///
 /// Every version carries a vector and every merge reads one, so those of small clusters need no
@@ -68,7 +76,7 @@ enum VectorCounters {
 #[derive(Clone)]
 struct LargeVector {
     counters: Vec<u32>,
-    /// By node: the last time at which the entry was raised. `None` if entries have no dates.
+    /// By actor: the last time at which the entry was raised. `None` if entries have no dates.
     dates: Option<Vec<Timestamp>>,
 }
 
@@ -159,37 +167,37 @@ impl VersionVector {
         large
     }
 
-    /// Returns the vector with these counters. If a node appears twice, its larger counter counts.
-    pub fn from_entries(entries: impl IntoIterator<Item = (NodeId, u32)>) -> Self {
+    /// Returns the vector with these counters. If an actor appears twice, its larger counter counts.
+    pub fn from_entries(entries: impl IntoIterator<Item = (ActorId, u32)>) -> Self {
         let mut vector = Self::EMPTY;
-        for (node, counter) in entries {
-            vector.raise(node, counter);
+        for (actor, counter) in entries {
+            vector.raise(actor, counter);
         }
         vector
     }
 
-    /// Returns the counter of `node`.
+    /// Returns the counter of `actor`.
     #[inline]
-    pub fn get(&self, node: NodeId) -> u32 {
+    pub fn get(&self, actor: ActorId) -> u32 {
         let counter = match &self.0 {
-            Inline { counters, .. } => counters.get(node.index()),
-            Heap(large) => large.counters.get(node.index()),
+            Inline { counters, .. } => counters.get(actor.vector_index()),
+            Heap(large) => large.counters.get(actor.vector_index()),
         };
         counter.copied().unwrap_or(0)
     }
 
     /// Raises one entry to at least `counter`.
     #[inline]
-    pub fn raise(&mut self, node: NodeId, counter: u32) {
+    pub fn raise(&mut self, actor: ActorId, counter: u32) {
         if counter == 0 {
             return;
         }
-        let entry = match (&mut self.0, u8::try_from(node.index() + 1)) {
-            (Inline { counters, len }, Ok(needed)) if node.index() < INLINE_COUNTERS => {
+        let entry = match (&mut self.0, u8::try_from(actor.vector_index() + 1)) {
+            (Inline { counters, len }, Ok(needed)) if actor.vector_index() < INLINE_COUNTERS => {
                 *len = needed.max(*len);
-                &mut counters[node.index()]
+                &mut counters[actor.vector_index()]
             }
-            _ => &mut self.grow_to(node.index() + 1).counters[node.index()],
+            _ => &mut self.grow_to(actor.vector_index() + 1).counters[actor.vector_index()],
         };
         *entry = (*entry).max(counter);
     }
@@ -223,37 +231,37 @@ impl VersionVector {
         }
     }
 
-    /// Takes the date of the larger entry for each node, or the later date if the entries are
+    /// Takes the date of the larger entry for each actor, or the later date if the entries are
     /// equal.
     fn join_dates(&mut self, other: &Self, dates: &[Timestamp]) {
         for (index, date) in dates.iter().enumerate() {
-            let node = NodeId::at(index);
-            if other.get(node) >= self.get(node) {
-                let date = if other.get(node) > self.get(node) {
+            let actor = ActorId::at_vector_index(index);
+            if other.get(actor) >= self.get(actor) {
+                let date = if other.get(actor) > self.get(actor) {
                     *date
                 } else {
-                    (*date).max(self.date(node))
+                    (*date).max(self.date(actor))
                 };
-                self.set_date(node, date);
+                self.set_date(actor, date);
             }
         }
     }
 
     /// Returns the last time at which an entry was raised; the earliest of all times if it has no
     /// date.
-    fn date(&self, node: NodeId) -> Timestamp {
+    fn date(&self, actor: ActorId) -> Timestamp {
         self.dates()
-            .and_then(|dates| dates.get(node.index()))
+            .and_then(|dates| dates.get(actor.vector_index()))
             .copied()
             .unwrap_or(UNDATED)
     }
 
-    fn set_date(&mut self, node: NodeId, date: Timestamp) {
+    fn set_date(&mut self, actor: ActorId, date: Timestamp) {
         let dates = self.grow_to(0).dates.get_or_insert_default();
-        if dates.len() <= node.index() {
-            dates.resize(node.index() + 1, UNDATED);
+        if dates.len() <= actor.vector_index() {
+            dates.resize(actor.vector_index() + 1, UNDATED);
         }
-        dates[node.index()] = date;
+        dates[actor.vector_index()] = date;
     }
 
     /// Makes the vector record the dates of its entries from now on.
@@ -270,53 +278,53 @@ impl VersionVector {
     /// Raises the entry of a dot, and dates it if entries have dates.
     #[inline]
     pub fn add(&mut self, dot: Dot, date: Timestamp) {
-        if self.is_dated() && dot.counter >= self.get(dot.node) {
-            let date = if dot.counter > self.get(dot.node) {
+        if self.is_dated() && dot.counter >= self.get(dot.actor) {
+            let date = if dot.counter > self.get(dot.actor) {
                 date
             } else {
-                date.max(self.date(dot.node))
+                date.max(self.date(dot.actor))
             };
-            self.set_date(dot.node, date);
+            self.set_date(dot.actor, date);
         }
-        self.raise(dot.node, dot.counter);
+        self.raise(dot.actor, dot.counter);
     }
 
     /// Drops the entries that were raised longest ago, until `max_entries` are left. The entry of
-    /// `own` always stays. Undated entries go first, and the lower node goes first on a tie.
+    /// `own` always stays. Undated entries go first, and the lower actor goes first on a tie.
     ///
     /// Dynamo bounds its vector clocks in this way (DeCandia et al. 2007, §4.4). The price is that
     /// a descendant can look concurrent with its ancestor.
-    pub fn truncate(&mut self, max_entries: usize, own: NodeId) {
+    pub fn truncate(&mut self, max_entries: usize, own: ActorId) {
         loop {
             let others = || {
                 self.entries()
-                    .map(|(node, _)| node)
-                    .filter(|node| *node != own)
+                    .map(|(actor, _)| actor)
+                    .filter(|actor| *actor != own)
             };
             if others().count() < max_entries.max(1) {
                 return;
             }
-            let Some(oldest) = others().min_by_key(|node| (self.date(*node), *node)) else {
+            let Some(oldest) = others().min_by_key(|actor| (self.date(*actor), *actor)) else {
                 return;
             };
             self.remove_entry(oldest);
         }
     }
 
-    fn remove_entry(&mut self, node: NodeId) {
-        let counters = &mut self.grow_to(node.index() + 1).counters;
-        counters[node.index()] = 0;
+    fn remove_entry(&mut self, actor: ActorId) {
+        let counters = &mut self.grow_to(actor.vector_index() + 1).counters;
+        counters[actor.vector_index()] = 0;
         while counters.last() == Some(&0) {
             counters.pop();
         }
-        self.set_date(node, UNDATED);
+        self.set_date(actor, UNDATED);
     }
 
     /// Returns true if the write named `dot` is among those that this vector counts.
     pub fn covers(&self, dot: Dot) -> bool {
         #[cfg(debug_assertions)]
         COMPARISONS.set(COMPARISONS.get() + 1);
-        self.get(dot.node) >= dot.counter
+        self.get(dot.actor) >= dot.counter
     }
 
     /// Returns true if this vector covers every entry of `other`.
@@ -326,13 +334,13 @@ impl VersionVector {
         others.len() <= own.len() && others.iter().zip(own).all(|(other, own)| other <= own)
     }
 
-    /// Returns the non-zero entries, by node.
-    pub fn entries(&self) -> impl Iterator<Item = (NodeId, u32)> + '_ {
+    /// Returns the non-zero entries, by actor.
+    pub fn entries(&self) -> impl Iterator<Item = (ActorId, u32)> + '_ {
         self.counters()
             .iter()
             .enumerate()
             .filter(|(_, counter)| **counter > 0)
-            .map(|(i, n)| (NodeId::at(i), *n))
+            .map(|(i, n)| (ActorId::at_vector_index(i), *n))
     }
 }
 
@@ -359,8 +367,8 @@ mod tests {
 
     fn vector(text: &str) -> VersionVector {
         let entry = |item: &str| {
-            let node = NodeId(u16::from(item.as_bytes()[0] - b'A'));
-            (node, item[1..].parse().unwrap())
+            let actor = ActorId::from_number(u16::from(item.as_bytes()[0] - b'A'));
+            (actor, item[1..].parse().unwrap())
         };
         VersionVector::from_entries(text.split(',').filter(|s| !s.is_empty()).map(entry))
     }
@@ -387,17 +395,17 @@ mod tests {
         for i in 0..10 {
             ancestor.add(
                 Dot {
-                    node: NodeId(i),
+                    actor: ActorId::from_number(i),
                     counter: 1,
                 },
                 Timestamp::at(i64::from(i)),
             );
         }
-        let own = NodeId(10);
+        let own = ActorId::from_number(10);
         let mut descendant = ancestor.clone();
         descendant.add(
             Dot {
-                node: own,
+                actor: own,
                 counter: 1,
             },
             Timestamp::at(10),
@@ -408,7 +416,11 @@ mod tests {
             "ten and one more"
         );
         descendant.truncate(10, own);
-        assert_eq!(descendant.get(NodeId(0)), 0, "the oldest pair is gone");
+        assert_eq!(
+            descendant.get(ActorId::from_number(0)),
+            0,
+            "the oldest pair is gone"
+        );
         assert_eq!(descendant.entries().count(), 10);
         assert_eq!(descendant.partial_cmp(&ancestor), None);
     }
@@ -418,10 +430,10 @@ mod tests {
         let dated = |entries: &[(u16, u32, i64)]| {
             let mut vector = VersionVector::EMPTY;
             vector.keep_dates();
-            for (node, counter, date) in entries {
+            for (actor, counter, date) in entries {
                 vector.add(
                     Dot {
-                        node: NodeId(*node),
+                        actor: ActorId::from_number(*actor),
                         counter: *counter,
                     },
                     Timestamp::at(*date),
@@ -431,7 +443,7 @@ mod tests {
         };
         let check = |entries: &[(u16, u32, i64)], max_entries, expected: &str| {
             let mut truncated = dated(entries);
-            truncated.truncate(max_entries, NodeId(0));
+            truncated.truncate(max_entries, ActorId::from_number(0));
             assert_eq!(truncated, vector(expected), "{entries:?} to {max_entries}");
         };
         check(&[(0, 1, 0), (1, 1, 9), (2, 1, 5)], 2, "A1,B1");
@@ -440,7 +452,7 @@ mod tests {
         check(&[(0, 1, 0), (1, 1, 5), (2, 1, 9)], 1, "A1");
         let mut joined = dated(&[(1, 1, 9), (2, 1, 5)]);
         joined.join(&dated(&[(1, 1, 3), (2, 2, 8), (3, 1, 1)]));
-        joined.truncate(3, NodeId(0));
+        joined.truncate(3, ActorId::from_number(0));
         assert_eq!(
             joined,
             vector("B1,C2"),
@@ -454,7 +466,7 @@ mod tests {
                 counters
                     .into_iter()
                     .enumerate()
-                    .map(|(i, n)| (NodeId::at(i), n)),
+                    .map(|(i, n)| (ActorId::at_vector_index(i), n)),
             )
         })
     }

@@ -1,4 +1,5 @@
-//! The numbering of actors in a cluster to which replicas may be added.
+//! The numbering of actors in a cluster to which replicas may be added. No other module converts
+//! between an [`ActorId`] and a [`NodeId`].
 //!
 //! Version vectors are dense, so actors need small ids. The replicas that a run starts with use
 //! all ids in turn, one for each replica and epoch. When the first replica is added, the ids that
@@ -9,7 +10,10 @@
 //! └─── early epochs ─────┘
 //! ```
 
-use crate::{base::NodeId, scenario::limits::MAX_ADDED_REPLICAS};
+use crate::{
+    base::{ActorId, NodeId},
+    scenario::limits::MAX_ADDED_REPLICAS,
+};
 
 /// The fewest epochs that keep their ids. Few runs have used more when they add a replica, so a
 /// preset can name an actor without playing the run.
@@ -41,33 +45,45 @@ impl ActorIds {
 
     /// Returns the actor of `node` in `epoch`, which is counted from 0.
     #[inline]
-    pub fn actor(self, node: NodeId, epoch: u16) -> NodeId {
+    pub fn actor(self, node: NodeId, epoch: u16) -> ActorId {
         match self.early_epochs {
             None => actor(node, self.founders, epoch),
             Some(early) => self.actor_with_room(node, epoch, early),
         }
     }
 
+    /// Returns the first actor of a replica with which the run started. It is the same in a cluster
+    /// of any size.
+    pub(crate) fn first_actor_of_founder(founder: NodeId) -> ActorId {
+        ActorId::from_number(founder.0)
+    }
+
     #[cold]
-    fn actor_with_room(self, node: NodeId, epoch: u16, early: u16) -> NodeId {
+    fn actor_with_room(self, node: NodeId, epoch: u16, early: u16) -> ActorId {
         let skipped = self.early_epochs_of(node, early);
         if epoch < skipped {
             return actor(node, self.founders, epoch);
         }
         let offset = actor(node, self.founders + MAX_ADDED_REPLICAS, epoch - skipped);
-        NodeId(self.founders.saturating_mul(early).saturating_add(offset.0))
+        let early_actors = self.founders.saturating_mul(early);
+        ActorId::from_number(early_actors.saturating_add(offset.number()))
     }
 
     /// Returns the replica and the epoch of `actor`. This is the inverse of [`Self::actor`].
-    pub fn replica_of(self, actor: NodeId) -> ReplicaEpoch {
+    pub fn replica_of(self, actor: ActorId) -> ReplicaEpoch {
         let Some(early) = self.early_epochs else {
             return replica_of(actor, self.founders);
         };
-        let Some(offset) = actor.0.checked_sub(self.founders.saturating_mul(early)) else {
+        let Some(offset) = actor
+            .number()
+            .checked_sub(self.founders.saturating_mul(early))
+        else {
             return replica_of(actor, self.founders);
         };
-        let ReplicaEpoch { node, epoch } =
-            replica_of(NodeId(offset), self.founders + MAX_ADDED_REPLICAS);
+        let ReplicaEpoch { node, epoch } = replica_of(
+            ActorId::from_number(offset),
+            self.founders + MAX_ADDED_REPLICAS,
+        );
         ReplicaEpoch {
             node,
             epoch: epoch + self.early_epochs_of(node, early),
@@ -75,7 +91,7 @@ impl ActorIds {
     }
 
     /// Returns the replica of `actor`, whatever its epoch.
-    pub fn node_of(self, actor: NodeId) -> NodeId {
+    pub fn node_of(self, actor: ActorId) -> NodeId {
         self.replica_of(actor).node
     }
 
@@ -85,9 +101,9 @@ impl ActorIds {
 }
 
 /// Returns the actor that represents a replica's `disk` in version vectors. The actor of the first
-/// disk is `node` itself. Each later disk gets an id beyond the ids of all `nodes`.
-pub fn actor(node: NodeId, nodes: u16, disk: u16) -> NodeId {
-    NodeId(node.0.saturating_add(nodes.saturating_mul(disk)))
+/// disk has the number of `node`. Each later disk gets an id beyond the ids of all `nodes`.
+fn actor(node: NodeId, nodes: u16, disk: u16) -> ActorId {
+    ActorId::from_number(node.0.saturating_add(nodes.saturating_mul(disk)))
 }
 
 /// The replica and the epoch that an actor stands for.
@@ -101,10 +117,10 @@ pub struct ReplicaEpoch {
 
 /// Returns the replica and the number of its disk, counted from 0. This is the inverse of
 /// [`actor`].
-pub fn replica_of(actor: NodeId, nodes: u16) -> ReplicaEpoch {
+fn replica_of(actor: ActorId, nodes: u16) -> ReplicaEpoch {
     ReplicaEpoch {
-        node: NodeId(actor.0 % nodes.max(1)),
-        epoch: actor.0 / nodes.max(1),
+        node: NodeId(actor.number() % nodes.max(1)),
+        epoch: actor.number() / nodes.max(1),
     }
 }
 

@@ -3,8 +3,8 @@
 use std::sync::LazyLock;
 
 use super::{
-    AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput,
-    ReplicaRole, Store, Timer,
+    ActorIds, AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs,
+    ReplicaOutput, ReplicaRole, Store, Timer,
     chain::ChainMaster,
     detector::FailureDetector,
     leaderless::LeaderlessReplica,
@@ -114,7 +114,8 @@ impl Replica {
         conflicts: ConflictResolution,
     ) {
         self.store.merge(key, held, conflicts);
-        self.store.skip_dots(key, held.history().get(self.id));
+        let actor = ActorIds::first_actor_of_founder(self.id);
+        self.store.skip_dots(key, held.history().get(actor));
     }
 
     /// Reacts to an event, and appends its actions to `out`.

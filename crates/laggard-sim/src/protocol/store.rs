@@ -125,11 +125,11 @@ impl Store {
     /// actor, so that no dot names two writes and no context claims to include writes that were
     /// lost with an earlier disk. Riak calls this actor epochs.
     pub(super) fn next_dot(&mut self, node: NodeId, actors: ActorIds, key: KeyId) -> Dot {
-        let node = actors.actor(node, self.disks_lost);
+        let actor = actors.actor(node, self.disks_lost);
         let slot = self.slot(key);
         slot.counter += 1;
         Dot {
-            node,
+            actor,
             counter: slot.counter,
         }
     }

@@ -6,7 +6,7 @@ use laggard_support::text::capitalize;
 
 use super::phrase::{Phrase, WriteName};
 use crate::{
-    base::{CacheId, ChunkedList, ClientId, KeyId, NodeId},
+    base::{ActorId, CacheId, ChunkedList, ClientId, KeyId, NodeId},
     data::{Value, Verb, Version, VersionName},
     protocol::{ActorIds, actor_name},
     scenario::{DEFAULT_CLIENT, ReplicaSpec, Scenario},
@@ -95,7 +95,7 @@ impl DisplayNames {
 
     /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
     /// that the replica `ams` made on its second disk.
-    pub fn actor(&self, actor: NodeId) -> String {
+    pub fn actor(&self, actor: ActorId) -> String {
         let replica = self.actors().replica_of(actor);
         actor_name(self.node(replica.node), replica.epoch)
     }

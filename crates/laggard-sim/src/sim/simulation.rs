@@ -306,16 +306,14 @@ impl Simulation {
         let id = self.next_write;
         let value = value.clone();
         let context = VersionVector::EMPTY;
-        let mut dot = Dot {
-            node: NodeId(0),
-            counter: 0,
-        };
+        let mut dot = Dot::INITIAL;
         let mut revisions = RevisionPath::NONE;
         if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
             // In a tree of revisions, the initial value is an ordinary first revision, so a write
             // on an empty replica does not descend from it.
+            let owner = self.owners(key).next().unwrap_or(NodeId(0));
             dot = Dot {
-                node: self.owners(key).next().unwrap_or(dot.node),
+                actor: self.topology.actors.actor(owner, 0),
                 counter: 1,
             };
             revisions = revisions.child(&value, None);

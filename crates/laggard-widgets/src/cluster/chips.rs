@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use laggard_explain::MessageLabel;
 use laggard_live::{DroppedMessage, RepairMechanism, SeveredCopy, Snapshot};
 use laggard_sim::{
-    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
+    ActorId, DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId,
     action::AntiEntropySchedule,
     data::{CrdtState, KeyState, Value},
     protocol::MessageKind,
@@ -418,18 +418,18 @@ impl Chip {
     fn label_of_state(&self, state: &CrdtState, view: &KeyView) -> ChipLabel {
         let value = &state.as_version().value;
         let cluster = &view.snapshot.view;
-        let sum_at = |state: &CrdtState, node| [state.added_at(node), state.subtracted_at(node)];
+        let sum_at = |state: &CrdtState, actor| [state.added_at(actor), state.subtracted_at(actor)];
         let held = view.held(self.message.to).as_crdt();
-        let is_new = |node: &NodeId| {
-            let known = held.map_or([0, 0], |held| sum_at(held, *node));
-            sum_at(state, *node)
+        let is_new = |actor: &ActorId| {
+            let known = held.map_or([0, 0], |held| sum_at(held, *actor));
+            sum_at(state, *actor)
                 .iter()
                 .zip(known)
                 .any(|(sum, known)| *sum > known)
         };
-        let sum_text = |node: NodeId| match sum_at(state, node) {
-            [added, 0] => format!("{}: {added}", cluster.actor_name(node)),
-            [added, taken] => format!("{}: {added}-{taken}", cluster.actor_name(node)),
+        let sum_text = |actor: ActorId| match sum_at(state, actor) {
+            [added, 0] => format!("{}: {added}", cluster.actor_name(actor)),
+            [added, taken] => format!("{}: {added}-{taken}", cluster.actor_name(actor)),
         };
         let actors = state.seen().entries().map(|(actor, _)| actor);
         let mut forms = match value {

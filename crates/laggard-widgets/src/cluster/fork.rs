@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use laggard_explain::cause::Conflict;
 use laggard_live::Snapshot;
 use laggard_run::check::WriteRecord;
-use laggard_sim::{NodeId, data::Version, scenario::Drawing};
+use laggard_sim::{ActorId, data::Version, scenario::Drawing};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -404,11 +404,11 @@ fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2
         return None;
     }
 
-    let mut actors: BTreeSet<NodeId> = BTreeSet::new();
+    let mut actors: BTreeSet<ActorId> = BTreeSet::new();
     actors.extend(earlier.entries().map(|(actor, _)| actor));
     actors.extend(later.entries().map(|(actor, _)| actor));
     if snapshot.node_ids().count() <= MAX_FULL_VECTOR {
-        actors.extend(snapshot.node_ids());
+        actors.extend(snapshot.view.first_actors());
     }
     Some([earlier, later].map(|vector| {
         let entries: Vec<String> = actors

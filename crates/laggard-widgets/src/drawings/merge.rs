@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use laggard_explain::sentences::short_duration;
 use laggard_live::{Snapshot, drawings::Merge};
 use laggard_sim::{
-    SimTime,
+    ActorId, SimTime,
     data::{ConflictResolution, CrdtState, Dot, KeyState, Value, ValueKind},
 };
 use laggard_support::text::clip;
@@ -84,14 +84,16 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
 
 /// Returns a column for each sum of a counter that is not zero everywhere.
 fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
+    let entries = states.iter().flat_map(|state| state.seen().entries());
+    let actors: BTreeSet<ActorId> = entries.map(|(actor, _)| actor).collect();
     let mut columns = Vec::new();
-    for node in snapshot.node_ids() {
-        let added = states.map(|state| state.added_at(node));
-        let taken = states.map(|state| state.subtracted_at(node));
+    for actor in actors {
+        let added = states.map(|state| state.added_at(actor));
+        let taken = states.map(|state| state.subtracted_at(actor));
         for (verb, sums) in [("counted", added), ("subtracted", taken)] {
             if sums != [0; 3] {
                 columns.push(Column {
-                    heading: format!("{verb} at {}", snapshot.view.replica_name(node)),
+                    heading: format!("{verb} at {}", snapshot.view.actor_name(actor)),
                     cells: sums.map(|sum| sum.to_string()),
                 });
             }
@@ -104,7 +106,7 @@ fn counts(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
 fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
     let mut seen = BTreeSet::new();
     let mut all: Vec<_> = states.iter().flat_map(|state| state.adds()).collect();
-    all.retain(|(element, dot)| seen.insert((element, dot.node, dot.counter)));
+    all.retain(|(element, dot)| seen.insert((element, dot.actor, dot.counter)));
     let mut columns = Vec::new();
     for add in all {
         let (element, dot) = add;
@@ -112,7 +114,7 @@ fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
         columns.push(Column {
             heading: match dot.counter {
                 0 => format!("initial {element}"),
-                _ => format!("{element} from {}", snapshot.view.actor_name(dot.node)),
+                _ => format!("{element} from {}", snapshot.view.actor_name(dot.actor)),
             },
             cells: states.map(|state| add_status(state, add).to_owned()),
         });

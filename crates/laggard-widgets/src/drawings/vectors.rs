@@ -7,10 +7,13 @@
 //! lilac       1      1      0
 //! ```
 
-use std::cmp::Ordering;
+use std::{cmp::Ordering, collections::BTreeSet};
 
 use laggard_live::Snapshot;
-use laggard_sim::data::{CausalOrder, Version};
+use laggard_sim::{
+    ActorId,
+    data::{CausalOrder, Version},
+};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
@@ -25,13 +28,16 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     let newest = *versions.last()?;
     let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
 
-    let mut heading = vec![dim("writes at")];
-    let names = snapshot
-        .node_ids()
-        .map(|node| snapshot.view.replica_name(node));
-    heading.extend(names.map(dim));
-    let mut rows = vec![heading];
     let shown = &versions[versions.len().saturating_sub(MAX_WRITES)..];
+    let mut actors: BTreeSet<ActorId> = snapshot.view.first_actors().collect();
+    for version in shown {
+        actors.extend(version.history().entries().map(|(actor, _)| actor));
+    }
+
+    let mut heading = vec![dim("writes at")];
+    let names = actors.iter().map(|actor| snapshot.view.actor_name(*actor));
+    heading.extend(names.map(|name| dim(&name)));
+    let mut rows = vec![heading];
     for version in shown {
         // A write that is before another one is compared with that one, and not with a rival of both.
         let is_successor = |later: &&Version| version.relation(later) == CausalOrder::Before;
@@ -41,10 +47,10 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
         let mut row = vec![Line::from(
             styles.chip(&version.value.to_string(), name(version, shown)),
         )];
-        for node in snapshot.node_ids() {
-            let count = version.history().get(node);
+        for actor in &actors {
+            let count = version.history().get(*actor);
             let mut cell = Line::from(styles.span(count.to_string(), ColourRole::Title));
-            match count.cmp(&other.history().get(node)) {
+            match count.cmp(&other.history().get(*actor)) {
                 Ordering::Less if is_compared => cell.extend(dim(" lower")),
                 Ordering::Greater if is_compared => cell.push_span(" higher"),
                 _ => {}

@@ -255,11 +255,7 @@ fn expected_elements(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) ->
         .iter()
         .filter(|(_, version)| held.history().covers(version.dot))
         .collect();
-    let start = Dot {
-        node: NodeId(0),
-        counter: 0,
-    };
-    let first = [0, 1].map(|element| (Value::Number(element), start));
+    let first = [0, 1].map(|element| (Value::Number(element), Dot::INITIAL));
     let added = seen.iter().filter_map(|(update, version)| match update {
         CrdtUpdate::Add(element) => Some((element.clone(), version.dot)),
         CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_) | CrdtUpdate::Remove(_) => None,

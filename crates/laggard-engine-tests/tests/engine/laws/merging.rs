@@ -14,6 +14,7 @@ use laggard_sim::{
         CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp,
         Value, Version, VersionVector,
     },
+    protocol::ActorIds,
 };
 use laggard_testkit::{
     expect_at_least, for_draws,
@@ -254,7 +255,7 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
         value,
         stamp: Timestamp::at(7),
         dot: Dot {
-            node: NodeId(id),
+            actor: ActorIds::new(1).actor(NodeId(0), id),
             counter: 1,
         },
         context: VersionVector::EMPTY,

@@ -5,6 +5,7 @@ use laggard_sim::{
     ClientId, EventKind, KeyId, Seed, SimDuration, Simulation,
     action::{CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation},
     data::{Timestamp, Value, VersionVector},
+    protocol::{ActorIds, actor_name},
 };
 use laggard_testkit::{play, proptest_config, scenario};
 use proptest::prelude::*;
@@ -118,9 +119,13 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
 
 /// Formats a version vector in the notation of figure 3, such as `x2,y1`.
 fn clock(vector: &VersionVector) -> String {
-    let entries = vector
-        .entries()
-        .map(|(node, counter)| format!("{}{counter}", ["x", "y", "z"][node.index()]));
+    let names = ["x", "y", "z"];
+    let actors = ActorIds::new(names.len());
+    let entries = vector.entries().map(|(actor, counter)| {
+        let replica = actors.replica_of(actor);
+        let name = actor_name(names[replica.node.index()], replica.epoch);
+        format!("{name}{counter}")
+    });
     entries.collect::<Vec<_>>().join(",")
 }
 
@@ -249,7 +254,8 @@ fn scenario_10_a_truncated_clock_makes_a_false_conflict() {
 
         let truncated = check(", truncate_at: 10", &["from-n10", "from-n11"]);
         assert_eq!(truncated.entries().count(), 10);
-        assert_eq!(truncated.get(node('a')), 0, "the oldest pair is gone");
+        let oldest = ActorIds::new(11).actor(node('a'), 0);
+        assert_eq!(truncated.get(oldest), 0, "the oldest pair is gone");
 
         check(", truncate_at: 11", &["from-n11"]);
     }

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    NodeId, SimTime,
+    ActorId, SimTime,
     data::{Version, VersionVector},
 };
 
@@ -39,7 +39,7 @@ pub(super) struct Survivors {
 /// Consecutive dots of one actor, from `first` to `last` inclusive.
 #[derive(Debug, Clone)]
 struct DotRange {
-    actor: NodeId,
+    actor: ActorId,
     first: u32,
     last: u32,
 }
@@ -66,7 +66,7 @@ impl ForgottenWrites {
 
     /// Adds the dot of a surviving write whose effect is now contained in later writes.
     pub(super) fn add_dot(&mut self, version: &Version) {
-        let actor = version.dot.node;
+        let actor = version.dot.actor;
         let counter = version.dot.counter;
         let continues = |range: &&mut DotRange| range.actor == actor && range.last + 1 == counter;
         if let Some(range) = self.dots.iter_mut().rfind(continues) {

@@ -224,7 +224,7 @@ impl KeyHistory {
                 .iter()
                 .any(|earlier| earlier.version.descends_from(version));
         if let Some(older) = self.writes.iter().nth_back(NEWEST_WRITES - 1) {
-            self.older_dots.raise(older.dot.node, older.dot.counter);
+            self.older_dots.raise(older.dot.actor, older.dot.counter);
         }
         self.writes.push(WriteRecord {
             id: version.id,

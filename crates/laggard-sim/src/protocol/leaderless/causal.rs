@@ -358,7 +358,7 @@ pub(super) fn plausible_part(
     }
     let is_plausible = |version: &Arc<Version>| {
         clocks.accepts(version.stamp, ctx.inputs.clock)
-            || ctx.inputs.placement.actors().node_of(version.dot.node) == ctx.me
+            || ctx.inputs.placement.actors().node_of(version.dot.actor) == ctx.me
             || ctx.store.held(key).contains(version)
     };
     if held.as_crdt().is_some() || held.all_versions().iter().all(is_plausible) {

@@ -423,7 +423,7 @@ fn new_version(
             .child(value, ctx.inputs.settings.truncate_at);
 
         let previous_dot = Dot {
-            node: version.dot.node,
+            actor: version.dot.actor,
             counter: version.dot.counter - 1,
         };
         if !version.context.covers(previous_dot) {
@@ -443,7 +443,9 @@ fn new_version(
         && let Some(max) = ctx.inputs.settings.truncate_at
     {
         version.context.keep_dates();
-        version.context.truncate(usize::from(max), version.dot.node);
+        version
+            .context
+            .truncate(usize::from(max), version.dot.actor);
     }
     version
 }

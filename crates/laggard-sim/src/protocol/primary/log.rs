@@ -156,7 +156,7 @@ impl ReplicationLog {
 mod tests {
     use super::*;
     use crate::{
-        base::{KeyId, NodeId, WriteId},
+        base::{KeyId, WriteId},
         data::{Dot, Timestamp, Value, VersionVector},
     };
     use laggard_testkit_core::proptest_config;
@@ -164,8 +164,8 @@ mod tests {
 
     fn entry(id: u32) -> LogEntry {
         let dot = Dot {
-            node: NodeId(0),
             counter: id,
+            ..Dot::INITIAL
         };
         let key = KeyId(0);
         let value = Value::Number(1);

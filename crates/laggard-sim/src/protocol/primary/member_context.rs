@@ -9,7 +9,7 @@ use crate::{
     action::{PrimaryPolicy, SingleWriteRegion},
     base::{NodeId, SimDuration},
     data::Version,
-    protocol::{EventKind, Timer, replica_of, replica_protocol::ReplicaContext},
+    protocol::{EventKind, Timer, replica_protocol::ReplicaContext},
 };
 
 use super::{MemberTimer, RegionMessage, ReplicaSetMessage, ReplicationEvent};
@@ -95,7 +95,7 @@ impl MemberContext<'_, '_, '_> {
     /// Returns true if region `home` sends `version` to the other regions. With one log it sends
     /// every write, and otherwise only those that it accepted itself.
     pub(super) fn ships(&self, version: &Version, home: usize) -> bool {
-        let accepted_by = replica_of(version.dot.node, self.inputs.placement.nodes).node;
+        let accepted_by = self.inputs.placement.actors().node_of(version.dot.actor);
         self.one_log().is_some() || self.policy.group_index(accepted_by) == home
     }
 }

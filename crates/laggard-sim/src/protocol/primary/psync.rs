@@ -8,7 +8,7 @@
 
 use std::{fmt, ops::Range, sync::Arc};
 
-use crate::base::{NodeId, RandomPurpose, Seed};
+use crate::base::{ActorId, RandomPurpose, Seed};
 
 /// The id of a data set (Redis: 40 random hexadecimal digits; here 64 bits, of which 32 are shown).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,9 +16,9 @@ pub struct ReplicationId(pub u64);
 
 impl ReplicationId {
     /// Returns the id of the data set that begins when `actor` starts to lead.
-    pub(super) fn of(seed: Seed, actor: NodeId) -> Self {
+    pub(super) fn of(seed: Seed, actor: ActorId) -> Self {
         Self(
-            seed.stream(RandomPurpose::Replid, [u64::from(actor.0), 0])
+            seed.stream(RandomPurpose::Replid, [u64::from(actor.number()), 0])
                 .bits(),
         )
     }
@@ -94,7 +94,7 @@ impl LastEntry {
 pub(super) struct LeaderEpoch {
     /// The actor under which the primary wrote. A member uses a new actor each time it becomes
     /// primary.
-    pub(super) actor: NodeId,
+    pub(super) actor: ActorId,
     pub(super) term: u64,
     /// The offset before the first entry.
     pub(super) start: u64,
@@ -230,7 +230,7 @@ mod tests {
             .iter()
             .zip(1..)
             .map(|(&(actor, start), term)| LeaderEpoch {
-                actor: NodeId(actor),
+                actor: ActorId::from_number(actor),
                 term,
                 start,
             });
@@ -243,7 +243,7 @@ mod tests {
         let mut often = first.clone();
         for lead in 0..1_000 {
             often = often.with(LeaderEpoch {
-                actor: NodeId(10 + lead),
+                actor: ActorId::from_number(10 + lead),
                 term: 3 + u64::from(lead),
                 start: 500,
             });
@@ -253,7 +253,7 @@ mod tests {
         // A full resynchronisation leaves one epoch for all that came before it.
         let whole = lineage(&[(1, 500)]);
         let next = whole.with(LeaderEpoch {
-            actor: NodeId(2),
+            actor: ActorId::from_number(2),
             term: 2,
             start: 500,
         });

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use crate::{
     action::{Durability, FailoverMode, PrimaryPolicy},
-    base::{NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
+    base::{ActorId, NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
     data::Version,
-    protocol::{ClientRequest, DiscardedBranch},
+    protocol::{ActorIds, ClientRequest, DiscardedBranch},
 };
 
 use super::{
@@ -149,6 +149,7 @@ impl ReplicaSetMember {
     pub(in crate::protocol) fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
         let group = &policy.groups[policy.group_index(me)];
         let primary = group.initial_primary;
+        let actor = ActorIds::first_actor_of_founder(primary);
         let members = Arc::<[NodeId]>::from(group.members.as_slice());
         let is_primary = primary == me;
         let follower = |node| Follower {
@@ -177,11 +178,11 @@ impl ReplicaSetMember {
             log: ReplicationLog::default(),
             commit_point: Some(0),
             lineage: EpochHistory::new(LeaderEpoch {
-                actor: primary,
+                actor,
                 term: 1,
                 start: 0,
             }),
-            identity: ReplicationIdPair::new(ReplicationId::of(seed, primary)),
+            identity: ReplicationIdPair::new(ReplicationId::of(seed, actor)),
             disk: None,
             election: ElectionState::default(),
             monitor: is_monitored.then(|| Monitor::new(primary, &members)),
@@ -552,7 +553,7 @@ impl ReplicaSetMember {
 
     /// Returns a new actor, and the id of the data set that begins with that actor. Each period as
     /// primary has its own actor, so that the member never reuses the dots of discarded writes.
-    pub(super) fn next_leadership(&mut self, ctx: &MemberContext) -> (NodeId, ReplicationId) {
+    pub(super) fn next_leadership(&mut self, ctx: &MemberContext) -> (ActorId, ReplicationId) {
         let actor = ctx
             .inputs
             .placement

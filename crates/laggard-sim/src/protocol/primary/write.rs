@@ -181,7 +181,7 @@ impl ReplicaSetMember {
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
         version.expires = request.action.ttl().map(|ttl| deadline(ttl, ctx));
-        version.dot.node = ctx
+        version.dot.actor = ctx
             .inputs
             .placement
             .actors()
@@ -191,7 +191,7 @@ impl ReplicaSetMember {
             // from another region.
             version
                 .context
-                .raise(version.dot.node, version.dot.counter - 1);
+                .raise(version.dot.actor, version.dot.counter - 1);
             // The other regions would ignore a write whose timestamp is older than that of the
             // version that it replaces. The real service does not document what it does if a clock
             // is behind. The simulated leader chooses a timestamp that is later than the stored

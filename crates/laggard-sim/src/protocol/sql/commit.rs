@@ -203,7 +203,7 @@ impl SqlServer {
             return ctx.reply(op, OperationOutcome::Found(held));
         };
 
-        if version.context.get(version.dot.node) + 1 != version.dot.counter {
+        if version.context.get(version.dot.actor) + 1 != version.dot.counter {
             // The server has lost some of its own writes. The new write must not claim to follow
             // them, so it gets a new actor.
             ctx.store.start_actor_epoch();

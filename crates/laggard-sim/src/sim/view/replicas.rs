@@ -3,7 +3,7 @@
 use super::{ClusterView, ReplicaView};
 use crate::{
     action::{Membership, NodeStatus, Protocol},
-    base::{KeyId, NodeId, ZoneId},
+    base::{ActorId, KeyId, NodeId, ZoneId},
     protocol::ReplicaRole,
 };
 
@@ -25,13 +25,7 @@ impl ClusterView {
 
     /// Returns the name of a replica.
     pub fn replica_name(&self, node: NodeId) -> &str {
-        // In version vectors, a replica has a different id for each of its disks.
-        let names = &self.names;
-        if node.index() < names.replicas().len() {
-            names.node(node)
-        } else {
-            names.node(names.actors().node_of(node))
-        }
+        self.names.node(node)
     }
 
     /// Returns the name of a key, or `?` if the run has no such key at the playhead.
@@ -39,8 +33,14 @@ impl ClusterView {
         self.keys.get(key.index()).map_or("?", |name| name)
     }
 
+    /// Returns the actor with which each replica began, in the order of the replicas.
+    pub fn first_actors(&self) -> impl Iterator<Item = ActorId> {
+        let actors = self.names.actors();
+        (0..self.replicas.len()).map(move |index| actors.actor(NodeId::at(index), 0))
+    }
+
     /// Returns the name of an entry in a version vector.
-    pub fn actor_name(&self, actor: NodeId) -> String {
+    pub fn actor_name(&self, actor: ActorId) -> String {
         self.names.actor(actor)
     }
 

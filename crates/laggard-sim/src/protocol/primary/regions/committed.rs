@@ -5,7 +5,6 @@ use crate::{
     action::majority,
     base::{KeyId, NodeId},
     data::{KeyState, Version},
-    protocol::replica_of,
     sim::Simulation,
 };
 
@@ -19,7 +18,7 @@ impl Simulation {
         policy.regions.as_ref()?;
         let member = self.member(node)?;
         let is_local = |version: &Version| {
-            let accepted_by = replica_of(version.dot.node, self.placement().nodes).node;
+            let accepted_by = self.placement().actors().node_of(version.dot.actor);
             policy.group_index(accepted_by) == member.regional.home
         };
         let held = self.held(node, key);
