@@ -212,6 +212,18 @@ fn no_timeout_is_promised_for_a_read_whose_cache_was_switched_off() {
 }
 
 #[test]
+fn a_partition_heals_after_a_write_at_a_primary_that_was_promoted_again() {
+    let keys = r#": "primary" Enter 2 : "promote" Enter (4 s) 1 : "promote" Enter (4 s)
+        3 p 1 W "1 key=x" Enter a P;"#;
+    assert_laws_hold(&Start::built_in("favorite-color"), keys);
+
+    let mut driver = favorite_color();
+    driver.keys(":primary⏎2:promote⏎||||1:promote⏎||||3p1W1 key=x⏎aP");
+    let text = caption(&driver);
+    assert!(text.contains("The partition has healed."), "{text}");
+}
+
+#[test]
 fn a_long_reason_for_a_missing_write_gives_way_to_a_short_sentence() {
     let cluster = improvised(4, SYSTEMS[0], Extra::Cache("latency: 1s"));
     let keys = r#"3 c 1 w (6 s) 3 C : "remove-replica" Enter (12 s) r 1 r (12 s);"#;
