@@ -6,14 +6,13 @@ use laggard_preset::CommandChange;
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     Seed, SimTime,
-    action::{Command, NodeFault},
     net::Network,
     scenario::{PresetChange, Scenario},
 };
 
 use super::{
     playback::Playback,
-    shift::{FaultShift, shifted_commands, shifted_script},
+    shift::{FaultShift, ends_outage, shifted_commands, shifted_script},
 };
 use crate::replay::TimedCommand;
 
@@ -184,11 +183,4 @@ pub(super) fn is_prefix_of(timeline: &Timeline, scripted: &Timeline) -> bool {
 /// Returns true if the command ends an outage.
 pub(super) fn is_recovery(logged: &LoggedCommand) -> bool {
     ends_outage(&logged.command)
-}
-
-pub(super) fn ends_outage(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
-    )
 }

@@ -6,11 +6,10 @@
 use laggard_run::script::step_command;
 use laggard_sim::{
     SimDuration, SimTime,
-    action::Command,
+    action::{Command, NodeFault},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
 
-use super::schedule::ends_outage;
 use crate::replay::TimedCommand;
 
 /// The part of a wait by which a fault moves, in percent.
@@ -220,4 +219,11 @@ pub(super) fn shifted_commands(
         previous = timed.not_before.max(time);
     }
     has_moved.then_some(shifted)
+}
+
+pub(super) fn ends_outage(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
+    )
 }
