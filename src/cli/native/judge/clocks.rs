@@ -3,6 +3,7 @@
 mod json;
 mod picture;
 mod text;
+mod words;
 
 use laggard_practice::exercise::clocks::ClockExercise;
 use laggard_run::Outcome;

@@ -17,7 +17,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr as _;
 
-use super::text;
+use super::words;
 
 /// The columns for each lifeline, in the order in which they are tried. More columns have room for
 /// more messages in flight.
@@ -166,8 +166,8 @@ impl<'a> Layout<'a> {
                 [
                     format!("{}{mark}{}", event.name, action.unwrap_or_default()),
                     event.lamport.to_string(),
-                    text::vector(&event.vector),
-                    text::names(self.typed, &concurrent),
+                    words::vector(&event.vector),
+                    words::names(self.typed, &concurrent),
                 ]
             });
         }

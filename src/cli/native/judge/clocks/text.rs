@@ -6,7 +6,10 @@ use laggard_support::text::{join, pluralize};
 use laggard_term::paint::{cells, wrap};
 use unicode_width::UnicodeWidthStr as _;
 
-use super::picture::Omissions;
+use super::{
+    picture::Omissions,
+    words::{names, vector},
+};
 
 const MAX_WIDTH: usize = 80;
 const MIN_TEXT_WIDTH: usize = 20;
@@ -21,10 +24,6 @@ pub(super) fn summary(diagram: &EventDiagram) -> String {
         count(diagram.messages.len(), "message"),
         count(diagram.concurrent_pairs(), "concurrent pair")
     )
-}
-
-pub(super) fn vector(counts: &[u32]) -> String {
-    format!("[{}]", join(counts, " "))
 }
 
 /// Lists the events that have this `relation` to `event`.
@@ -116,10 +115,6 @@ pub(super) fn of_vectors(vectors: &Vectors, width: usize) -> Vec<Vec<String>> {
         table(&rows, width),
         paragraph(&rules.join(" "), width),
     ]
-}
-
-pub(super) fn names(diagram: &EventDiagram, events: &[usize]) -> String {
-    join(events.iter().map(|event| &diagram.events[*event].name), " ")
 }
 
 fn messages(diagram: &EventDiagram, messages: &[Message]) -> String {
