@@ -9,7 +9,7 @@
 //! obstacle              finds the text that an error should point at
 //! meaning               decides what subscripts and lone arguments mean, and leaves a `note`
 //! reader                turns the result into a history
-//! doubt                 asks the author if a likely slip would change a verdict
+//! doubt                 asks the author if a likely `slip` would change a verdict
 //! clocks                exercises on logical clocks, which have a notation of their own
 //! solution, answers     the verdicts, or the results that the reads with `?` may have
 //! ```
@@ -27,15 +27,44 @@ mod obstacle;
 mod operation;
 mod reader;
 mod rows;
+mod slip;
 mod solution;
 mod subject;
 mod table;
 
+use laggard_preset::problem::{DocumentError, DocumentErrors, SourceFile};
+
 pub use answers::Answers;
+use error::Mistake;
 pub use explanation::{Explanation, model_in_prose};
 pub use note::Note;
 pub use reader::{Exercise, MAX_EXERCISE_BYTES};
 pub use solution::Solution;
+
+impl Exercise {
+    /// Reads `text`, which errors call `name`.
+    ///
+    /// # Errors
+    ///
+    /// Fails at the first text that is not understood, if the times are incomplete or impossible, if
+    /// the history is empty or too large, or if a likely slip would change a verdict.
+    pub fn read(name: &str, text: &str) -> Result<Self, DocumentErrors> {
+        if text.len() > MAX_EXERCISE_BYTES {
+            let mistake = Mistake::TooLarge(MAX_EXERCISE_BYTES / 1024, "KiB");
+            let error = DocumentError::general(mistake.to_string()).help(mistake.help());
+            return Err(DocumentErrors::unreadable(name, error));
+        }
+        let read = Self::parse(text).and_then(|exercise| doubt::check(text).map(|()| exercise));
+        read.map_err(|error| {
+            let source = SourceFile {
+                name: name.to_owned(),
+                text: text.to_owned(),
+            };
+            let error = error.in_source(&source);
+            DocumentErrors::one(source, error)
+        })
+    }
+}
 
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,7 @@
 //! The history is judged as it stands, and again with the slip corrected. The author is asked which
 //! one is meant only if some model decides the two differently.
 
-use std::{collections::BTreeSet, fmt, ops::Range, slice};
+use std::{collections::BTreeSet, ops::Range, slice};
 
 use laggard_history::{
     linear::ConsistencyCheck,
@@ -21,6 +21,7 @@ use super::{
     operation::{ASKED, NIL, Operation, is_number},
     reader::{Exercise, decided_document, key_of},
     rows::{Document, label_identity},
+    slip::{Part, Slip},
     solution::Solution,
 };
 
@@ -38,27 +39,6 @@ const LOOK_ALIKES: [(&str, char); 9] = [
     ("\u{445}\u{3c7}", 'x'),
     ("\u{443}", 'y'),
 ];
-
-/// A part of the text that may mean something else than it says.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Slip {
-    /// The name `typed` may be another spelling of the earlier name `meant`.
-    Name {
-        part: Part,
-        typed: String,
-        meant: String,
-    },
-    /// This key is both written and read as 0, so the text does not show whether it begins as 0.
-    InitialZero(String),
-}
-
-/// What a name stands for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Part {
-    Process,
-    Key,
-    Value,
-}
 
 /// What one model says about one reading.
 #[derive(PartialEq)]
@@ -282,48 +262,6 @@ impl Slip {
             } if *typed == value => meant.clone(),
             Self::InitialZero(_) if value == NIL => "0".to_owned(),
             Self::Name { .. } | Self::InitialZero(_) => value,
-        }
-    }
-
-    /// Returns the other reading, as words that can follow "if".
-    fn condition(&self) -> String {
-        match self {
-            Self::Name { typed, meant, .. } => format!("`{typed}` means `{meant}`"),
-            Self::InitialZero(key) => format!("`{key}` begins as 0"),
-        }
-    }
-
-    /// Says how to write each of the two readings.
-    pub(super) fn advice(&self) -> String {
-        match self {
-            Self::Name { typed, meant, .. } => format!(
-                "if they are the same, write `{meant}` for every `{typed}`\n\
-                if they differ, give one of them a name that looks different"
-            ),
-            Self::InitialZero(key) => {
-                format!("add the row `initial: {key}=0` if it does, or `initial: {key}=NIL` if not")
-            }
-        }
-    }
-}
-
-/// Writes the question for the author.
-impl fmt::Display for Slip {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Name { part, typed, meant } => {
-                let noun = match part {
-                    Part::Process => "process",
-                    Part::Key => "key",
-                    Part::Value => "value",
-                };
-                write!(out, "are `{meant}` and `{typed}` the same {noun}?")?;
-                if typed.is_ascii() != meant.is_ascii() {
-                    out.write_str(" (their letters are from different alphabets)")?;
-                }
-                Ok(())
-            }
-            Self::InitialZero(key) => write!(out, "does `{key}` begin as 0?"),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use laggard_preset::problem::{DocumentError, SourceFile};
 
-use super::doubt::Slip;
+use super::slip::Slip;
 
 pub(super) type ReadResult<T> = Result<T, ReadError>;
 

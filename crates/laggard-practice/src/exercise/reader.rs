@@ -3,10 +3,8 @@
 use std::ops::Range;
 
 use laggard_history::models::{Access, Interval, ValueHistory, ValueOperation};
-use laggard_preset::problem::{DocumentError, DocumentErrors, SourceFile};
 
 use super::{
-    doubt,
     error::{Mistake, ReadResult},
     events, meaning,
     note::Note,
@@ -42,29 +40,6 @@ pub struct Exercise {
 }
 
 impl Exercise {
-    /// Reads `text`, which errors call `name`.
-    ///
-    /// # Errors
-    ///
-    /// Fails at the first text that is not understood, if the times are incomplete or impossible, if
-    /// the history is empty or too large, or if a likely slip would change a verdict.
-    pub fn read(name: &str, text: &str) -> Result<Self, DocumentErrors> {
-        if text.len() > MAX_EXERCISE_BYTES {
-            let mistake = Mistake::TooLarge(MAX_EXERCISE_BYTES / 1024, "KiB");
-            let error = DocumentError::general(mistake.to_string()).help(mistake.help());
-            return Err(DocumentErrors::unreadable(name, error));
-        }
-        let read = Self::parse(text).and_then(|exercise| doubt::check(text).map(|()| exercise));
-        read.map_err(|error| {
-            let source = SourceFile {
-                name: name.to_owned(),
-                text: text.to_owned(),
-            };
-            let error = error.in_source(&source);
-            DocumentErrors::one(source, error)
-        })
-    }
-
     /// Returns true if `text` is a history in a known notation, even one that has two readings.
     pub fn is_in_notation(text: &str) -> bool {
         text.len() <= MAX_EXERCISE_BYTES && Self::parse(text).is_ok()

@@ -1,0 +1,68 @@
+//! A likely slip in the text of a history, and the words in which the author is asked about it.
+
+use std::fmt;
+
+/// A part of the text that may mean something else than it says.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Slip {
+    /// The name `typed` may be another spelling of the earlier name `meant`.
+    Name {
+        part: Part,
+        typed: String,
+        meant: String,
+    },
+    /// This key is both written and read as 0, so the text does not show whether it begins as 0.
+    InitialZero(String),
+}
+
+/// What a name stands for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Part {
+    Process,
+    Key,
+    Value,
+}
+
+impl Slip {
+    /// Returns the other reading, as words that can follow "if".
+    pub(super) fn condition(&self) -> String {
+        match self {
+            Self::Name { typed, meant, .. } => format!("`{typed}` means `{meant}`"),
+            Self::InitialZero(key) => format!("`{key}` begins as 0"),
+        }
+    }
+
+    /// Says how to write each of the two readings.
+    pub(super) fn advice(&self) -> String {
+        match self {
+            Self::Name { typed, meant, .. } => format!(
+                "if they are the same, write `{meant}` for every `{typed}`\n\
+                if they differ, give one of them a name that looks different"
+            ),
+            Self::InitialZero(key) => {
+                format!("add the row `initial: {key}=0` if it does, or `initial: {key}=NIL` if not")
+            }
+        }
+    }
+}
+
+/// Writes the question for the author.
+impl fmt::Display for Slip {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Name { part, typed, meant } => {
+                let noun = match part {
+                    Part::Process => "process",
+                    Part::Key => "key",
+                    Part::Value => "value",
+                };
+                write!(out, "are `{meant}` and `{typed}` the same {noun}?")?;
+                if typed.is_ascii() != meant.is_ascii() {
+                    out.write_str(" (their letters are from different alphabets)")?;
+                }
+                Ok(())
+            }
+            Self::InitialZero(key) => write!(out, "does `{key}` begin as 0?"),
+        }
+    }
+}
