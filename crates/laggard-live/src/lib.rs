@@ -74,6 +74,7 @@ pub mod diagram;
 pub mod drawings;
 mod forecast;
 mod goal;
+mod incident;
 mod journal;
 mod laboratory;
 mod notification;
@@ -95,6 +96,7 @@ pub use class::{
 };
 pub use comparison::CompareWith;
 pub use goal::{GoalAttempt, GoalProgress, check_goal};
+pub use incident::{Incident, IncidentKind};
 pub use journal::{
     file::{EndedSession, JOURNAL_EXTENSION, JournalFile, JournalFolder},
     record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},
@@ -120,7 +122,6 @@ pub use snapshot::{
     command_label::{CommandLabel, replaces_label},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
-    incident::{Incident, IncidentKind},
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
     repairs::ComingRepair,

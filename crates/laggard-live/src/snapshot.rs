@@ -21,7 +21,7 @@ mod findings;
 mod focus;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
-pub(crate) mod incident;
+mod incident;
 pub(crate) mod mitigation;
 mod on_demand;
 mod playhead;

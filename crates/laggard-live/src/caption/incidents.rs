@@ -7,7 +7,7 @@ use super::{
     Caption, CaptionKind, Captions,
     words::{fits_row, is_acknowledged_write, join_sentences},
 };
-use crate::snapshot::incident::{Incident, IncidentKind};
+use crate::incident::{Incident, IncidentKind};
 
 impl Captions<'_> {
     /// Adds the guarantee that `read` has broken to its caption. The sentence goes at the end of

@@ -20,7 +20,7 @@ use super::{
     commands::needs_own_caption,
     words::{MAX_LOOKBACK, is_acknowledged_write},
 };
-use crate::snapshot::incident::is_reported;
+use crate::incident::is_reported;
 
 #[derive(Clone, Copy)]
 pub(super) enum Event<'a> {

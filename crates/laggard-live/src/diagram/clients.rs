@@ -20,7 +20,7 @@ use super::{
     model::{Actor, Content, Fate, Label, Row, Sign},
     recorder::{Recorder, Step},
 };
-use crate::snapshot::incident::{incident_of_anomaly, incident_of_read, is_reported};
+use crate::incident::{incident_of_anomaly, incident_of_read, is_reported};
 
 /// The number of ended operations whose late messages are still recognized.
 const MAX_ENDED: usize = 256;

@@ -6,7 +6,7 @@ use laggard_run::{CommandSource, check::AnomalyKind, script::is_prompt};
 use laggard_sim::OperationId;
 
 use super::state::{AutoPause, Breakpoint, Laboratory, ScriptAdvance};
-use crate::{sentences::StatusMessage, snapshot::incident::incident_of_read};
+use crate::{incident::incident_of_read, sentences::StatusMessage};
 
 impl Laboratory {
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
