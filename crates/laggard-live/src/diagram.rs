@@ -87,7 +87,13 @@ impl Snapshot {
         let recorder = answers
             .diagram
             .insert(known.unwrap_or_else(|| Box::new(Recorder::new(&self.run, keys, selection))));
-        recorder.catch_up(self, end);
+        // An idle screen ends at an earlier time than its step, and is never far behind.
+        let detail = if self.clock.is_idle {
+            None
+        } else {
+            Some(self.detail())
+        };
+        recorder.catch_up(&self.run, &self.view, end, detail);
         recorder.diagram()
     }
 

@@ -9,8 +9,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClusterView, EventKind, Fact, KeyId, OperationId, RunPosition, SimTime, Simulation, WriteId,
-    data::Version,
+    ClusterView, EventKind, Fact, KeyId, LazyValue, OperationId, RunPosition, SimTime, Simulation,
+    WriteId, data::Version,
 };
 
 use super::{
@@ -21,7 +21,7 @@ use super::{
     model::{Actor, Banner, Diagram, Fate, Label, Row, Sign, State},
     rows,
 };
-use crate::{replayer::Replayer, snapshot::Snapshot};
+use crate::replayer::{Detail, Replayer};
 
 /// With more events than this, the oldest quarter is forgotten.
 const MAX_EVENTS: usize = 2_048;
@@ -132,14 +132,20 @@ impl Recorder {
             && self.selection == selection
     }
 
-    pub(super) fn catch_up(&mut self, snapshot: &Snapshot, end: RunPosition) {
-        let timeline = &*snapshot.run;
+    /// Records the steps up to `end`. If the recorder is far behind, it skips steps as `detail` allows.
+    /// Without a `detail`, it never skips. `view` is computed only if there is a step to record.
+    pub(super) fn catch_up(
+        &mut self,
+        timeline: &Timeline,
+        view: &LazyValue<ClusterView>,
+        end: RunPosition,
+        detail: Option<Detail>,
+    ) {
         if !self.is_before(end, timeline) {
             return;
         }
-        // An idle screen ends at an earlier time than its step, and is never far behind.
-        if !snapshot.clock.is_idle
-            && let Some(later) = self.replayer.skipped(timeline, end, snapshot.detail())
+        if let Some(detail) = detail
+            && let Some(later) = self.replayer.skipped(timeline, end, detail)
         {
             self.skip_to(later);
         }
@@ -154,7 +160,7 @@ impl Recorder {
             self.record(Step {
                 facts: &facts,
                 judged: future.as_ref().unwrap_or(timeline),
-                view: &snapshot.view,
+                view,
             });
             if self.trace.events.len() > MAX_EVENTS {
                 self.forget_oldest();
