@@ -16,6 +16,7 @@ pub(crate) mod client_messages;
 mod clock;
 pub(crate) mod command_label;
 mod diagnosis;
+mod diagram;
 pub(crate) mod events;
 mod findings;
 mod focus;

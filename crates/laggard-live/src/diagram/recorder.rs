@@ -93,7 +93,7 @@ pub(crate) struct Recorder {
 }
 
 impl Recorder {
-    pub(super) fn new(timeline: &Timeline, keys: Vec<KeyId>, selection: Selection) -> Self {
+    pub(crate) fn new(timeline: &Timeline, keys: Vec<KeyId>, selection: Selection) -> Self {
         let replayer = Replayer::new(&timeline.restarted(), timeline);
         let beginning = replayer.position();
         let mut recorder = Self {
@@ -117,7 +117,7 @@ impl Recorder {
     }
 
     /// Returns true if all that is recorded belongs to the wanted diagram.
-    pub(super) fn can_continue(
+    pub(crate) fn can_continue(
         &self,
         timeline: &Timeline,
         end: RunPosition,
@@ -134,7 +134,7 @@ impl Recorder {
 
     /// Records the steps up to `end`. If the recorder is far behind, it skips steps as `detail` allows.
     /// Without a `detail`, it never skips. `view` is computed only if there is a step to record.
-    pub(super) fn catch_up(
+    pub(crate) fn catch_up(
         &mut self,
         timeline: &Timeline,
         view: &LazyValue<ClusterView>,
@@ -168,7 +168,7 @@ impl Recorder {
         }
     }
 
-    pub(super) fn diagram(&mut self) -> RunDiagram {
+    pub(crate) fn diagram(&mut self) -> RunDiagram {
         self.diagram
             .take_if(|known| !Arc::ptr_eq(&known.end, &self.state));
         let diagram = self.diagram.get_or_insert_with(|| {
