@@ -4,33 +4,27 @@
 //! ```text
 //! model      the parts of a diagram
 //! recorder   repeats the run, and notes the events that matter
-//! states     the part of the recorder that notes changes of values, roles and partitions
-//! messages   the part that decides which messages between replicas are drawn
-//! clients    the part that notes requests, answers and verdicts
-//! caches     the part that notes the messages of caches
+//! trace      the events and the messages that it has noted
 //! rows       puts the events into rows, and decides which arrows bend
 //! order      the causes of a row, and logical clocks
 //! ```
 
-mod caches;
-mod clients;
-mod messages;
 mod model;
 mod order;
 mod recorder;
 mod rows;
-mod states;
+mod trace;
 
 use std::sync::Arc;
 
 use laggard_sim::SimTime;
-pub use messages::{Chatter, ChatterCounts};
 pub use model::{
     Actor, ActorState, Arrow, Banner, Content, Diagram, Fate, Label, Lifeline, Presence, Row, Sign,
     State,
 };
 pub use order::{CausalPast, ClockedEvent, VectorClock};
 pub(crate) use recorder::Recorder;
+pub use recorder::{Chatter, ChatterCounts};
 
 /// The messages that a diagram draws.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -4,6 +4,18 @@
 //! The events of one step have a fixed order: faults, arrivals with what they change, other changes,
 //! answers to clients, and sendings. Whether a message is drawn may become known only when it
 //! arrives, so its sending reserves a number at once, and may be inserted or removed later.
+//!
+//! ```text
+//! states     notes changes of values, roles and partitions
+//! messages   decides which messages between replicas are drawn
+//! clients    notes requests, answers and verdicts
+//! caches     notes the messages of caches
+//! ```
+
+mod caches;
+mod clients;
+mod messages;
+mod states;
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,13 +25,13 @@ use laggard_sim::{
     WriteId, data::Version,
 };
 
+pub use self::messages::{Chatter, ChatterCounts};
+use self::{caches::CacheFlights, clients::Requests, messages::Flights};
 use super::{
     RunDiagram, Selection,
-    caches::CacheFlights,
-    clients::Requests,
-    messages::{Chatter, Flights},
     model::{Actor, Banner, Diagram, Fate, Label, Row, Sign, State},
     rows,
+    trace::{Event, EventRole, Message, Trace},
 };
 use crate::replayer::{Detail, Replayer};
 
@@ -28,63 +40,27 @@ const MAX_EVENTS: usize = 2_048;
 /// The number of recent versions that can be looked up for a label.
 const MAX_VERSIONS: usize = 1_024;
 
-/// An event, before it is known whether it gets a row of its own.
-#[derive(Debug, Clone)]
-pub(super) struct Event {
-    pub(super) kind: EventRole,
-    pub(super) row: Row,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum EventRole {
-    /// A message leaves. It has the id of this event.
-    Send,
-    /// The message with this id arrives or is lost.
-    End(u64),
-    /// Something happens without a message.
-    Mark,
-}
-
-/// A message that is drawn.
-#[derive(Debug, Clone)]
-pub(super) struct Message {
-    pub(super) from: Actor,
-    pub(super) to: Actor,
-    pub(super) label: Label,
-    pub(super) fate: Fate,
-    /// The id of the event that ends it.
-    pub(super) end: Option<u64>,
-}
-
-/// What is drawn, by the ids of the events.
-#[derive(Debug, Default)]
-pub(super) struct Trace {
-    pub(super) start: Arc<State>,
-    pub(super) events: BTreeMap<u64, Event>,
-    pub(super) messages: BTreeMap<u64, Message>,
-}
-
 /// What a step needs to know beyond the simulation.
 #[derive(Clone, Copy)]
-pub(super) struct Step<'a> {
-    pub(super) facts: &'a [Fact],
+struct Step<'a> {
+    facts: &'a [Fact],
     /// A timeline that has passed this step, for its verdicts.
-    pub(super) judged: &'a Timeline,
-    pub(super) view: &'a ClusterView,
+    judged: &'a Timeline,
+    view: &'a ClusterView,
 }
 
 #[derive(Debug)]
 pub(crate) struct Recorder {
     replayer: Replayer,
-    pub(super) keys: Vec<KeyId>,
-    pub(super) selection: Selection,
-    pub(super) state: Arc<State>,
+    keys: Vec<KeyId>,
+    selection: Selection,
+    state: Arc<State>,
     /// The changes of the present step that no row has yet.
-    pub(super) changes: Vec<(Actor, Sign)>,
-    pub(super) versions: BTreeMap<WriteId, Arc<Version>>,
-    pub(super) flights: Flights,
-    pub(super) requests: Requests,
-    pub(super) cache_flights: CacheFlights,
+    changes: Vec<(Actor, Sign)>,
+    versions: BTreeMap<WriteId, Arc<Version>>,
+    flights: Flights,
+    requests: Requests,
+    cache_flights: CacheFlights,
     trace: Trace,
     next_id: u64,
     begins: Option<SimTime>,
@@ -264,20 +240,20 @@ impl Recorder {
         self.cache_flights = CacheFlights::default();
     }
 
-    pub(super) fn simulation(&self) -> &Simulation {
+    fn simulation(&self) -> &Simulation {
         &self.replayer.simulation
     }
 
-    pub(super) fn position(&self) -> RunPosition {
+    fn position(&self) -> RunPosition {
         self.replayer.position()
     }
 
-    pub(super) fn shows(&self, key: KeyId) -> bool {
+    fn shows(&self, key: KeyId) -> bool {
         self.keys.contains(&key)
     }
 
     /// Returns an empty row for this moment, which is not drawn yet.
-    pub(super) fn new_row(&mut self) -> Row {
+    fn new_row(&mut self) -> Row {
         self.next_id += 1;
         Row {
             id: self.next_id,
@@ -301,7 +277,7 @@ impl Recorder {
     }
 
     /// Adds a row without an arrow.
-    pub(super) fn add_mark(&mut self, signs: Vec<(Actor, Sign)>) -> &mut Row {
+    fn add_mark(&mut self, signs: Vec<(Actor, Sign)>) -> &mut Row {
         let row = Row {
             signs,
             ..self.new_row()
@@ -309,18 +285,12 @@ impl Recorder {
         self.add_event(EventRole::Mark, row)
     }
 
-    pub(super) fn add_banner(&mut self, banner: Banner) {
+    fn add_banner(&mut self, banner: Banner) {
         self.add_mark(Vec::new()).banner = Some(banner);
     }
 
     /// Draws a message that left in `sending`. Returns its id.
-    pub(super) fn add_message(
-        &mut self,
-        sending: Row,
-        from: Actor,
-        to: Actor,
-        label: Label,
-    ) -> u64 {
+    fn add_message(&mut self, sending: Row, from: Actor, to: Actor, label: Label) -> u64 {
         let id = self.add_event(EventRole::Send, sending).id;
         let message = Message {
             from,
@@ -333,14 +303,14 @@ impl Recorder {
         id
     }
 
-    pub(super) fn remove_message(&mut self, id: u64) {
+    fn remove_message(&mut self, id: u64) {
         self.diagram = None;
         self.trace.events.remove(&id);
         self.trace.messages.remove(&id);
     }
 
     /// Corrects a message by what only its arrival has shown.
-    pub(super) fn change_message(&mut self, id: u64, change: impl FnOnce(&mut Message)) {
+    fn change_message(&mut self, id: u64, change: impl FnOnce(&mut Message)) {
         if let Some(message) = self.trace.messages.get_mut(&id) {
             change(message);
             self.diagram = None;
@@ -348,7 +318,7 @@ impl Recorder {
     }
 
     /// Holds a message, or lets it go on.
-    pub(super) fn set_fate(&mut self, id: u64, fate: Fate) {
+    fn set_fate(&mut self, id: u64, fate: Fate) {
         if let Some(message) = self.trace.messages.get_mut(&id)
             && message.fate != fate
         {
@@ -358,7 +328,7 @@ impl Recorder {
     }
 
     /// Ends a message at this moment. Returns the row, which is a mark if the message is forgotten.
-    pub(super) fn end_message(&mut self, id: u64, fate: Fate) -> &mut Row {
+    fn end_message(&mut self, id: u64, fate: Fate) -> &mut Row {
         let row = self.new_row();
         let Some(message) = self.trace.messages.get_mut(&id) else {
             return self.add_event(EventRole::Mark, row);
@@ -369,33 +339,27 @@ impl Recorder {
     }
 
     /// Adds a message that takes no time, as between a client and its replica.
-    pub(super) fn add_instant(
-        &mut self,
-        from: Actor,
-        to: Actor,
-        label: Label,
-        fate: Fate,
-    ) -> &mut Row {
+    fn add_instant(&mut self, from: Actor, to: Actor, label: Label, fate: Fate) -> &mut Row {
         let sending = self.new_row();
         let id = self.add_message(sending, from, to, label);
         self.end_message(id, fate)
     }
 
     /// Removes the changes of `actor` from those that no row has yet.
-    pub(super) fn take_changes(&mut self, actor: Actor) -> Vec<(Actor, Sign)> {
+    fn take_changes(&mut self, actor: Actor) -> Vec<(Actor, Sign)> {
         self.changes
             .extract_if(.., |(changed, _)| *changed == actor)
             .collect()
     }
 
     /// Returns the row with this id, if it is still drawn.
-    pub(super) fn row_mut(&mut self, id: u64) -> Option<&mut Row> {
+    fn row_mut(&mut self, id: u64) -> Option<&mut Row> {
         self.diagram = None;
         Some(&mut self.trace.events.get_mut(&id)?.row)
     }
 
     /// Returns true if a client waits for the answer to `op`.
-    pub(super) fn is_awaited(&self, op: OperationId) -> bool {
+    fn is_awaited(&self, op: OperationId) -> bool {
         self.requests.get(op).is_some()
     }
 }

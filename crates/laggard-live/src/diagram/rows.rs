@@ -10,7 +10,7 @@ use laggard_sim::{KeyId, NodeId, SharedSort, SimTime, Simulation};
 use super::{
     Selection,
     model::{Actor, Arrow, Diagram, Fate, Lifeline, Row, Sign, State},
-    recorder::{Event, EventRole, Message, Trace},
+    trace::{Event, EventRole, Message, Trace},
 };
 
 /// Stands for a row of an arrow until its end is reached.

@@ -18,10 +18,10 @@ use laggard_sim::{
 };
 use laggard_support::text::pluralize;
 
-use super::{
+use super::{Recorder, Step};
+use crate::diagram::{
     Selection,
     model::{Actor, Content, Fate, Label, Row, Sign},
-    recorder::{Recorder, Step},
 };
 
 /// With more different messages than this since the last request or fault, the list begins anew.

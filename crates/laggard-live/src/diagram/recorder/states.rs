@@ -14,10 +14,10 @@ use laggard_sim::{
 };
 use laggard_support::text::join;
 
-use super::{
+use super::{Recorder, Step};
+use crate::diagram::{
     Selection,
     model::{Actor, ActorState, Banner, Content, Presence, Sign},
-    recorder::{Recorder, Step},
 };
 
 impl Recorder {

@@ -7,10 +7,10 @@ use laggard_sim::{
     cache::{BypassReason, CacheEvent, CacheEventKind, CacheMessage, CacheMessageKind},
 };
 
-use super::{
+use super::{Recorder, Step};
+use crate::diagram::{
     Selection,
     model::{Actor, ActorState, Content, Fate, Label, Presence, Sign},
-    recorder::{Recorder, Step},
 };
 
 #[derive(Debug, Default)]

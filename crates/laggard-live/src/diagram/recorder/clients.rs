@@ -15,12 +15,14 @@ use laggard_sim::{
     net::ClientMessage,
 };
 
-use super::{
-    Selection,
-    model::{Actor, Content, Fate, Label, Row, Sign},
-    recorder::{Recorder, Step},
+use super::{Recorder, Step};
+use crate::{
+    diagram::{
+        Selection,
+        model::{Actor, Content, Fate, Label, Row, Sign},
+    },
+    incident::{incident_of_anomaly, incident_of_read, is_reported},
 };
-use crate::incident::{incident_of_anomaly, incident_of_read, is_reported};
 
 /// The number of ended operations whose late messages are still recognized.
 const MAX_ENDED: usize = 256;
