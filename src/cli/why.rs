@@ -845,9 +845,8 @@ fn copy_question(timeline: &Timeline, what: &str) -> Result<WhyQuestion, Questio
     }
     let mut caches = simulation.scenario().cache_ids();
     let is_named = |cache: &CacheId| names.cache_name(*cache).unwrap_or(ONLY_CACHE) == name;
-    if let Some(cache) = caches
-        .find(is_named)
-        .filter(|_| simulation.settings().cache.is_some())
+    if let Some(cache) = caches.find(is_named)
+        && simulation.settings().cache.is_some()
     {
         return Ok(cache_question(timeline, cache, key()?));
     }

@@ -144,8 +144,9 @@ impl StageResult {
             // The hint is about the algorithm, and does not help with an exception.
             Self::Failed(failure) if failure.kind == Requirement::NoError => {}
             Self::Failed(failure) => {
-                let hint = hint(scenario).filter(|_| failure.fits_hint);
-                sentences.extend(hint.map(str::to_owned));
+                if failure.fits_hint {
+                    sentences.extend(hint(scenario).map(str::to_owned));
+                }
                 let lesson = stage.and_then(|stage| stage.lesson.as_ref());
                 sentences.extend(lesson.map(|name| format!("See also: laggard lesson {name}")));
             }

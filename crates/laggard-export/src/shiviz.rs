@@ -189,11 +189,14 @@ impl ShivizLog {
                     .argument()
                     .map_or_else(String::new, |value| format!("={value}"));
                 let policy = simulation.settings().cache.as_ref();
+                let begins_at_cache = action.is_read()
+                    || policy.is_some_and(|it| it.on_write == WriteRule::DeleteFirst);
                 // An operation that goes around the caches is with its replica already.
-                let cache = simulation.awaited_cache(*op).filter(|_| {
-                    action.is_read()
-                        || policy.is_some_and(|it| it.on_write == WriteRule::DeleteFirst)
-                });
+                let cache = if begins_at_cache {
+                    simulation.awaited_cache(*op)
+                } else {
+                    None
+                };
                 let asks_cache = cache.is_some();
                 let asked = match cache {
                     Some(cache) => simulation.names().cache(cache),

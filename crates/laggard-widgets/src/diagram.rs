@@ -289,8 +289,11 @@ impl<'a> DiagramPicture<'a> {
 
     /// Returns the time of each row in which it is new, and of the chosen row.
     fn times(&self, window: &Window) -> Vec<(u16, String)> {
+        if !self.has_times {
+            return Vec::new();
+        }
         let mut times: Vec<(u16, String)> = Vec::new();
-        for (y, slot) in window.slots().filter(|_| self.has_times) {
+        for (y, slot) in window.slots() {
             let time = match slot {
                 Slot::Row(row) => {
                     short_duration(self.diagram.rows[row].position.time.since(SimTime::ZERO))

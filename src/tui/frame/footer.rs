@@ -195,7 +195,11 @@ impl StatefulWidget for Footer<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let story = self.story(frame).filter(|_| !self.is_question);
+        let story = if self.is_question {
+            None
+        } else {
+            self.story(frame)
+        };
         let usual_rows = area.height.saturating_sub(self.space.blank);
         let room = if !self.is_question && is_blank_above(area, buffer) {
             area.height

@@ -222,7 +222,7 @@ impl<'a> QuestionWidget<'a> {
             return below(low, 0);
         }
         // Only the correct choice stays, and the student's own wrong one.
-        let own = self.marked.filter(|_| !self.has_votes());
+        let own = if self.has_votes() { None } else { self.marked };
         let kept: Vec<Tile> = (0..)
             .zip(tiles)
             .filter(|(index, _)| [self.correct, own].contains(&Some(*index)))

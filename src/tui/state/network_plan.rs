@@ -127,8 +127,9 @@ impl CommandPlan {
         if outside.is_empty() {
             return Err(refusal("all replicas are in one zone"));
         }
-        let Some(zone) = zone_of(node).as_ref().filter(|_| !inside.is_empty()) else {
-            return Err(refusal("the selected replica is in no zone"));
+        let zone = match zone_of(node) {
+            Some(zone) if !inside.is_empty() => zone,
+            _ => return Err(refusal("the selected replica is in no zone")),
         };
         let sides = Sides::of(snapshot);
         if sides.side_of(inside[0]) == inside {

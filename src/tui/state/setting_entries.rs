@@ -128,7 +128,11 @@ pub(super) fn value_entries(ui: &Ui, snapshot: &Snapshot) -> Vec<ListEntry> {
             !choices.is_scale() || value.name.chars().all(|c| c.is_alphabetic() || c == '_')
         };
         // A scale begins with its named values, but a switch may stand for any step of it.
-        let on = choices.switched_on().filter(|_| setting.is_switch);
+        let on = if setting.is_switch {
+            choices.switched_on()
+        } else {
+            None
+        };
         let named_count = choices.all().take_while(is_named).count();
         let mut named = choices
             .all()

@@ -112,7 +112,10 @@ impl Moment {
 
     fn reads_that_miss_the_first_write(&self) -> impl Iterator<Item = &RunOperation> {
         let snapshot = &self.newest;
-        let write = only_write(snapshot).filter(|_| snapshot.findings.losses.is_empty());
+        let write = match only_write(snapshot) {
+            Some(write) if snapshot.findings.losses.is_empty() => Some(write),
+            _ => None,
+        };
         let operations = snapshot.operations.operations.iter();
         operations.filter(move |read| {
             let Some((write, found)) = write.zip(read.found()) else {

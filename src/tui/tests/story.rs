@@ -18,8 +18,11 @@ pub(super) const LAWS: &[Law] = &[
     Law::when(
         "the story has only true consequences",
         |it| {
-            let story = it.newest.story().filter(|_| it.has_new_state());
-            story.is_some_and(|story| story.entries.iter().any(is_consequence))
+            it.has_new_state()
+                && it
+                    .newest
+                    .story()
+                    .is_some_and(|story| story.entries.iter().any(is_consequence))
         },
         has_only_true_consequences,
     )

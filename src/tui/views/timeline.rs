@@ -148,7 +148,11 @@ impl Ui {
         let rows = &layout.diagram.rows;
         let first = layout.recent_rows.start.saturating_add_signed(by);
         let is_at_end = first + layout.recent_rows.len() > rows.len() && layout.chosen.is_none();
-        self.views.timeline.diagram.top = rows.get(first).filter(|_| !is_at_end).map(|row| row.id);
+        self.views.timeline.diagram.top = if is_at_end {
+            None
+        } else {
+            rows.get(first).map(|row| row.id)
+        };
     }
 
     fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {

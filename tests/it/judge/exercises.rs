@@ -82,7 +82,10 @@ fn an_operation_stands_to_the_right_of_its_causes_and_numbers_go_from_left_to_ri
         let mut operations: Vec<(usize, String, Option<usize>)> = Vec::new();
         for number in 0..rng.random_range(2..8) {
             let writes = (0..number).filter(|other| operations[*other].2.is_none());
-            let source = writes.choose(&mut rng).filter(|_| rng.random());
+            let source = match writes.choose(&mut rng) {
+                Some(write) if rng.random() => Some(write),
+                _ => None,
+            };
             let text = match source {
                 Some(write) => format!("R{number}(x){write}"),
                 None => format!("W(x){number}"),

@@ -26,10 +26,10 @@ fn a_fresh_replica_is_fresh_for_each_of_its_keys() {
     for text in seeds(runs(40, 2_000)).map(random_preset) {
         let mut run = play(&text);
         let simulation = run.simulation().clone();
-        for node in simulation
-            .member_ids()
-            .filter(|_| simulation.keys().len() > 1)
-        {
+        if simulation.keys().len() <= 1 {
+            continue;
+        }
+        for node in simulation.member_ids() {
             let is_stale = |key| {
                 let held = simulation.held(node, key);
                 simulation.is_owner(node, key)

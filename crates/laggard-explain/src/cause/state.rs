@@ -119,7 +119,11 @@ impl<'a> CauseBuilder<'a> {
             words.quoted_values(words.key, &entry.stored)
         );
         let has_value = !entry.cached.shows_nothing() || !entry.stored.shows_nothing();
-        let key = words.whole_key(words.key).filter(|_| has_value);
+        let key = if has_value {
+            words.whole_key(words.key)
+        } else {
+            None
+        };
         self.question = Question { text, key };
         self.write = missed;
     }

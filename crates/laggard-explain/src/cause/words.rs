@@ -322,19 +322,25 @@ impl<'a> RunWords<'a> {
         if found.shows_nothing() && self.simulation().keys().len() > 1 {
             value = format!("{value} for {}", self.key_name(read.key));
         }
+        let key = if found.shows_nothing() {
+            None
+        } else {
+            self.whole_key(read.key)
+        };
         Some(Question {
             text: format!("Why did {} read {value}?", self.actor(read)),
-            key: self.whole_key(read.key).filter(|_| !found.shows_nothing()),
+            key,
         })
     }
 
     /// Returns the question `text`, which names `write` [in full](WriteWords::in_full).
     pub(super) fn write_question(self, text: String, write: &Write<'_>) -> Question {
-        let has_value = write.words.kind == WriteKind::Value;
-        Question {
-            text,
-            key: self.whole_key(write.version.key).filter(|_| has_value),
-        }
+        let key = if write.words.kind == WriteKind::Value {
+            self.whole_key(write.version.key)
+        } else {
+            None
+        };
+        Question { text, key }
     }
 
     /// Returns `key`, unless [`Self::key_name`] has to shorten its name.

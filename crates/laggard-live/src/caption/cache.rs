@@ -168,8 +168,12 @@ impl Captions<'_> {
         let Some(OperationOutcome::Found(found)) = &read.answer else {
             return None;
         };
-        let hit = read.cached.filter(|_| read.staleness.is_some())?;
-        Some(self.stale_hit_caption(read, hit.cache, found))
+        match read.cached {
+            Some(hit) if read.staleness.is_some() => {
+                Some(self.stale_hit_caption(read, hit.cache, found))
+            }
+            _ => None,
+        }
     }
 
     fn stale_hit_caption(&self, read: &RunOperation, cache: CacheId, found: &KeyState) -> Caption {

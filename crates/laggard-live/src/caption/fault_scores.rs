@@ -59,11 +59,16 @@ impl<'a> FaultPeriod<'a> {
             baseline = total(healthy);
         }
         let is_partition = *phases[0].faults == [StandingFault::Partition];
+        let price = if is_partition {
+            price(&score, &baseline)
+        } else {
+            None
+        };
         Self {
             faults: &phases[0].faults,
             level,
             score,
-            price: price(&score, &baseline).filter(|_| is_partition),
+            price,
         }
     }
 

@@ -163,7 +163,10 @@ impl Captions<'_> {
     /// Says why a read does not count as stale, although it has not returned the last write of its
     /// own client, or the last write of all. Returns `None` for any other read.
     pub(super) fn old_value_text(&self, read: &RunOperation) -> Option<String> {
-        let found = read.found().filter(|_| read.staleness.is_none())?;
+        if read.staleness.is_some() {
+            return None;
+        }
+        let found = read.found()?;
         let recent = self.snapshot.operations.operations.iter().rev();
         let mut writes = recent.take(MAX_LOOKBACK).filter(|write| {
             let is_refused = write

@@ -163,7 +163,10 @@ impl<'a> Arranger<'a> {
     }
 
     fn bends(&self, id: u64, message: &Message) -> bool {
-        let Some(end) = message.end.filter(|_| self.selection != Selection::Copies) else {
+        if self.selection == Selection::Copies {
+            return true;
+        }
+        let Some(end) = message.end else {
             return true;
         };
         let mut during = self.trace.events.range(id + 1..end).map(|(_, event)| event);

@@ -87,7 +87,7 @@ impl Laboratory {
             .as_ref()
             .map(|read| read.op);
         let seen = mem::replace(&mut self.stops.seen_read, last);
-        last.filter(|_| last != seen)
+        if last == seen { None } else { last }
     }
 
     fn pauses_for(&self, read: OperationId) -> bool {

@@ -128,9 +128,9 @@ impl Snapshot {
                     CacheMessageKind::Broadcast => "broadcast",
                     _ => "cache message",
                 };
-                let subject = match name(fault.cache).filter(|_| !fault.message.is_for_store()) {
-                    Some(name) => format!("{message} to {name}"),
-                    None => message.to_owned(),
+                let subject = match name(fault.cache) {
+                    Some(name) if !fault.message.is_for_store() => format!("{message} to {name}"),
+                    _ => message.to_owned(),
                 };
                 CommandLabel::new(subject, message_fault_words(fault.fault))
             }

@@ -214,8 +214,10 @@ fn does(operation: &Operation, access: Access, value: &str) -> bool {
 /// Returns what names have in common if they differ only in case, underscores, look-alike
 /// characters, or zeros that do not change a number.
 fn fold(name: &str) -> String {
-    let number = name.parse::<f64>().ok().filter(|_| is_number(name));
-    let name = number.map_or_else(|| name.to_lowercase(), |number| number.to_string());
+    let name = match name.parse::<f64>() {
+        Ok(number) if is_number(name) => number.to_string(),
+        _ => name.to_lowercase(),
+    };
     let latin = |c| {
         let mut pairs = LOOK_ALIKES.iter();
         pairs

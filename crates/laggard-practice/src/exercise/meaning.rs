@@ -109,7 +109,7 @@ fn read_subscripts(document: &mut Document) -> ReadResult<()> {
     let is_doubtful = (processes > 1 && processes == uses.len() && subscripts == uses.len())
         || keyless.iter().any(|(operation, _)| has_number(operation));
     let foreign = keyless.iter().find(|(_, is_process)| !is_process);
-    if let Some((operation, _)) = foreign.filter(|_| is_doubtful) {
+    if is_doubtful && let Some((operation, _)) = foreign {
         let mistake = Mistake::DoubtfulSubscript(operation.subscript.clone());
         return Err(mistake.at(operation.range.clone()));
     }

@@ -270,7 +270,9 @@ impl Table<'_> {
         let unitless = entries
             .iter()
             .find(|entry| entry.times.iter().flatten().any(lacks_unit));
-        if let Some(entry) = unitless.filter(|_| smallest_unit.is_some()) {
+        if let Some(entry) = unitless
+            && smallest_unit.is_some()
+        {
             return Err(Mistake::NoUnit.at(entry.operation.range.clone()));
         }
         // Whole numbers stay as they were written.
@@ -386,8 +388,12 @@ impl Table<'_> {
         read: impl FnOnce(&mut Cursor<'_>) -> Option<T>,
     ) -> ReadResult<T> {
         let mut cursor = Cursor::new(self.text, cell.clone());
-        let found = read(&mut cursor).filter(|_| cursor.is_at_end());
-        found.ok_or_else(|| Mistake::MalformedCell(what).at(cell))
+        if let Some(found) = read(&mut cursor)
+            && cursor.is_at_end()
+        {
+            return Ok(found);
+        }
+        Err(Mistake::MalformedCell(what).at(cell))
     }
 }
 

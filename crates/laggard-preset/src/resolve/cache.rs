@@ -87,8 +87,11 @@ impl PresetResolver<'_> {
         }
         let Some(index) = self.caches.find(name) else {
             let message = format!("no cache is called {}", quoted(name));
-            let help =
-                suggestion(name, self.caches.iter()).filter(|_| !self.caches.list().is_empty());
+            let help = if self.caches.list().is_empty() {
+                None
+            } else {
+                suggestion(name, self.caches.iter())
+            };
             self.add_error(at, message, help.as_deref().unwrap_or(NAME_THE_CACHES));
             return CacheId(0);
         };

@@ -148,7 +148,7 @@ pub static TIMEOUT: Setting = Setting {
         let has_read_timeout = context.opened.settings.read_timeout.is_some();
         let describe = move |timeout| {
             // Any other value of this row applies to reads too.
-            let of_reads = of_reads.filter(|_| timeout == now);
+            let of_reads = if timeout == now { of_reads } else { None };
             let meaning = match of_reads {
                 Some(of_reads) => {
                     format!("a client waits {timeout} for a write, and {of_reads} for a read")

@@ -130,7 +130,11 @@ impl ForeignName {
         let (Advice::Modelled(advice) | Advice::StandIn(advice) | Advice::Unmodelled(advice)) =
             &self.advice;
         let example = self.example.as_ref().map(|example| {
-            let other_system = self.systems.first().filter(|_| !self.suits(system));
+            let other_system = if self.suits(system) {
+                None
+            } else {
+                self.systems.first()
+            };
             let system_line = other_system.map(|name| format!("system: {name}"));
             let lines = system_line.as_deref().into_iter().chain(example.lines());
             let settings = join(lines.map(|line| format!("`{line}`")), " with ");

@@ -786,7 +786,11 @@ impl CardWidget<'_> {
     }
 
     fn chip(&self, colour: &str, text: &str, version: &str, width: u16) -> Line<'static> {
-        let key = self.card.version.key().filter(|_| !version.is_empty());
+        let key = if version.is_empty() {
+            None
+        } else {
+            self.card.version.key()
+        };
         let (text, version) = share_row(text, version, key, width.saturating_sub(2));
         Line::from(self.styles.chip(colour, format!("{text} {version}").trim()))
     }

@@ -423,7 +423,9 @@ impl<'a> CardRow<'a> {
         let below = BelowCards::new(above, areas.below);
 
         let mut labels = self.card_labels(has_banners.then_some(&quorums));
-        if let Some(verdict) = enlarged.filter(|_| !below.layers.verdict.is_empty()) {
+        if let Some(verdict) = enlarged
+            && !below.layers.verdict.is_empty()
+        {
             labels.extend(verdict.subject_label(scene.snapshot));
             let band = below.layers.verdict;
             scene.note_large_verdicts(verdict.banner.draw_word(band, scene.styles, buffer));

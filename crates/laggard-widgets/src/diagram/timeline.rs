@@ -82,6 +82,7 @@ impl Timeline {
             .iter()
             .filter(|(key, _)| key.index() < snapshot.view.keys.len());
         let hidden_cache = snapshot.hidden_cache().map(Actor::Cache);
+        let compared_row = if is_asking { None } else { chosen };
         DiagramPicture {
             styles,
             words: Words {
@@ -94,7 +95,7 @@ impl Timeline {
             emphasis,
             marked,
             hidden: hidden_cache.or(snapshot.hidden_replica().map(Actor::Replica)),
-            margin: clocks(&events, chosen.filter(|_| !is_asking), snapshot, styles),
+            margin: clocks(&events, compared_row, snapshot, styles),
             footer: footer(&run, snapshot, shows_causes),
             has_times: true,
             diagram: run.diagram,

@@ -98,7 +98,9 @@ impl Window {
         let premise = verdicts.iter().rev().find_map(|row| row.premise);
         let earlier = &diagram.rows[..self.recent.start];
         let request = premise.and_then(|op| earlier.iter().position(|row| row.request == Some(op)));
-        if let Some(start) = request.filter(|_| chosen.is_none_or(|row| row >= first)) {
+        if let Some(start) = request
+            && chosen.is_none_or(|row| row >= first)
+        {
             self.pinned = start..start + PINNED_ROWS;
             self.recent.start = first;
         }

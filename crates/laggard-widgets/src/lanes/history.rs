@@ -126,7 +126,9 @@ impl HistoryPicture<'_> {
             let mut start = causes
                 .map(|bar| bar.columns.end + GAP)
                 .fold(left, usize::max);
-            if let Some(previous) = block.last().filter(|_| self.order.is_some()) {
+            if let Some(previous) = block.last()
+                && self.order.is_some()
+            {
                 start = start.max(previous.columns.start + ORDER_STEP);
             }
             let width = self.bar(operation, 0..0).body_width();

@@ -165,9 +165,9 @@ fn long_and_short(logged: &LoggedCommand, snapshot: &Snapshot) -> (String, Strin
                 .answer
                 .as_ref()
                 .is_some_and(OperationOutcome::is_ok);
-        return match Verdict::of(snapshot, operation).filter(|_| !has_ok) {
-            Some(verdict) => (format!("{text} {}", verdict.word), verdict.word),
-            None => (text, command.name().to_owned()),
+        return match Verdict::of(snapshot, operation) {
+            Some(verdict) if !has_ok => (format!("{text} {}", verdict.word), verdict.word),
+            _ => (text, command.name().to_owned()),
         };
     }
     (

@@ -63,6 +63,9 @@ fn first_operation(snapshot: &Snapshot, end: RunPosition, width: u16) -> Option<
     let times: Vec<_> = submitted.map(|logged| logged.position.time).collect();
     let capacity = usize::from(width / COLUMNS_PER_OPERATION).max(2 * STEP);
     let skipped = times.len().saturating_sub(capacity).next_multiple_of(STEP);
-    let first = *times.get(skipped).filter(|_| skipped > 0)?;
+    if skipped == 0 {
+        return None;
+    }
+    let first = *times.get(skipped)?;
     (first <= snapshot.run.position().time).then_some(first)
 }

@@ -79,7 +79,9 @@ impl Variations {
                         .map(|node| Variation::SlowReplica(*node, delay)),
                 );
             }
-            if let Some(timer) = fix.timer.filter(|_| fix.entry.races_outage) {
+            if let Some(timer) = fix.timer
+                && fix.entry.races_outage
+            {
                 let lengths = [
                     FaultShift::OutageWithin(timer),
                     FaultShift::OutageBeyond(timer),

@@ -26,7 +26,8 @@ impl Classroom {
                 .present()
                 .filter(|person| person.has_joined_this_process)
             {
-                class.carry_over(person, person.vote.filter(|_| is_same_vote));
+                let newer_vote = if is_same_vote { person.vote } else { None };
+                class.carry_over(person, newer_vote);
             }
             true
         });
@@ -83,14 +84,22 @@ mod tests {
         let after = class.state();
         for phone in PHONES {
             let [old, interim, new] = [&saved, &*before, &*after].map(|class| place(class, phone));
-            let interim = interim.filter(|_| joined.contains(phone));
+            let interim = if joined.contains(phone) {
+                interim
+            } else {
+                None
+            };
             assert_eq!(new.is_some(), old.or(interim).is_some());
             let Some(new) = new else { continue };
             match old {
                 Some(old) => assert_eq!((&new.name, new.number), (&old.name, old.number)),
                 None => assert!(new.number > saved.joined),
             }
-            let voters = [interim.filter(|_| before.question == saved.question), old];
+            let voters = if before.question == saved.question {
+                vec![interim, old]
+            } else {
+                vec![old]
+            };
             assert_eq!(
                 new.vote,
                 voters.iter().flatten().find_map(|voter| voter.vote)

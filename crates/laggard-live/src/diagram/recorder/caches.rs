@@ -100,18 +100,19 @@ impl Recorder {
             return;
         }
         // The replica of the store is chosen only when the request arrives.
-        let receiver = store
-            .filter(|_| message.kind.is_for_store())
-            .map(Actor::Replica);
-        if let Some(receiver) = receiver {
-            self.change_message(id, |message| message.to = receiver);
-        }
+        let receiver = if let Some(node) = store
+            && message.kind.is_for_store()
+        {
+            self.change_message(id, |message| message.to = Actor::Replica(node));
+            Actor::Replica(node)
+        } else {
+            Actor::Cache(message.cache)
+        };
         if let Some((node, request)) =
             store.zip(message.op.and_then(|op| self.requests.get_mut(op)))
         {
             request.node = node;
         }
-        let receiver = receiver.unwrap_or(Actor::Cache(message.cache));
         let mut signs = self.take_changes(receiver);
         let note = events().find_map(|event| match event.kind {
             CacheEventKind::Refused { .. } => Some("refused"),
@@ -124,12 +125,10 @@ impl Recorder {
         signs.extend(note.map(|note| (receiver, Sign::note(note))));
         let row = self.end_message(id, Fate::Arrived);
         row.signs = signs;
-        row.request = message.op.filter(|_| {
-            matches!(
-                message.kind,
-                CacheMessageKind::Lookup | CacheMessageKind::Commit
-            )
-        });
+        row.request = match message.kind {
+            CacheMessageKind::Lookup | CacheMessageKind::Commit => message.op,
+            _ => None,
+        };
     }
 
     /// Draws what a cache, or the store behind it, answers.
@@ -179,7 +178,7 @@ impl Recorder {
             return;
         };
         let id = self.add_instant(from, client, label, Fate::Arrived).id;
-        if let Some(request) = self.requests.get_mut(op).filter(|_| is_final) {
+        if is_final && let Some(request) = self.requests.get_mut(op) {
             request.answer = Some(id);
         }
     }
@@ -196,13 +195,10 @@ impl Recorder {
                     .ended
                     .contains(&(*kind, event.cache, event.op))
             {
-                let store = event
-                    .op
-                    .and_then(|op| self.requests.get(op))
-                    .filter(|_| kind.is_for_store());
-                let to = store.map_or(Actor::Cache(event.cache), |request| {
-                    Actor::Replica(request.node)
-                });
+                let to = match event.op.and_then(|op| self.requests.get(op)) {
+                    Some(request) if kind.is_for_store() => Actor::Replica(request.node),
+                    _ => Actor::Cache(event.cache),
+                };
                 let label = Label::new(cache_message_noun(*kind, false), None);
                 self.add_instant(Actor::Client(client), to, label, Fate::Lost);
             }

@@ -276,12 +276,10 @@ impl Recorder {
             };
             signs.push((replica, Sign::Note(forms)));
         }
-        let read = step
-            .judged
-            .history()
-            .operation(op)
-            .filter(|_| request.is_read);
-        let incident = read.and_then(|read| incident_of_read(step.judged, read));
+        let incident = match step.judged.history().operation(op) {
+            Some(read) if request.is_read => incident_of_read(step.judged, read),
+            _ => None,
+        };
         signs.extend(
             incident
                 .as_ref()
@@ -317,9 +315,10 @@ impl Recorder {
 
     /// Draws an error. Only a refusal by a running replica is certainly a message.
     fn record_failure(&mut self, request: &Request, outcome: &OperationOutcome) {
-        let Some(failure) =
-            Failure::of(outcome).filter(|_| *outcome != OperationOutcome::ClientLeft)
-        else {
+        if *outcome == OperationOutcome::ClientLeft {
+            return;
+        }
+        let Some(failure) = Failure::of(outcome) else {
             return;
         };
         let [client, replica] = [Actor::Client(request.client), Actor::Replica(request.node)];
@@ -380,9 +379,11 @@ impl Recorder {
                 continue;
             }
             witnesses.push((word, write));
-            let version = self
-                .shown_version(write)
-                .filter(|_| anomaly.kind == AnomalyKind::LostWrite);
+            let version = if anomaly.kind == AnomalyKind::LostWrite {
+                self.shown_version(write)
+            } else {
+                None
+            };
             let content =
                 version.map(|version| Content::single(version.key, version.value.clone()));
             let signs = vec![(Actor::Replica(anomaly.node), Sign::Alarm(content, word))];

@@ -271,13 +271,13 @@ fn signs_of_change<'a>(
         let kind = role?.kind;
         (kind.takes_writes() || matches!(kind, RoleKind::InChain(_))).then_some(kind)
     };
-    let new_role = after
-        .role
-        .filter(|_| after.presence == Presence::Up && rank(before.role) != rank(after.role));
-    let new_status = after
-        .status
-        .as_ref()
-        .filter(|_| before.status != after.status);
+    let has_new_rank = after.presence == Presence::Up && rank(before.role) != rank(after.role);
+    let new_role = if has_new_rank { after.role } else { None };
+    let new_status = if before.status == after.status {
+        None
+    } else {
+        after.status.as_ref()
+    };
     new_values
         .chain(new_role.map(Sign::Role))
         .chain(new_status.map(|status| Sign::Status(status.to_string())))

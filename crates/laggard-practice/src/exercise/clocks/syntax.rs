@@ -180,7 +180,7 @@ fn event(row: &mut Cursor<'_>) -> ReadResult<WrittenEvent> {
     };
     let mut action = None;
     if row.take_if(|c| c == '(').is_some() {
-        let message = name(row).filter(|_| row.eat(&[")"]));
+        let message = name_before(row, &[")"]);
         match message {
             Some(Name { text, .. }) if is_one_of(&written, &SEND_VERBS) => {
                 written.text = format!("send({text})");
@@ -212,13 +212,19 @@ fn event(row: &mut Cursor<'_>) -> ReadResult<WrittenEvent> {
     })
 }
 
+/// Reads a name, and then one of `tokens`.
+fn name_before(row: &mut Cursor<'_>, tokens: &[&str]) -> Option<Name> {
+    let name = name(row)?;
+    row.eat(tokens).then_some(name)
+}
+
 fn is_at_message(row: Cursor<'_>) -> bool {
-    row.is_at(|row| name(row).filter(|_| row.eat(&ARROWS)))
+    row.is_at(|row| name_before(row, &ARROWS))
 }
 
 fn message(row: &mut Cursor<'_>) -> ReadResult<[Name; 2]> {
     let place = row.next_word();
-    let from = name(row).filter(|_| row.eat(&ARROWS));
+    let from = name_before(row, &ARROWS);
     let ends = from.and_then(|from| Some([from, name(row)?]));
     ends.ok_or((Mistake::MalformedMessage, place))
 }
@@ -231,7 +237,7 @@ fn count(row: &mut Cursor<'_>) -> Option<(Option<Name>, u32)> {
         let count = number(row)?;
         return row.eat(&["]", ")"]).then_some((Some(process), count));
     }
-    let process = row.attempt(|row| name(row).filter(|_| row.eat(&["=", ":"])));
+    let process = row.attempt(|row| name_before(row, &["=", ":"]));
     Some((process, number(row)?))
 }
 
@@ -239,7 +245,11 @@ fn count(row: &mut Cursor<'_>) -> Option<(Option<Name>, u32)> {
 /// bracket.
 fn vector_start(row: &mut Cursor<'_>) -> Option<(Option<Name>, char)> {
     let is_at_pairs = |row: Cursor<'_>| row.is_at(|row| row.eat(&["(["]).then_some(()));
-    let name = row.attempt(|row| name(row).filter(|_| row.eat(&["=", ":"]) || is_at_pairs(*row)));
+    let name = row.attempt(|row| {
+        let name = name(row)?;
+        let is_name_of_vector = row.eat(&["=", ":"]) || is_at_pairs(*row);
+        is_name_of_vector.then_some(name)
+    });
     row.skip_spaces();
     let opening = row.take_if(|c| BRACKETS.iter().any(|(opening, _)| c == *opening))?;
     let (_, closing) = BRACKETS.into_iter().find(|(it, _)| *it == opening)?;

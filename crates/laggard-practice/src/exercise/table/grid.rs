@@ -84,10 +84,9 @@ fn axis(text: &str, line: &Cells) -> Option<Vec<u64>> {
     let (corner, cells) = line.split_first()?;
     let word = main_word(&text[corner.clone()]);
     let is_corner = corner.is_empty() || matches!(word.as_deref(), Some("time" | "process"));
+    if !is_corner {
+        return None;
+    }
     let time = |cell: &Range<usize>| text[cell.clone()].trim_start_matches('t').parse().ok();
-    cells
-        .iter()
-        .map(time)
-        .collect::<Option<_>>()
-        .filter(|_| is_corner)
+    cells.iter().map(time).collect()
 }

@@ -420,9 +420,10 @@ impl ReplicaSetMember {
 
     /// Returns the monitor of this machine. A clean stop ends it at once, even if the server waits.
     fn running_monitor(&mut self) -> Option<&mut Monitor> {
-        self.monitor
-            .as_mut()
-            .filter(|_| self.awaited_at_exit.is_none())
+        if self.awaited_at_exit.is_some() {
+            return None;
+        }
+        self.monitor.as_mut()
     }
 
     fn note_connection(&mut self, ctx: &MemberContext) {
@@ -438,12 +439,16 @@ impl ReplicaSetMember {
             && ctx.policy.durability == Durability::Journal
             && self.starts > 0
             && self.last_connected.is_none();
+        let disconnected_since = match self.last_connected {
+            Some(time) if !self.has_live_primary(ctx) => Some(time),
+            _ => None,
+        };
         MemberReport {
             role: self.role,
             term: self.confirmed_term(),
             offset: if has_lost_offset { 0 } else { self.log.end() },
             run_id: self.run_id,
-            disconnected_since: self.last_connected.filter(|_| !self.has_live_primary(ctx)),
+            disconnected_since,
         }
     }
 

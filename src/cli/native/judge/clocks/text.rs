@@ -46,8 +46,10 @@ pub(super) fn of_diagram(
     };
     let concurrent_row = |event| row("concurrent with", CausalOrder::Concurrent, event);
     let order = diagram.total_order();
-    let listed = order.iter().filter(|_| omissions.concurrency);
-    let concurrency: Vec<_> = listed.map(|event| concurrent_row(*event)).collect();
+    let mut concurrency = Vec::new();
+    if omissions.concurrency {
+        concurrency.extend(order.iter().map(|event| concurrent_row(*event)));
+    }
 
     let mut answers = Vec::new();
     if !omissions.messages.is_empty() {

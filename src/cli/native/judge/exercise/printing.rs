@@ -28,8 +28,8 @@ pub(super) fn as_text(figure: &Figure<'_>, rest: impl FnOnce(usize) -> String) -
         );
 
         // The prompt takes the last row. The answers to a question are at the end already.
-        let rows = terminal_size().ok().filter(|_| prints_to_terminal());
-        let has_scrolled = rows.is_some_and(|(_, rows)| rows > 0 && lines.len() >= rows.into());
+        let has_scrolled = prints_to_terminal()
+            && terminal_size().is_ok_and(|(_, rows)| rows > 0 && lines.len() >= rows.into());
         if has_scrolled && figure.exercise.asked.is_empty() {
             lines.push(Line::default());
             let title = wrap(&figure.title, cells(prose_width)).into_iter();

@@ -61,7 +61,9 @@ impl SlowLinks {
     fn insert_into(&self, plan: &mut Plan) {
         let count = plan.scenario.replicas.len();
         let mut scopes = Vec::new();
-        if let Some(border) = self.border.filter(|_| count > 1) {
+        if let Some(border) = self.border
+            && count > 1
+        {
             let border = 1 + border.index(count - 1);
             for a in (0..border).map(NodeId::at) {
                 scopes.extend((border..count).map(|b| LinkSelector::Between(a, NodeId::at(b))));
