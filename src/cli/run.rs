@@ -92,7 +92,8 @@ fn print_run(args: &RunArgs, format: ReportFormat) -> CliResult {
 /// Runs a preset, prints its events and a verdict, and returns the exit status. If something
 /// went wrong, it suggests `laggard why`.
 fn print_text(scenario: &Arc<Scenario>, seed: Seed, args: &RunArgs) -> u8 {
-    let (verbosity, why_command) = (args.verbosity(), why::command(args));
+    let verbosity = args.verbosity();
+    let why_command = why::command(args);
     let text = args.work.play(&scenario.title, scenario, || {
         run_text(scenario, seed, verbosity)
     });

@@ -163,7 +163,8 @@ pub(super) fn value_entries(ui: &Ui, snapshot: &Snapshot) -> Vec<ListEntry> {
 }
 
 fn value_entry(setting: &'static Setting, index: usize, value: &Choice) -> ListEntry {
-    let (label, name) = (setting.label, &*value.name);
+    let label = setting.label;
+    let name = &*value.name;
     let full_name = format!("{label} {name}");
     let meaning = format!("{}.", capitalize(&value.meaning));
     // A protocol or a conflict rule is a topic of its own.

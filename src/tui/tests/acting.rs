@@ -36,7 +36,7 @@ const LOOKS: &[&str] = &[
     "⇥⇥⇥⇥",
 ];
 
-fn open((preset, keys): (&str, &str)) -> Driver {
+fn open(preset: &str, keys: &str) -> Driver {
     let mut driver = Driver::built_in(preset);
     driver.keys(keys);
     driver
@@ -109,8 +109,8 @@ fn a_panel_that_has_stopped_the_clock_starts_it_again() {
 
 #[test]
 fn a_client_of_the_traffic_has_the_side_of_its_home() {
-    for cluster in [("favorite-color", ":traffic⏎ 1p3"), ("cap", " 1p3")] {
-        open(cluster).assert_shows(&["Ann is behind the wall, so Ben acts here."]);
+    for (preset, setup) in [("favorite-color", ":traffic⏎ 1p3"), ("cap", " 1p3")] {
+        open(preset, setup).assert_shows(&["Ann is behind the wall, so Ben acts here."]);
     }
 }
 
@@ -134,11 +134,11 @@ proptest! {
 
     #[test]
     fn neither_the_way_to_a_replica_nor_a_look_changes_the_run(
-        cluster in select(CLUSTERS),
+        (preset, setup) in select(CLUSTERS),
         turns in vec(("[1-5◄►▲▼]{0,4}", "[1-3]", select(LOOKS), "w|w|r|r|p|p|P|i|a|\\|"), 4..12),
     ) {
-        let mut direct = open(cluster);
-let mut wandering = open(cluster);
+        let mut direct = open(preset, setup);
+        let mut wandering = open(preset, setup);
         let replicas = direct.snapshot().view.replicas.len();
         for (detour, digit, look, command) in turns {
             let digit = digit.parse::<usize>()?.min(replicas);
@@ -158,10 +158,10 @@ proptest! {
 
     #[test]
     fn the_chosen_client_acts_unless_it_has_acted_on_another_side(
-        cluster in select(CLUSTERS),
+        (preset, setup) in select(CLUSTERS),
         keys in "([1-5]?(p|w|w|r|r)|[1-5]w|i|[P|]){8,24}",
     ) {
-        let mut driver = open(cluster);
+        let mut driver = open(preset, setup);
         let mut places: BTreeMap<ClientId, NodeId> = BTreeMap::new();
         let chosen_in = |driver: &Driver| {
             let snapshot = driver.snapshot();

@@ -236,7 +236,8 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
 }
 
 fn has_true_colours(moment: &Moment) -> Verdict {
-    let (snapshot, diagram) = (&moment.newest, diagram(moment));
+    let snapshot = &moment.newest;
+    let diagram = diagram(moment);
     require(
         diagram.rows.is_sorted_by_key(|row| row.position.time),
         || "the times fall".to_owned(),

@@ -22,7 +22,8 @@ fn play(text: &str) -> Timeline {
 
 #[test]
 fn a_fresh_replica_is_fresh_for_each_of_its_keys() {
-    let (mut fresh, mut mixed) = (0, 0);
+    let mut fresh = 0;
+    let mut mixed = 0;
     for text in seeds(runs(40, 2_000)).map(random_preset) {
         let mut run = play(&text);
         let simulation = run.simulation().clone();

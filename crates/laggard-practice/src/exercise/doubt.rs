@@ -170,8 +170,12 @@ fn slips(text: &str, document: &Document) -> Vec<(Slip, Range<usize>)> {
         };
         let mut earlier = known.iter().filter(|(other, _)| *other == part);
         if let Some((_, meant)) = earlier.find(|(_, name)| is_similar(name)) {
-            let (typed, meant) = (typed.to_owned(), meant.clone());
-            slips.push((Slip::Name { part, typed, meant }, place.clone()));
+            let slip = Slip::Name {
+                part,
+                typed: typed.to_owned(),
+                meant: meant.clone(),
+            };
+            slips.push((slip, place.clone()));
         }
         known.push((part, typed.to_owned()));
     };

@@ -144,7 +144,8 @@ pub static TIMEOUT: Setting = Setting {
         ]
         .map(SimDuration::millis);
         let key = timeout_key(&context.settings.protocol);
-        let (now, of_reads) = (context.settings.timeout, context.settings.read_timeout);
+        let now = context.settings.timeout;
+        let of_reads = context.settings.read_timeout;
         let has_read_timeout = context.opened.settings.read_timeout.is_some();
         let describe = move |timeout| {
             // Any other value of this row applies to reads too.

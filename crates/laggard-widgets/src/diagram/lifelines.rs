@@ -116,7 +116,7 @@ impl Scene<'_> {
                     Use::Lifeline,
                 );
             } else if let Some(state) = after.actors.get(&actor) {
-                self.draw_bar(canvas, (*x, y), actor, state, is_bright);
+                self.draw_bar(canvas, *x, y, actor, state, is_bright);
             }
         }
         for x in self.columns.walls(after) {
@@ -127,7 +127,8 @@ impl Scene<'_> {
     fn draw_bar(
         &self,
         canvas: &mut Canvas<'_>,
-        (x, y): (u16, u16),
+        x: u16,
+        y: u16,
         actor: Actor,
         state: &ActorState,
         is_bright: bool,

@@ -53,7 +53,7 @@ impl Scene<'_> {
                 let is_bright = self.picture.emphasis.has(*actor, index);
                 let mut forms = self.sign_forms(*actor, sign, is_bright);
                 let Some(x) = self.columns.x(*actor) else {
-                    notes.push(self.note_of_client(*actor, (y, index), forms));
+                    notes.push(self.note_of_client(*actor, y, index, forms));
                     continue;
                 };
                 let is_chip = match sign {
@@ -92,7 +92,7 @@ impl Scene<'_> {
                 notes.push(Note { x, y, forms, kind });
             }
             if let Some(banner) = &row.banner {
-                notes.extend(self.banner_notes(banner, (y, index), canvas));
+                notes.extend(self.banner_notes(banner, y, index, canvas));
             }
         }
         notes
@@ -253,7 +253,8 @@ impl Scene<'_> {
     fn note_of_client(
         &self,
         client: Actor,
-        (y, row): (u16, usize),
+        y: u16,
+        row: usize,
         mut forms: Vec<Span<'static>>,
     ) -> Note {
         let mut answers = self
@@ -285,12 +286,7 @@ impl Scene<'_> {
         lifeline.map_or("", |lifeline| &lifeline.name)
     }
 
-    fn banner_notes(
-        &self,
-        banner: &Banner,
-        (y, row): (u16, usize),
-        canvas: &Canvas<'_>,
-    ) -> Vec<Note> {
+    fn banner_notes(&self, banner: &Banner, y: u16, row: usize, canvas: &Canvas<'_>) -> Vec<Note> {
         let styles = self.styles;
         let trouble = styles.style(ColourRole::Trouble);
         let (text, style, state) = match banner {

@@ -248,7 +248,7 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
     // Ribbons that touch have no row for marks, so only the words of trouble are drawn.
     if rows.gap == 0 {
         if let Some(word) = mark.trouble {
-            place_on_ribbon(scene, (x, ribbon.start), word, grid);
+            place_on_ribbon(scene, x, ribbon.start, word, grid);
         }
         return false;
     }
@@ -323,11 +323,11 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
         }
     }
     mark.trouble
-        .is_some_and(|word| place_on_ribbon(scene, (x, ribbon.start), word, grid))
+        .is_some_and(|word| place_on_ribbon(scene, x, ribbon.start, word, grid))
 }
 
 /// Draws a word of trouble on a ribbon that has no free row beside it.
-fn place_on_ribbon(scene: Scene<'_>, (x, y): (u16, u16), word: &str, grid: &mut Grid<'_>) -> bool {
+fn place_on_ribbon(scene: Scene<'_>, x: u16, y: u16, word: &str, grid: &mut Grid<'_>) -> bool {
     let line = Line::from(Span::styled(format!(" {word} "), scene.styles.alarm()));
     let width = cells(line.width());
     // The name of a value may stand at the mark's column.

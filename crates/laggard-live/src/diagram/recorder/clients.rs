@@ -173,7 +173,8 @@ impl Recorder {
             return;
         };
         request.node = node;
-        let (client, label) = (Actor::Client(request.client), request.label.clone());
+        let client = Actor::Client(request.client);
+        let label = request.label.clone();
         let is_dropped = step.facts.iter().any(|fact| {
             matches!(fact.kind, EventKind::ClientMessageDropped { op: lost, message: ClientMessage::Request, .. } if lost == op)
         });

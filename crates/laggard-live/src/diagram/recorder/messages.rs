@@ -359,7 +359,8 @@ impl Recorder {
         let is_arrival = |fact: &Fact| matches!(fact.kind, EventKind::Delivered { .. });
         let mut rest = step.facts;
         while let Some(first) = rest.iter().position(is_arrival) {
-            let (arrival, later) = (&rest[first], &rest[first + 1..]);
+            let arrival = &rest[first];
+            let later = &rest[first + 1..];
             let (effects, others) =
                 later.split_at(later.iter().position(is_arrival).unwrap_or(later.len()));
             rest = others;

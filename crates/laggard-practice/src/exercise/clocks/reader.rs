@@ -147,7 +147,8 @@ impl<'a> DiagramReader<'a> {
     }
 
     fn add_message(&mut self, [sending, receipt]: &[Name; 2]) -> ReadResult<()> {
-        let (from, to) = (self.event(sending)?, self.event(receipt)?);
+        let from = self.event(sending)?;
+        let to = self.event(receipt)?;
         let range = sending.range.start..receipt.range.end;
         let process = self.diagram.events[from].process;
         if process == self.diagram.events[to].process {

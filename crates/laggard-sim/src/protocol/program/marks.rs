@@ -126,7 +126,8 @@ fn permute(
     purpose: RandomPurpose,
     rounds: impl Iterator<Item = u64>,
 ) -> u32 {
-    let (mut left, mut right) = (number >> 16, number & 0xFFFF);
+    let mut left = number >> 16;
+    let mut right = number & 0xFFFF;
     for round in rounds {
         let noise = (seed.stream(purpose, [round, right.into()]).bits() >> 48) as u32;
         (left, right) = (right, left ^ noise);

@@ -53,12 +53,8 @@ impl Band {
             };
             let mut line = Line::from(name);
             for column in &plot.scores.columns {
-                line.push_span(cell(
-                    self.share(&column.score),
-                    rows - 1 - row,
-                    rows,
-                    styles,
-                ));
+                let (bad, all) = self.share(&column.score);
+                line.push_span(cell(bad, all, rows - 1 - row, rows, styles));
             }
             lines.push(plot.with_total(line, figure));
         }
@@ -68,7 +64,7 @@ impl Band {
 
 /// Returns the cell of a column that is `level` rows above the bottom of a band of `rows`. A single
 /// bad request is visible, and a column without requests is blank.
-fn cell((bad, all): (u64, u64), level: u16, rows: u16, styles: Styles<'_>) -> Span<'static> {
+fn cell(bad: u64, all: u64, level: u16, rows: u16, styles: Styles<'_>) -> Span<'static> {
     if all == 0 {
         return Span::raw(" ");
     }
