@@ -54,6 +54,13 @@ pub struct Cut {
     pub frontier: Vec<usize>,
 }
 
+/// The logical clocks of one event.
+#[derive(Clone)]
+struct Clocks {
+    lamport: u64,
+    vector: Vec<u32>,
+}
+
 impl EventDiagram {
     /// Returns how the event `one` is related to the event `other`.
     pub fn relation(&self, one: usize, other: usize) -> CausalOrder {
@@ -118,7 +125,7 @@ impl EventDiagram {
             .collect()
     }
 
-    /// Computes the clocks of all events, which must be 0 so far.
+    /// Computes the clocks of all events.
     ///
     /// # Errors
     ///
@@ -127,11 +134,11 @@ impl EventDiagram {
         let predecessors: Vec<_> = (0..self.events.len())
             .map(|it| self.predecessors(it))
             .collect();
-        let mut open: Vec<usize> = (0..self.events.len()).collect();
-        while let Some(&first) = open.first() {
+        let mut clocks: Vec<Option<Clocks>> = vec![None; self.events.len()];
+        while let Some(first) = clocks.iter().position(Option::is_none) {
             let awaited = |event: usize| {
                 let mut earlier = predecessors[event].iter().copied();
-                earlier.find(|it| self.events[*it].lamport == 0)
+                earlier.find(|it| clocks[*it].is_none())
             };
             // The walk backwards ends at an event that can be computed, or meets itself.
             let mut path = vec![first];
@@ -144,22 +151,29 @@ impl EventDiagram {
                 path.push(earlier);
                 event = earlier;
             }
-            self.tick(event, &predecessors[event]);
-            open.retain(|it| *it != event);
+            let earlier = predecessors[event].iter().flat_map(|it| &clocks[*it]);
+            clocks[event] = Some(self.tick(event, earlier));
+        }
+        for (event, clocks) in self.events.iter_mut().zip(clocks.into_iter().flatten()) {
+            event.lamport = clocks.lamport;
+            event.vector = clocks.vector;
         }
         Ok(())
     }
 
-    fn tick(&mut self, event: usize, predecessors: &[usize]) {
+    /// Returns the clocks of `event`, given those of its predecessors.
+    fn tick<'a>(&self, event: usize, predecessors: impl Iterator<Item = &'a Clocks>) -> Clocks {
         let process = self.events[event].process;
         let mut lamport = u64::from(self.initial[process]);
         let mut vector = vec![0; self.processes.len()];
-        for earlier in predecessors.iter().map(|it| &self.events[*it]) {
+        for earlier in predecessors {
             lamport = lamport.max(earlier.lamport);
             raise(&mut vector, &earlier.vector);
         }
         vector[process] += 1;
-        self.events[event].lamport = lamport + 1;
-        self.events[event].vector = vector;
+        Clocks {
+            lamport: lamport + 1,
+            vector,
+        }
     }
 }
