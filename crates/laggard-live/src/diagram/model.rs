@@ -174,6 +174,8 @@ pub struct Label {
     pub content: Option<Content>,
     /// The key of a request that has no value.
     pub key: Option<KeyId>,
+    /// True for an ordinary copy of a write, whose kind may be left out if only its value has room.
+    pub is_plain_copy: bool,
 }
 
 /// What has become of a message.
@@ -226,16 +228,15 @@ impl Label {
         Self {
             kinds: vec![kind.into()],
             content,
-            key: None,
+            ..Self::default()
         }
     }
 
     /// Returns the label of an answer that consists of a value.
     pub(super) fn value(content: Content) -> Self {
         Self {
-            kinds: Vec::new(),
             content: Some(content),
-            key: None,
+            ..Self::default()
         }
     }
 }

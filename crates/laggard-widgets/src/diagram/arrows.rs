@@ -22,9 +22,6 @@ use super::{
 /// With fewer columns between two lifelines, equal labels are written only once.
 const MIN_GAP_FOR_LABELS: u16 = 8;
 
-/// The kind that goes without saying, if there is room only for its value.
-const PLAIN_COPY: &str = "copy";
-
 /// Where an arrow was drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DrawnArrow {
@@ -344,14 +341,14 @@ impl Scene<'_> {
         let forms = self.picture.words.label(&arrow.label, ends_at_value);
         let padded: Vec<_> = forms
             .iter()
-            .map(|form| Span::styled(format!(" {form} "), style))
+            .map(|form| Span::styled(format!(" {} ", form.text), style))
             .collect();
         let note = |x, y| Note {
             x,
             y,
             forms: forms
                 .iter()
-                .map(|form| Span::styled(form.clone(), style))
+                .map(|form| Span::styled(form.text.clone(), style))
                 .collect(),
             kind: NoteKind::Remark,
         };
@@ -370,22 +367,22 @@ impl Scene<'_> {
             let end = ends
                 .map(|route| route.lane.unwrap_or(route.tip))
                 .max_by_key(|end| end.abs_diff(first.tail));
-            if let Some((x, form)) =
+            if let Some((x, index)) =
                 end.and_then(|end| room_on_line(&padded, first.tail, end, y, canvas))
             {
-                canvas.text(x, y, form);
-                written.push(form.content.trim());
+                canvas.text(x, y, &padded[index]);
+                written.push(&forms[index]);
             }
         }
         let mut note = note(first.tail, y);
         if !written.is_empty() {
-            // The line had room only for the value, and the kind tells the mechanism.
-            let kinds = &arrow.label.kinds;
-            let has_kind = kinds.iter().any(|kind| {
-                kind == PLAIN_COPY || written.iter().any(|text| text.starts_with(&**kind))
-            });
-            note.forms
-                .retain(|form| !has_kind && kinds.contains(&form.content));
+            note.forms.clear();
+            // If the line had room only for the value, the note adds the kind, which tells the mechanism.
+            if !arrow.label.is_plain_copy && !written.iter().any(|form| form.names_kind) {
+                let kinds = arrow.label.kinds.iter();
+                note.forms
+                    .extend(kinds.map(|kind| Span::styled(kind.clone(), style)));
+            }
         }
         Some(note)
     }
@@ -421,7 +418,7 @@ impl Scene<'_> {
             };
             let forms = labels
                 .iter()
-                .map(|label| Span::styled(words(label), self.ink(arrow).bold()));
+                .map(|label| Span::styled(words(&label.text), self.ink(arrow).bold()));
             Some(Note {
                 x: x?,
                 y,
@@ -499,18 +496,18 @@ fn draw_across(route: &Route<'_>, columns: Range<u16>, y: u16, canvas: &mut Canv
     }
 }
 
-/// Returns the longest of `forms` that fits on the line from `tail` to `end`, as near to the tail as
-/// possible.
-fn room_on_line<'f>(
-    forms: &'f [Span<'static>],
+/// Returns the column and the index of the longest of `forms` that fits on the line from `tail` to
+/// `end`, as near to the tail as possible.
+fn room_on_line(
+    forms: &[Span<'static>],
     tail: u16,
     end: u16,
     y: u16,
     canvas: &Canvas<'_>,
-) -> Option<(u16, &'f Span<'static>)> {
+) -> Option<(u16, usize)> {
     let line = between(tail, end);
-    let room = |form: &'f Span<'static>, spare: u16, may_bridge: bool| {
-        let width = cells(form.width());
+    let room = |index: usize, spare: u16, may_bridge: bool| {
+        let width = cells(forms[index].width());
         let is_line =
             |usage| matches!(usage, Use::Across(_)) || (may_bridge && usage == Use::Bridge);
         let mut starts = line.start + spare..(line.end + 1).checked_sub(width + spare)?;
@@ -520,12 +517,11 @@ fn room_on_line<'f>(
         } else {
             starts.find(fits)
         };
-        Some((x?, form))
+        Some((x?, index))
     };
     // A piece of the line stays on each side if there is room, and a lifeline is covered only if there
     // is no other.
-    let between_lifelines = forms
-        .iter()
-        .find_map(|form| room(form, 1, false).or_else(|| room(form, 0, false)));
-    between_lifelines.or_else(|| forms.iter().find_map(|form| room(form, 1, true)))
+    let between_lifelines =
+        (0..forms.len()).find_map(|index| room(index, 1, false).or_else(|| room(index, 0, false)));
+    between_lifelines.or_else(|| (0..forms.len()).find_map(|index| room(index, 1, true)))
 }

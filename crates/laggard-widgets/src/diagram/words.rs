@@ -23,6 +23,14 @@ pub(super) struct Words {
     pub(super) keys: Vec<(KeyId, Arc<str>, ValueLabels)>,
 }
 
+/// One way to write a label.
+#[derive(PartialEq, Eq)]
+pub(super) struct LabelForm {
+    pub(super) text: String,
+    /// False if the text is only the value.
+    pub(super) names_kind: bool,
+}
+
 /// Returns the value whose colour `content` has, if it is a single one.
 pub(super) fn colour(content: &Content) -> Option<String> {
     match content.values.as_deref()? {
@@ -73,8 +81,12 @@ impl Words {
 
     /// Returns the forms of a label, the longest first. If the arrow `ends_at_value`, a chip names
     /// that value already.
-    pub(super) fn label(&self, label: &Label, ends_at_value: bool) -> Vec<String> {
-        let kinds = || label.kinds.iter().map(ToString::to_string);
+    pub(super) fn label(&self, label: &Label, ends_at_value: bool) -> Vec<LabelForm> {
+        let kinds = || label.kinds.iter();
+        let with_kind = |text| LabelForm {
+            text,
+            names_kind: true,
+        };
         let mut forms = Vec::new();
         match (&label.content, label.key.and_then(|key| self.key_name(key))) {
             (Some(content), _)
@@ -82,14 +94,19 @@ impl Words {
             {
                 let values = VALUE_WIDTHS.map(|width| self.content(content, width, ""));
                 for value in &values[..2] {
-                    forms.extend(kinds().map(|kind| format!("{kind} {value}")));
+                    forms.extend(kinds().map(|kind| with_kind(format!("{kind} {value}"))));
                 }
-                forms.extend(values);
+                forms.extend(values.map(|text| LabelForm {
+                    text,
+                    names_kind: false,
+                }));
             }
-            (None, Some(key)) => forms.extend(kinds().map(|kind| format!("{kind} {key}"))),
+            (None, Some(key)) => {
+                forms.extend(kinds().map(|kind| with_kind(format!("{kind} {key}"))))
+            }
             _ => {}
         }
-        forms.extend(kinds());
+        forms.extend(kinds().map(|kind| with_kind(kind.to_string())));
         distinct(forms)
     }
 }

@@ -149,6 +149,17 @@ fn purpose_and_word(kind: MessageKind) -> (Purpose, &'static str) {
     }
 }
 
+/// Returns true for the kinds that a diagram simply calls a copy.
+fn is_plain_copy(kind: MessageKind) -> bool {
+    matches!(
+        kind,
+        MessageKind::Write
+            | MessageKind::RangeCopy
+            | MessageKind::Stream
+            | MessageKind::RegionWrites
+    )
+}
+
 /// What the facts say about a message.
 #[derive(Debug, Clone)]
 struct Envelope {
@@ -575,7 +586,10 @@ impl Recorder {
             (None, Some(content)) if envelope.kind == MessageKind::ReadReply => {
                 Label::value(content)
             }
-            (None, content) => Label::new(purpose_and_word(envelope.kind).1, content),
+            (None, content) => Label {
+                is_plain_copy: is_plain_copy(envelope.kind),
+                ..Label::new(purpose_and_word(envelope.kind).1, content)
+            },
         };
         let [from, to] = [envelope.from, envelope.to].map(Actor::Replica);
         self.add_message(flight.sending.clone(), from, to, label);
@@ -652,6 +666,10 @@ impl Recorder {
 fn program_label(text: &str, content: Option<Content>, view: &ClusterView) -> Label {
     let name = MessageLabel::find(text, view)
         .or_else(|| content.is_none().then(|| MessageLabel::excerpt(text)));
+    // A program's message has no kind but the name that its author has given it.
+    let is_plain_copy = name
+        .as_ref()
+        .is_some_and(|name| name.long == "copy" || name.short == "copy");
     let kinds = name.into_iter().flat_map(|name| [name.long, name.short]);
     Label {
         kinds: kinds
@@ -660,5 +678,6 @@ fn program_label(text: &str, content: Option<Content>, view: &ClusterView) -> La
             .collect(),
         content,
         key: None,
+        is_plain_copy,
     }
 }
