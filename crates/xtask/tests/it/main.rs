@@ -1,7 +1,9 @@
-//! Tests that the generated files are up to date, and that the docs tell the truth.
+//! Tests that the generated files are up to date, that the docs tell the truth, and that the code
+//! follows the rules that no lint checks.
 
 mod examples;
 mod generated;
 mod links;
 mod support;
 mod systems;
+mod tidy;

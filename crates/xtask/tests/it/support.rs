@@ -1,6 +1,7 @@
 //! Reads the files of the repository and the presets in its pages.
 
 use std::{
+    collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
     sync::Arc,
@@ -32,6 +33,21 @@ pub(crate) fn files_below(folder: &Path, extension: &str) -> Vec<PathBuf> {
         }
     }
     files
+}
+
+/// Returns the code of each Rust file in and below `folders`. The keys are paths from the root, with
+/// `/` on every platform.
+pub(crate) fn read_sources(folders: &[&str]) -> BTreeMap<String, String> {
+    let mut sources = BTreeMap::new();
+    for folder in folders {
+        for file in files_below(&root().join(folder), "rs") {
+            let path = file
+                .strip_prefix(root())
+                .expect("the file is below the root");
+            sources.insert(path.to_string_lossy().replace('\\', "/"), read(&file));
+        }
+    }
+    sources
 }
 
 /// Returns the contents of the YAML code blocks in `page`.

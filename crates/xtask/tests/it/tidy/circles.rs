@@ -1,0 +1,170 @@
+//! The files of a crate do not import from each other in a circle. This is rule 6 of the import rules
+//! in `docs/architecture.md`.
+
+use std::collections::BTreeSet;
+
+use laggard_support::text::join;
+
+use super::imports::{Imports, imports_of_crate};
+use crate::support::read_sources;
+
+/// The imports that may close a circle. With these, the commands call back into the entry point for
+/// what the web page lacks.
+const EXCEPTIONS: &[Exception] = &[
+    Exception {
+        importers: "src/cli/",
+        imported: "src/cli/native.rs",
+    },
+    Exception {
+        importers: "src/cli/",
+        imported: "src/cli/web.rs",
+    },
+    // `native.rs` re-exports what `input.rs` calls there.
+    Exception {
+        importers: "src/cli/input.rs",
+        imported: "src/cli/native/measured.rs",
+    },
+];
+
+const ADVICE: &str = "help: move what these files share into a module below all of them, or pass \
+    it as an argument. See rule 6 under \"Import rules\" in docs/architecture.md.";
+
+struct Exception {
+    /// The beginning of the paths of the files that may import.
+    importers: &'static str,
+    imported: &'static str,
+}
+
+/// Files of which each imports from the next. The first is repeated at the end.
+type Circle<'a> = Vec<&'a str>;
+
+#[test]
+fn no_files_import_from_each_other_in_a_circle() {
+    let mut imports = imports_of_workspace();
+    for exception in EXCEPTIONS {
+        assert!(
+            exception.closes_circle(&imports),
+            "{} is no longer in a circle with {}\n\
+            help: remove this exception here and in docs/architecture.md",
+            exception.imported,
+            exception.importers
+        );
+    }
+    for (importer, imported) in &mut imports {
+        for exception in EXCEPTIONS {
+            if importer.starts_with(exception.importers) {
+                imported.remove(exception.imported);
+            }
+        }
+    }
+    let circles = describe_circles(&imports);
+    assert!(circles.is_empty(), "\n{}\n\n{ADVICE}", circles.join("\n\n"));
+}
+
+#[test]
+fn a_planted_circle_is_found_through_aliases_and_reexports() {
+    let circles = circles_in(&[
+        ("src/lib.rs", "mod a; mod b; pub use b::B as Renamed;"),
+        ("src/a.rs", "use crate::{Renamed, b::{self}}; pub struct A;"),
+        ("src/b.rs", "mod c; pub use c::B;"),
+        ("src/b/c.rs", "pub struct B(super::super::a::A);"),
+    ]);
+    let expected = "These files form a circle:
+  src/a.rs takes `crate::Renamed` from src/b/c.rs
+  src/b/c.rs takes `super::super::a::A` from src/a.rs";
+    assert_eq!(circles, [expected]);
+}
+
+#[test]
+fn tests_comments_and_imports_from_a_parent_close_no_circle() {
+    let b = "/// [`crate::a::A`]
+        #[cfg(test)] impl<T, U> B { fn f(_: crate::a::A) {} }
+        #[cfg(test)] mod tests;
+        pub struct B(crate::Root);";
+    let circles = circles_in(&[
+        ("src/lib.rs", "mod a; mod b; struct Root(a::A);"),
+        ("src/a.rs", "pub struct A(crate::b::B);"),
+        ("src/b.rs", b),
+    ]);
+    assert!(circles.is_empty(), "{circles:?}");
+}
+
+impl Exception {
+    fn closes_circle(&self, imports: &Imports) -> bool {
+        let mut reached = BTreeSet::new();
+        let mut unvisited = vec![self.imported];
+        while let Some(file) = unvisited.pop() {
+            let Some(imported) = imports.get(file) else {
+                continue;
+            };
+            if file.starts_with(self.importers) && imported.contains_key(self.imported) {
+                return true;
+            }
+            if reached.insert(file) {
+                unvisited.extend(imported.keys().map(String::as_str));
+            }
+        }
+        false
+    }
+}
+
+/// Describes the circles of a crate that consists of these files, each with its code.
+fn circles_in(files: &[(&str, &str)]) -> Vec<String> {
+    let sources = files
+        .iter()
+        .map(|&(file, code)| (file.to_owned(), code.to_owned()))
+        .collect();
+    describe_circles(&imports_of_crate("src/lib.rs", &sources))
+}
+
+fn imports_of_workspace() -> Imports {
+    let sources = read_sources(&["src", "crates"]);
+    let is_root = |file: &&String| file.ends_with("src/lib.rs") || file.ends_with("src/main.rs");
+    let roots = sources.keys().filter(is_root);
+    roots
+        .flat_map(|file| imports_of_crate(file, &sources))
+        .collect()
+}
+
+/// Describes at least one circle of every group of files that depend on each other.
+fn describe_circles(imports: &Imports) -> Vec<String> {
+    let mut search = Search {
+        imports,
+        path: Vec::new(),
+        visited: BTreeSet::new(),
+        circles: Vec::new(),
+    };
+    for file in imports.keys() {
+        search.visit(file);
+    }
+    let describe = |circle: &Circle<'_>| {
+        let steps = circle.iter().zip(&circle[1..]).map(|(importer, imported)| {
+            let path = &imports[*importer][*imported];
+            format!("  {importer} takes `{path}` from {imported}")
+        });
+        format!("These files form a circle:\n{}", join(steps, "\n"))
+    };
+    search.circles.iter().map(describe).collect()
+}
+
+/// A depth-first search. It has found a circle when it returns to a file on its own path.
+struct Search<'a> {
+    imports: &'a Imports,
+    path: Vec<&'a str>,
+    visited: BTreeSet<&'a str>,
+    circles: Vec<Circle<'a>>,
+}
+
+impl<'a> Search<'a> {
+    fn visit(&mut self, file: &'a str) {
+        if let Some(start) = self.path.iter().position(|earlier| *earlier == file) {
+            self.circles.push([&self.path[start..], &[file]].concat());
+        } else if self.visited.insert(file) {
+            self.path.push(file);
+            for imported in self.imports[file].keys() {
+                self.visit(imported);
+            }
+            self.path.pop();
+        }
+    }
+}
