@@ -23,6 +23,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, MessageSeedKey, Network},
     scenario::Scenario,
 };
+use laggard_testkit::UnlessHalted as _;
 use plain_loop::PlainLoop;
 use w1::{KEYS, steps_for, w1};
 
@@ -361,7 +362,7 @@ impl Engine {
 impl Subject for Engine {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.simulation.scenario()) > self.simulation.position().step {
-            self.simulation.step(&mut self.facts);
+            self.simulation.step(&mut self.facts).unless_halted();
             black_box(&self.facts);
             self.facts.clear();
         }
@@ -380,7 +381,7 @@ impl WithTimeline {
 impl Subject for WithTimeline {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.0.simulation().scenario()) > self.0.position().step {
-            self.0.step_within(SimTime::MAX);
+            self.0.step_within(SimTime::MAX).unless_halted();
         }
     }
 }
@@ -447,7 +448,7 @@ fn measure_seeks() {
     let mut timeline = Timeline::new(w1(5, DELAY), Seed(42));
     let mut positions = vec![RunPosition::default()];
     while timeline.position().step < SEEK_STEPS {
-        timeline.step_within(SimTime::MAX);
+        timeline.step_within(SimTime::MAX).unless_halted();
         positions.push(timeline.position());
     }
     let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);

@@ -17,7 +17,7 @@ use laggard_history::{
     History, HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines,
     linear::{Budget, ObjectVerdict, judge},
 };
-use laggard_testkit::TestRng;
+use laggard_testkit::{TestRng, UnlessHalted as _};
 use rand::{RngExt as _, SeedableRng as _};
 
 /// The mix of operations in a history.
@@ -292,7 +292,9 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
             + (timeline.history().operations.len() as u64)
             < operations
         {
-            timeline.step_within(laggard_sim::SimTime::MAX);
+            timeline
+                .step_within(laggard_sim::SimTime::MAX)
+                .unless_halted();
         }
         let time = |judge: &mut ConsistencyChecker, timeline: &Timeline| {
             let start = Instant::now();
@@ -308,7 +310,7 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
         let first = time(&mut ConsistencyChecker::default(), &timeline);
         time(&mut judge, &timeline);
         let soon = timeline.position().time + laggard_sim::SimDuration::millis(50);
-        timeline.advance_to(soon);
+        timeline.advance_to(soon).unless_halted();
         let again = time(&mut judge, &timeline);
         let unchanged = time(&mut judge, &timeline);
         println!("{operations:>12} {first:>14.2} {again:>14.2} {unchanged:>14.3}");

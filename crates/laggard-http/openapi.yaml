@@ -58,8 +58,8 @@ x-shared:
       content: *problem
     '503': &503
       description: >-
-        the request had no effect, because too few replicas are available, a replica is down or the clock is paused. `Retry-After` says when to retry, and
-        `Prefer: wait=60` waits for the clock
+        the request had no effect, because too few replicas are available, a replica is down, the clock is paused or a flood of messages has stopped the
+        cluster. `Retry-After` says when to retry if that can help, and `Prefer: wait=60` waits for the clock
       content: *problem
     '504': &504 {description: 'the request timed out; the write may have taken effect, may do so later, or may never do so', content: *problem}
     '507': &507 {description: 'the run has reached its limit of keys or clients, the address has reached its limit of sessions, or the disk is too full for the journal to record the write', content: *problem}

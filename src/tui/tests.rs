@@ -28,6 +28,7 @@ mod explanations;
 mod feature_pairs;
 mod first_minutes;
 mod first_write;
+mod flood;
 mod footer;
 mod forecasts;
 mod frame;

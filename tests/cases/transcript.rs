@@ -16,6 +16,7 @@ use laggard_run::{
 };
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{KeyId, RunPosition, SimTime, action::SessionGuarantee, units::parse_duration};
+use laggard_testkit::UnlessHalted as _;
 
 use crate::case::Case;
 
@@ -43,7 +44,7 @@ impl Question {
         };
         let time = SimTime(parse_duration(time).expect("a time after `--at`"));
         timeline.seek(RunPosition::default());
-        timeline.advance_to(time);
+        timeline.advance_to(time).unless_halted();
         let position = timeline.position();
         timeline.seek(end);
         Self {

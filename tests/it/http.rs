@@ -6,6 +6,7 @@ mod conditions;
 mod documented;
 mod expiry;
 mod faults;
+mod flood;
 mod identity;
 mod journal;
 mod log_file;

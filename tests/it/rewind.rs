@@ -12,6 +12,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::UnlessHalted as _;
 
 fn write(at: u16, value: &str) -> Command {
     let act = KeyOperation::write(Value::text(value));
@@ -47,7 +48,7 @@ fn split_brain() -> Timeline {
             .apply(command, CommandSource::Program)
             .expect("accepted");
     }
-    timeline.advance_to(SimTime(10_000_000));
+    timeline.advance_to(SimTime(10_000_000)).unless_halted();
     timeline
         .apply(write(2, "fig"), CommandSource::Program)
         .expect("accepted");
@@ -57,7 +58,7 @@ fn split_brain() -> Timeline {
 #[test]
 fn the_run_can_be_rewound_and_branched_and_nothing_is_lost() {
     let mut timeline = split_brain();
-    timeline.advance_to(SimTime(3_000_000_000));
+    timeline.advance_to(SimTime(3_000_000_000)).unless_halted();
     let end = timeline.position();
     let facts: Vec<_> = timeline.fact_log().facts().cloned().collect();
     timeline.seek(RunPosition::default());

@@ -96,13 +96,19 @@ impl CallSearch {
             start,
             selection,
         } = &mut **replay;
-        start.take_if(|start| run.seek_time_within(*start, &mut steps));
+        start.take_if(|start| run.seek_time_within(*start, &mut steps) != Ok(false));
         for _ in 0..steps {
-            if run.position().step >= self.question.end.step || run.next_at().is_none() {
+            let is_over = run.position().step >= self.question.end.step || run.next_at().is_none();
+            let records = if is_over {
+                None
+            } else {
+                run.step_with_calls().ok()
+            };
+            let Some(records) = records else {
                 self.phase = Phase::Done(selection.notable_calls(run).into());
                 return;
-            }
-            for record in run.step_with_calls() {
+            };
+            for record in records {
                 selection.observe(record, run.simulation());
             }
         }

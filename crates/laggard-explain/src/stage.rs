@@ -71,7 +71,9 @@ pub fn resume(mut player: Player, timeline: &mut Timeline) -> StageResult {
         let failure = match progress {
             Progress::Moved | Progress::ScriptEnded => None,
             Progress::StepDone(result) => unmet::after_step(&result, timeline),
-            Progress::OutOfSteps => Some(StageFailure::of_endless_run(timeline).in_step(step)),
+            Progress::OutOfSteps | Progress::Halted(_) => {
+                Some(StageFailure::of_endless_run(timeline).in_step(step))
+            }
             Progress::Ended => {
                 return unmet::at_end(timeline).map_or(StageResult::Passed, StageResult::from);
             }

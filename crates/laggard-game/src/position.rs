@@ -135,7 +135,8 @@ impl GamePosition {
                 .map_or(timeline.beginning(), |last| last.position),
         );
         let mut reached = None;
-        while timeline.position().step < end.step && timeline.step_within(SimTime::MAX) {
+        while timeline.position().step < end.step && timeline.step_within(SimTime::MAX) == Ok(true)
+        {
             if timeline.meets(&self.run.level.reached) {
                 reached.get_or_insert(timeline.position());
             } else {

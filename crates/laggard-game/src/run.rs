@@ -88,7 +88,7 @@ impl GameRun {
     }
 
     pub(super) fn is_cut_off(&self) -> bool {
-        self.steps >= MAX_RUN_STEPS || laggard_sim::work::is_spent()
+        self.steps >= MAX_RUN_STEPS || self.timeline.halt().is_some()
     }
 
     /// The number of turns with this subject so far.
@@ -204,8 +204,10 @@ impl GameRun {
             .iter()
             .map(|ending| ending.time)
             .fold(later, SimTime::min);
-        if !target.advance(&mut self.timeline, limit) {
-            return StepOutcome::Background;
+        match target.advance(&mut self.timeline, limit) {
+            Ok(true) => {}
+            Ok(false) => return StepOutcome::Background,
+            Err(_) => return StepOutcome::Over,
         }
         let step = self.timeline.position().step;
         let facts = self
@@ -262,7 +264,7 @@ impl GameRun {
             );
             if is_release {
                 // The released message arrives before the script continues.
-                self.timeline.advance_to(position.time);
+                self.timeline.finish_instant();
             }
         }
         self.forget_overtaken_ending();

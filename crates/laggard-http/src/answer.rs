@@ -164,9 +164,12 @@ impl From<CallError> for HttpError {
             | CallError::Closed => {
                 return Self::temporary(error.to_string(), error.advice());
             }
-            CallError::PausedDuringCall | CallError::Forgotten | CallError::NoAnswer => {
-                StatusCode::GATEWAY_TIMEOUT
-            }
+            CallError::PausedDuringCall
+            | CallError::FloodedDuringCall(_)
+            | CallError::Forgotten
+            | CallError::NoAnswer => StatusCode::GATEWAY_TIMEOUT,
+            // No `Retry-After` is sent, because waiting does not end a flood.
+            CallError::Flooded(_) => StatusCode::SERVICE_UNAVAILABLE,
             CallError::InvalidText => StatusCode::BAD_REQUEST,
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,

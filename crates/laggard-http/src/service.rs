@@ -260,11 +260,11 @@ impl ClusterService {
     async fn call_within(&self, call: ExternalCall, limit: Duration) -> HttpResult<RunOperation> {
         if call.when_paused != PausedClockPolicy::Advance {
             let mut snapshots = self.handle.snapshots.clone();
-            let is_running = |snapshot: &Arc<Snapshot>| snapshot.clock.is_running();
-            if timeout(limit, snapshots.wait_for(is_running))
-                .await
-                .is_err()
-            {
+            // A flooded cluster will not run again, so it refuses the call at once.
+            let is_ready = |snapshot: &Arc<Snapshot>| {
+                snapshot.clock.is_running() || snapshot.flood().is_some()
+            };
+            if timeout(limit, snapshots.wait_for(is_ready)).await.is_err() {
                 return Err(CallError::ClockPaused.into());
             }
         }

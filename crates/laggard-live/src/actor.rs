@@ -508,6 +508,11 @@ impl Actor {
             .session
             .journal_failure
             .clone_from(&self.journal.failure);
+        if let Some(flood) = snapshot.flood()
+            && publish.borrow().flood().is_none()
+        {
+            warn!(%flood, "a flood has stopped the run");
+        }
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
 

@@ -222,6 +222,8 @@ pub enum CaptionKind {
     StaleCacheEntry(KeyId),
     /// The user's program has failed at this replica.
     ProgramFailed(NodeId),
+    /// So many messages are in flight that the run has stopped.
+    Flooded,
     /// A workload has made all the events that the run remembers.
     Workload,
     /// Too much happens for each event to get a caption.

@@ -16,7 +16,7 @@ use difference::DifferenceWatch;
 use laggard_preset::{ChangeError, WithChanges as _};
 use laggard_run::{CannotTravel, Timeline};
 use laggard_sim::{
-    KeyId, RunPosition, SimTime,
+    Halt, KeyId, RunPosition, SimTime,
     action::Condition,
     scenario::{PresetChange, Scenario},
 };
@@ -143,6 +143,11 @@ impl ComparisonRun {
         self.beginning != main_run.beginning()
     }
 
+    /// Returns true if a flood has halted the other run, so that it cannot keep the main run's time.
+    pub(crate) fn is_flooded(&self) -> bool {
+        self.replay.run.halt() == Some(Halt::Flooded)
+    }
+
     /// Returns the time of the other run's next event, or `None` if no event will change what is
     /// shown.
     pub(crate) fn wakes_at(&self) -> Option<SimTime> {
@@ -184,10 +189,12 @@ impl ComparisonRun {
 
         let position_before = self.replay.run.position();
         let generation_before = self.replay.run.generation();
-        let has_arrived = match self.with {
+        let progress = match self.with {
             CompareWith::Branch(_) => self.follow_branch(main_run, &mut steps),
             CompareWith::Change(_) => self.repeat_commands(main_run, &mut steps),
         };
+        // The main run must not wait for a run that has halted.
+        let has_arrived = progress.unwrap_or(true);
 
         let has_gone_back = self.replay.run.position() < position_before
             || self.replay.run.generation() != generation_before;
@@ -264,7 +271,7 @@ impl ComparisonRun {
     }
 
     /// Moves a branch to the same step as the main run, or to the same time after the fork point.
-    fn follow_branch(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
+    fn follow_branch(&mut self, main_run: &Timeline, steps: &mut usize) -> Result<bool, Halt> {
         let here = main_run.position();
         if here <= self.fork_point(main_run) {
             self.replay.run.seek_within(here, steps)
@@ -275,7 +282,7 @@ impl ComparisonRun {
 
     /// Repeats the main run's new commands and advances to its playhead. Deducts the work from
     /// `steps`, and returns false if they run out.
-    fn repeat_commands(&mut self, main_run: &Timeline, steps: &mut usize) -> bool {
+    fn repeat_commands(&mut self, main_run: &Timeline, steps: &mut usize) -> Result<bool, Halt> {
         let log = &main_run.log()[..main_run.applied_commands()];
         let playhead = main_run.position();
         self.replay.retain(main_run);
@@ -289,7 +296,8 @@ impl ComparisonRun {
             timed.follow_as_written();
             match self.replay.repeat_changed(&timed, playhead.time, steps) {
                 Ok(()) => {}
-                Err(ReplayDelay::OutOfSteps) => return false,
+                Err(ReplayDelay::OutOfSteps) => return Ok(false),
+                Err(ReplayDelay::Halted(halt)) => return Err(halt),
                 Err(ReplayDelay::Until(time)) => {
                     self.waits_until = Some(time);
                     break;

@@ -84,8 +84,7 @@ impl Forecast {
             if awaited.is_none() && !has_outcome_to_predict(&copy) {
                 break;
             }
-            let has_stepped = copy.step_within(limit);
-            if !has_stepped {
+            if copy.step_within(limit) != Ok(true) {
                 break;
             }
             // A delivery comes before its effects.

@@ -229,7 +229,8 @@ fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> 
             goal_cost += check_cost(&goal.reached, timeline);
         }
         match player.make_move(timeline) {
-            Progress::Moved | Progress::OutOfSteps => {}
+            Progress::Moved => {}
+            Progress::OutOfSteps | Progress::Halted(_) => return Err(MissedGoal::TooLong),
             Progress::StepDone(result) => {
                 if let Some(why) = describe_failure(&result, timeline) {
                     return Err(MissedGoal::StepFailed {

@@ -19,6 +19,7 @@ mod clock;
 mod completion;
 mod diagnoses;
 mod external_calls;
+mod halt;
 mod lesson;
 mod program;
 #[cfg(not(target_family = "wasm"))]
@@ -237,8 +238,8 @@ impl Laboratory {
 
     fn execute(&mut self, request: LaboratoryRequest) {
         use LaboratoryRequest as Request;
-        if self.is_blocked_by_failure(&request) {
-            return self.notify(StatusMessage::ProgramFailed);
+        if let Some(refusal) = self.refusal_at_halt(&request) {
+            return self.notify(refusal);
         }
         // A command or a jump ends `Request::KeepProblem`, but a change of the clock does not.
         if request.changes_the_run() && !request.only_sets_the_clock() {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::{LoggedCommand, Timeline};
-use laggard_sim::{Fact, RunPosition, Seed, SimTime, Simulation};
+use laggard_sim::{Fact, Halt, RunPosition, Seed, SimTime, Simulation};
 
 /// A replayer that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
@@ -86,17 +86,18 @@ impl Replayer {
     }
 
     /// Performs the next step of `timeline`, and replaces `facts` by those of that step.
-    pub(crate) fn step(&mut self, timeline: &Timeline, facts: &mut Vec<Fact>) {
+    pub(crate) fn step(&mut self, timeline: &Timeline, facts: &mut Vec<Fact>) -> Result<(), Halt> {
         facts.clear();
         let Some(logged) = self.next_command(timeline) else {
-            self.simulation.step(facts);
-            return;
+            self.simulation.step(facts)?;
+            return Ok(());
         };
         self.simulation.advance_clock(logged.position.time);
         let repeated = self.simulation.apply(&logged.command, facts);
         debug_assert!(repeated.is_ok(), "a logged command is accepted again");
         self.cursor += 1;
         self.last_command = Some(logged.clone());
+        Ok(())
     }
 
     fn next_command<'a>(&self, timeline: &'a Timeline) -> Option<&'a LoggedCommand> {

@@ -53,7 +53,7 @@ use laggard_run::{
     check::{ForecastResult, run_history::RunHistory},
 };
 use laggard_sim::{
-    ClientId, ClusterView, KeyId, LazyValue, NodeId, RunPosition, Seed, SimTime,
+    ClientId, ClusterView, Flood, KeyId, LazyValue, NodeId, RunPosition, Seed, SimTime,
     action::{KeyOperation, RoutingPolicy},
     data::{Version, VersionVector},
     scenario::{Drawing, Scenario},
@@ -184,6 +184,11 @@ pub enum ComparisonKind {
 }
 
 impl Snapshot {
+    /// Describes the flood of messages at which the run has stopped, if it has.
+    pub fn flood(&self) -> Option<Flood> {
+        self.run.simulation().flood()
+    }
+
     /// Returns what the table of settings needs to describe this run. The first client is selected.
     pub fn setting_context(&self) -> settings::Context<'_> {
         settings::Context {

@@ -161,7 +161,7 @@ impl<'a> Experiment<'a> {
             match player.advance(&mut timeline, &mut budget) {
                 Progress::Moved => {}
                 Progress::ScriptEnded | Progress::Ended => return Ok(timeline),
-                Progress::OutOfSteps => break,
+                Progress::OutOfSteps | Progress::Halted(_) => break,
                 Progress::StepDone(step) => {
                     if let Some(why) = step.failed {
                         return Err(self.failure_on(step.line, why.to_string()));

@@ -281,8 +281,7 @@ fn play(
 /// Returns true if [`run`] stopped this timeline at its limit of steps or of [`work`], because messages piled up,
 /// or because its program failed.
 pub fn is_cut_off(timeline: &Timeline) -> bool {
-    let simulation = timeline.simulation();
-    simulation.performed_steps() >= MAX_STEPS || simulation.is_halted() || work::is_spent()
+    timeline.simulation().performed_steps() >= MAX_STEPS || timeline.halt().is_some()
 }
 
 /// Returns the average number of operations that the workload submits in [`run`]. Steps that wait
@@ -352,11 +351,10 @@ pub fn replay(
 fn cut_off(timeline: &Timeline) -> Verdict {
     let at = timeline.position().time;
     let simulation = timeline.simulation();
-    if simulation.is_flooded() {
-        let count = simulation.messages().count();
+    if let Some(flood) = simulation.flood() {
+        let remedy = flood.remedy();
         return Verdict::Unknown(format!(
-            "the run was cut off at {at} with {count} messages in flight, because replicas send \
-             them faster than the links deliver them"
+            "the run was cut off at {at}, because {flood}; {remedy}"
         ));
     }
     if work::is_spent() {
@@ -493,9 +491,10 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         for (number, expectation) in (1..).zip(&scenario.expect) {
             let verdict = is_complete.then(|| self.timeline.judge(&expectation.condition));
             is_complete &= !work::is_spent();
-            let verdict = verdict
-                .filter(|_| is_complete)
-                .unwrap_or_else(|| cut_off(&self.timeline));
+            let verdict = match verdict {
+                Some(verdict) if is_complete => verdict,
+                _ => cut_off(&self.timeline),
+            };
             if !verdict.holds() {
                 let is_required =
                     !is_complete || breaks_requirement(&expectation.condition, &self.timeline);
@@ -543,7 +542,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
 
     /// Returns how many more steps the run may take, which is none once it is halted or out of work.
     fn steps_left(&self) -> u64 {
-        if self.timeline.simulation().is_halted() || work::is_spent() {
+        if self.timeline.halt().is_some() {
             return 0;
         }
         let performed = self.timeline.simulation().performed_steps();
@@ -552,7 +551,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
 
     /// Plays the end of the run. A run that is cut off still stops its workload.
     fn finish(&mut self) {
-        while matches!(self.play_on(), Progress::OutOfSteps) {
+        while matches!(self.play_on(), Progress::OutOfSteps | Progress::Halted(_)) {
             self.player.give_up_waiting(&self.timeline);
         }
         self.facts.deliver(&self.timeline);

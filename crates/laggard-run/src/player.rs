@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    SimDuration, SimTime,
+    Halt, SimDuration, SimTime,
     action::{Command, Condition, WorkloadSwitch},
     protocol::program::ProgramPolicy,
     work,
@@ -45,7 +45,7 @@ const RECORDING_WORK: u64 = 3;
 /// loop {
 ///     match player.advance(&mut timeline, &mut budget) {
 ///         Progress::Ended => break,
-///         Progress::OutOfSteps => panic!("the run is too long"),
+///         Progress::OutOfSteps | Progress::Halted(_) => panic!("the run is too long"),
 ///         _ => {}
 ///     }
 /// }
@@ -82,8 +82,10 @@ pub enum Progress {
     ScriptEnded,
     /// The run has ended.
     Ended,
-    /// Nothing was done, because the budget or the limit on [`work`] is spent, or the run is [halted](laggard_sim::Simulation::is_halted).
+    /// Nothing was done, because the budget is spent.
     OutOfSteps,
+    /// The run has to wait, but cannot go on.
+    Halted(Halt),
 }
 
 impl Player {
@@ -145,7 +147,7 @@ impl Player {
     /// After [`Progress::OutOfSteps`], a call with a new budget resumes the run.
     pub fn advance(&mut self, timeline: &mut Timeline, budget: &mut u64) -> Progress {
         let is_waiting = self.is_waiting(timeline);
-        if is_waiting && (*budget == 0 || timeline.simulation().is_halted() || work::is_spent()) {
+        if is_waiting && *budget == 0 {
             return Progress::OutOfSteps;
         }
         let before = timeline.simulation().performed_steps();
@@ -162,8 +164,10 @@ impl Player {
     /// [`Progress::OutOfSteps`].
     pub fn make_move(&mut self, timeline: &mut Timeline) -> Progress {
         if let Some(target) = &self.target {
-            if approach(target, timeline, self.stride) {
-                self.target = None;
+            match approach(target, timeline, self.stride) {
+                Ok(true) => self.target = None,
+                Ok(false) => {}
+                Err(halt) => return Progress::Halted(halt),
             }
             return Progress::Moved;
         }
@@ -187,9 +191,13 @@ impl Player {
             }
             PlayerState::Answers => {
                 work::spend(RECORDING_WORK);
-                if !expects_answers(timeline) || !timeline.step_within(SimTime::MAX) {
-                    self.state = PlayerState::Ended;
-                    return Progress::Ended;
+                match await_next_answer(timeline) {
+                    Ok(true) => {}
+                    Ok(false) => {
+                        self.state = PlayerState::Ended;
+                        return Progress::Ended;
+                    }
+                    Err(halt) => return Progress::Halted(halt),
                 }
             }
             PlayerState::Ended => return Progress::Ended,
@@ -271,9 +279,24 @@ fn expects_answers(timeline: &Timeline) -> bool {
     timeline.simulation().operations_with_timeout() > 0
 }
 
+/// Takes a step if an operation is still sure to end. Returns false if none is.
+fn await_next_answer(timeline: &mut Timeline) -> Result<bool, Halt> {
+    if !expects_answers(timeline) {
+        return Ok(false);
+    }
+    match timeline.halt() {
+        Some(halt) => Err(halt),
+        None => timeline.step_within(SimTime::MAX),
+    }
+}
+
 /// Takes up to `stride` steps towards a pending `target`, or passes over the quiet time before it.
 /// Returns true if the target is then reached or missed.
-pub fn approach(target: &RunTarget, timeline: &mut Timeline, stride: usize) -> bool {
+///
+/// # Errors
+///
+/// Stops early if the [wait cannot go on](Timeline::halt), and returns why.
+pub fn approach(target: &RunTarget, timeline: &mut Timeline, stride: usize) -> Result<bool, Halt> {
     let quiet_until = target.is_unmoved_by_quiet_time().then(|| target.limit());
     let until = match target {
         RunTarget::Time(_) | RunTarget::Moment(_) => target.limit(),
@@ -281,18 +304,19 @@ pub fn approach(target: &RunTarget, timeline: &mut Timeline, stride: usize) -> b
     };
     for _ in 0..stride {
         if let Some(end) = quiet_until
+            && !work::is_spent()
             && timeline.pass_quiet_time(end)
         {
             break;
         }
-        let has_stepped = target.advance(timeline, until);
+        let has_stepped = target.advance(timeline, until)?;
         work::spend(RECORDING_WORK);
         if target.state(timeline).is_decided() {
-            return true;
+            return Ok(true);
         }
-        if !has_stepped || timeline.simulation().program_failure().is_some() || work::is_spent() {
+        if !has_stepped {
             break;
         }
     }
-    false
+    Ok(false)
 }

@@ -9,9 +9,10 @@ use std::sync::Arc;
 
 pub use awaited_event::AwaitedEvent;
 use laggard_sim::{
-    ClientId, CommandError, OperationId, RunPosition, SimDuration, SimTime,
+    ClientId, CommandError, Halt, OperationId, RunPosition, SimDuration, SimTime,
     action::{ClientOperation, Command, Condition, ReadCondition},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
+    work,
 };
 use serde::{Deserialize, Serialize};
 pub use step_parts::{
@@ -322,7 +323,7 @@ impl RunTarget {
             match self.state(&fork) {
                 TargetState::Reached => return Some(fork.position().time),
                 TargetState::Missed => return None,
-                TargetState::Pending => self.advance(&mut fork, self.limit()),
+                TargetState::Pending => self.advance(&mut fork, self.limit()).ok()?,
             };
         }
         None
@@ -331,7 +332,14 @@ impl RunTarget {
     /// Performs the next step of the timeline if it is due by `stop`. Otherwise advances the clock
     /// to `stop` and returns false. It stops sooner at a time that the target's condition names, so
     /// that the end of a wait does not depend on how often its driver looks.
-    pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
+    ///
+    /// # Errors
+    ///
+    /// Does nothing if the [wait cannot go on](Timeline::halt), and returns why.
+    pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> Result<bool, Halt> {
+        if work::is_spent() {
+            return Err(Halt::OutOfWork);
+        }
         let mut stop = stop.min(self.limit());
         if let Self::Condition { condition, .. } = self
             && let Some(time) = step_parts::next_named_time(condition, timeline.position().time)
@@ -340,11 +348,11 @@ impl RunTarget {
         }
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
             && timeline.next_at().is_none_or(|next| next >= moment.time));
-        if !is_there && timeline.step_within(stop) {
-            return true;
+        if !is_there && timeline.step_within(stop)? {
+            return Ok(true);
         }
         timeline.rest_until(stop);
-        false
+        Ok(false)
     }
 }
 

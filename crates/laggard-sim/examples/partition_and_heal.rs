@@ -49,7 +49,9 @@ fn main() -> Result<(), CommandError> {
     let mut facts = Vec::new();
     for (title, command) in steps {
         simulation.apply(&command, &mut facts)?;
-        simulation.advance_by(SimDuration::secs(1), &mut facts);
+        simulation
+            .advance_by(SimDuration::secs(1), &mut facts)
+            .expect("so few messages are no flood");
         println!("{title:<22}{}", describe_replicas(&simulation, color));
     }
 

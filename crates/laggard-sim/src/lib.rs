@@ -20,10 +20,10 @@
 //! simulation.apply(&Command::write(ann, color, Value::text("green")), &mut facts)?;
 //!
 //! // The write needs 80 ms to reach Lima.
-//! simulation.advance_by(SimDuration::millis(50), &mut facts);
+//! simulation.advance_by(SimDuration::millis(50), &mut facts).expect("no flood");
 //! assert!(simulation.held(lima, color).is_empty());
 //!
-//! simulation.advance_by(SimDuration::millis(50), &mut facts);
+//! simulation.advance_by(SimDuration::millis(50), &mut facts).expect("no flood");
 //! assert_eq!(simulation.held(lima, color).versions()[0].value, Value::text("green"));
 //! assert!(simulation.converged());
 //! # Ok::<(), laggard_sim::CommandError>(())
@@ -80,10 +80,10 @@ pub use base::{
 pub use sim::injected_bug;
 pub use sim::{
     BlockedBy, ClientView, ClusterView, CommandError, ConnectedReplicas, ConvergenceBlocker,
-    DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, HeldBackView,
-    HintView, IdleMessage, IdleTraffic, IsDispensable, LinkCut, LinksView, MemberError, MemberView,
-    MentionForm, MessageDescription, MessageSignature, MessageView, MonitoredLag, NodeStatus,
-    OperationOutcome, PatroniStatus, Phrase, PhrasePart, RegionView, ReplicaView, RingView,
-    Simulation, SqlServerView, StreamView, SubmittedOperation, TransferKind, TransferView,
-    UpstreamView, WordKind, WordMark, WriteMention, client_name, in_prose,
+    DisplayNames, DropReason, EventKind, EventQueue, FORGOTTEN_VERSION, Fact, Flood, FloodKind,
+    Halt, HeldBackView, HintView, IdleMessage, IdleTraffic, IsDispensable, LinkCut, LinksView,
+    MemberError, MemberView, MentionForm, MessageDescription, MessageSignature, MessageView,
+    MonitoredLag, NodeStatus, OperationOutcome, PatroniStatus, Phrase, PhrasePart, RegionView,
+    ReplicaView, RingView, Simulation, SqlServerView, StreamView, SubmittedOperation, TransferKind,
+    TransferView, UpstreamView, WordKind, WordMark, WriteMention, client_name, in_prose,
 };

@@ -13,6 +13,7 @@
 //!
 //! ```text
 //! simulation   the state; `new`, `step` and `advance_to`
+//! halt         why a run takes no further step
 //! commands     `apply`: checks a command and performs it
 //! queries      questions about the present state
 //! view         the whole cluster as plain data
@@ -37,6 +38,8 @@ mod clients;
 mod commands;
 mod convergence;
 mod fact;
+mod halt;
+mod halt_reason;
 #[cfg(debug_assertions)]
 pub mod injected_bug;
 mod members;
@@ -55,6 +58,7 @@ pub use commands::error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub(crate) use convergence::brings_new_data;
 pub use fact::Fact;
+pub use halt_reason::{Flood, FloodKind, Halt};
 pub use members::{
     error::MemberError,
     transfer_state::TransferKind,

@@ -6,22 +6,41 @@
 //! those. One unit is about as much as one step of a copy that records nothing.
 //!
 //! A limit stops nothing by itself. Once it [is spent](is_spent), [`Simulation::settled`] says "no"
-//! without looking ahead, and loops that wait should end. The caller must then discard what it was
-//! computing.
+//! without looking ahead, and every wait ends with [`Halt::OutOfWork`]. The caller must then discard
+//! what it was computing.
 //!
 //! [`Simulation::settled`]: crate::Simulation::settled
+//! [`Halt::OutOfWork`]: crate::Halt::OutOfWork
 
 use std::cell::Cell;
 
 thread_local! {
     /// The units that are left. Without a limit, they never run out.
     static LEFT: Cell<u64> = const { Cell::new(u64::MAX) };
+    /// The units that are left before [`panic_after`] strikes.
+    static LEFT_BEFORE_PANIC: Cell<u64> = const { Cell::new(u64::MAX) };
 }
 
 /// Counts work that was done.
 #[inline]
 pub fn spend(units: u64) {
     LEFT.set(LEFT.get().saturating_sub(units));
+    if cfg!(debug_assertions) {
+        LEFT_BEFORE_PANIC.set(LEFT_BEFORE_PANIC.get().saturating_sub(units));
+        assert!(!is_overdrawn(), "the test has exceeded its limit on work");
+    }
+}
+
+/// Makes any work on this thread panic once `units` more have been done, so that a test fails where
+/// it would hang. Unlike [`limited`], this changes no result. It needs debug assertions.
+pub fn panic_after(units: u64) {
+    LEFT_BEFORE_PANIC.set(units);
+}
+
+/// Returns true if the limit of [`panic_after`] has been reached.
+#[inline]
+pub fn is_overdrawn() -> bool {
+    LEFT_BEFORE_PANIC.get() == 0
 }
 
 /// Returns true if the innermost limit has been reached.

@@ -3,6 +3,7 @@
 
 mod cluster;
 pub mod generate;
+mod limits;
 pub mod programs;
 mod random_preset;
 mod scenarios;
@@ -10,7 +11,13 @@ mod workload;
 
 pub use cluster::{Cluster, Name, Request, Run, values};
 pub use generate::for_draws;
-pub use laggard_testkit_core::*;
+pub use laggard_testkit_core::{
+    TestRng, expect_at_least, lesson_names, missing, preset_names, preset_text, repository, runs,
+    sampled,
+};
+pub use limits::{
+    UnlessHalted, WORK_OF_CASE, limit_work_of_case, proptest_config, rng, sample, seeds,
+};
 pub use random_preset::{
     condition_settings, random_preset, random_preset_with_any_steps, step_settings,
 };

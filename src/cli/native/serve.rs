@@ -12,7 +12,7 @@ use super::sample_requests::sample_requests;
 use laggard_live::{
     AccessCodes, ActorHandle, AutoPause, ClockMode, ClockState, EndedSession, JournalFile,
     JournalFolder, JournalReadError, JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun,
-    ServerInfo, StatePart, class::participants::Classroom, spawn_with_journal,
+    ServerInfo, StatePart, StatusMessage, class::participants::Classroom, spawn_with_journal,
 };
 use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
@@ -88,6 +88,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
         ));
         flush();
         tokio::spawn(print_journal_failures(handle.clone()));
+        tokio::spawn(print_flood(handle.clone()));
         server.answer(handle, class).await
     };
 
@@ -200,6 +201,18 @@ async fn print_journal_failures(mut handle: ActorHandle) {
             print_error(&format!("warning: {failure}"));
             printed.push(failure);
         }
+    }
+}
+
+/// Prints why the cluster has stopped, if a flood stops it.
+async fn print_flood(mut handle: ActorHandle) {
+    let flooded = handle
+        .snapshots
+        .wait_for(|snapshot| snapshot.flood().is_some());
+    if let Ok(snapshot) = flooded.await
+        && let Some(flood) = snapshot.flood()
+    {
+        print_error(&format!("warning: {}", StatusMessage::Flooded(flood)));
     }
 }
 

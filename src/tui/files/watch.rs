@@ -16,7 +16,7 @@ use std::{
 use laggard_live::{LaboratoryRequest, ReloadReport, Snapshot};
 use laggard_preset::{ReportLine, WithChanges as _, document::read_bytes};
 use laggard_run::Timeline;
-use laggard_sim::{KeyId, Seed, SimTime, protocol::program::Program, scenario::Scenario};
+use laggard_sim::{KeyId, Seed, protocol::program::Program, scenario::Scenario};
 
 use crate::{
     presets::{UnsuitablePreset, find_preset},
@@ -177,11 +177,7 @@ fn with_program(scenario: Scenario, program: &Arc<dyn Program>) -> Result<Scenar
 /// Fails if the program cannot even start its replicas, as with a syntax error.
 fn check_start(scenario: &Arc<Scenario>, seed: Seed) -> Result<(), Mistake> {
     let mut timeline = Timeline::new(Arc::clone(scenario), seed);
-    while timeline.simulation().program_failure().is_none() {
-        if !timeline.step_within(SimTime::ZERO) {
-            break;
-        }
-    }
+    timeline.finish_instant();
     let Some(failure) = timeline.simulation().program_failure() else {
         return Ok(());
     };

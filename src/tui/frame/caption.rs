@@ -4,6 +4,7 @@
 //! The caption shows the story, a sentence or the goal of a lesson, or else the latest event of the
 //! run. The response to a key and the countdown of a wait take its second row.
 
+use laggard_sim::FloodKind;
 use std::slice::from_ref;
 
 use laggard_explain::cause::short_name;
@@ -64,7 +65,7 @@ pub(crate) struct Caption<'a> {
 enum CaptionLayout {
     /// All parts share the usual rows.
     Compact,
-    /// The headline is the story of a lesson, and the advice has a row below it.
+    /// The headline is the story of a lesson or a flood, and the advice has a row below it.
     Story,
     /// The lead is the failure of a program, and the rest is its line of code.
     Failure,
@@ -89,6 +90,9 @@ impl<'a> Caption<'a> {
         }
         if let Some(replay) = &snapshot.session.replay_status {
             return Self::plain(styles, replay, "Press any key to stop it.");
+        }
+        if let Some(caption) = Self::of_flood(styles, snapshot) {
+            return caption;
         }
         if let Some(caption) = Self::of_picked_link(ui, snapshot) {
             return caption;
@@ -186,6 +190,23 @@ impl<'a> Caption<'a> {
                 format!("The run has stopped at {replica}. {remedy}, or press , to step back.")
             }),
             ..Self::of_headline(ui.styles(), headline)
+        })
+    }
+
+    /// Returns the caption of a run that a flood has stopped, with the keys that prevent the flood.
+    fn of_flood(styles: Styles<'a>, snapshot: &Snapshot) -> Option<Self> {
+        let advice = match snapshot.flood()?.kind {
+            FloodKind::Retransmission => "Press K, and switch retransmission off.",
+            FloodKind::AntiEntropy => {
+                "Press K and run anti-entropy less often. Then press R to start over."
+            }
+            FloodKind::Messages => "Press K and lower the latency. Then press R to start over.",
+            FloodKind::Timers => "Open the preset with a lower rate of operations.",
+        };
+        Some(Self {
+            layout: CaptionLayout::Story,
+            advice: Some(advice.to_owned()),
+            ..Self::of_headline(styles, snapshot.caption().into())
         })
     }
 

@@ -209,7 +209,7 @@ pub(crate) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
 }
 
 pub(crate) fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    if ui.exercise.is_active() || snapshot.program_failure().is_some() {
+    if ui.exercise.is_active() || snapshot.run.halt().is_some() {
         return None;
     }
     if is_before_script(snapshot)

@@ -406,6 +406,15 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);
         }
+        SidePanel::Closed if ui.view == View::Replicas && snapshot.flood().is_some() => {
+            let actions = [
+                Action::Settings,
+                Action::StartOver,
+                Action::StepBack,
+                Action::Undo,
+            ];
+            hints.add_all(&actions, snapshot);
+        }
         SidePanel::Closed if ui.view == View::Replicas && snapshot.program_failure().is_some() => {
             hints.add(Action::Inspect, "its data");
             hints.add_all(&[Action::StepBack, Action::Undo, Action::Quit], snapshot);

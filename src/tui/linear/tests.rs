@@ -216,7 +216,10 @@ fn a_wait_gives_up_when_messages_pile_up() {
     let text = "title: Slow links\nsystem: redis";
     let scenario = scenario(text);
     let text = transcript(scenario, "set latency 30d\nwait 10d");
-    assert!(text.contains("faster than the links"), "{text}");
+    assert!(
+        text.contains("messages are in flight; lower the latency"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -141,13 +141,14 @@ impl StatusArea {
         if *number != self.seen_notification {
             self.seen_notification = *number;
             self.shown_at = None;
-            self.line = message.as_ref().map(|message| {
-                if message.is_error() {
-                    StatusLine::Refused(Refusal::Other(message.to_string()))
-                } else {
-                    StatusLine::Reported(message.clone())
+            self.line = match message {
+                // The caption tells of a flood for as long as it lasts.
+                None | Some(StatusMessage::Flooded(_)) => None,
+                Some(error) if error.is_error() => {
+                    Some(StatusLine::Refused(Refusal::Other(error.to_string())))
                 }
-            });
+                Some(report) => Some(StatusLine::Reported(report.clone())),
+            };
             // The actor's own message replaces the confirmation.
             if message.is_some() {
                 self.pending = None;

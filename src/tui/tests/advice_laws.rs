@@ -7,6 +7,7 @@ use laggard_sim::{
     EventKind, NodeId, SimDuration,
     action::{AntiEntropySchedule, Command, KeyOperation},
 };
+use laggard_testkit::UnlessHalted as _;
 
 use super::{
     driver::Driver,
@@ -37,7 +38,8 @@ const PATIENCE: SimDuration = SimDuration::secs(300);
 /// Returns a copy of the run in which time has passed without a command.
 fn later(snapshot: &Snapshot) -> Timeline {
     let mut run = snapshot.run.copy(None);
-    run.advance_to(run.position().time + PATIENCE);
+    run.advance_to(run.position().time + PATIENCE)
+        .unless_halted();
     run
 }
 
@@ -102,7 +104,8 @@ fn announces_the_first_repair(snapshot: &Snapshot) -> Verdict {
     let announced = snapshot.coming_repair().ok_or("no repair")?;
     let mut run = snapshot.run.copy(None);
     let start = run.position();
-    run.advance_to(start.time + announced.arrives_in);
+    run.advance_to(start.time + announced.arrives_in)
+        .unless_halted();
     let mut carrier = None;
     let mut repairs = Vec::new();
     run.fact_log()

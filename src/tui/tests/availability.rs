@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{Command, ConsistencyLevel, HealTarget, SettingChange},
     net::PartitionShape,
 };
-use laggard_testkit::built_in;
+use laggard_testkit::{UnlessHalted as _, built_in};
 
 use super::driver::{Driver, favourite_colour};
 
@@ -51,7 +51,9 @@ fn apply(timeline: &mut Timeline, command: Command) {
 }
 
 fn wait(timeline: &mut Timeline, duration: SimDuration) {
-    timeline.advance_to(timeline.position().time + duration);
+    timeline
+        .advance_to(timeline.position().time + duration)
+        .unless_halted();
 }
 
 fn cut_off(replicas: &[usize]) -> Command {

@@ -16,7 +16,7 @@ use laggard_sim::{
 use laggard_support::text::join;
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use laggard_testkit::{
-    built_in, expect_at_least, for_draws,
+    UnlessHalted as _, built_in, expect_at_least, for_draws,
     programs::{Gossip, Register, Tampered, Template, with_program},
     runs, scenario,
 };
@@ -89,7 +89,7 @@ fn steps_until(run: &Timeline, end: RunPosition) -> Vec<Step> {
     let mut steps = Vec::new();
     let mut versions = Vec::new();
     let mut sent = BTreeMap::new();
-    while run.position().step < end.step && run.step_within(SimTime::MAX) {
+    while run.position().step < end.step && run.step_within(SimTime::MAX).unless_halted() {
         let position = run.position();
         let mut delivery = None;
         run.fact_log()

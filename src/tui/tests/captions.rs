@@ -13,13 +13,13 @@ use laggard_live::{
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    CacheId, EventKind, KeyId, LinkCut, NodeId, OperationId, OperationOutcome, SimDuration,
+    CacheId, EventKind, Halt, KeyId, LinkCut, NodeId, OperationId, OperationOutcome, SimDuration,
     action::NodeStatus,
     data::KeyState,
     protocol::{MembershipEvent, ReplicaRole},
 };
 use laggard_support::text::capitalize;
-use laggard_testkit::{expect_at_least, sample, scenario};
+use laggard_testkit::{UnlessHalted as _, expect_at_least, sample, scenario};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -318,7 +318,7 @@ impl Judge<'_> {
         let due = ahead.position().time + left;
         let versions = self.operation(write).versions();
         let version = versions.last().expect("an accepted write");
-        while ahead.step_within(due) {
+        while ahead.step_within(due).unless_halted() {
             if ahead.simulation().held(node, version.key).contains(version) {
                 return ahead.position().time == due;
             }
@@ -442,7 +442,7 @@ impl Judge<'_> {
         if let Some(left) = self.snapshot.time_until_success(operation.op) {
             let mut ahead = self.snapshot.run.copy(None);
             let due = ahead.position().time + left;
-            ahead.advance_to(due);
+            ahead.advance_to(due).unless_halted();
             let later = ahead
                 .history()
                 .operation(operation.op)
@@ -468,7 +468,8 @@ impl Judge<'_> {
             .run
             .simulation()
             .clone()
-            .advance_to(deadline, &mut facts);
+            .advance_to(deadline, &mut facts)
+            .unless_halted();
         let is_hopeless = wait.answers.is_some_and(|count| count.too_few.is_some());
         facts.iter().any(|fact| match &fact.kind {
             EventKind::Answered { op, outcome } if *op == operation.op => {
@@ -789,6 +790,15 @@ impl Judge<'_> {
         self.snapshot.run.ledger().anomalies().of(kind).is_some()
     }
 
+    fn is_true_of_lost_message(&self, op: OperationId) -> bool {
+        let operation = self.operation(op);
+        let denies_write = self.lead.ends_with("nothing was written.");
+        !self.is_acknowledged(op)
+            && (operation.answer.is_some() || self.is_true_of_wait(operation))
+            && (operation.accepted.is_none() || !denies_write)
+            && (operation.accepted.is_some() || !self.lead.contains("took effect"))
+    }
+
     fn is_true(&self, kind: CaptionKind) -> bool {
         let snapshot = self.snapshot;
         match kind {
@@ -841,14 +851,7 @@ impl Judge<'_> {
                 self.operation(op).answer.is_some() && !self.is_acknowledged(op)
             }
             CaptionKind::Retry(op) => self.is_true_of_retry(self.operation(op)),
-            CaptionKind::MessageLost(op) => {
-                let operation = self.operation(op);
-                let denies_write = self.lead.ends_with("nothing was written.");
-                !self.is_acknowledged(op)
-                    && (operation.answer.is_some() || self.is_true_of_wait(operation))
-                    && (operation.accepted.is_none() || !denies_write)
-                    && (operation.accepted.is_some() || !self.lead.contains("took effect"))
-            }
+            CaptionKind::MessageLost(op) => self.is_true_of_lost_message(op),
             CaptionKind::ReadBack(op) => self.is_acknowledged(op),
             CaptionKind::CountedTwice => self.has_anomaly(AnomalyKind::CountedTwice),
             CaptionKind::LostWrite(Some(write)) => self.is_true_of_loss(write),
@@ -887,6 +890,7 @@ impl Judge<'_> {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
             }
             CaptionKind::ProgramFailed(_) => unreachable!("no preset runs a program"),
+            CaptionKind::Flooded => snapshot.run.halt() == Some(Halt::Flooded),
             CaptionKind::Workload => self.snapshot.run.simulation().has_had_workload(),
             CaptionKind::Busy { has_anomalies } => self.is_true_of_totals(has_anomalies),
         }

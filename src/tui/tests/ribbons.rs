@@ -10,7 +10,7 @@ use laggard_term::{
     platform::events::{KeyCode, MouseButton, MouseEventKind},
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
-use laggard_testkit::{built_in, scenario};
+use laggard_testkit::{UnlessHalted as _, built_in, scenario};
 use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{buffer::Buffer, layout::Rect, style::Color, widgets::StatefulWidget};
 
@@ -276,7 +276,9 @@ fn under_load_a_frame_changes_only_the_newest_columns() {
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {
-        timeline.advance_to(SimTime(10_100_000_000 + frame * 15_000_000));
+        timeline
+            .advance_to(SimTime(10_100_000_000 + frame * 15_000_000))
+            .unless_halted();
         let snapshot = series.take(&timeline, KeyId(0));
         ui.assign_colours(&snapshot);
         let (buffer, _) = render(&ui, &snapshot, Rect::new(0, 0, 194, 20));

@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
     data::Value,
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 use crate::why::support::{tested, try_everything};
 
@@ -44,12 +44,14 @@ fn submit(timeline: &mut Timeline, client: ClientId, node: NodeId, action: KeyOp
 #[test]
 fn reads_stay_between_two_arrivals_of_the_same_instant() {
     let mut timeline = Timeline::new(Arc::new(scenario(TWO_FAR_REPLICAS)), Seed(1));
-    timeline.advance_to(SimTime::ZERO + SimDuration::millis(7));
+    timeline
+        .advance_to(SimTime::ZERO + SimDuration::millis(7))
+        .unless_halted();
     let write = KeyOperation::write(Value::Number(1));
     submit(&mut timeline, WRITER, A, write);
     let arrival = timeline.position().time + SimDuration::millis(50);
     while timeline.simulation().held(D, KeyId(0)) != timeline.simulation().held(A, KeyId(0)) {
-        assert!(timeline.step_within(arrival));
+        assert!(timeline.step_within(arrival).unless_halted());
     }
     submit(&mut timeline, READER, D, KeyOperation::Read);
     submit(&mut timeline, READER, E, KeyOperation::Read);

@@ -91,7 +91,7 @@ fn a_run_in_which_messages_pile_up_is_unknown_and_says_why() {
         let report = run_with(&scenario, Seed(1), limited_to(400_000), |_, _| ());
         let verdict = format!("{:?}", report.findings[0].verdict);
         assert!(
-            verdict.contains("faster than the links"),
+            verdict.contains("messages are in flight"),
             "{system}: {verdict}"
         );
         assert_eq!(report.outcome(), Outcome::Unknown);

@@ -3,6 +3,7 @@
 //! the repository.
 
 mod caches;
+mod floods;
 mod gossip;
 mod laws;
 mod long_runs;

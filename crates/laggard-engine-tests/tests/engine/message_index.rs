@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{EventKind, Seed, Simulation, protocol::MessageKind};
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 /// With one key and last-write-wins, each message carries only the write that its view names.
 const BUSY: &str = "
@@ -26,7 +26,7 @@ fn every_message_that_brings_a_write_is_found_by_it() {
     let mut writes = BTreeMap::new();
     let mut found_in_index = 0;
     for step in 0..25_000 {
-        simulation.step(&mut facts);
+        simulation.step(&mut facts).unless_halted();
         for fact in facts.drain(..) {
             if let EventKind::Accepted { version, .. } = fact.kind {
                 writes.insert(version.id, version);

@@ -24,6 +24,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::UnlessHalted as _;
 
 /// A command, and the milliseconds to wait after it.
 type ScheduleStep = (Command, u64);
@@ -176,7 +177,7 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
             if *wait == 0 || simulation.next_at().is_none_or(|at| at > until) {
                 break;
             }
-            simulation.step(&mut facts);
+            simulation.step(&mut facts).unless_halted();
         }
         simulation.advance_clock(until);
     }

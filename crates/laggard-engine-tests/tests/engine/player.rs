@@ -27,6 +27,7 @@ fn play_in_slices(slice: u64) -> (Timeline, usize) {
     loop {
         match player.advance(&mut timeline, &mut budget) {
             Progress::Ended => return (timeline, pauses),
+            Progress::Halted(halt) => panic!("the run has halted: {halt:?}"),
             Progress::OutOfSteps => {
                 budget = slice;
                 pauses += 1;

@@ -12,7 +12,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 fn at(second: usize) -> SimTime {
     SimTime(SimDuration::secs(second as u64).0)
@@ -38,7 +38,7 @@ fn played(writes: usize, max_commands: usize) -> Timeline {
     let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
     timeline.limit_commands(max_commands);
     for second in 0..writes {
-        timeline.advance_to(at(second));
+        timeline.advance_to(at(second)).unless_halted();
         write(&mut timeline, second);
         if [3, writes - 5].contains(&second) {
             let shape = PartitionShape::Isolate(NodeId::at(second % 2));
@@ -46,7 +46,7 @@ fn played(writes: usize, max_commands: usize) -> Timeline {
             give(&mut timeline, Command::Heal(HealTarget::All));
         }
     }
-    timeline.advance_to(at(writes));
+    timeline.advance_to(at(writes)).unless_halted();
     timeline
 }
 
@@ -120,7 +120,7 @@ fn branches_stay_where_they_part_from_what_is_kept() {
         // The client has its last answer by then.
         timeline.seek_time(SimTime(at(second).0 - 1));
         write(&mut timeline, 7_000 + second);
-        timeline.advance_to(at(second + 2));
+        timeline.advance_to(at(second + 2)).unless_halted();
         there = state_text(&timeline);
         timeline
             .switch(timeline.branches().len() - 1)
@@ -128,7 +128,7 @@ fn branches_stay_where_they_part_from_what_is_kept() {
     }
     let branch = timeline.branches()[1].clone();
     timeline.limit_commands(300);
-    timeline.advance_to(at(701));
+    timeline.advance_to(at(701)).unless_halted();
     write(&mut timeline, 0);
     assert_eq!(
         timeline.branches().len(),
@@ -151,7 +151,9 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
     timeline.seek(timeline.beginning());
     let mut steps = usize::try_from(head.step / 2).expect("few");
     assert!(
-        timeline.seek_time_within(head.time, &mut steps),
+        timeline
+            .seek_time_within(head.time, &mut steps)
+            .unless_halted(),
         "more than half of {} steps",
         head.step
     );
@@ -223,7 +225,7 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
     read_everywhere(&mut timeline);
     give(&mut timeline, Command::Heal(HealTarget::All));
     while !timeline.simulation().settled() {
-        timeline.step_within(SimTime(u64::MAX));
+        timeline.step_within(SimTime(u64::MAX)).unless_halted();
     }
     read_everywhere(&mut timeline);
     assert_eq!(

@@ -21,7 +21,7 @@ pub fn arrival_time(timeline: &Timeline, version: &Version, node: NodeId) -> Opt
     let mut ahead = timeline.copy(None);
     for _ in 0..MAX_FORECAST_STEPS {
         let before = ahead.position().step;
-        if !ahead.step_within(SimTime::MAX) {
+        if !ahead.step_within(SimTime::MAX).ok()? {
             break;
         }
         let mut is_rejected = false;

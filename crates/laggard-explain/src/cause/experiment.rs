@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 
 use laggard_run::{CommandSource, LoggedCommand, QuietTime, Timeline};
 use laggard_sim::{
-    PartitionId, RunPosition, SimDuration, SimTime,
+    Halt, PartitionId, RunPosition, SimDuration, SimTime,
     action::{Command, HealTarget, MemberChange, WorkloadSwitch},
 };
 
@@ -245,7 +245,7 @@ impl Experiment<'_> {
     fn fork_before(&mut self, logged: &LoggedCommand) -> Result<Timeline, Untried> {
         let mut copy = self.symptom.timeline.copy(None);
         copy.set_quiet_time(QuietTime::PassAll);
-        if !copy.seek_within(logged.position, &mut self.steps_left) {
+        if !copy.seek_within(logged.position, &mut self.steps_left)? {
             return Err(Untried);
         }
         copy.truncate_future();
@@ -268,7 +268,7 @@ impl Experiment<'_> {
             run.rest_until(instant);
         }
         for _ in 0..events {
-            run.step_within(instant);
+            run.step_within(instant)?;
         }
         Ok(())
     }
@@ -278,7 +278,7 @@ impl Experiment<'_> {
         while run.position().time < self.symptom.position().time || !self.symptom.is_settled_in(run)
         {
             let mut unused_steps = SLICE;
-            let has_arrived = run.seek_time_within(time, &mut unused_steps);
+            let has_arrived = run.seek_time_within(time, &mut unused_steps)?;
             self.steps_left = self
                 .steps_left
                 .checked_sub(SLICE - unused_steps)
@@ -288,6 +288,13 @@ impl Experiment<'_> {
             }
         }
         Ok(())
+    }
+}
+
+impl From<Halt> for Untried {
+    /// A rerun that halts proves nothing.
+    fn from(_: Halt) -> Self {
+        Self
     }
 }
 

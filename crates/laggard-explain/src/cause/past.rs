@@ -26,6 +26,7 @@ pub(crate) fn run_at(timeline: &Timeline, position: RunPosition) -> Option<Cow<'
     let mut copy = timeline.copy(None);
     let mut steps = MAX_REPLAYED_STEPS;
     copy.seek_within(position, &mut steps)
+        .ok()?
         .then_some(Cow::Owned(copy))
 }
 
@@ -88,7 +89,7 @@ pub(super) fn look_ahead(
                 run.log()[run.applied_commands()].command,
                 Command::Submit(_)
             );
-        if is_interrupted || !run.step_within(SimTime::MAX) {
+        if is_interrupted || !run.step_within(SimTime::MAX).ok()? {
             return None;
         }
         let found = last_step_facts(&run).find(|fact| is_wanted(&run, &fact.kind));

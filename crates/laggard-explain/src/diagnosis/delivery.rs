@@ -80,12 +80,14 @@ pub fn delivery_effects(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffec
         message.arrives
     };
     while copy.simulation.next_at().is_some_and(|next| next < at) {
-        copy.step(at);
+        if copy.step(at).is_err() {
+            return Vec::new();
+        }
     }
     // Other messages may arrive at the same instant, so only the step of this one counts.
     loop {
         let before = ObservedState::of(&copy, node);
-        if !copy.step(at) {
+        if copy.step(at) != Ok(true) {
             return Vec::new();
         }
         for fact in &copy.facts {

@@ -8,7 +8,7 @@ use laggard_run::{
     check::{AnomalyKind, Ledger},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, Seed, SimDuration, SimTime, Simulation, WriteId,
+    EventKind, Fact, Halt, KeyId, NodeId, Seed, SimDuration, SimTime, Simulation, WriteId,
     action::{Command, WorkloadSwitch},
     cache::CacheCommand,
     data::KeyState,
@@ -50,14 +50,13 @@ impl SimulationFork {
     }
 
     /// Performs the next step if it is due by `limit`, and returns whether it was.
-    pub(super) fn step(&mut self, limit: SimTime) -> bool {
+    pub(super) fn step(&mut self, limit: SimTime) -> Result<bool, Halt> {
         self.facts.clear();
-        let is_due = self.simulation.next_at().is_some_and(|at| at <= limit);
+        let is_due = self.simulation.step_within(limit, &mut self.facts)?;
         if is_due {
-            self.simulation.step(&mut self.facts);
             self.ledger.observe_all(&self.facts, &self.simulation);
         }
-        is_due
+        Ok(is_due)
     }
 
     /// Stops the workload, because one of its later writes would look like a repair.
@@ -76,9 +75,13 @@ impl SimulationFork {
         let end = copy.simulation.position().time + delay;
         for _ in 0..MAX_DELAY_STEPS {
             *steps_left = steps_left.saturating_sub(1);
-            if !copy.step(end) {
-                copy.simulation.advance_clock(end);
-                break;
+            match copy.step(end) {
+                Ok(true) => {}
+                Ok(false) => {
+                    copy.simulation.advance_clock(end);
+                    break;
+                }
+                Err(_) => break,
             }
         }
         copy
@@ -402,10 +405,13 @@ impl RepairAttempt {
             if self.steps == MAX_STEPS {
                 return Poll::Ready(self.outcome_at_limit(elapsed));
             }
-            if !self.copy.step(self.until) {
-                return Poll::Ready(self.outcome_at_limit(self.until.since(self.began)));
+            match self.copy.step(self.until) {
+                Ok(true) => self.steps += 1,
+                Ok(false) => {
+                    return Poll::Ready(self.outcome_at_limit(self.until.since(self.began)));
+                }
+                Err(_) => return Poll::Ready(self.outcome_at_limit(elapsed)),
             }
-            self.steps += 1;
             if *steps_left == 0 {
                 return Poll::Pending;
             }
@@ -433,8 +439,7 @@ impl RepairAttempt {
                 if is_at_rest {
                     break;
                 }
-                let has_stepped = copy.step(limit);
-                if !has_stepped {
+                if copy.step(limit) != Ok(true) {
                     break;
                 }
             }

@@ -51,7 +51,7 @@ pub(super) fn try_again(run: &Timeline, failed: OperationId) -> Option<Rerun> {
         if target.state(&fork).is_decided() {
             break;
         }
-        approach(&target, &mut fork, 1);
+        approach(&target, &mut fork, 1).ok()?;
     }
 
     let second = fork

@@ -166,8 +166,8 @@ fn gets_primary(run: &Timeline) -> bool {
     }
     let mut later = run.fork();
     let mut steps = MAX_STEPS;
-    later.seek_time_within(run.position().time + FAILOVER_TIME, &mut steps);
-    has_primary(later.simulation())
+    let waited = later.seek_time_within(run.position().time + FAILOVER_TIME, &mut steps);
+    waited.is_ok() && has_primary(later.simulation())
 }
 
 fn other_replicas(simulation: &Simulation, failed: &RunOperation) -> Vec<String> {

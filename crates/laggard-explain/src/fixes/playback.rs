@@ -261,13 +261,14 @@ impl Playback {
         self.observed = self.observed.max(run.position().step);
     }
 
-    /// Does a little of the current phase, and begins the next one if that completes it.
+    /// Does a little of the current phase, and begins the next one if that completes it. If the run
+    /// halts, the phase stays incomplete, and [`Self::advance`] reports the run as too long.
     fn advance_phase(&mut self) {
         let run = &mut self.replay.run;
         let mut steps = usize::try_from(OBSERVATION_INTERVAL).unwrap_or(usize::MAX);
         match &mut self.phase {
             PlaybackPhase::Seeking(end) => {
-                if run.seek_within(*end, &mut steps) {
+                if run.seek_within(*end, &mut steps) == Ok(true) {
                     self.phase = PlaybackPhase::PlayingScript(
                         rest_of_script(run).unwrap_or_else(Player::ending),
                     );
@@ -284,13 +285,16 @@ impl Playback {
                         u64::from(is_refused(&result, run.simulation().scenario()));
                 }
                 Progress::Ended => self.phase = PlaybackPhase::Ended,
-                Progress::Moved | Progress::ScriptEnded | Progress::OutOfSteps => {}
+                Progress::Moved
+                | Progress::ScriptEnded
+                | Progress::OutOfSteps
+                | Progress::Halted(_) => {}
             },
             PlaybackPhase::RepeatingCommands { commands, end } => {
                 let next_index = self.replay.repeated.len();
                 if let Some(timed) = commands.get(next_index) {
-                    // Without a time limit, this fails only if the steps run out. The next call
-                    // resumes.
+                    // Without a time limit, this fails only if the run halts or the steps run
+                    // out. In the second case, the next call resumes.
                     let _ = self.replay.repeat_changed(timed, SimTime::MAX, &mut steps);
                 } else if let Some(original_end) = *end {
                     let target = RunTarget::Time(shifted_end(&self.replay, original_end));

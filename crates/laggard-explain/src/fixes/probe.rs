@@ -248,10 +248,9 @@ impl Probe {
 
     fn run_until(&mut self, target: &RunTarget) {
         for _ in 0..MAX_STEPS {
-            if target.state(&self.run).is_decided() {
+            if target.state(&self.run).is_decided() || approach(target, &mut self.run, 1).is_err() {
                 return;
             }
-            approach(target, &mut self.run, 1);
         }
     }
 }

@@ -223,7 +223,10 @@ fn play(
             pause = pause.min(max_pause);
         }
         previous = position.time;
-        if !run.seek_time_within(run.position().time + pause, &mut steps) {
+        if !run
+            .seek_time_within(run.position().time + pause, &mut steps)
+            .ok()?
+        {
             return None;
         }
         let is_by_workload = op.is_some_and(|op| long.logged_op(op).is_none());
@@ -237,6 +240,7 @@ fn play(
     }
     let end = run.position().time + times.end().since(previous);
     run.seek_time_within(end, &mut steps)
+        .ok()?
         .then_some((run, counterparts))
 }
 
@@ -292,7 +296,8 @@ fn play_on_to_anomaly(
     };
     // Gossip and random delays differ, so the anomaly may come a little later.
     let mut steps = MAX_STEPS;
-    run.seek_time_within(run.position().time + MAX_PAUSE, &mut steps);
+    run.seek_time_within(run.position().time + MAX_PAUSE, &mut steps)
+        .ok()?;
     let wanted = operation_of(long, anomaly).and_then(|op| counterparts.get(&op).copied());
     let alike = || {
         run.ledger()

@@ -8,7 +8,7 @@ use laggard_run::{
     script::{is_open, step_command},
 };
 use laggard_sim::{
-    ClientId, OperationId, RunPosition, SimTime,
+    ClientId, Halt, OperationId, RunPosition, SimTime,
     action::Command,
     scenario::{PresetChange, Scenario, ScriptStep},
 };
@@ -92,6 +92,14 @@ pub enum ReplayDelay {
     Until(SimTime),
     /// The steps of this slice of work are used up.
     OutOfSteps,
+    /// The other run cannot go on, so the command will never be given.
+    Halted(Halt),
+}
+
+impl From<Halt> for ReplayDelay {
+    fn from(halt: Halt) -> Self {
+        Self::Halted(halt)
+    }
 }
 
 impl RepeatedCommand {
@@ -357,7 +365,7 @@ impl CommandReplay {
             self.run.seek_within(ready, steps)
         } else {
             self.run.seek_time_within(due, steps)
-        };
+        }?;
         if has_arrived {
             Ok(())
         } else {
@@ -373,7 +381,7 @@ impl CommandReplay {
         previous: RunPosition,
         ready: RunPosition,
         steps: &mut usize,
-    ) -> bool {
+    ) -> Result<bool, Halt> {
         let instant = original.position.time;
         let Some(events) = original.events_before else {
             return self.run.seek_time_within(instant, steps);
@@ -387,20 +395,20 @@ impl CommandReplay {
         let has_begun = if is_on_the_way {
             true
         } else if ready.time == instant {
-            self.run.seek_within(ready, steps)
+            self.run.seek_within(ready, steps)?
         } else {
             self.run
-                .seek_time_within(SimTime(instant.as_nanos() - 1), steps)
+                .seek_time_within(SimTime(instant.as_nanos() - 1), steps)?
         };
         if !has_begun {
-            return false;
+            return Ok(false);
         }
 
         self.run.rest_until(instant);
         for _ in performed(&self.run)..events {
-            self.run.step_within(instant);
+            self.run.step_within(instant)?;
         }
-        true
+        Ok(true)
     }
 
     /// Waits for the answer to a write that the main run had acknowledged before the command.
@@ -442,7 +450,7 @@ impl CommandReplay {
                 .await_operation(op, deadline, limit, steps)
                 .map_err(|delay| match delay {
                     ReplayDelay::Until(_) => ReplayDelay::Until(answer),
-                    ReplayDelay::OutOfSteps => delay,
+                    ReplayDelay::OutOfSteps | ReplayDelay::Halted(_) => delay,
                 }),
             None => Ok(()),
         }
@@ -555,7 +563,7 @@ impl CommandReplay {
 
     /// Performs the next step, or moves the clock to `deadline` if no step is due by then.
     fn step_towards(&mut self, deadline: SimTime, limit: SimTime) -> Result<(), ReplayDelay> {
-        if !self.run.step_within(deadline.min(limit)) {
+        if !self.run.step_within(deadline.min(limit))? {
             if limit < deadline {
                 return Err(ReplayDelay::Until(deadline));
             }
@@ -585,7 +593,16 @@ impl CommandReplay {
     ///
     /// If both runs have made the same steps before that instant, this run stops at the same step
     /// within it. Otherwise it performs all steps that are due.
-    pub fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
+    ///
+    /// # Errors
+    ///
+    /// Stops early if this run halts, and returns why.
+    pub fn advance_to(
+        &mut self,
+        to: RunPosition,
+        count: usize,
+        steps: &mut usize,
+    ) -> Result<bool, Halt> {
         let given = self.run.log().len();
         // Skipped and refused commands do not count as steps of the other run.
         let same_step = (to.step + given as u64).saturating_sub(count as u64);
@@ -598,15 +615,15 @@ impl CommandReplay {
             if to.time == SimTime::ZERO {
                 self.run.seek(RunPosition::default());
                 for _ in 0..self.initial_commands {
-                    self.run.step_within(SimTime::ZERO);
+                    self.run.step_within(SimTime::ZERO)?;
                 }
             }
         }
 
         let mut is_same_run = true;
         if self.run.position().time < to.time {
-            if !self.run.seek_time_within(before, steps) {
-                return false;
+            if !self.run.seek_time_within(before, steps)? {
+                return Ok(false);
             }
             is_same_run = self.run.position().step <= same_step;
         }
@@ -618,10 +635,10 @@ impl CommandReplay {
             if has_applied_all && is_same_run && self.run.position().step >= same_step {
                 break;
             }
-            self.run.step_within(to.time);
+            self.run.step_within(to.time)?;
         }
         self.run.rest_until(to.time);
-        true
+        Ok(true)
     }
 }
 
@@ -635,7 +652,7 @@ fn simulate_until_acknowledged(
 ) -> Option<SimTime> {
     let mut fork = run.fork();
     for _ in 0..MAX_FORK_STEPS {
-        if !is_open(op, &fork) || !fork.step_within(deadline) {
+        if !is_open(op, &fork) || !fork.step_within(deadline).ok()? {
             break;
         }
         *steps = steps.saturating_sub(1);

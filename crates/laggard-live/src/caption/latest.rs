@@ -59,6 +59,10 @@ impl Captions<'_> {
             let kind = CaptionKind::ProgramFailed(failure.node);
             return Caption::new(kind, failure.to_string(), source);
         }
+        if let Some(flood) = self.snapshot.flood() {
+            let lead = "A flood has stopped the run.";
+            return Caption::new(CaptionKind::Flooded, lead, format!("{flood}."));
+        }
         if self.is_under_workload() {
             return self.workload_caption();
         }

@@ -131,7 +131,9 @@ impl Follower {
         for _ in self.replayer.position().step..end.step {
             let before = self.replayer.position().time;
             let has_traffic = self.replayer.simulation.workload_running();
-            self.replayer.step(timeline, &mut facts);
+            if self.replayer.step(timeline, &mut facts).is_err() {
+                break;
+            }
             if has_traffic {
                 chart.add_busy_period(before..self.replayer.position().time);
             }

@@ -10,7 +10,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 use super::*;
 use crate::replayer::Detail;
@@ -35,7 +35,9 @@ fn timeline() -> Timeline {
         });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(7));
     let mut give = |seconds: u64, command: Command| {
-        timeline.advance_to(SimTime(seconds * 1_000_000_000));
+        timeline
+            .advance_to(SimTime(seconds * 1_000_000_000))
+            .unless_halted();
         timeline
             .apply(command, CommandSource::Key("k".into()))
             .expect("accepted");
@@ -58,7 +60,7 @@ fn timeline() -> Timeline {
     give(6, Command::Heal(laggard_sim::action::HealTarget::All));
     give(7, Command::Fault(NodeFault::Restart, NodeId(1)));
     give(9, Command::Submit(ask(2, KeyOperation::Read)));
-    timeline.advance_to(SimTime(12_000_000_000));
+    timeline.advance_to(SimTime(12_000_000_000)).unless_halted();
     timeline
 }
 
@@ -131,7 +133,7 @@ fn a_branch_replaces_the_old_future() {
     timeline
         .apply(crash, CommandSource::Program)
         .expect("accepted");
-    timeline.advance_to(seconds(60));
+    timeline.advance_to(seconds(60)).unless_halted();
     let chart = cache.of(&timeline, KEY, Detail::EveryStep);
     assert_eq!(values(&chart, 2), ["blue", "green"]);
 }
@@ -141,7 +143,7 @@ fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
     let mut timeline = timeline();
     let faults = [NodeFault::Freeze, NodeFault::Crash, NodeFault::Restart];
     for (second, fault) in (12..).zip(faults) {
-        timeline.advance_to(seconds(second));
+        timeline.advance_to(seconds(second)).unless_halted();
         let command = Command::Fault(fault, NodeId(0));
         timeline
             .apply(command, CommandSource::Program)
@@ -168,7 +170,7 @@ fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
     // The last jumps are too long to follow step by step.
     let looks = (1..20).map(|second| (second, Detail::EveryStep));
     for (second, detail) in looks.chain([(21, Detail::Samples), (120, Detail::EveryStep)]) {
-        timeline.advance_to(seconds(second));
+        timeline.advance_to(seconds(second)).unless_halted();
         let chart = cache.of(&timeline, KEY, detail);
         assert!(chart.marks.is_empty() && chart.busy.len() <= 256);
         for (node, holdings) in timeline.simulation().node_ids().zip(&chart.holdings) {

@@ -184,7 +184,7 @@ impl OwnKeyCluster {
     fn pass_time_until(&mut self, time: SimTime) {
         let end = self.timeline.position().time + time.since(self.followed_until).min(MAX_PAUSE);
         for _ in 0..MAX_STEPS {
-            if !self.timeline.step_within(end) {
+            if self.timeline.step_within(end) != Ok(true) {
                 self.timeline.rest_until(end);
                 break;
             }
@@ -279,7 +279,7 @@ fn complete(
         if operation.answer.is_some() {
             return Ok(operation.clone());
         }
-        if !timeline.step_within(SimTime::MAX) {
+        if timeline.step_within(SimTime::MAX) != Ok(true) {
             break;
         }
     }

@@ -11,7 +11,7 @@ use laggard_sim::{
     data::Value,
     net::PartitionShape,
 };
-use laggard_testkit::{proptest_config, runs};
+use laggard_testkit::{UnlessHalted as _, proptest_config, runs};
 use proptest::prelude::*;
 
 use super::*;
@@ -103,10 +103,10 @@ fn perform(main: &mut Timeline, action: UserAction, number: u64) {
         ))),
         UserAction::Pass(millis) => {
             let to = main.position().time + SimDuration::millis(millis);
-            main.advance_to(to);
+            main.advance_to(to).unless_halted();
         }
         UserAction::Step => {
-            main.step_within(SimTime::MAX);
+            main.step_within(SimTime::MAX).unless_halted();
         }
         UserAction::Back => {
             let _ = main.step_back();

@@ -131,8 +131,7 @@ impl Recorder {
             future
         });
         let mut facts = Vec::new();
-        while self.is_before(end, timeline) {
-            self.replayer.step(timeline, &mut facts);
+        while self.is_before(end, timeline) && self.replayer.step(timeline, &mut facts).is_ok() {
             self.record(Step {
                 facts: &facts,
                 judged: future.as_ref().unwrap_or(timeline),

@@ -41,7 +41,7 @@ impl Exchange {
         let mut facts = Vec::new();
         for _ in 0..MAX_STEPS {
             facts.clear();
-            if !simulation.step(&mut facts) {
+            if !simulation.step(&mut facts).ok()? {
                 return None;
             }
             let arrived = watch.record_step(&facts, &simulation);

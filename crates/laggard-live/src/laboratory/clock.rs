@@ -180,7 +180,7 @@ impl Laboratory {
             )
         };
         if commands.iter().any(is_about_message) {
-            self.timeline.advance_to(self.timeline.position().time);
+            self.timeline.finish_instant();
         }
     }
 
@@ -238,7 +238,7 @@ impl Laboratory {
         if self.timeline.next_at() == Some(now) {
             // The rest of this instant must not repeat the commands of the old future.
             self.branch_at_playhead();
-            self.timeline.advance_to(now);
+            self.timeline.finish_instant();
         }
         let mut later = previous + WRITE_GAP;
         if let Some(next) = self.timeline.next_at() {

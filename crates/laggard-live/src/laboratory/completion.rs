@@ -16,7 +16,7 @@ impl Laboratory {
     /// # Errors
     ///
     /// Gives up after `max_steps` steps, where a second without events counts as one step, when
-    /// the awaited event can no longer happen, or when messages pile up without end.
+    /// the awaited event can no longer happen, or when a flood halts the run.
     pub fn run_to_completion(
         &mut self,
         slice_steps: usize,
@@ -42,8 +42,6 @@ impl Laboratory {
                 at,
                 steps: max_steps,
             })
-        } else if self.timeline.simulation().is_flooded() {
-            Some(StatusMessage::Flooded(at))
         } else if self.is_search_futile() {
             Some(StatusMessage::Quiescent)
         } else {

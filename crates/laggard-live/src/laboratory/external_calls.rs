@@ -88,7 +88,7 @@ impl PendingCall {
         }
     }
 
-    /// Stops waiting, because the run has no more events.
+    /// Stops waiting, because the run has no more events or is halted.
     pub(crate) fn give_up(&mut self) {
         self.when_paused = PausedClockPolicy::Reject;
     }
@@ -149,6 +149,9 @@ impl Laboratory {
         if self.replay.is_some() {
             return Err(CallError::Replaying);
         }
+        if let Some(flood) = self.flood() {
+            return Err(CallError::Flooded(flood));
+        }
         if let CallerKind::Class(checked) = caller
             && checked != self.phone_access()
         {
@@ -164,6 +167,9 @@ impl Laboratory {
     pub(crate) fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
+        }
+        if let Some(flood) = self.flood() {
+            return Err(CallError::Flooded(flood));
         }
         self.class_copy.answer(&self.timeline, call)
     }
@@ -181,11 +187,14 @@ impl Laboratory {
         Ok(())
     }
 
-    /// Performs the next event, even while the clock is paused. Returns false if there is none.
+    /// Performs the next event, even while the clock is paused. Returns false if there is none, or
+    /// if the run is halted.
     pub(crate) fn run_next_event(&mut self) -> bool {
         let at = if self.replay.is_some() {
             // A replay advances by steps, and ignores the time.
             Some(SimTime::ZERO)
+        } else if self.is_halted() {
+            None
         } else {
             self.timeline.next_at()
         };
@@ -211,10 +220,13 @@ impl Laboratory {
         match self.timeline.history().operation(logged.op) {
             None => Some(Err(CallError::Forgotten)),
             Some(operation) if operation.answer.is_some() => Some(Ok(operation.clone())),
-            Some(_) if self.is_blocked_by_pause(call.when_paused) => {
-                Some(Err(CallError::PausedDuringCall))
-            }
-            Some(_) => None,
+            Some(_) => match self.flood() {
+                Some(flood) => Some(Err(CallError::FloodedDuringCall(flood))),
+                None if self.is_blocked_by_pause(call.when_paused) => {
+                    Some(Err(CallError::PausedDuringCall))
+                }
+                None => None,
+            },
         }
     }
 

@@ -270,7 +270,7 @@ impl Laboratory {
     /// Shows already performed steps again, or else begins or finishes a new step. Returns true if
     /// the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
-        if self.has_program_failed() {
+        if self.is_halted() {
             return false;
         }
         // A step that is already in progress has started the clock itself, so keep the clock state

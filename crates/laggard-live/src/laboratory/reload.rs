@@ -186,10 +186,10 @@ impl Laboratory {
         waypoints
     }
 
-    /// Performs one step of the reload. Returns false if all waypoints have been passed, or if the
-    /// program has failed a call or its stage.
+    /// Performs one step of the reload. Returns false if all waypoints have been passed, if the
+    /// run has halted, or if the program has failed its stage.
     pub(super) fn reload_step(&mut self, plan: &mut ReloadPlan) -> bool {
-        if self.has_program_failed() || self.known_ending().is_some() {
+        if self.is_halted() || self.known_ending().is_some() {
             return false;
         }
         if plan.passed >= plan.waypoints.len() {
@@ -246,8 +246,7 @@ impl Laboratory {
                 .min(self.timeline.position().time + CHECK_INTERVAL),
             None => moment.time,
         };
-        target.advance(&mut self.timeline, stop);
-        true
+        target.advance(&mut self.timeline, stop).is_ok()
     }
 
     fn pass_waypoint(&mut self, plan: &mut ReloadPlan) {
@@ -297,7 +296,7 @@ impl Laboratory {
             self.script = ScriptView::default();
         }
         self.continue_script_at(self.runner.position);
-        let has_failed = self.has_program_failed() || self.known_ending().is_some();
+        let has_failed = self.is_halted() || self.known_ending().is_some();
         // A failure comes into view even if it lies beyond the playhead.
         if !has_failed {
             self.return_to(

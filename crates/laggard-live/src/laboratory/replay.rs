@@ -102,7 +102,10 @@ impl Laboratory {
                 true
             }
             Progress::Moved | Progress::StepDone(_) => true,
-            Progress::ScriptEnded | Progress::Ended | Progress::OutOfSteps => false,
+            Progress::ScriptEnded
+            | Progress::Ended
+            | Progress::OutOfSteps
+            | Progress::Halted(_) => false,
         }
     }
 
@@ -181,6 +184,12 @@ impl Laboratory {
         let lags = !comparison.follow(&self.timeline, steps);
         // The clock has waited for the other run, so it must be mapped to wall time again.
         self.clock_changed |= lagged && !lags;
+        if comparison.is_flooded() {
+            self.comparison = None;
+            let why = "the comparison is over: a flood has stopped the other run";
+            self.notify(StatusMessage::NoComparison(why.into()));
+            return false;
+        }
         if !lags {
             self.report_first_difference();
         }

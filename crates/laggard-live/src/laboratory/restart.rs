@@ -21,6 +21,9 @@ use crate::{
 
 /// Undo can return to this many earlier runs.
 const MAX_EARLIER_RUNS: usize = 16;
+/// The limit on the total [weight](laggard_sim::Simulation::weight) of those runs. It allows a few
+/// flooded runs, each of which holds about 200 MB. The latest run is kept in any case.
+const MAX_EARLIER_WEIGHT: u64 = 300_000;
 
 impl Laboratory {
     /// Applies changed settings to this run. The first change of a visit begins an action, and
@@ -236,15 +239,24 @@ impl Laboratory {
         }
     }
 
-    /// Makes `run` the one that undo returns to. Drops the runs for redo, and the oldest run if
-    /// there are too many.
+    /// Makes `run` the one that undo returns to. Drops the runs for redo, and the oldest runs if
+    /// they are too many or too large.
     fn keep_for_undo(&mut self, run: KeptRun) {
         self.forget_undone_restarts();
         self.restarts.earlier.push_back(run);
-        if self.restarts.earlier.len() > MAX_EARLIER_RUNS {
+        while self.keeps_too_much() {
             self.restarts.earlier.pop_front();
-            self.notify(StatusMessage::OldestRunDropped(MAX_EARLIER_RUNS));
+            self.notify(StatusMessage::OldestRunDropped(self.restarts.earlier.len()));
         }
+    }
+
+    fn keeps_too_much(&self) -> bool {
+        let runs = &self.restarts.earlier;
+        let weights = runs
+            .iter()
+            .map(|run| run.laboratory.timeline.simulation().weight());
+        runs.len() > MAX_EARLIER_RUNS
+            || (runs.len() > 1 && weights.sum::<u64>() > MAX_EARLIER_WEIGHT)
     }
 
     fn command_count(&self) -> usize {

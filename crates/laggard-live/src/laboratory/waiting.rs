@@ -5,7 +5,7 @@ use laggard_run::{
     check::AnomalyKind,
     script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget, TargetState},
 };
-use laggard_sim::{KeyId, SimTime, action::Condition};
+use laggard_sim::{Halt, KeyId, SimTime, action::Condition};
 
 use super::state::{Laboratory, RunUntil, ScriptAdvance};
 use crate::{comparison::ComparisonRun, sentences::StatusMessage, snapshot::ClockState};
@@ -140,8 +140,8 @@ impl Laboratory {
         if self.replay.is_some() {
             return;
         }
-        if self.has_program_failed() {
-            return self.stop_after_failure();
+        if self.is_halted() {
+            return self.stop_at_halt();
         }
         if self.awaits_other_run() {
             self.advance_comparison(self.steps_per_slice());
@@ -271,7 +271,10 @@ impl Laboratory {
                 self.end_fast_forward();
                 return false;
             }
-            let has_stepped = self.step(until);
+            let Ok(has_stepped) = self.step(until) else {
+                self.stop_at_halt();
+                return false;
+            };
             if !has_stepped {
                 let now = self.timeline.position().time;
                 if self.fast_forward_to.is_some_and(|end| now >= end) {
@@ -283,17 +286,10 @@ impl Laboratory {
         true
     }
 
-    /// Stops the clock after a program's failure or at an automatic stop. Returns true if no
-    /// further step may follow, for one of these reasons or because the wait is over.
+    /// Stops the clock at an automatic stop. Returns true if no further step may follow, for that
+    /// reason or because the wait is over.
     fn interrupt_if_needed(&mut self) -> bool {
-        if self.has_program_failed() {
-            self.stop_after_failure();
-            true
-        } else if self.awaited_state().is_decided() {
-            true
-        } else {
-            self.apply_automatic_stops()
-        }
+        self.awaited_state().is_decided() || self.apply_automatic_stops()
     }
 
     /// Ends any fast-forward, so that a running clock goes on from the playhead.
@@ -307,7 +303,7 @@ impl Laboratory {
     /// Performs the next step if it is due. Otherwise lets time pass until `due`, but not beyond
     /// the awaited moment. The network actor may wake late, and that must not lengthen a script's
     /// durations.
-    fn step(&mut self, due: SimTime) -> bool {
+    fn step(&mut self, due: SimTime) -> Result<bool, Halt> {
         match &self.run_until {
             Some(RunUntil {
                 target, by_script, ..

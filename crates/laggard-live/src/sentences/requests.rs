@@ -1,10 +1,13 @@
 //! Why a request over HTTP has no answer, and what its sender can do.
 
+use std::borrow::Cow;
+
 use laggard_sim::{
     CommandError::{
         self, NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined,
         TooManyKeys, UnsupportedUpdate,
     },
+    Flood,
     action::OperationKind,
 };
 use thiserror::Error;
@@ -20,6 +23,12 @@ pub enum CallError {
     /// The clock is stopped.
     #[error("The cluster is paused. Nothing was done.")]
     ClockPaused,
+    /// Messages have piled up, so the run cannot go on.
+    #[error("A flood has stopped the cluster: {0}. Nothing was done.")]
+    Flooded(Flood),
+    /// The flood came while the operation was in progress.
+    #[error("A flood stopped the cluster before the answer came: {0}.")]
+    FloodedDuringCall(Flood),
     /// The session is being replayed, for example after an undo.
     #[error("The screen is replaying its session. Nothing was done.")]
     Replaying,
@@ -73,8 +82,12 @@ fn refusal_text(refused: &CommandError) -> String {
 
 impl CallError {
     /// Returns a sentence that tells the sender what to do next.
-    pub fn advice(&self) -> &'static str {
-        match self {
+    pub fn advice(&self) -> Cow<'static, str> {
+        let advice = match self {
+            Self::Flooded(flood) | Self::FloodedDuringCall(flood) => {
+                let remedy = flood.remedy();
+                return format!("In the preset, {remedy}, and start the cluster again.").into();
+            }
             Self::InPast => {
                 "Retry when the cluster is back in the present (press End on its screen)."
             }
@@ -111,6 +124,7 @@ impl CallError {
                 }
                 _ => "Try a different request.",
             },
-        }
+        };
+        advice.into()
     }
 }

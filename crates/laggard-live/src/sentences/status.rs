@@ -1,7 +1,7 @@
 //! The messages of the status line, which say what the laboratory did or why it could not.
 
 use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
-use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
+use laggard_sim::{CommandError, Flood, SimDuration, SimTime, action::Command};
 use thiserror::Error;
 
 use laggard_explain::EndlessWait;
@@ -91,8 +91,8 @@ pub enum StatusMessage {
     NotReached(String),
     #[error("gave up at {at}, after {steps} steps")]
     GivenUp { at: SimTime, steps: usize },
-    #[error("gave up at {0}: replicas send messages faster than the links deliver them")]
-    Flooded(SimTime),
+    #[error("a flood has stopped the run: {0}; {remedy}", remedy = .0.remedy())]
+    Flooded(Flood),
     #[error("this replica keeps no copy of the key")]
     NoCopy,
     #[error("nothing went wrong within {ANOMALY_SEARCH_LIMIT}")]

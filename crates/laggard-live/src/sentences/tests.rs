@@ -9,8 +9,8 @@ use std::{fmt::Write as _, sync::Arc};
 use laggard_explain::sentences::*;
 use laggard_run::{CannotTravel, Timeline, check::WriteOutcome, script::AwaitedEvent};
 use laggard_sim::{
-    ClientId, CommandError, DisplayNames, DropReason, EventKind, KeyId, NodeId, OperationId,
-    OperationOutcome, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
+    ClientId, CommandError, DisplayNames, DropReason, EventKind, Flood, FloodKind, KeyId, NodeId,
+    OperationId, OperationOutcome, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
         ClientChange, ClientSpec, Command, GuaranteeFallback, HealTarget, HintRules, MessageFault,
         NodeFault, OperationKind, ProtocolOption, SessionGuarantee, SessionMechanism,
@@ -30,6 +30,11 @@ use self::{
     explanations::{deliveries, findings, repairs},
 };
 use super::*;
+
+const FLOOD: Flood = Flood {
+    count: 71_234,
+    kind: FloodKind::Retransmission,
+};
 
 const AMS: NodeId = NodeId(0);
 const LON: NodeId = NodeId(1);
@@ -168,7 +173,7 @@ fn status_messages() -> Vec<StatusMessage> {
             at: SimTime(0),
             steps: 1_000,
         },
-        S::Flooded(SimTime(0)),
+        S::Flooded(FLOOD),
         S::NoCopy,
         S::NoAnomalyInTime,
         S::NoBreakpoint,
@@ -192,6 +197,8 @@ fn call_errors() -> Vec<CallError> {
     let mut errors = vec![
         C::InPast,
         C::ClockPaused,
+        C::Flooded(FLOOD),
+        C::FloodedDuringCall(FLOOD),
         C::Replaying,
         C::PausedDuringCall,
         C::Reverted,

@@ -95,6 +95,7 @@ mod tests {
         data::Value,
         scenario::Scenario,
     };
+    use laggard_testkit::UnlessHalted as _;
 
     use super::*;
     use crate::snapshot::Snapshot;
@@ -122,7 +123,7 @@ mod tests {
         let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
         let mut cache = SnapshotCache::default();
         for second in [10, 20, 30] {
-            timeline.advance_to(seconds(second));
+            timeline.advance_to(seconds(second)).unless_halted();
             write(&mut timeline, "green");
         }
         let mut bar = |timeline: &Timeline| {
@@ -170,7 +171,9 @@ mod tests {
                 6 => drop(timeline.undo()),
                 _ => {
                     for second in 1..=40 {
-                        timeline.advance_to(now + SimDuration::secs(second));
+                        timeline
+                            .advance_to(now + SimDuration::secs(second))
+                            .unless_halted();
                         write(&mut timeline, "green");
                     }
                 }

@@ -106,7 +106,7 @@ impl Gossip {
             if reached >= replicas {
                 return u32::try_from(round).ok();
             }
-            if round > MAX_ROUNDS || !simulation.step(&mut facts) {
+            if round > MAX_ROUNDS || !simulation.step(&mut facts).ok()? {
                 return None;
             }
         }

@@ -113,7 +113,7 @@ impl Snapshot {
         let mut copy = self.run.simulation().clone();
         let mut facts = Vec::new();
         copy.apply(&read, &mut facts).is_ok()
-            && (0..MAX_TRIAL_STEPS).any(|_| copy.step(&mut facts) && copy.converged())
+            && (0..MAX_TRIAL_STEPS).any(|_| copy.step(&mut facts) == Ok(true) && copy.converged())
     }
 }
 

@@ -102,10 +102,11 @@ fn next_change(simulation: &Simulation) -> Option<SimTime> {
             && copy.position().step < start.step + max_steps
         {
             facts.clear();
-            copy.step(&mut facts);
-            if !facts
-                .iter()
-                .all(|fact| is_about_background_message(fact, simulation))
+            // A halt changes the screen too.
+            if copy.step(&mut facts).is_err()
+                || !facts
+                    .iter()
+                    .all(|fact| is_about_background_message(fact, simulation))
             {
                 return Some(copy.position().time);
             }

@@ -31,8 +31,10 @@ pub(super) fn severed_copies(timeline: &Timeline) -> Vec<SeveredCopy> {
     let last_step = ahead.position().step + MAX_STEPS;
     copies.retain(|SeveredCopy { message, .. }| {
         while ahead.position().step < last_step {
-            if !ahead.step_within(message.arrives) {
-                return was_refused(&ahead, message);
+            match ahead.step_within(message.arrives) {
+                Ok(true) => {}
+                Ok(false) => return was_refused(&ahead, message),
+                Err(_) => break,
             }
         }
         false

@@ -16,7 +16,7 @@ use laggard_sim::{
     data::Value,
     scenario::Scenario,
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 const MESSAGES: u64 = 20_000;
 /// The measured number of allocations for 1,000 messages, including the ledger, the journal, the
@@ -31,7 +31,7 @@ fn a_message_allocates_no_more_than_it_did() {
     let mut run_to = |messages: u64| {
         // Each message takes one step. Each write also takes one step, and causes eight messages.
         while timeline.position().step < messages + messages / 8 {
-            timeline.step_within(SimTime(u64::MAX));
+            timeline.step_within(SimTime(u64::MAX)).unless_halted();
         }
     };
     run_to(MESSAGES);
@@ -189,7 +189,12 @@ fn keyframes_of_many_clients_stay_within_their_memory() {
             clients.join(", ")
         );
         let mut timeline = Timeline::new(slow_cluster(&rest), Seed(1));
-        let held = measure(|| timeline.advance_to(SimTime(SimDuration::secs(3_600).0))).bytes_max;
+        let held = measure(|| {
+            timeline
+                .advance_to(SimTime(SimDuration::secs(3_600).0))
+                .unless_halted();
+        })
+        .bytes_max;
         assert!(
             held < 80 << 20,
             "an hour of {count} clients takes {} MiB",

@@ -18,6 +18,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::{Expectation, Scenario, ScriptStep, StepAction, StepTiming, WorkloadSpec},
 };
+use laggard_testkit::UnlessHalted as _;
 
 const CONVERGED: Condition = Condition::Converged { within: None };
 
@@ -285,7 +286,7 @@ fn check_facts_against_timeline(scenario: Scenario) -> usize {
                     .apply(logged.command.clone(), logged.cause.clone())
                     .expect("accepted again");
             }
-            None => assert!(timeline.step_within(SimTime(u64::MAX))),
+            None => assert!(timeline.step_within(SimTime(u64::MAX)).unless_halted()),
         }
         let newest_first = timeline.fact_log().facts().rev();
         let new_facts: Vec<&Fact> = newest_first

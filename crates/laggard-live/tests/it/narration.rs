@@ -16,6 +16,7 @@ use laggard_sim::{
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_testkit::UnlessHalted as _;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
@@ -53,13 +54,15 @@ fn narrate(
     let mut now = 0;
     for (gap, command) in commands {
         now += gap * 1_000_000;
-        timeline.advance_to(SimTime(now));
+        timeline.advance_to(SimTime(now)).unless_halted();
         timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
     }
 
-    timeline.advance_to(SimTime(now + 2_500_000_000));
+    timeline
+        .advance_to(SimTime(now + 2_500_000_000))
+        .unless_halted();
     let narrator = Narrator {
         timeline: &timeline,
     };
@@ -285,7 +288,7 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
         timeline.apply(Command::Submit(operation), cause).unwrap();
     }
 
-    timeline.advance_to(SimTime(1_000_000_000));
+    timeline.advance_to(SimTime(1_000_000_000)).unless_halted();
     let narrator = Narrator {
         timeline: &timeline,
     };

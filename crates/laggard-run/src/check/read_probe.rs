@@ -100,7 +100,9 @@ impl ReadProbe {
         let mut steps = 0..MAX_STEPS;
         while simulation.next_at().is_some_and(|at| at <= start) {
             steps.next().ok_or(ProbeOutcome::TooLong)?;
-            simulation.step(&mut facts);
+            simulation
+                .step(&mut facts)
+                .map_err(|_| ProbeOutcome::TooLong)?;
             facts.clear();
         }
         simulation.advance_clock(start);
@@ -117,7 +119,10 @@ impl ReadProbe {
                     return Ok(outcome);
                 }
             }
-            if !simulation.step(&mut facts) {
+            if !simulation
+                .step(&mut facts)
+                .map_err(|_| ProbeOutcome::TooLong)?
+            {
                 return Err(ProbeOutcome::Failed);
             }
         }

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    CommandError, Fact, OperationId, PartitionId, RunPosition, Seed, SimTime, Simulation,
+    CommandError, Fact, Halt, OperationId, PartitionId, RunPosition, Seed, SimTime, Simulation,
     action::{Command, Condition},
     scenario::Scenario,
+    work,
 };
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -111,6 +112,9 @@ pub enum CannotTravel {
     /// No event is pending.
     #[error("nothing more will happen by itself")]
     Quiescent,
+    /// The run is halted at the playhead.
+    #[error("the run cannot go on from here")]
+    Halted(Halt),
     /// No branch has this index.
     #[error("there is no such branch")]
     NoSuchBranch,
@@ -593,27 +597,55 @@ impl Timeline {
         self.keyframes.insert(frame, self.end.step);
     }
 
+    /// Returns why a wait cannot go on: the [simulation is halted](Simulation::halt), or the limit
+    /// on [`work`] is spent.
+    #[inline]
+    pub fn halt(&self) -> Option<Halt> {
+        let of_work = work::is_spent().then_some(Halt::OutOfWork);
+        self.live.simulation.halt().or(of_work)
+    }
+
     /// Performs the next step and returns true, if one is due by `limit`.
-    pub fn step_within(&mut self, limit: SimTime) -> bool {
-        let is_command = self.next_is_command();
-        if self.next_at().is_none_or(|at| at > limit) {
-            return false;
-        }
-        if is_command {
-            self.log[self.cursor].repeat(&mut self.live, &mut self.step_facts);
+    ///
+    /// # Errors
+    ///
+    /// If the [simulation is halted](Simulation::halt), returns why, unless the step repeats a
+    /// command.
+    pub fn step_within(&mut self, limit: SimTime) -> Result<bool, Halt> {
+        if self.next_is_command() {
+            let logged = &self.log[self.cursor];
+            if logged.position.time > limit {
+                return Ok(false);
+            }
+            logged.repeat(&mut self.live, &mut self.step_facts);
             self.cursor += 1;
             self.quiet.restart(self.position().time);
-        } else {
-            self.live.simulation.step(&mut self.step_facts);
+        } else if !self
+            .live
+            .simulation
+            .step_within(limit, &mut self.step_facts)?
+        {
+            return Ok(false);
         }
         self.end_step();
-        true
+        Ok(true)
     }
 
     /// Performs every step due by `time` and sets the clock to it.
-    pub fn advance_to(&mut self, time: SimTime) {
-        while self.step_within(time) {}
+    ///
+    /// # Errors
+    ///
+    /// Stops early if the [simulation halts](Simulation::halt), and returns why.
+    pub fn advance_to(&mut self, time: SimTime) -> Result<(), Halt> {
+        while self.step_within(time)? {}
         self.rest_until(time);
+        Ok(())
+    }
+
+    /// Performs the steps that are due at the present instant, or those before the run halts.
+    pub fn finish_instant(&mut self) {
+        let now = self.position().time;
+        while self.step_within(now) == Ok(true) {}
     }
 
     /// Advances the clock if nothing is due before `time`.

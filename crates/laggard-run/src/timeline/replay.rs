@@ -7,7 +7,7 @@
 //!
 //! Undo, redo, branches, resumed sessions, exports and the history of a write all replay this way.
 
-use laggard_sim::{RunPosition, SimTime, protocol::program::CallRecord};
+use laggard_sim::{Halt, RunPosition, SimTime, protocol::program::CallRecord};
 
 use super::command_log::{LoggedCommand, Timeline};
 
@@ -32,7 +32,8 @@ impl Timeline {
             return Ok(true);
         }
         let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.time);
-        if is_there || !self.step_within(stop.time) {
+        // A run that halts on the way gets no further, and the checks below report that.
+        if is_there || self.step_within(stop.time) != Ok(true) {
             self.rest_until(stop.time);
         }
         if self.position() != here {
@@ -54,10 +55,14 @@ impl Timeline {
 
     /// Performs the next step, and returns the calls of a user's program in it. Use it on a copy
     /// that only moves forward, because a keyframe of this step would go on recording.
-    pub fn step_with_calls(&mut self) -> Vec<CallRecord> {
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`Self::step_within`] does.
+    pub fn step_with_calls(&mut self) -> Result<Vec<CallRecord>, Halt> {
         self.live.simulation.record_calls();
-        self.step_within(SimTime::MAX);
-        self.live.simulation.take_calls()
+        self.step_within(SimTime::MAX)?;
+        Ok(self.live.simulation.take_calls())
     }
 
     /// Repeats the run of `line` up to `to`. This timeline must have begun as [`line.restarted()`](Self::restarted).

@@ -1,6 +1,6 @@
 //! Moves the playhead.
 
-use laggard_sim::{EventKind, RunPosition, SimTime};
+use laggard_sim::{EventKind, Halt, RunPosition, SimTime};
 
 use super::{
     command_log::{CannotTravel, Timeline},
@@ -19,10 +19,11 @@ impl Timeline {
     /// # Errors
     ///
     /// Returns [`CannotTravel::Quiescent`] if the events or the budget run out before a visible
-    /// step. The steps up to then stay performed.
+    /// step, and [`CannotTravel::Halted`] if the run halts. The steps up to then stay performed.
     pub fn step_visibly(&mut self, budget: u64) -> Result<(), CannotTravel> {
         for _ in 0..budget {
-            if self.step_and_look().ok_or(CannotTravel::Quiescent)? {
+            let step = self.step_and_look().map_err(CannotTravel::Halted)?;
+            if step.ok_or(CannotTravel::Quiescent)? {
                 return Ok(());
             }
         }
@@ -31,16 +32,16 @@ impl Timeline {
 
     /// Performs the next step, and returns whether it was visible. Returns `None` if there is no
     /// step.
-    fn step_and_look(&mut self) -> Option<bool> {
+    fn step_and_look(&mut self) -> Result<Option<bool>, Halt> {
         let before = self.position().step;
-        self.step_within(SimTime::MAX).then(|| {
+        Ok(self.step_within(SimTime::MAX)?.then(|| {
             let new = self
                 .fact_log
                 .facts()
                 .rev()
                 .take_while(|fact| fact.position.step > before);
             new.map(|fact| &fact.kind).any(is_visible)
-        })
+        }))
     }
 
     /// Moves the playhead to just before the last visible step.
@@ -97,7 +98,7 @@ impl Timeline {
     fn find_last_visible(&mut self, end: RunPosition) -> Option<RunPosition> {
         let mut last = None;
         while self.position().step < end.step
-            && let Some(was_visible) = self.step_and_look()
+            && let Ok(Some(was_visible)) = self.step_and_look()
         {
             if was_visible {
                 last = Some(self.position());
@@ -120,14 +121,18 @@ impl Timeline {
     }
 
     /// Moves the playhead without changing the log. A position after the end is reached by running
-    /// on.
+    /// on, unless the run halts before it.
     pub fn seek(&mut self, to: RunPosition) {
         let mut unlimited_steps = usize::MAX;
-        self.seek_within(to, &mut unlimited_steps);
+        let _halt = self.seek_within(to, &mut unlimited_steps);
     }
 
     /// Moves towards `to` and subtracts the steps that this takes from `steps`. True once it is there.
-    pub fn seek_within(&mut self, to: RunPosition, steps: &mut usize) -> bool {
+    ///
+    /// # Errors
+    ///
+    /// Stops early if the run halts before `to`, and returns why.
+    pub fn seek_within(&mut self, to: RunPosition, steps: &mut usize) -> Result<bool, Halt> {
         let frame = self.keyframes.index_at_step(to.step);
         if to < self.position() || self.is_far(frame) {
             self.load(frame);
@@ -136,13 +141,13 @@ impl Timeline {
             .filter(|near| *near > self.position().step + NEAR_STEPS);
         while self.position().step < to.step {
             if *steps == 0 {
-                return false;
+                return Ok(false);
             }
             *steps -= 1;
             if self.pass_quiet_time(to.time) {
                 continue;
             }
-            if !self.step_within(SimTime::MAX) {
+            if !self.step_within(SimTime::MAX)? {
                 break;
             }
             if near == Some(self.position().step) {
@@ -150,29 +155,33 @@ impl Timeline {
             }
         }
         self.rest_until(to.time);
-        true
+        Ok(true)
     }
 
-    /// Moves the playhead to a time, after all its events.
+    /// Moves the playhead to a time, after all its events, unless the run halts before that.
     pub fn seek_time(&mut self, time: SimTime) {
         let mut unlimited_steps = usize::MAX;
-        self.seek_time_within(time, &mut unlimited_steps);
+        let _halt = self.seek_time_within(time, &mut unlimited_steps);
     }
 
     /// Moves towards `time` and subtracts the steps that this takes from `steps`. Returns true once
     /// it is there.
-    pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
+    ///
+    /// # Errors
+    ///
+    /// Stops early if the run halts before the end of that instant, and returns why.
+    pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> Result<bool, Halt> {
         let frame = self.keyframes.index_at_time(time);
         if time < self.position().time || self.is_far(frame) {
             self.load(frame);
         }
-        while *steps > 0 && (self.pass_quiet_time(time) || self.step_within(time)) {
+        while *steps > 0 && (self.pass_quiet_time(time) || self.step_within(time)?) {
             *steps -= 1;
         }
         if *steps > 0 {
             self.rest_until(time);
         }
-        *steps > 0
+        Ok(*steps > 0)
     }
 
     /// Returns a copy whose fact log has the facts between two times, also those after the
@@ -206,7 +215,9 @@ impl Timeline {
     /// Performs the steps that are due by `time`. Returns false if that reaches the step `limit`.
     fn repeat_until(&mut self, time: SimTime, limit: u64) -> bool {
         self.keyframes.add_no_more();
-        while self.position().step < limit.min(self.end.step) && self.step_within(time) {}
+        while self.position().step < limit.min(self.end.step) && self.step_within(time) == Ok(true)
+        {
+        }
         self.position().step < limit
     }
 

@@ -215,13 +215,13 @@ fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
 }
 
 fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayError> {
-    while timeline.position().step < MAX_RUN_STEPS
-        && timeline.simulation().program_failure().is_none()
-    {
+    while timeline.position().step < MAX_RUN_STEPS {
         match target.state(timeline) {
             TargetState::Reached => return Ok(()),
             TargetState::Missed => return Err(PlayError::NoAnswer),
-            TargetState::Pending => target.advance(timeline, target.limit()),
+            TargetState::Pending => target
+                .advance(timeline, target.limit())
+                .map_err(|_| PlayError::TooLong)?,
         };
     }
     Err(PlayError::TooLong)

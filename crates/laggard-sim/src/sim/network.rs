@@ -45,33 +45,7 @@ const INDEX_REQUEST_DELAY: SimDuration = SimDuration::millis(10);
 /// gets an index.
 const MAX_SEARCHED: usize = 256;
 
-/// The pending events that [`Simulation::is_flooded`] allows in the smallest cluster without clients.
-const BASE_BACKLOG: u64 = 50_000;
-/// The pending events that it allows for each operation and replica.
-const BACKLOG_PER_COPY: u64 = 8;
-
 impl Simulation {
-    /// Returns true if the run should not go on, because it is flooded or its program has failed.
-    #[inline]
-    pub fn is_halted(&self) -> bool {
-        self.program_failure.is_some() || self.is_flooded()
-    }
-
-    /// Returns true if far more messages are in flight than the clients can have caused. Replicas
-    /// then send heartbeats faster than the links deliver them, so going on would only fill the
-    /// memory.
-    #[inline]
-    pub fn is_flooded(&self) -> bool {
-        let pending = self.queue.len();
-        if pending <= BASE_BACKLOG {
-            return false;
-        }
-        // In a repair, each replica sends to every other one, and gets an answer.
-        let nodes = self.nodes.len() as u64;
-        let operations = u64::from(self.next_op.0);
-        pending - BASE_BACKLOG > nodes * (2 * nodes + BACKLOG_PER_COPY * operations)
-    }
-
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: ProtocolMessage, cause: u64) {
         if self.waits_for_job(from, to, &body) || self.topology.has_left(to) {

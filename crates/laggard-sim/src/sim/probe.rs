@@ -51,7 +51,7 @@ impl Simulation {
                     answers[index] = Some(outcome);
                 }
             }
-            if answers.iter().all(Option::is_some) || !copy.step(&mut facts) {
+            if answers.iter().all(Option::is_some) || copy.step(&mut facts) != Ok(true) {
                 break;
             }
         }

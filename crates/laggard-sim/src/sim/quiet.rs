@@ -58,7 +58,7 @@ impl Simulation {
         until: SimTime,
         is_dispensable: IsDispensable,
     ) -> Option<IdleTraffic> {
-        if self.open_operations() > 0 || self.is_transfer_scheduled() {
+        if self.open_operations() > 0 || self.is_transfer_scheduled() || self.halt().is_some() {
             return None;
         }
         let rhythm = self.idle_rhythm()?;

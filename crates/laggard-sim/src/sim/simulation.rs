@@ -14,6 +14,7 @@ use super::{
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
+    halt_reason::Halt,
     members::transfer_state::Transfer,
     network::{
         broken_jobs::{BrokenJobs, JobEnds},
@@ -350,12 +351,32 @@ impl Simulation {
 
     /// Performs the next event and appends its facts to `facts`. Returns false if no event is
     /// pending.
-    pub fn step(&mut self, facts: &mut Vec<Fact>) -> bool {
-        let Some((at, event)) = self.queue.pop() else {
-            return false;
-        };
+    ///
+    /// # Errors
+    ///
+    /// Does nothing if the run [is halted](Self::halt), and returns why.
+    #[inline]
+    pub fn step(&mut self, facts: &mut Vec<Fact>) -> Result<bool, Halt> {
+        self.step_within(SimTime::MAX, facts)
+    }
+
+    /// Works like [`Self::step`], but returns false if the next event is later than `limit`.
+    ///
+    /// # Errors
+    ///
+    /// Does nothing if the run [is halted](Self::halt), and returns why.
+    pub fn step_within(&mut self, limit: SimTime, facts: &mut Vec<Fact>) -> Result<bool, Halt> {
+        if let Some(halt) = self.halt() {
+            // A caller that tries again and again must reach its limit on work.
+            crate::work::spend(1);
+            return Err(halt);
+        }
+        if self.next_at().is_none_or(|at| at > limit) {
+            return Ok(false);
+        }
+        let (at, event) = self.queue.pop().expect("an event is due");
         self.perform_step(at, &event, facts);
-        true
+        Ok(true)
     }
 
     /// Performs an event that has left the queue.
@@ -399,16 +420,23 @@ impl Simulation {
 
     /// Performs every event up to and including `time`, then sets the clock to it. A time in the
     /// past changes nothing.
-    pub fn advance_to(&mut self, time: SimTime, facts: &mut Vec<Fact>) {
-        while self.next_at().is_some_and(|at| at <= time) {
-            self.step(facts);
-        }
+    ///
+    /// # Errors
+    ///
+    /// Stops early if the run [halts](Self::halt), and returns why.
+    pub fn advance_to(&mut self, time: SimTime, facts: &mut Vec<Fact>) -> Result<(), Halt> {
+        while self.step_within(time, facts)? {}
         self.advance_clock(time);
+        Ok(())
     }
 
     /// Lets `duration` pass, and performs every event in it.
-    pub fn advance_by(&mut self, duration: SimDuration, facts: &mut Vec<Fact>) {
-        self.advance_to(self.now + duration, facts);
+    ///
+    /// # Errors
+    ///
+    /// Stops early if the run [halts](Self::halt), and returns why.
+    pub fn advance_by(&mut self, duration: SimDuration, facts: &mut Vec<Fact>) -> Result<(), Halt> {
+        self.advance_to(self.now + duration, facts)
     }
 
     /// Moves the clock without performing events. `time` must not be later than the next event.

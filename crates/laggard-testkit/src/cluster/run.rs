@@ -3,6 +3,8 @@
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{CommandError, SimDuration, Simulation, action::Command, data::KeyState};
 
+use crate::limits::UnlessHalted as _;
+
 /// A simulation, together with whatever records or checks its steps.
 pub trait Run {
     /// Returns the present state.
@@ -29,7 +31,7 @@ impl Run for Timeline {
     }
 
     fn wait(&mut self, span: SimDuration) {
-        self.advance_to(self.position().time + span);
+        self.advance_to(self.position().time + span).unless_halted();
     }
 }
 
@@ -46,8 +48,7 @@ impl Run for Simulation {
     fn wait(&mut self, span: SimDuration) {
         let limit = self.position().time + span;
         let mut facts = Vec::new();
-        while self.next_at().is_some_and(|at| at <= limit) {
-            self.step(&mut facts);
+        while self.step_within(limit, &mut facts).unless_halted() {
             facts.clear();
         }
         self.advance_clock(limit);

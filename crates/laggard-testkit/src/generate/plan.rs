@@ -3,12 +3,13 @@
 use std::{fmt, sync::Arc};
 
 use laggard_run::{CommandSource, Timeline};
-use laggard_sim::{Fact, Seed, Simulation, scenario::Scenario};
+use laggard_sim::{Fact, Halt, Seed, Simulation, scenario::Scenario};
 
 use super::{
     moves::{Move, STEP_HORIZON},
     recording,
 };
+use crate::limits::UnlessHalted as _;
 
 /// A complete test run.
 #[derive(Clone)]
@@ -63,11 +64,11 @@ pub fn play_move(timeline: &mut Timeline, step: &Move) {
     let before = timeline.position();
     match step {
         Move::Advance(span) => {
-            timeline.advance_to(before.time + *span);
+            unless_program_fails(timeline.advance_to(before.time + *span));
         }
         Move::Steps(count) => {
             for _ in 0..*count {
-                timeline.step_within(before.time + STEP_HORIZON);
+                unless_program_fails(timeline.step_within(before.time + STEP_HORIZON));
             }
         }
         Move::Apply(_) | Move::Choose(_) => {
@@ -112,16 +113,26 @@ pub fn run_moves(
                 continue;
             }
         };
-        while left > 0 && simulation.next_at().is_some_and(|at| at <= limit) {
-            simulation.step(&mut facts);
+        while left > 0
+            && unless_program_fails(simulation.step_within(limit, &mut facts)) == Some(true)
+        {
             after(simulation, &facts);
             facts.clear();
             left -= 1;
         }
 
-        if matches!(step, Move::Advance(_)) {
+        if matches!(step, Move::Advance(_)) && simulation.halt().is_none() {
             simulation.advance_clock(limit);
         }
     }
     recording::note_position(simulation);
+}
+
+/// Returns `None` if the user's program has failed, which the law itself should judge.
+#[track_caller]
+fn unless_program_fails<T>(result: Result<T, Halt>) -> Option<T> {
+    match result {
+        Err(Halt::ProgramFailed) => None,
+        result => Some(result.unless_halted()),
+    }
 }

@@ -90,9 +90,9 @@ impl RecordedRun {
         let mut simulation = Simulation::new(Arc::clone(&self.scenario), self.seed);
         let mut facts = Vec::new();
         for (before, command) in &self.commands {
-            while simulation.position().step < before.step && is_due(&simulation, before.time) {
-                simulation.step(&mut facts);
-            }
+            while simulation.position().step < before.step
+                && simulation.step_within(before.time, &mut facts) == Ok(true)
+            {}
             simulation.advance_clock(
                 simulation
                     .next_at()
@@ -101,9 +101,7 @@ impl RecordedRun {
             // A refusal shows in the facts.
             drop(simulation.apply(command, &mut facts));
         }
-        while is_due(&simulation, self.end) {
-            simulation.step(&mut facts);
-        }
+        while simulation.step_within(self.end, &mut facts) == Ok(true) {}
 
         let mut final_values = Vec::new();
         for node in simulation.node_ids() {
@@ -125,10 +123,6 @@ impl RecordedRun {
 struct Trace {
     facts: Vec<RunPosition>,
     final_values: Vec<Vec<String>>,
-}
-
-fn is_due(simulation: &Simulation, limit: SimTime) -> bool {
-    simulation.next_at().is_some_and(|at| at <= limit)
 }
 
 /// Returns a command with the same effect, in the form that a preset demands.

@@ -19,6 +19,10 @@ use super::key_view::{KeyView, colour_of, find_version};
 const MAX_VALUE_WIDTH: usize = 12;
 /// With more chips than this, the picture would be crowded, so only the most relevant are kept.
 const MAX_CHIPS: usize = 20;
+/// With more chips than this, most would hide each other, and finding their places would take long.
+const MAX_PLACED_CHIPS: usize = 200;
+/// The parts into which a link is then divided. Each keeps one chip in each direction.
+const PARTS_OF_LINK: u16 = 16;
 
 /// The player's move on a message, which is drawn beside its chip.
 #[derive(Debug, Clone)]
@@ -244,6 +248,19 @@ pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView
         let is_shown =
             version.is_some_and(|version| views.iter().any(|view| view.key() == version.key));
         (is_shown && message.kind != MessageKind::ReadReply) || chip.note.is_some()
+    });
+}
+
+/// If there are far too many chips, as in a flood, keeps only the first on each part of a link and
+/// those with a note.
+pub(super) fn thin_out_if_overcrowded(chips: &mut Vec<Chip>, now: SimTime) {
+    if chips.len() <= MAX_PLACED_CHIPS {
+        return;
+    }
+    let mut taken = BTreeSet::new();
+    chips.retain(|chip| {
+        let part = chip.covered(PARTS_OF_LINK, now);
+        taken.insert((chip.message.from, chip.message.to, part)) || chip.note.is_some()
     });
 }
 

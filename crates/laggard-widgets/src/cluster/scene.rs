@@ -23,7 +23,7 @@ use super::{
     banner::{Banner, Tone},
     canvas::first_fitting,
     card::{Card, CardName},
-    chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
+    chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded, thin_out_if_overcrowded},
     clients::{ClientLine, client_lines},
     fork::Fork,
     key_rows::KeyRows,
@@ -132,6 +132,7 @@ impl<'a> Scene<'a> {
         }
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
+        thin_out_if_overcrowded(&mut scene.chips, snapshot.view.position.time);
         scene.fork = Fork::of(&scene.focus().snapshot, styles);
         scene
     }

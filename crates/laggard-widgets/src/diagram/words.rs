@@ -102,7 +102,7 @@ impl Words {
                 }));
             }
             (None, Some(key)) => {
-                forms.extend(kinds().map(|kind| with_kind(format!("{kind} {key}"))))
+                forms.extend(kinds().map(|kind| with_kind(format!("{kind} {key}"))));
             }
             _ => {}
         }

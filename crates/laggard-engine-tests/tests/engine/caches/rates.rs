@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_run::check::Ledger;
 use laggard_sim::{Seed, Simulation, cache::CacheStrategy};
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 use super::support::with_strategy;
 
@@ -52,7 +52,7 @@ workload: {{rate: 255/s, reads: 94.12%, keys: 30, stop: 60s}}"
         let mut simulation = Simulation::new(Arc::clone(&scenario), Seed(seed));
         let mut ledger = Ledger::new(&simulation);
         let mut facts = Vec::new();
-        while simulation.workload_running() && simulation.step(&mut facts) {
+        while simulation.workload_running() && simulation.step(&mut facts).unless_halted() {
             ledger.observe_all(&facts, &simulation);
             facts.clear();
         }

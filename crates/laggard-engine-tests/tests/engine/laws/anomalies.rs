@@ -15,7 +15,7 @@ use laggard_sim::{
     net::PartitionShape,
 };
 use laggard_testkit::{
-    Cluster, expect_at_least,
+    Cluster, UnlessHalted as _, expect_at_least,
     generate::{Family, Move, for_plans, racing_updates},
     runs, sampled,
 };
@@ -320,7 +320,8 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
                 quiet += 1;
                 let mut copy = checked.simulation.clone();
                 let mut facts = Vec::new();
-                copy.advance_to(copy.position().time + SimDuration::secs(60), &mut facts);
+                copy.advance_to(copy.position().time + SimDuration::secs(60), &mut facts)
+                    .unless_halted();
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
                 prop_assert!(changed.is_none(), "settled, yet: {changed:?}");
             }

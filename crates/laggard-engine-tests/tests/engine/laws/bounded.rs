@@ -12,7 +12,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
 };
-use laggard_testkit::runs;
+use laggard_testkit::{UnlessHalted as _, runs};
 
 /// Returns a cluster under a steady load, so that about the same number of messages is always in
 /// flight.
@@ -55,7 +55,7 @@ fn sizes(timeline: &mut Timeline, steps: u64) -> Sizes {
     // The size varies with the load, so take the largest of ten samples.
     for sample in 0..10 {
         while timeline.position().step < steps + sample * 20
-            && timeline.step_within(SimTime(u64::MAX))
+            && timeline.step_within(SimTime(u64::MAX)).unless_halted()
         {}
         let simulation = format!("{:?}", timeline.simulation()).len();
         let ledger = format!("{:?}", timeline.ledger()).len();
@@ -112,7 +112,8 @@ fn a_long_run_keeps_the_timeline_bounded() {
     let full = u64::from(runs(300_000, 1_000_000).max(300_000));
     let mut timeline = Timeline::new(Arc::new(steady(ConflictResolution::LastWriteWins)), Seed(4));
     let mut largest = 0;
-    while timeline.position().step < full && timeline.step_within(SimTime(u64::MAX)) {
+    while timeline.position().step < full && timeline.step_within(SimTime(u64::MAX)).unless_halted()
+    {
         largest = largest.max(timeline.fact_log().len());
     }
     assert!(

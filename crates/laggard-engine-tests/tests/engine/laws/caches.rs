@@ -14,7 +14,7 @@ use laggard_sim::{
     data::KeyState,
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    UnlessHalted as _, expect_at_least, for_draws,
     generate::{
         Dice, Move, Protocols,
         cache::{any_cache_move, any_eviction, any_fault, any_move_among_caches},
@@ -40,7 +40,9 @@ fn every_operation_ends_whatever_happens_to_its_messages() {
         let mut timeline = plan.play();
         // Under MongoDB each wait for the cache and each attempt of a write may take a minute.
         let limit = timeline.position().time + SimDuration::secs(600);
-        while timeline.simulation().open_operations() > 0 && timeline.step_within(limit) {}
+        while timeline.simulation().open_operations() > 0
+            && timeline.step_within(limit).unless_halted()
+        {}
         prop_assert_eq!(timeline.simulation().open_operations(), 0);
         for operation in timeline.history().operations.iter() {
             prop_assert!(operation.answer.is_some(), "{:?}", operation);

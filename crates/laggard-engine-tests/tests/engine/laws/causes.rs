@@ -23,7 +23,7 @@ use laggard_sim::{
     data::Version,
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{Protocols, for_plans},
     runs,
 };
@@ -411,13 +411,15 @@ fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) ->
             }
         }
     }
-    other.advance_to(run.end().time);
+    other.advance_to(run.end().time).unless_halted();
     let _ = other.apply(
         Command::Workload(WorkloadSwitch::Stop),
         CommandSource::Program,
     );
     let deadline = anomaly.position.time + SimDuration::secs(60);
-    other.advance_to(run.end().time.max(deadline));
+    other
+        .advance_to(run.end().time.max(deadline))
+        .unless_halted();
 
     has_same_harm(run, anomaly, &other, &operations)
 }
@@ -478,11 +480,11 @@ fn has_same_harm(
 fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {
     let time = logged.position.time;
     while run.next_at().is_some_and(|next| next < time) {
-        run.step_within(SimTime::MAX);
+        run.step_within(SimTime::MAX).unless_halted();
     }
     run.rest_until(time);
     let mut events = logged.events_before.unwrap_or(u64::MAX);
-    while events > 0 && run.step_within(time) {
+    while events > 0 && run.step_within(time).unless_halted() {
         events -= 1;
     }
 }

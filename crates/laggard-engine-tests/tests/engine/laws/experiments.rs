@@ -26,7 +26,7 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
 };
 use laggard_testkit::{
-    Cluster, built_in, expect_at_least, for_draws,
+    Cluster, UnlessHalted as _, built_in, expect_at_least, for_draws,
     generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
     runs,
 };
@@ -95,7 +95,7 @@ impl Fork {
                 return false;
             }
             let mut facts = Vec::new();
-            self.simulation.step(&mut facts);
+            self.simulation.step(&mut facts).unless_halted();
             self.ledger.observe_all(&facts, &self.simulation);
         }
     }
@@ -156,7 +156,7 @@ fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &Rep
         if simulation.next_at().is_none_or(|at| at > until) {
             return false;
         }
-        simulation.step(&mut Vec::new());
+        simulation.step(&mut Vec::new()).unless_halted();
     }
     true
 }
@@ -310,14 +310,14 @@ fn write_of(timeline: &Timeline, op: OperationId) -> Option<WriteId> {
 fn advance_to_command(replay: &mut Timeline, logged: &LoggedCommand) {
     let instant = logged.position.time;
     let Some(events) = logged.events_before else {
-        replay.advance_to(instant);
+        replay.advance_to(instant).unless_halted();
         return;
     };
     if replay.position().time < instant {
-        replay.advance_to(SimTime(instant.0 - 1));
+        replay.advance_to(SimTime(instant.0 - 1)).unless_halted();
     }
     for _ in 0..events {
-        replay.step_within(instant);
+        replay.step_within(instant).unless_halted();
     }
     replay.rest_until(instant);
 }
@@ -401,7 +401,9 @@ fn replay_with(
     }
 
     let until = timeline.position().time.max(replay.position().time) + SimDuration::secs(120);
-    while (is_about_write || outcome(&replay, op).is_none()) && replay.step_within(until) {}
+    while (is_about_write || outcome(&replay, op).is_none())
+        && replay.step_within(until).unless_halted()
+    {}
 
     let own_write = write_of(&replay, op);
     let same = |other: &Arc<Anomaly>| {
@@ -443,7 +445,7 @@ fn write_fails_anyway(timeline: &Timeline, anomaly: &Anomaly) -> bool {
     };
     let mut run = timeline.clone();
     let until = run.position().time + SimDuration::secs(120);
-    while outcome(&run, op).is_none() && run.step_within(until) {}
+    while outcome(&run, op).is_none() && run.step_within(until).unless_halted() {}
     outcome(&run, op).is_some_and(|outcome| !outcome.is_ok())
 }
 

@@ -15,7 +15,7 @@ use laggard_sim::{
     net::PartitionShape,
     protocol::primary::MemberState,
 };
-use laggard_testkit::{expect_at_least, runs, seeds};
+use laggard_testkit::{UnlessHalted as _, expect_at_least, runs, seeds};
 
 use crate::laws::quiet::assert_same_run;
 
@@ -81,7 +81,9 @@ fn attempt(timeline: &mut Timeline, command: Command) {
 }
 
 fn wait(timeline: &mut Timeline, span: SimDuration) {
-    timeline.advance_to(timeline.position().time + span);
+    timeline
+        .advance_to(timeline.position().time + span)
+        .unless_halted();
 }
 
 /// Plays random commands with pauses of up to `max_pause`, under a workload.

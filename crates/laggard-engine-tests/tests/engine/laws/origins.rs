@@ -10,7 +10,7 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{Protocols, for_plans},
     runs,
 };
@@ -80,7 +80,7 @@ fn a_rerun_interferes_with_the_same_message_or_with_none() {
             return Ok(());
         };
         original.seek(last.position);
-        original.step_within(SimTime::MAX);
+        original.step_within(SimTime::MAX).unless_halted();
         original.truncate_future();
         let first_hold = original.log().len();
         hold_newest_messages(&mut original);
@@ -184,7 +184,9 @@ fn rerun_with_other_ids(original: &Timeline) -> (Timeline, BTreeMap<OperationId,
         }
     }
     let mut rerun = replay.run;
-    rerun.advance_to(original.position().time.max(rerun.position().time));
+    rerun
+        .advance_to(original.position().time.max(rerun.position().time))
+        .unless_halted();
     (rerun, new_ids)
 }
 

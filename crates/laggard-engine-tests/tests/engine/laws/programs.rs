@@ -25,7 +25,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     programs::{Faulty, Gossip, Ranking, Sending, Tampered, Template, with_program},
     runs, seeds,
 };
@@ -239,7 +239,7 @@ fn branch(mut run: Timeline) -> String {
     let write = Command::write(ClientId(0), KeyId(0), Value::text("branch"));
     run.apply(write, CommandSource::Program).expect("a write");
     for _ in 0..100 {
-        run.step_within(SimTime::MAX);
+        run.step_within(SimTime::MAX).unless_halted();
     }
     state_text(&run)
 }

@@ -10,7 +10,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    built_in, expect_at_least, for_draws,
+    UnlessHalted as _, built_in, expect_at_least, for_draws,
     generate::{Dice, INDEXED_TABLE, Move, Protocols, SYSTEMS, cache, for_plans, run, run_moves},
     runs,
 };
@@ -149,8 +149,8 @@ fn assert_same_future(one: &mut Simulation, other: &mut Simulation) {
     let end = one.position().time + SimDuration::secs(10);
     let mut facts = Vec::new();
     let mut other_facts = Vec::new();
-    one.advance_to(end, &mut facts);
-    other.advance_to(end, &mut other_facts);
+    one.advance_to(end, &mut facts).unless_halted();
+    other.advance_to(end, &mut other_facts).unless_halted();
     assert_eq!(facts, other_facts);
     assert_eq!(format!("{:?}", one.view()), format!("{:?}", other.view()));
 }
@@ -180,7 +180,9 @@ fn passing_over_quiet_time_leads_to_the_same_state_under_any_settings() {
         }
         passed += 1;
         prop_assert!(short.position().time < until);
-        whole.advance_to(short.position().time, &mut Vec::new());
+        whole
+            .advance_to(short.position().time, &mut Vec::new())
+            .unless_halted();
         prop_assert_eq!(short.position(), whole.position());
         assert_same_future(&mut short, &mut whole);
         run_moves(&mut short, &plan.moves, |_, _| ());
@@ -236,14 +238,20 @@ fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
         .timeline
         .simulation()
         .clone();
-    whole.advance_by(SimDuration::secs(1_200), &mut Vec::new());
+    whole
+        .advance_by(SimDuration::secs(1_200), &mut Vec::new())
+        .unless_halted();
     for _ in 0..240 {
-        whole.advance_by(SimDuration::millis(500), &mut Vec::new());
+        whole
+            .advance_by(SimDuration::millis(500), &mut Vec::new())
+            .unless_halted();
         let mut short = whole.clone();
         let until = short.position().time + SimDuration::secs(100);
         if short.pass_quiet_time(until, &|_| true).is_some() {
             let mut later = whole.clone();
-            later.advance_to(short.position().time, &mut Vec::new());
+            later
+                .advance_to(short.position().time, &mut Vec::new())
+                .unless_halted();
             assert_eq!(short.position(), later.position());
             assert_same_future(&mut short, &mut later);
         }

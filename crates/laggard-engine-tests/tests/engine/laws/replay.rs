@@ -14,7 +14,7 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 use laggard_testkit::{
-    for_draws,
+    UnlessHalted as _, for_draws,
     generate::{Dice, Move, Protocols, for_plans, plans, play_move},
     runs, sampled,
 };
@@ -62,7 +62,9 @@ fn replay_from_start(
 ) -> Timeline {
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), seed);
     let reach = |timeline: &mut Timeline, to: RunPosition| {
-        while timeline.position().step < to.step && timeline.step_within(SimTime(u64::MAX)) {}
+        while timeline.position().step < to.step
+            && timeline.step_within(SimTime(u64::MAX)).unless_halted()
+        {}
         timeline.rest_until(to.time);
         assert_eq!(
             timeline.position(),
@@ -113,7 +115,7 @@ fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
 #[test]
 fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
     let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    timeline.advance_to(SimTime(1_000));
+    timeline.advance_to(SimTime(1_000)).unless_halted();
     timeline
         .apply(
             Command::Fault(NodeFault::Crash, NodeId(1)),
@@ -222,7 +224,9 @@ fn going_to_another_branch_and_back_restores_both() {
             .map_or(RunPosition::default(), |c| c.position);
         timeline.seek(half);
         apply_something(&mut timeline);
-        timeline.advance_to(half.time + SimDuration::millis(700));
+        timeline
+            .advance_to(half.time + SimDuration::millis(700))
+            .unless_halted();
         let other_end = timeline.position();
         let other_shown = visible_state(&timeline);
         let other_facts = facts(&timeline);
@@ -249,7 +253,7 @@ fn apply_spaced(timeline: &mut Timeline, moves: &[Move]) -> usize {
     let mut applied = 0;
     for step in moves {
         let now = timeline.position().time + SimDuration::millis(35);
-        timeline.advance_to(now);
+        timeline.advance_to(now).unless_halted();
         if let Some(command) = step.command(timeline.simulation())
             && timeline.apply(command, CommandSource::Program).is_ok()
         {
@@ -257,7 +261,7 @@ fn apply_spaced(timeline: &mut Timeline, moves: &[Move]) -> usize {
         }
     }
     let now = timeline.position().time + SimDuration::millis(300);
-    timeline.advance_to(now);
+    timeline.advance_to(now).unless_halted();
     applied
 }
 
@@ -271,7 +275,7 @@ fn undo_equals_a_run_without_the_command_and_redo_restores_it() {
         let mut timeline = plan.play();
         let mut without = plan.play();
         let applied = apply_spaced(&mut timeline, &last);
-        without.advance_to(timeline.position().time);
+        without.advance_to(timeline.position().time).unless_halted();
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
         let log = timeline.log().to_vec();
@@ -406,7 +410,9 @@ fn seeking_is_exact_in_a_long_run_with_many_keyframes() {
     let scenario = busy(SimDuration::millis(2));
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(9));
     for i in 0..20 {
-        timeline.advance_to(SimTime(SimDuration::millis(150).0 * i));
+        timeline
+            .advance_to(SimTime(SimDuration::millis(150).0 * i))
+            .unless_halted();
         let node = NodeId(u16::try_from(i % 3).expect("a small number"));
         let command = if i % 2 == 0 {
             Command::Fault(NodeFault::Freeze, node)
@@ -420,7 +426,9 @@ fn seeking_is_exact_in_a_long_run_with_many_keyframes() {
         ));
     }
 
-    timeline.advance_to(SimTime(SimDuration::secs(4).0));
+    timeline
+        .advance_to(SimTime(SimDuration::secs(4).0))
+        .unless_halted();
     let end = timeline.position();
     let shown = visible_state(&timeline);
     let all = facts(&timeline);
@@ -458,7 +466,9 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
         digest: DigestKind::Full,
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
-    timeline.advance_to(SimTime(SimDuration::millis(200).0));
+    timeline
+        .advance_to(SimTime(SimDuration::millis(200).0))
+        .unless_halted();
     timeline
         .apply(
             Command::Skew {
@@ -469,7 +479,9 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
         )
         .expect("the command is valid");
     let seen = timeline.position().step;
-    timeline.advance_to(SimTime(SimDuration::millis(2_500).0));
+    timeline
+        .advance_to(SimTime(SimDuration::millis(2_500).0))
+        .unless_halted();
     assert!(
         timeline
             .fact_log()
@@ -492,7 +504,7 @@ fn what_was_undone_before_an_undo_in_the_past_cannot_be_redone_out_of_place() {
         timeline
             .apply(command, CommandSource::Program)
             .expect("accepted");
-        timeline.advance_to(SimTime(until.0));
+        timeline.advance_to(SimTime(until.0)).unless_halted();
     };
     apply(
         Command::Skew {
@@ -526,7 +538,9 @@ fn what_was_undone_before_an_undo_in_the_past_cannot_be_redone_out_of_place() {
 fn a_workload_that_is_switched_replays_too() {
     let mut timeline = Timeline::new(Arc::new(busy(SimDuration::millis(20))), Seed(2));
     for i in 1..8 {
-        timeline.advance_to(SimTime(SimDuration::millis(100).0 * i));
+        timeline
+            .advance_to(SimTime(SimDuration::millis(100).0 * i))
+            .unless_halted();
         let switch = if i % 2 == 1 {
             WorkloadSwitch::Stop
         } else {
@@ -586,7 +600,9 @@ fn a_changed_past_uses_its_own_keyframes() {
 
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(9));
     let to = |timeline: &mut Timeline, millis: u64| {
-        timeline.advance_to(SimTime(SimDuration::millis(millis).0));
+        timeline
+            .advance_to(SimTime(SimDuration::millis(millis).0))
+            .unless_halted();
     };
     to(&mut timeline, 500);
     timeline

@@ -29,7 +29,7 @@ use laggard_sim::{
     scenario::{DatabaseSystem, Scenario},
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{Protocols, for_plans},
     random_preset, runs, scenario, seeds,
 };
@@ -118,7 +118,8 @@ fn last_reads(
         // A command is refused if there is no such fault to end.
         drop(run.apply(command, CommandSource::Program));
     }
-    run.advance_to(run.position().time + SimDuration::secs(300));
+    run.advance_to(run.position().time + SimDuration::secs(300))
+        .unless_halted();
 
     let mut places = vec![None];
     if simulation.settings().sql().is_none() && !simulation.settings().needs_replicaof() {
@@ -135,7 +136,8 @@ fn last_reads(
             .apply(Command::Submit(read), CommandSource::Program)
             .is_ok()
         {
-            run.advance_to(run.position().time + SimDuration::secs(10));
+            run.advance_to(run.position().time + SimDuration::secs(10))
+                .unless_halted();
             reads.extend(run.history().operation(op).cloned());
         }
     }

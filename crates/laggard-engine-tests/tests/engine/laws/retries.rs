@@ -20,7 +20,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    UnlessHalted as _, expect_at_least, for_draws,
     generate::{Dice, Move, node, play_move},
     runs,
 };
@@ -143,10 +143,10 @@ impl WatchedRun {
 
     fn advance(&mut self, span: SimDuration) {
         let end = self.timeline.position().time + span;
-        while self.timeline.step_within(end) {
+        while self.timeline.step_within(end).unless_halted() {
             self.look();
         }
-        self.timeline.advance_to(end);
+        self.timeline.advance_to(end).unless_halted();
     }
 
     fn look(&mut self) {

@@ -17,7 +17,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{Family, Move, Plan, for_plans, run_moves},
     sampled,
 };
@@ -388,10 +388,12 @@ fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
         simulation
             .apply(&command, &mut Vec::new())
             .expect("the command is valid");
-        simulation.advance_to(
-            simulation.position().time + SimDuration::secs(1),
-            &mut Vec::new(),
-        );
+        simulation
+            .advance_to(
+                simulation.position().time + SimDuration::secs(1),
+                &mut Vec::new(),
+            )
+            .unless_halted();
     };
 
     let put = |key: u32| {
@@ -427,10 +429,12 @@ fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
         &mut simulation,
         Command::Set(SettingChange::AntiEntropy(Some(gossip))),
     );
-    simulation.advance_to(
-        simulation.position().time + SimDuration::secs(20),
-        &mut Vec::new(),
-    );
+    simulation
+        .advance_to(
+            simulation.position().time + SimDuration::secs(20),
+            &mut Vec::new(),
+        )
+        .unless_halted();
     assert!(simulation.settled());
 
     for key in (0..12).map(KeyId) {

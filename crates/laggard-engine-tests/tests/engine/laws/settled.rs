@@ -3,7 +3,7 @@
 
 use laggard_sim::{DropReason, EventKind, Fact, SimDuration, Simulation, protocol::MessageKind};
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{Family, Protocols, for_plans, run_moves},
     runs, sampled,
 };
@@ -19,7 +19,7 @@ fn next_fact(
     let end = future.position().time + span;
     let mut facts = Vec::new();
     while future.next_at().is_some_and(|at| at <= end) {
-        future.step(&mut facts);
+        future.step(&mut facts).unless_halted();
         if let Some(fact) = facts.drain(..).find(|fact| is_wanted(&fact.kind)) {
             return Some(fact);
         }
@@ -48,7 +48,9 @@ fn a_settled_cluster_stays_as_it_is() {
         }
 
         // Behind one-way partitions, the thousandth election may end unlike all earlier ones.
-        simulation.advance_by(SimDuration::secs(12), &mut Vec::new());
+        simulation
+            .advance_by(SimDuration::secs(12), &mut Vec::new())
+            .unless_halted();
         if simulation.settled() && !simulation.converged() {
             let change = next_fact(&simulation, SimDuration::secs(2_000), changes_data);
             prop_assert_eq!(change, None, "settled at {}", simulation.position());

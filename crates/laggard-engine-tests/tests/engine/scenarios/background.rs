@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{ClientOperation, Command, KeyOperation},
     data::Value,
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 use crate::scenarios::support::play_case;
 
@@ -34,10 +34,12 @@ data: {x: 0}
     let scenario = Arc::new(scenario(yaml));
     for tenth in 10..30 {
         let mut simulation = Simulation::new(Arc::clone(&scenario), Seed(1));
-        simulation.advance_to(
-            simulation.position().time + SimDuration::millis(100 * tenth),
-            &mut Vec::new(),
-        );
+        simulation
+            .advance_to(
+                simulation.position().time + SimDuration::millis(100 * tenth),
+                &mut Vec::new(),
+            )
+            .unless_halted();
         assert_eq!(simulation.messages().count(), 0);
 
         let write = Command::Submit(ClientOperation {

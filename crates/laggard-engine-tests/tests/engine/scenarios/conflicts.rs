@@ -7,7 +7,7 @@ use laggard_sim::{
     data::{Timestamp, Value, VersionVector},
     protocol::{ActorIds, actor_name},
 };
-use laggard_testkit::{play, proptest_config, scenario};
+use laggard_testkit::{UnlessHalted as _, play, proptest_config, scenario};
 use proptest::prelude::*;
 
 use crate::scenarios::support::{everywhere, node};
@@ -104,7 +104,7 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
             }
 
             let later = simulation.position().time + SimDuration::secs(1);
-            simulation.advance_to(later, &mut facts);
+            simulation.advance_to(later, &mut facts).unless_halted();
             assert_eq!(
                 everywhere(&simulation, "x"),
                 ["(deleted)"],

@@ -13,7 +13,7 @@ use laggard_sim::{
     },
     data::Value,
 };
-use laggard_testkit::{play, problems, scenario};
+use laggard_testkit::{UnlessHalted as _, play, problems, scenario};
 
 const PRESET: &str = "title: T
 cluster: {replicas: [bergen, oslo]}
@@ -65,7 +65,9 @@ fn log(timeline: &Timeline) -> Vec<String> {
 /// Returns a run in which Ann joins after 100 ms, writes and reads.
 fn joined() -> Timeline {
     let mut timeline = timeline();
-    timeline.advance_to(SimTime::ZERO + SimDuration::millis(100));
+    timeline
+        .advance_to(SimTime::ZERO + SimDuration::millis(100))
+        .unless_halted();
     for command in [
         Command::Join(ann()),
         write(1, "green"),
@@ -75,7 +77,9 @@ fn joined() -> Timeline {
             .apply(command, CommandSource::Program)
             .expect("the command is valid");
     }
-    timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
+    timeline
+        .advance_to(SimTime::ZERO + SimDuration::secs(1))
+        .unless_halted();
     timeline
 }
 
@@ -206,7 +210,9 @@ fn a_client_that_left_gets_no_answer_until_the_leave_is_undone() {
     assert!(last.is_err(), "somebody has to stay");
 
     timeline.undo().expect("she left");
-    timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
+    timeline
+        .advance_to(SimTime::ZERO + SimDuration::secs(1))
+        .unless_halted();
     assert!(
         matches!(answer(&timeline), Some(OperationOutcome::Found(_))),
         "the answer arrives after the undo"

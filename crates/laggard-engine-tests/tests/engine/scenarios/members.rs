@@ -13,7 +13,7 @@ use laggard_sim::{
         Command, ConsistencyLevel, MemberChange, NewReplica, ReplicationFactor, SettingChange,
     },
 };
-use laggard_testkit::{Cluster, Name};
+use laggard_testkit::{Cluster, Name, UnlessHalted as _};
 
 /// The number of keys in every cluster.
 const KEYS: usize = 60;
@@ -74,7 +74,10 @@ impl Members for Cluster {
         let start = self.run.position().time;
         while self.simulation().transfer().is_some() {
             let limit = start + SimDuration::secs(120);
-            assert!(self.run.step_within(limit), "the change is stuck");
+            assert!(
+                self.run.step_within(limit).unless_halted(),
+                "the change is stuck"
+            );
         }
         self.run.position().time.since(start)
     }

@@ -8,7 +8,7 @@ use laggard_sim::{
     action::{Command, NodeFault},
     scenario::StepAction,
 };
-use laggard_testkit::{problems, scenario};
+use laggard_testkit::{UnlessHalted as _, problems, scenario};
 
 use crate::scenarios::support::{node, play_with_many_seeds};
 
@@ -88,7 +88,7 @@ fn answer_after(faults: &[NodeFault]) -> (OperationOutcome, SimTime) {
         simulation.apply(&command, &mut facts).expect("a fault");
     }
     while simulation.open_operations() > 0 {
-        simulation.step(&mut facts);
+        simulation.step(&mut facts).unless_halted();
     }
     let answer = facts.into_iter().find_map(|fact| match fact.kind {
         EventKind::Answered { outcome, .. } => Some((outcome, fact.position.time)),

@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault},
     data::Value,
 };
-use laggard_testkit::{problems, scenario, seeds};
+use laggard_testkit::{UnlessHalted as _, problems, scenario, seeds};
 
 use crate::scenarios::support::{play_case, play_with_fixed_seeds};
 
@@ -49,7 +49,9 @@ fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
         let freeze = fault(NodeFault::Freeze);
         simulation.apply(&freeze, &mut facts).expect("it is up");
         // Each split vote costs another election timeout.
-        simulation.advance_by(SimDuration::secs(90), &mut facts);
+        simulation
+            .advance_by(SimDuration::secs(90), &mut facts)
+            .unless_halted();
         assert_eq!(simulation.primaries().count(), 1);
 
         let before = simulation.held(NodeId(0), KeyId(0)).clone();
@@ -73,7 +75,9 @@ fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
             "{answers:?}"
         );
 
-        simulation.advance_by(SimDuration::secs(5), &mut facts);
+        simulation
+            .advance_by(SimDuration::secs(5), &mut facts)
+            .unless_halted();
         assert_eq!(*simulation.held(NodeId(0), KeyId(0)), before);
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{EventKind, Seed, Simulation};
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 #[test]
 fn the_list_of_spreading_writes_agrees_with_the_answer_for_each_write() {
@@ -23,7 +23,7 @@ fn the_list_of_spreading_writes_agrees_with_the_answer_for_each_write() {
         let mut versions = Vec::new();
         let mut facts = Vec::new();
         let mut found = 0;
-        while versions.len() < 20 && simulation.step(&mut facts) {
+        while versions.len() < 20 && simulation.step(&mut facts).unless_halted() {
             for fact in facts.drain(..) {
                 if let EventKind::Accepted { version, .. } = fact.kind {
                     versions.push(version);

@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{Command, MessageFault},
     protocol::{MessageKind, primary::ReplicationEvent},
 };
-use laggard_testkit::scenario;
+use laggard_testkit::{UnlessHalted as _, scenario};
 
 use crate::scenarios::support::{
     case_text, many_seeds, play_with_fixed_seeds, play_with_many_seeds,
@@ -303,7 +303,9 @@ fn only_messages_of_the_replication_connection_refuse_to_be_late() {
         for mut report in play_with_many_seeds(&preset) {
             let end = report.timeline.end();
             report.timeline.seek(report.timeline.beginning());
-            while report.timeline.position() < end && report.timeline.step_within(end.time) {
+            while report.timeline.position() < end
+                && report.timeline.step_within(end.time).unless_halted()
+            {
                 kinds.extend(try_message_faults(report.timeline.simulation()));
             }
         }

@@ -8,7 +8,7 @@ use laggard_sim::{
     action::Command,
     protocol::{MessageKind, OperationOutcome, primary::ReplicationEvent, sql::SqlEvent},
 };
-use laggard_testkit::Run;
+use laggard_testkit::{Run, UnlessHalted as _};
 
 pub(crate) struct RecordedRun {
     simulation: Simulation,
@@ -53,7 +53,7 @@ impl RecordedRun {
             return false;
         }
         let mut facts = Vec::new();
-        self.simulation.step(&mut facts);
+        self.simulation.step(&mut facts).unless_halted();
         self.record(facts);
         true
     }

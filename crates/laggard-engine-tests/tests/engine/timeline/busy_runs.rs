@@ -9,6 +9,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_testkit::UnlessHalted as _;
 
 fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {
     let keys = (0..scenario.keys.len()).map(KeyId::at).collect();
@@ -55,7 +56,7 @@ fn step_with_faults(timeline: &mut Timeline) {
         Some(command) => timeline
             .apply(command, CommandSource::Program)
             .expect("it can be done"),
-        None => assert!(timeline.step_within(SimTime(u64::MAX))),
+        None => assert!(timeline.step_within(SimTime(u64::MAX)).unless_halted()),
     }
 }
 
@@ -84,7 +85,7 @@ fn reading_the_journal_does_not_change_it() {
 fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
     let mut timeline = Timeline::new(busy_cluster(), Seed(5));
     while timeline.position().step < MAX_KEYFRAME_INTERVAL
-        && timeline.step_within(SimTime(u64::MAX))
+        && timeline.step_within(SimTime(u64::MAX)).unless_halted()
     {}
     let end = timeline.end().time.as_nanos();
     for round in 1..60 {
@@ -111,7 +112,7 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
     }
     let mut steps_to = |to: RunPosition| {
         let mut left = usize::MAX;
-        timeline.seek_within(to, &mut left);
+        timeline.seek_within(to, &mut left).unless_halted();
         (usize::MAX - left, state_text(&timeline))
     };
     let mut first = 0;

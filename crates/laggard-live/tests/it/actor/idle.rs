@@ -10,6 +10,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_testkit::UnlessHalted as _;
 
 use crate::actor::support::{
     TestActor, X, all_held, event_lines, gossiping, ms, three_replicas, wall_ms, write,
@@ -59,7 +60,7 @@ async fn after_hours_of_idle_gossip_a_command_falls_where_the_clock_says() {
     timeline
         .apply(write(0, "jam"), CommandSource::Program)
         .unwrap();
-    timeline.advance_to(ms(5 * 3_600_000));
+    timeline.advance_to(ms(5 * 3_600_000)).unless_halted();
     timeline
         .apply(write(1, "fig"), CommandSource::Program)
         .unwrap();

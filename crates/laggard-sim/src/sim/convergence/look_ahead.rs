@@ -21,6 +21,7 @@ use crate::{
     action::{AntiEntropy, AntiEntropySchedule},
     base::{RunPosition, SimDuration, SimTime},
     protocol::{AdminCommand, EventKind, MessageKind, ReplicaEvent, Timer},
+    sim::halt_reason::Halt,
     sim::{Fact, Simulation, simulation::ScheduledEvent},
 };
 
@@ -142,10 +143,10 @@ impl LookAhead {
             if (copy.step - start).is_power_of_two() && self.awaited.is_ruled_out(copy) {
                 return false;
             }
-            if copy.is_flooded() {
-                return true;
+            if let Err(halt) = copy.step(&mut facts) {
+                // Nothing changes after a program has failed.
+                return halt != Halt::ProgramFailed;
             }
-            copy.step(&mut facts);
         }
         true
     }

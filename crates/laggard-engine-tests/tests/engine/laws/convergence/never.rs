@@ -15,7 +15,7 @@ use laggard_sim::{
     },
 };
 use laggard_testkit::{
-    expect_at_least,
+    UnlessHalted as _, expect_at_least,
     generate::{FailoverKind, Family, Move, Plan, for_plans, play_move},
     sampled,
 };
@@ -38,7 +38,7 @@ fn converges_after(simulation: &Simulation, commands: &[Command], within: SimDur
     }
     let end = copy.position().time + within;
     while !copy.converged() && copy.next_at().is_some_and(|at| at <= end) {
-        copy.step(&mut facts);
+        copy.step(&mut facts).unless_halted();
         facts.clear();
     }
     copy.converged()
