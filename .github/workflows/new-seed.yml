@@ -1,5 +1,5 @@
-# Runs every random test with its full number of cases and a new seed, once a week. A failure prints
-# the command that repeats it.
+# Tries new seeds once a week: many for the walk and the engine's laws, and one for every other
+# random test. A failure prints the keys or the command that repeat it.
 name: new seed
 
 on:
@@ -11,6 +11,20 @@ permissions:
   contents: read
 
 jobs:
+  soak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: Swatinem/rust-cache@v2
+      - run: .ci/run soak 60min
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: target/soak/reports
+
   laws:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

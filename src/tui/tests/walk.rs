@@ -7,33 +7,40 @@
 //! ```text
 //! RUNS=more cargo test --lib walk::        more walks
 //! LAW=colour cargo test --lib walk::       only the laws whose name contains a word
+//! .ci/run soak walk 10min                  many seeds, in an optimised build
 //! ```
 
+mod breach;
 mod input;
+mod known_faults;
 mod law;
 mod moment;
+mod soak;
 mod start;
 mod stories;
 mod user;
 mod walker;
 
 use std::{
-    env,
+    collections::BTreeMap,
+    env, fs,
     io::{self, Write as _},
     sync::{LazyLock, OnceLock},
 };
 
-use laggard_testkit::{TestRng, expect_at_least, rng, runs, sample};
+use laggard_testkit::{TestRng, expect_at_least, repository, rng, runs, sample};
 use rand::{RngExt as _, SeedableRng as _};
 use strum::{EnumCount, VariantArray};
 
 use self::{
+    breach::Breach,
     input::parse,
     start::{DESIGNS, OPENINGS, pick},
     walker::Counts,
 };
 pub(super) use self::{
     input::{Input, advised_inputs, event_of},
+    known_faults::KnownFault,
     law::{Law, Verdict, require},
     moment::{Moment, value_word},
     start::{Extra, SYSTEMS, Start, improvised},
@@ -235,25 +242,37 @@ impl Kind {
         }
     }
 
-    /// Returns how often each law has applied. The walks are played once, whichever test asks first.
+    /// Returns how often each law has applied, or else a report of each broken law. The walks are
+    /// played once, whichever test asks first.
     fn counts(self) -> &'static Result<Counts, String> {
         static WALKED: [OnceLock<Result<Counts, String>>; Kind::COUNT] =
             [const { OnceLock::new() }; Kind::COUNT];
-        WALKED[self as usize].get_or_init(|| {
-            let mut rng = TestRng::seed_from_u64(rng().random::<u64>() ^ self as u64);
-            let mut counts = Counts::new();
-            for mut start in self.starts(&mut rng) {
-                start.theme = pick(&contrast::MEASURABLE_THEMES, &mut rng);
-                if rng.random_ratio(1, 10) {
-                    start.remote = Toggle::On;
-                }
-                // With its own generator, a walk stays the same if an earlier one changes.
-                let mut rng = TestRng::seed_from_u64(rng.random());
-                let walked = Walker::walk(&start, &LAWS, |walker| self.play(walker, &mut rng));
-                add(&mut counts, &walked?);
+        WALKED[self as usize].get_or_init(|| self.walk_from_each_start())
+    }
+
+    fn walk_from_each_start(self) -> Result<Counts, String> {
+        let mut rng = TestRng::seed_from_u64(rng().random::<u64>() ^ self as u64);
+        let mut counts = Counts::new();
+        let mut moments = 0;
+        let mut found = Vec::new();
+        for mut start in self.starts(&mut rng) {
+            start.theme = pick(&contrast::MEASURABLE_THEMES, &mut rng);
+            if rng.random_ratio(1, 10) {
+                start.remote = Toggle::On;
             }
+            // With its own generator, a walk stays the same if an earlier one changes.
+            let mut rng = TestRng::seed_from_u64(rng.random());
+            let walker = Walker::play(&start, &LAWS, |walker| self.play(walker, &mut rng));
+            add(&mut counts, &walker.counts);
+            moments += walker.moments;
+            found.extend(walker.breaches.into_iter().map(|it| (start.clone(), it)));
+        }
+        soak::note_moments(moments);
+        if found.is_empty() {
             Ok(counts)
-        })
+        } else {
+            Err(report_each_law_once(found, &LAWS))
+        }
     }
 
     fn assert_no_law_is_broken(self) {
@@ -261,6 +280,20 @@ impl Kind {
             panic!("{report}");
         }
     }
+}
+
+/// Shrinks the shortest breach of each law, and returns the reports.
+fn report_each_law_once(mut found: Vec<(Start, Breach)>, laws: &[Law]) -> String {
+    found.sort_by_key(|(_, breach)| breach.inputs.len());
+    let mut reports = BTreeMap::new();
+    for (start, breach) in found {
+        reports.entry(breach.law).or_insert_with(|| {
+            let breach = breach.shrunk(&start, laws);
+            soak::note_breach(&breach, &start);
+            breach.report(&start)
+        });
+    }
+    reports.into_values().collect()
 }
 
 fn zones_or_nothing(rng: &mut TestRng) -> Extra {
@@ -386,4 +419,55 @@ Type: W "7 key=x" Enter 2 r;
 "#;
     assert!(report.starts_with(beginning), "{report}");
     assert_eq!(parse(&input::notation(&keys)), keys);
+}
+
+#[test]
+fn goes_on_after_a_breach_and_reports_each_law_once() {
+    let laws = [
+        Law::always("nobody writes", |moment| {
+            require(moment.newest.run.log().is_empty(), || {
+                "a command".to_owned()
+            })
+        }),
+        Law::always("no read is stale", |moment| {
+            let stale_reads = moment.newest.findings.tally.stale_reads;
+            require(stale_reads == 0, || "a stale read".to_owned())
+        }),
+    ];
+    let start = Start::built_in("favorite-color");
+    let mut found = Vec::new();
+    for keys in ["w; 2 r; r;", "Tab×4; w;"] {
+        let walker = Walker::play(&start, &laws, |walker| walker.give_all(&parse(keys)));
+        found.extend(walker.breaches.into_iter().map(|it| (start.clone(), it)));
+    }
+    assert_eq!(found.len(), 3);
+
+    let report = report_each_law_once(found, &laws);
+    let keys = report.lines().filter(|line| line.starts_with("Type: "));
+    assert_eq!(keys.collect::<Vec<_>>(), ["Type: w 2 r;", "Type: w;"]);
+}
+
+#[test]
+fn each_known_fault_still_breaks_its_law_and_is_listed_in_the_book() {
+    let page = fs::read_to_string(repository().join("docs/testing.md")).expect("the page");
+    let (_, section) = page.split_once("## Known faults").expect("the section");
+    let rows = section.lines().take_while(|line| !line.starts_with("## "));
+    let listed = rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next());
+    let names = KnownFault::VARIANTS.iter().map(<&str>::from);
+    assert_eq!(listed.collect::<Vec<_>>(), names.collect::<Vec<_>>());
+
+    for fault in KnownFault::VARIANTS {
+        let mut example = fault.example();
+        // `LAW` may have left this law out.
+        if LAWS.iter().all(|law| law.name != example.law) {
+            continue;
+        }
+        assert_laws_hold(&example.start, example.keys);
+        example.start.exposed = Some(*fault);
+        let breach = Walker::find_breach(&example.start, &LAWS, example.law, &parse(example.keys));
+        assert!(
+            breach.is_some(),
+            "{fault:?} no longer breaks its law; remove it and its exception"
+        );
+    }
 }

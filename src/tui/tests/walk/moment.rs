@@ -21,7 +21,7 @@ use ratatui::{
     style::{Color, Modifier},
 };
 
-use super::input::Input;
+use super::{input::Input, known_faults::KnownFault};
 use crate::tui::{
     frame::coach::{Advice, choose_advice},
     keys::KeyChord,
@@ -62,6 +62,8 @@ pub(crate) struct Moment {
     pub(crate) caption: String,
     /// The advice that the caption on the screen gives.
     pub(crate) advice: Option<Advice>,
+    /// The one known fault that the laws must not tolerate.
+    pub(super) exposed: Option<KnownFault>,
     theme: Theme,
     glyphs: &'static Glyphs,
     colours: ValueColours,
@@ -103,12 +105,18 @@ impl Moment {
             has_refusal: driver.refusal().is_some(),
             has_definition: matches!(ui.status.line, Some(StatusLine::Definition(_))),
             caption: caption(driver),
+            exposed: None,
             theme: ui.theme,
             glyphs: ui.glyphs,
             colours: ui.colours.colours.clone(),
             rows: OnceCell::new(),
             before,
         }
+    }
+
+    /// Returns true if a law may make its exception for `fault`.
+    pub(crate) fn tolerates(&self, fault: KnownFault) -> bool {
+        self.exposed != Some(fault)
     }
 
     /// Returns the moment before the gesture. The first moment of a walk is its own predecessor.
@@ -151,13 +159,11 @@ impl Moment {
     /// Returns the commands that the keys of the gesture have added to the run.
     pub(crate) fn typed_commands(&self) -> impl Iterator<Item = &LoggedCommand> {
         let known = self.before().newest.run.log().len();
-        let new = self
-            .newest
-            .run
-            .log()
-            .get(known..)
-            .filter(|_| self.continues_the_run());
-        let new = new.unwrap_or_default().iter();
+        let new = match self.newest.run.log().get(known..) {
+            Some(new) if self.continues_the_run() => new,
+            _ => &[],
+        };
+        let new = new.iter();
         new.filter(|logged| matches!(logged.cause, CommandSource::Key(_)))
     }
 

@@ -7,6 +7,7 @@ use laggard_term::theme::Theme;
 use laggard_testkit::{TestRng, built_in, random_preset, scenario};
 use rand::{RngExt as _, seq::IndexedRandom};
 
+use super::known_faults::KnownFault;
 use crate::tui::{
     state::Toggle,
     tests::{
@@ -118,12 +119,15 @@ fn replication(system: &str, replicas: usize) -> String {
 }
 
 /// A preset, and the options with which the program opens it.
+#[derive(Clone)]
 pub(crate) struct Start {
     /// The name of a built-in preset.
     name: Option<&'static str>,
     scenario: Scenario,
     pub(crate) theme: Theme,
     pub(crate) remote: Toggle,
+    /// The fault that the laws must not tolerate.
+    pub(super) exposed: Option<KnownFault>,
 }
 
 impl Start {
@@ -133,6 +137,7 @@ impl Start {
             scenario,
             theme: MEASURABLE_THEMES[0],
             remote: Toggle::Off,
+            exposed: None,
         }
     }
 

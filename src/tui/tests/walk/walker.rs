@@ -1,4 +1,4 @@
-//! Gives inputs to the screen, checks the laws after each gesture, and shrinks what breaks one.
+//! Gives inputs to the screen, and checks the laws after each gesture.
 
 use std::{
     collections::BTreeMap,
@@ -7,10 +7,13 @@ use std::{
 };
 
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
+use laggard_testkit::limit_work_of_case;
 use ratatui::layout::Size;
 
 use super::{
-    input::{Input, event_of, notation},
+    breach::{Breach, NO_PANIC},
+    input::{Input, event_of},
+    known_faults::KnownFault,
     law::Law,
     moment::Moment,
     start::Start,
@@ -20,9 +23,6 @@ use crate::{
     tui::{state::Effect, tests::driver::Driver},
 };
 
-/// The name under which a panic of the screen is reported.
-const NO_PANIC: &str = "nothing panics";
-
 /// The number of moments to which each law has applied.
 pub(super) type Counts = BTreeMap<&'static str, usize>;
 
@@ -31,17 +31,19 @@ pub(crate) struct Walker<'a> {
     pub(crate) driver: Driver,
     pub(super) size: Size,
     pub(super) counts: Counts,
+    pub(super) moments: usize,
+    /// The first breach of each law. The walk goes on without that law.
+    pub(super) breaches: Vec<Breach>,
     laws: &'a [Law],
     inputs: Vec<Input>,
     moment: Option<Rc<Moment>>,
-    /// The law that is being checked, which is blamed for a panic.
-    checking: &'static str,
-    breach: Option<Breach>,
-}
-
-struct Breach {
-    law: &'static str,
-    why: String,
+    /// The fault that the laws must not tolerate in this walk.
+    exposed: Option<KnownFault>,
+    /// The law that is being checked, which the report of a panic names.
+    checking: Option<&'static str>,
+    /// The law whose breach ends the walk.
+    wanted: Option<&'static str>,
+    is_over: bool,
 }
 
 impl<'a> Walker<'a> {
@@ -50,11 +52,15 @@ impl<'a> Walker<'a> {
             driver,
             size: Size::new(80, 24),
             counts: Counts::new(),
+            moments: 0,
+            breaches: Vec::new(),
             laws,
             inputs: Vec::new(),
             moment: None,
-            checking: NO_PANIC,
-            breach: None,
+            exposed: None,
+            checking: None,
+            wanted: None,
+            is_over: false,
         }
     }
 
@@ -62,44 +68,51 @@ impl<'a> Walker<'a> {
     ///
     /// # Errors
     ///
-    /// If a law is broken or something panics, returns a report with the shrunk inputs.
+    /// If laws are broken or something panics, returns a report of each with its shrunk inputs.
     pub(crate) fn walk(
         start: &Start,
         laws: &'a [Law],
         play: impl FnOnce(&mut Self),
     ) -> Result<Counts, String> {
         let walker = Self::play(start, laws, play);
-        let Some(breach) = &walker.breach else {
+        if walker.breaches.is_empty() {
             return Ok(walker.counts);
-        };
-        // All laws take part, because they fill caches that the screen shares.
-        let shrunk = shrink(walker.inputs.clone(), |inputs| {
-            let again = Walker::replay(start, laws, inputs);
-            let is_same = again.breach.is_some_and(|other| other.law == breach.law);
-            is_same.then_some(again.inputs)
-        });
-        let again = Walker::replay(start, laws, &shrunk);
-        Err(again
-            .report(start)
-            .or_else(|| walker.report(start))
-            .expect("a breach"))
+        }
+        let report = |breach: Breach| breach.shrunk(start, laws).report(start);
+        Err(walker.breaches.into_iter().map(report).collect())
     }
 
-    fn play(start: &Start, laws: &'a [Law], play: impl FnOnce(&mut Self)) -> Self {
+    /// Works like [`Self::walk`], but returns the walker with its breaches as they were found.
+    pub(super) fn play(start: &Start, laws: &'a [Law], play: impl FnOnce(&mut Self)) -> Self {
+        limit_work_of_case();
         let mut walker = Self::new(start.open(), laws);
+        walker.exposed = start.exposed;
         if let Err(panic) = panic::catch_unwind(AssertUnwindSafe(|| play(&mut walker))) {
             let text = panic.downcast_ref::<String>().map(String::as_str);
             let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
-            walker.breach.get_or_insert(Breach {
-                law: walker.checking,
-                why: format!("a panic: {}", text.unwrap_or_default()),
-            });
+            let text = text.unwrap_or("no message");
+            let why = match walker.checking {
+                Some(law) => format!("a panic in the check of {law:?}: {text}"),
+                None => format!("a panic: {text}"),
+            };
+            walker.note_breach(NO_PANIC, why);
         }
         walker
     }
 
-    fn replay(start: &Start, laws: &'a [Law], inputs: &[Input]) -> Self {
-        Self::play(start, laws, |walker| walker.give_all(inputs))
+    /// Gives `inputs` until they break the law `wanted`, and returns that breach.
+    pub(super) fn find_breach(
+        start: &Start,
+        laws: &'a [Law],
+        wanted: &'static str,
+        inputs: &[Input],
+    ) -> Option<Breach> {
+        let walker = Self::play(start, laws, |walker| {
+            walker.wanted = Some(wanted);
+            walker.give_all(inputs);
+        });
+        let mut breaches = walker.breaches.into_iter();
+        breaches.find(|breach| breach.law == wanted)
     }
 
     /// Returns the screen after the last gesture.
@@ -113,9 +126,9 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// Carries out an input. After a law was broken, it does nothing.
+    /// Carries out an input. After the walk has ended, it does nothing.
     pub(crate) fn give(&mut self, input: Input) {
-        if self.breach.is_some() {
+        if self.is_over {
             return;
         }
         self.inputs.push(input.clone());
@@ -152,53 +165,32 @@ impl<'a> Walker<'a> {
     fn look(&mut self) {
         let mut gestures = self.inputs.rsplit(|input| *input == Input::Look);
         let gesture = gestures.nth(1).unwrap_or_default().to_vec();
-        let moment = Moment::draw(&mut self.driver, self.size, gesture, self.moment.clone());
-        let moment = self.moment.insert(Rc::new(moment));
+        let mut moment = Moment::draw(&mut self.driver, self.size, gesture, self.moment.clone());
+        moment.exposed = self.exposed;
+        let moment = Rc::clone(self.moment.insert(Rc::new(moment)));
+        self.moments += 1;
         for law in self.laws {
-            self.checking = law.name;
-            if !(law.applies)(moment) {
+            self.checking = Some(law.name);
+            let is_broken = self.breaches.iter().any(|breach| breach.law == law.name);
+            if is_broken || !(law.applies)(&moment) {
                 continue;
             }
             *self.counts.entry(law.name).or_default() += 1;
-            if let Err(why) = (law.check)(moment) {
-                self.breach = Some(Breach { law: law.name, why });
-                break;
+            if let Err(why) = (law.check)(&moment) {
+                self.note_breach(law.name, why);
             }
         }
-        self.checking = NO_PANIC;
+        self.checking = None;
     }
 
-    fn report(&self, start: &Start) -> Option<String> {
-        let Breach { law, why } = self.breach.as_ref()?;
+    fn note_breach(&mut self, law: &'static str, why: String) {
         let screen = self.moment.as_ref().map(|moment| moment.rows().join("\n"));
-        Some(format!(
-            "This law is broken: {law}\n{why}\n\nOpen at 80x24: {start}\nType: {}\n\n{}\n",
-            notation(&self.inputs),
-            screen.unwrap_or_default()
-        ))
+        self.breaches.push(Breach {
+            law,
+            why,
+            inputs: self.inputs.clone(),
+            screen: screen.unwrap_or_default(),
+        });
+        self.is_over |= self.wanted == Some(law);
     }
-}
-
-/// Leaves out whole gestures, and then single inputs, for as long as the rest still fails. `fails`
-/// returns the inputs up to the failure.
-///
-/// It works on the inputs and not on the random draws, because a draw means another key once an
-/// earlier one is gone.
-fn shrink(mut inputs: Vec<Input>, fails: impl Fn(&[Input]) -> Option<Vec<Input>>) -> Vec<Input> {
-    let ends: [fn(&Input) -> bool; 2] = [|input| *input == Input::Look, |_| true];
-    for ends_part in ends {
-        let mut index = 0;
-        loop {
-            let mut parts: Vec<&[Input]> = inputs.split_inclusive(ends_part).collect();
-            if index >= parts.len() {
-                break;
-            }
-            parts.remove(index);
-            match fails(&parts.concat()) {
-                Some(shorter) => inputs = shorter,
-                None => index += 1,
-            }
-        }
-    }
-    inputs
 }
