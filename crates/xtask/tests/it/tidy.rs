@@ -1,6 +1,7 @@
 //! The code follows the rules that neither the compiler nor Clippy checks.
 
 mod circles;
+mod forms;
 mod imports;
 mod outline;
 mod tokens;
