@@ -2,6 +2,7 @@
 
 use strum::IntoStaticStr;
 
+use super::ClientRequest;
 use crate::{
     base::{OperationId, WriteId},
     data::Version,
@@ -34,6 +35,11 @@ pub trait MessageInfo {
     /// a partition drops it.
     fn is_streamed(&self) -> bool {
         false
+    }
+
+    /// Returns the client's request, if the message forwards one to another replica.
+    fn forwarded_request(&self) -> Option<&ClientRequest> {
+        None
     }
 
     /// Returns true if the message certainly carries one version and no more.

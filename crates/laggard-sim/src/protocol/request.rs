@@ -62,7 +62,7 @@ impl ClientRequest {
             .max()
     }
 
-    pub(super) fn is_read(&self) -> bool {
+    pub(crate) fn is_read(&self) -> bool {
         self.action.is_read()
     }
 }

@@ -102,13 +102,9 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
                 .cache
                 .as_ref()
                 .is_some_and(|cache| cache.capacity.is_some());
-            // A forwarded request may arrive after its client has given up, and is then a new write.
-            let newest =
-                |run: &Timeline, key| run.ledger().records(key).last().map(|it| it.version.id);
-            let is_written = |key| newest(&timeline, key) != newest(&played, key);
             for entry in entries
                 .iter()
-                .filter(|entry| entry.expires.is_none() && !has_limit && !is_written(entry.key))
+                .filter(|entry| entry.expires.is_none() && !has_limit)
             {
                 prop_assert_eq!(
                     simulation.cached(entry.cache, entry.key),

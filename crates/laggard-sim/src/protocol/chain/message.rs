@@ -58,6 +58,13 @@ pub struct ChainWrite {
 }
 
 impl MessageInfo for ChainMessage {
+    fn forwarded_request(&self) -> Option<&ClientRequest> {
+        match &self.body {
+            ChainMessageBody::Forward(request) => Some(request),
+            _ => None,
+        }
+    }
+
     fn header(&self) -> MessageHeader {
         let (channel, kind) = match self.body {
             ChainMessageBody::Forward(_) => (channel::REQUESTS, MessageKind::Forward),

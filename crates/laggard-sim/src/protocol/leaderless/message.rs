@@ -152,6 +152,13 @@ pub enum ReadKind {
 }
 
 impl MessageInfo for LeaderlessMessage {
+    fn forwarded_request(&self) -> Option<&ClientRequest> {
+        match self {
+            Self::Forward(request) => Some(request),
+            _ => None,
+        }
+    }
+
     fn header(&self) -> MessageHeader {
         use MessageKind as Kind;
         let (kind, op, own_cause, attempt) = match self {

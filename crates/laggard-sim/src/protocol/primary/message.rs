@@ -188,6 +188,13 @@ pub(super) struct PrimaryProgress {
 }
 
 impl MessageInfo for ReplicaSetMessage {
+    fn forwarded_request(&self) -> Option<&ClientRequest> {
+        match self {
+            Self::Forward(request) => Some(request),
+            _ => None,
+        }
+    }
+
     fn header(&self) -> MessageHeader {
         use MessageKind as Kind;
         // Connections are numbered from 1, so the messages without one share a cause of their own.

@@ -104,7 +104,22 @@ impl Simulation {
         let may_change = |sent: &SentMessage| {
             sent.message.key == key && sent.message.kind != CacheMessageKind::Lookup
         };
-        messages.any(may_change) || self.open.iter().any(|(_, open)| open.key == key)
+        messages.any(may_change)
+            || self.open.iter().any(|(_, open)| open.key == key)
+            || self.has_forwarded_write(key)
+    }
+
+    /// Returns true if a forwarded write of `key` is in flight, on hold or at a frozen replica. Its
+    /// receiver executes it even if the client has given up.
+    fn has_forwarded_write(&self, key: KeyId) -> bool {
+        let in_flight = self.arrivals().map(|(_, message)| message);
+        let queued = self.nodes.iter().flat_map(|node| &node.inbox);
+        in_flight
+            .chain(self.held_messages())
+            .chain(queued)
+            .filter(|message| !message.lost)
+            .filter_map(|message| message.body.forwarded_request())
+            .any(|request| request.key == key && !request.is_read())
     }
 
     /// Returns the client and the source of each operation that waits for the cache.
