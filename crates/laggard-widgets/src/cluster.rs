@@ -77,6 +77,7 @@ pub(crate) use cache::cache_title;
 use chips::MessageNote;
 pub(crate) use clients::waiting_time;
 pub use large_text::LargeText;
+pub use letters::{LargeWord, WordKind};
 pub use network::layout::{Layer, NetworkLayout};
 pub use regions::Regions;
 use scene::{Scene, SceneOptions, is_grid};
@@ -214,7 +215,7 @@ impl<'a> ClusterPicture<'a> {
             cards[place.node.index()] = place.area;
         }
         layout.keys = scene.drawn_keys.take();
-        layout.large_verdicts = scene.large_verdicts.take();
+        layout.large_words = scene.large_words.take();
         layout.regions = scene.regions;
         layout
     }

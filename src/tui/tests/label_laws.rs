@@ -6,7 +6,7 @@ use laggard_sim::{
     action::{ConsistencyLevel, OperationKind},
     data::Value,
 };
-use laggard_widgets::cluster::Layer;
+use laggard_widgets::cluster::{Layer, WordKind};
 use ratatui::layout::{Margin, Position, Rect};
 
 use super::{
@@ -229,12 +229,23 @@ impl Moment {
         Ok(())
     }
 
+    /// Returns the value in block letters that `card` has for the key with this index. The keys
+    /// divide the rows of a card evenly.
+    fn large_value(&self, card: Rect, index: usize) -> Option<&str> {
+        let keys = self.frame.network.keys.len();
+        let word = self.large_words(WordKind::Value).find(|word| {
+            let middle = word.area.y + word.area.height / 2;
+            card.contains(Position::new(word.area.x, middle))
+                && usize::from(middle - card.y) * keys / usize::from(card.height) == index
+        })?;
+        Some(&word.text)
+    }
+
     /// Each value stands on the card in block letters, in full, or as its beginning with an ellipsis.
     fn value_is_shown(&self, node: NodeId, card: Rect) -> Verdict {
         let simulation = self.snapshot.run.simulation();
         let text = self.text_of(card);
-        let has_letters = card.positions().any(|at| self.is_block_letter(at));
-        for &key in &self.frame.network.keys {
+        for (index, &key) in self.frame.network.keys.iter().enumerate() {
             // On a crashed card, an event may take the two rows of one key among several.
             let may_be_covered =
                 self.frame.network.keys.len() > 1 && !self.snapshot.view.is_up(node);
@@ -242,6 +253,14 @@ impl Moment {
                 continue;
             }
             let state = self.shown_state(node, key);
+            if let Some(large) = self.large_value(card, index) {
+                let versions = state.versions().iter();
+                let values: Vec<String> = versions.map(|it| value_word(&it.value)).collect();
+                require(values == [large], || {
+                    format!("{node} shows {large} in block letters for {values:?}")
+                })?;
+                continue;
+            }
             // Siblings without a row of their own are counted. A hint may cover that count.
             let has_count =
                 (1..=state.versions().len()).any(|more| text.contains(&format!("+{more}")));
@@ -260,9 +279,7 @@ impl Moment {
                     .map(|(end, _)| format!("{}…", &value[..end]));
                 let is_written =
                     text.contains(&value) || beginnings.any(|start| text.contains(&start));
-                require(has_letters || is_written, || {
-                    format!("{node} does not show {value}")
-                })?;
+                require(is_written, || format!("{node} does not show {value}"))?;
             }
         }
         Ok(())

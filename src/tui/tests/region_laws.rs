@@ -8,7 +8,7 @@ use laggard_sim::{
     data::Value,
 };
 use laggard_testkit::{built_in, for_draws, runs};
-use laggard_widgets::cluster::Layer;
+use laggard_widgets::cluster::{Layer, WordKind};
 use proptest::{collection::vec, prelude::*, sample::select};
 use ratatui::{
     layout::{Position, Rect},
@@ -174,7 +174,10 @@ fn has_verdict_of_one_key(moment: &Moment) -> bool {
 /// Blank rows are free, and so are those that only make the wires longer.
 fn verdict_is_large_if_rows_are_free(moment: &Moment) -> Verdict {
     let cards = moment.layer(Layer::Cards).ok_or("no cards")?;
-    let is_large = !moment.frame.network.large_verdicts.is_empty();
+    // The large word of a mitigation does not stand for the verdict, whose band is amber.
+    let is_amber = |at: Position| moment.buffer[at].bg == moment.alarm();
+    let mut words = moment.large_words(WordKind::Verdict);
+    let is_large = words.any(|word| word.area.positions().any(is_amber));
     let below = moment.body().rows().filter(|row| row.y >= cards.bottom());
     let blank = below.filter(|row| moment.text_of(*row).trim().is_empty());
     let wires = moment.layer(Layer::Wires).unwrap_or_default();

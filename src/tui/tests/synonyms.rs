@@ -6,6 +6,7 @@ use laggard_explain::sentences::{Failure, ending_text};
 use laggard_live::caption::CaptionKind;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::scenario::Drawing;
+use laggard_widgets::cluster::WordKind;
 
 use super::walk::{Law, Moment, Verdict, require};
 use crate::tui::{frame::caption::is_from_script, state::View};
@@ -109,10 +110,8 @@ fn names_the_failure(moment: &Moment) -> Verdict {
     require(caption.lead.contains(ending_text(outcome)), || {
         format!("{caption:?}")
     })?;
-    let mut texts = moment
-        .rows()
-        .iter()
-        .chain(&moment.frame.network.large_verdicts);
+    let large = moment.large_words(WordKind::Verdict).map(|it| &it.text);
+    let mut texts = moment.rows().iter().chain(large);
     require(texts.any(|text| text.contains(word)), || {
         format!("no {word}")
     })

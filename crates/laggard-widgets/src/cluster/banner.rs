@@ -17,7 +17,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     capitals::{CAPITAL_ROWS, Capitals},
-    letters::{BlockLetters, LetterSize},
+    letters::{BlockLetters, LargeWord, LetterSize, WordKind},
 };
 use crate::spacing::{row_if, split_top};
 
@@ -118,7 +118,7 @@ impl Banner {
         area: Rect,
         styles: Styles<'_>,
         buffer: &mut Buffer,
-    ) -> Option<String> {
+    ) -> Option<LargeWord> {
         let area = area.intersection(buffer.area);
         if area.is_empty() {
             return None;
@@ -148,11 +148,12 @@ impl Banner {
         match letters {
             Letters::Low(capitals) => {
                 let [_, below_margin] = split_top(band, 1);
-                capitals.draw(below_margin, style, buffer);
+                Some(capitals.draw(below_margin, style, buffer))
             }
-            Letters::Tall(size) => BlockLetters { word, size, style }.render(band, buffer),
+            Letters::Tall(size) => {
+                Some(BlockLetters { word, size, style }.draw(WordKind::Verdict, band, buffer))
+            }
         }
-        Some(word.clone())
     }
 
     /// Draws only the word, in a band of [`LETTERED_HEIGHT`] rows. Half a row stays free above it.
@@ -162,7 +163,7 @@ impl Banner {
         area: Rect,
         styles: Styles<'_>,
         buffer: &mut Buffer,
-    ) -> Option<String> {
+    ) -> Option<LargeWord> {
         let word = Self::new(self.tone, &self.forms).draw(area, styles, buffer);
         if let Some(fill) = self.style(styles).bg {
             let [top, _] = split_top(area, 1);

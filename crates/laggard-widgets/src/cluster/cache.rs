@@ -260,7 +260,7 @@ impl<'a> CacheAndStore<'a> {
         };
         let rows = self.scene.key_rows(card.height);
         self.scene
-            .note_large_verdicts(rows.draw(&[card], card.width, content, buffer));
+            .note_large_words(rows.draw(&[card], card.width, content, buffer));
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.

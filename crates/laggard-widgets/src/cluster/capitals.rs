@@ -5,7 +5,7 @@
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
-use super::letters::{column_bits, inverted};
+use super::letters::{LargeWord, WordKind, column_bits, inverted};
 
 /// The rows of a word. The lower half of the last one stays free.
 pub(super) const CAPITAL_ROWS: u16 = 3;
@@ -40,6 +40,7 @@ const CAPITALS: &[(char, &str)] = &[
 
 /// A word that fits into a given width.
 pub(super) struct Capitals {
+    word: String,
     /// The pixels of each column. The lowest bit is the top pixel.
     columns: Vec<u16>,
 }
@@ -68,11 +69,15 @@ impl Capitals {
                 columns.resize(columns.len() + width, column_bits(rows, x));
             }
         }
-        Some(Self { columns })
+        Some(Self {
+            word: word.to_owned(),
+            columns,
+        })
     }
 
     /// Draws the word in the middle of the first rows of `area`, in the foreground of `style`.
-    pub(super) fn draw(&self, area: Rect, style: Style, buffer: &mut Buffer) {
+    /// Returns the word with its place.
+    pub(super) fn draw(self, area: Rect, style: Style, buffer: &mut Buffer) -> LargeWord {
         let margin = usize::from(area.width)
             .saturating_sub(self.columns.len())
             .div_ceil(2);
@@ -84,6 +89,11 @@ impl Capitals {
                     None => cell.set_style(inverted(style)),
                 };
             }
+        }
+        LargeWord {
+            kind: WordKind::Verdict,
+            text: self.word,
+            area,
         }
     }
 }

@@ -19,7 +19,7 @@ use super::{
     canvas::first_fitting,
     capitals::CAPITAL_ROWS,
     labels::Fields,
-    letters::{BlockLetters, LetterSize},
+    letters::{BlockLetters, LargeWord, LetterSize, WordKind},
 };
 use crate::spacing::split_top;
 
@@ -297,7 +297,7 @@ impl Card {
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words` and
 /// `least_width`, which the cards may have later. A card that has no room for the letters below its
-/// banner gets smaller ones, which changes no other card. Returns the verdicts that are drawn in
+/// banner gets smaller ones, which changes no other card. Returns the words that are drawn in
 /// block letters.
 pub(super) fn draw_cards(
     cards: &[Card],
@@ -306,7 +306,7 @@ pub(super) fn draw_cards(
     least_width: u16,
     styles: Styles<'_>,
     buffer: &mut Buffer,
-) -> Vec<String> {
+) -> Vec<LargeWord> {
     let mut room = Size::new(least_width, u16::MAX);
     for (card, area) in cards.iter().zip(areas) {
         room.width = room.width.min(area.width);
@@ -324,16 +324,16 @@ pub(super) fn draw_cards(
         room = Size::ZERO;
     }
     let letters = LetterSize::largest(&words, room);
-    let mut large_verdicts = Vec::new();
+    let mut large_words = Vec::new();
     for (card, area) in cards.iter().zip(areas) {
         let widget = CardWidget {
             card,
             styles,
             letters,
         };
-        large_verdicts.extend(widget.draw(*area, buffer));
+        large_words.extend(widget.draw(*area, buffer));
     }
-    large_verdicts
+    large_words
 }
 
 /// Returns the dimmed fill of a value at a frozen replica.
@@ -404,18 +404,18 @@ pub(super) struct CardWidget<'a> {
 }
 
 impl CardWidget<'_> {
-    /// Draws the card. Returns its verdict if that is drawn in block letters.
-    fn draw(self, area: Rect, buffer: &mut Buffer) -> Option<String> {
+    /// Draws the card. Returns the words that are drawn in block letters.
+    fn draw(self, area: Rect, buffer: &mut Buffer) -> Vec<LargeWord> {
         let (area, large_verdict) = self.render_banner(area.intersection(buffer.area), buffer);
-        match &self.card.key {
-            _ if area.is_empty() => {}
+        let large_value = match &self.card.key {
+            _ if area.is_empty() => None,
             Some(key) if !self.has_room_for_equation(key, area) => {
                 let card = &self.card.clone().naming_key(&key.name);
-                CardWidget { card, ..self }.render_value(area, buffer);
+                CardWidget { card, ..self }.render_value(area, buffer)
             }
             _ => self.render_value(area, buffer),
-        }
-        large_verdict
+        };
+        large_verdict.into_iter().chain(large_value).collect()
     }
 
     /// Returns true if the key is named before its value, and not before its version.
@@ -431,7 +431,8 @@ impl CardWidget<'_> {
         }
     }
 
-    fn render_value(&self, area: Rect, buffer: &mut Buffer) {
+    /// Draws the card below its banner. Returns the value if that is drawn in block letters.
+    fn render_value(&self, area: Rect, buffer: &mut Buffer) -> Option<LargeWord> {
         // A sliding card passes in front of others.
         Clear.render(area, buffer);
         let badge_rows = self.card.badge_rows(area.height);
@@ -453,10 +454,12 @@ impl CardWidget<'_> {
             self.render_one_row(area, buffer);
         } else {
             self.render_background(area, buffer);
-            self.render_face(face, buffer);
+            let large_value = self.render_face(face, buffer);
             self.render_footer(footer, buffer);
             self.render_badges(badges, buffer);
+            return large_value;
         }
+        None
     }
 
     fn is_filled(&self) -> bool {
@@ -490,7 +493,7 @@ impl CardWidget<'_> {
 
     /// Draws the banner if it has room. Returns the rest of the card, and the banner's word if that
     /// is drawn in block letters.
-    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> (Rect, Option<String>) {
+    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> (Rect, Option<LargeWord>) {
         let Some(banner) = &self.card.banner else {
             return (area, None);
         };
@@ -532,7 +535,8 @@ impl CardWidget<'_> {
         }
     }
 
-    fn render_face(&self, area: Rect, buffer: &mut Buffer) {
+    /// Draws the face. Returns the value if that is drawn in block letters.
+    fn render_face(&self, area: Rect, buffer: &mut Buffer) -> Option<LargeWord> {
         let word = match &self.card.face {
             Face::Value(text) => Some(text.as_str()),
             Face::Unknown => Some("?"),
@@ -542,7 +546,7 @@ impl CardWidget<'_> {
         if let Some(word) = word
             && let Some(size) = self.letters_for(word, area.as_size())
         {
-            return BlockLetters { word, size, style }.render(area, buffer);
+            return Some(BlockLetters { word, size, style }.draw(WordKind::Value, area, buffer));
         }
 
         let mut inner = area.inner(Margin::new(1, 0));
@@ -568,6 +572,7 @@ impl CardWidget<'_> {
         };
         let area = inner.centered_vertically(Constraint::Length(cells(lines.len())));
         Paragraph::new(lines).style(style).render(area, buffer);
+        None
     }
 
     fn render_footer(&self, area: Rect, buffer: &mut Buffer) {

@@ -14,6 +14,7 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::{
     card::{Card, CardKey, draw_cards},
     key_view::KeyView,
+    letters::LargeWord,
 };
 use crate::spacing::row_if;
 
@@ -45,15 +46,15 @@ impl<'a> KeyRows<'a> {
     }
 
     /// Draws a card in each of `areas`. `card_at` returns what the area with an index shows of a key.
-    /// Block letters also suit a card of `least_width`. Returns the verdicts in block letters.
+    /// Block letters also suit a card of `least_width`. Returns the words in block letters.
     pub(super) fn draw(
         &self,
         areas: &[Rect],
         least_width: u16,
         card_at: impl Fn(&KeyView, usize) -> Card,
         buffer: &mut Buffer,
-    ) -> Vec<String> {
-        let mut large_verdicts = Vec::new();
+    ) -> Vec<LargeWord> {
+        let mut large_words = Vec::new();
         let has_several = self.views.len() > 1;
         let words: Vec<String> = self
             .views
@@ -81,7 +82,7 @@ impl<'a> KeyRows<'a> {
                 colours: &colours,
                 ..self.styles
             };
-            large_verdicts.extend(draw_cards(
+            large_words.extend(draw_cards(
                 &cards,
                 &rows,
                 words.clone(),
@@ -90,7 +91,7 @@ impl<'a> KeyRows<'a> {
                 buffer,
             ));
         }
-        large_verdicts
+        large_words
     }
 
     /// Returns the part of `card` for the key with this index. Blank rows separate the keys if that

@@ -198,7 +198,7 @@ impl<'a> Legend<'a> {
         );
         let [top, rest] = split_top(area, banner.height(room, styles));
         self.scene
-            .note_large_verdicts(banner.draw(top, styles, buffer));
+            .note_large_words(banner.draw(top, styles, buffer));
         self.draw_entries(rest, is_column, false, buffer);
     }
 

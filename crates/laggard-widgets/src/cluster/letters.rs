@@ -209,6 +209,35 @@ pub(super) struct BlockLetters<'a> {
     pub(super) style: Style,
 }
 
+/// A word that has been drawn in block letters, which the cells do not hold as text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LargeWord {
+    /// What the word stands for.
+    pub kind: WordKind,
+    /// The word itself.
+    pub text: String,
+    /// The area in whose middle the word stands.
+    pub area: Rect,
+}
+
+/// What a [`LargeWord`] stands for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WordKind {
+    /// The value on a card, or the question mark that hides it.
+    Value,
+    /// The event on a band, such as `STALE`.
+    Verdict,
+}
+
+impl BlockLetters<'_> {
+    /// Draws the word, and returns it with its place.
+    pub(super) fn draw(self, kind: WordKind, area: Rect, buffer: &mut Buffer) -> LargeWord {
+        let text = self.word.to_owned();
+        self.render(area, buffer);
+        LargeWord { kind, text, area }
+    }
+}
+
 impl Widget for BlockLetters<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let Some(columns) = self.size.columns(self.word) else {

@@ -428,7 +428,7 @@ impl<'a> CardRow<'a> {
         {
             labels.extend(verdict.subject_label(scene.snapshot));
             let band = below.layers.verdict;
-            scene.note_large_verdicts(verdict.banner.draw_word(band, scene.styles, buffer));
+            scene.note_large_words(verdict.banner.draw_word(band, scene.styles, buffer));
         }
         let faces = draw_printed_lines(
             scene.snapshot,

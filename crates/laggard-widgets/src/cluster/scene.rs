@@ -28,6 +28,7 @@ use super::{
     fork::Fork,
     key_rows::KeyRows,
     key_view::KeyView,
+    letters::LargeWord,
     logs::ReplicaLogs,
     placement::Placement,
     regions::Regions,
@@ -92,8 +93,8 @@ pub(super) struct Scene<'a> {
     pub(super) acting: Option<ActingClient>,
     /// The keys that the cards have had room for. It is empty until cards are drawn.
     pub(super) drawn_keys: RefCell<Vec<KeyId>>,
-    /// The verdicts that have been drawn in block letters.
-    pub(super) large_verdicts: RefCell<Vec<String>>,
+    /// The values and verdicts that have been drawn in block letters.
+    pub(super) large_words: RefCell<Vec<LargeWord>>,
 }
 
 impl<'a> Scene<'a> {
@@ -117,7 +118,7 @@ impl<'a> Scene<'a> {
             views: key_views(snapshot, &keys),
             acting: options.acting,
             drawn_keys: RefCell::default(),
-            large_verdicts: RefCell::default(),
+            large_words: RefCell::default(),
             clients: Vec::new(),
             chips: Vec::new(),
             fork: None,
@@ -378,13 +379,13 @@ impl<'a> Scene<'a> {
                 });
             self.card(view, node, label)
         };
-        self.note_large_verdicts(rows.draw(&areas, least_width, card_at, buffer));
+        self.note_large_words(rows.draw(&areas, least_width, card_at, buffer));
         self.drawn_keys
             .replace(rows.views.iter().map(KeyView::key).collect());
     }
 
-    pub(super) fn note_large_verdicts(&self, words: impl IntoIterator<Item = String>) {
-        self.large_verdicts.borrow_mut().extend(words);
+    pub(super) fn note_large_words(&self, words: impl IntoIterator<Item = LargeWord>) {
+        self.large_words.borrow_mut().extend(words);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its

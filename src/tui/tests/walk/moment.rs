@@ -14,7 +14,7 @@ use laggard_term::{
     platform::events::KeyCode,
     theme::{ColourRole, Glyphs, Styles, Theme, ValueColours},
 };
-use laggard_widgets::cluster::Layer;
+use laggard_widgets::cluster::{LargeWord, Layer, WordKind};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
@@ -259,11 +259,17 @@ impl Moment {
 
     /// Returns true if the tab has `words`, in ordinary type or as a verdict in block letters.
     pub(crate) fn body_says(&self, words: &str) -> bool {
-        let large = &self.frame.network.large_verdicts;
+        let large = self.large_words(WordKind::Verdict).map(|word| &word.text);
         self.body_rows()
             .iter()
             .chain(large)
             .any(|text| text.contains(words))
+    }
+
+    /// Returns the words of this kind that the picture of the cluster has in block letters.
+    pub(crate) fn large_words(&self, kind: WordKind) -> impl Iterator<Item = &LargeWord> {
+        let words = self.frame.network.large_words.iter();
+        words.filter(move |word| word.kind == kind)
     }
 
     /// Returns the symbols in `area`, without line breaks.

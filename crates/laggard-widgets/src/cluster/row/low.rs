@@ -37,7 +37,7 @@ impl ClusterPicture<'_> {
         row.draw_low(buffer, cards);
         NetworkLayout {
             keys: scene.drawn_keys.take(),
-            large_verdicts: scene.large_verdicts.take(),
+            large_words: scene.large_words.take(),
             ..NetworkLayout::default()
         }
     }
