@@ -96,8 +96,7 @@ impl Moment {
         let is_new = self.typed_commands().any(|logged| logged.op == latest.op);
         let is_due = !latest.by_workload && (latest.key == self.snapshot.focus.key || is_new);
         let node = *latest.contacts.last()?;
-        let has_left = self.snapshot.run.simulation().topology().has_left(node);
-        (is_due && !has_left).then_some((latest, node))
+        is_due.then_some((latest, node))
     }
 
     fn shows_the_latest_operation(&self) -> Verdict {
@@ -534,4 +533,12 @@ fn the_cards_below_a_cache_stay_when_the_ribbons_appear() {
         let cluster = improvised(replicas, SYSTEMS[1], Extra::Cache("latency: 500ms"));
         assert_laws_hold(&Start::new(cluster), "(resize 120x36); w;");
     }
+}
+
+#[test]
+fn the_story_tells_an_operation_whose_replica_has_left() {
+    assert_laws_hold(
+        &Start::built_in("favorite-color"),
+        r#"r : "remove-replica" Enter (20 s) (20 s);"#,
+    );
 }

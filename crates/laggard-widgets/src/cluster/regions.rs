@@ -9,13 +9,14 @@
 
 use laggard_live::{Incident, Snapshot};
 use laggard_run::check::run_history::{FaultKind, RunOperation};
-use laggard_sim::OperationId;
+use laggard_sim::{NodeId, OperationId};
 
 use super::{
     key_view::KeyView,
     relevance::{is_left_behind, is_lost, is_outdated, recent_operations, stage_witness},
     verdict::Verdict,
 };
+use crate::members::is_gone;
 
 /// What the picture of the cluster tells, so that no other region repeats it.
 #[derive(Debug, Clone, Default)]
@@ -79,7 +80,9 @@ impl Regions {
             return self.is_judged_on_card(operation.op);
         }
         let contact = operation.contacts.last();
-        contact.is_some_and(|node| !is_outdated(view, operation, *node))
+        // A replica that is gone has no card above which the operation could stand.
+        let has_card = |node: NodeId| !is_gone(snapshot.view.replica(node));
+        contact.is_some_and(|node| has_card(*node) && !is_outdated(view, operation, *node))
             && !is_left_behind(snapshot, operation)
     }
 }
