@@ -26,7 +26,8 @@ use ratatui::{
 };
 
 use super::walk::{
-    Extra, Input, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised, require,
+    Extra, Input, KnownFault, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised,
+    require,
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -411,11 +412,12 @@ impl Moment {
             .iter()
             .any(|input| matches!(input, Input::Text(_)));
         // The client called "you" stands for the keyboard, which reaches every side.
-        // Traffic gives each client a home.
-        let is_free = has_prompt
-            || snapshot.run.simulation().has_had_workload()
-            || snapshot.run.simulation().is_keyboard(client);
-        (!is_free).then_some([earlier_node, node])
+        let is_free = has_prompt || snapshot.run.simulation().is_keyboard(client);
+        let log = snapshot.run.log().iter();
+        let mut since = log.filter(|logged| logged.position >= earlier.invoked.position);
+        let is_sent_home = self.tolerates(KnownFault::TrafficMovesClientAcrossWall)
+            && since.any(|logged| matches!(logged.command, Command::Traffic(_)));
+        (!is_free && !is_sent_home).then_some([earlier_node, node])
     }
 
     fn keeps_the_client_on_its_side(&self) -> Verdict {

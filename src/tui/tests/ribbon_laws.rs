@@ -5,11 +5,15 @@ use std::ops::Range;
 
 use laggard_live::{Snapshot, chart::MarkKind};
 use laggard_run::check::run_history::FaultKind;
-use laggard_sim::{EventKind, SimTime, action::Command, net::PartitionShape};
+use laggard_sim::{
+    EventKind, NodeId, SimTime,
+    action::{Command, MemberChange, NodeFault},
+    net::PartitionShape,
+};
 use laggard_widgets::ribbons::RibbonsLayout;
 use ratatui::layout::Rect;
 
-use super::walk::{Law, Moment, Verdict, require};
+use super::walk::{KnownFault, Law, Moment, Verdict, require};
 use crate::tui::state::View;
 
 pub(super) const LAWS: &[Law] = &[
@@ -102,14 +106,15 @@ impl<'a> Ribbons<'a> {
                         EventKind::Stored { key, .. } => {
                             key == self.snapshot.focus.key && fact.position.step > 0
                         }
-                        // A machine that replaces another starts by itself.
-                        EventKind::NodeFault { .. } => self
-                            .snapshot
-                            .run
-                            .log()
-                            .iter()
-                            .any(|logged| logged.position.time == fact.position.time),
-                        EventKind::Asked { .. }
+                        EventKind::NodeFault {
+                            node,
+                            fault: NodeFault::Restart,
+                            ..
+                        } if self.moment.tolerates(KnownFault::ReplacementStartsInGap) => {
+                            !self.is_start_of_replacement(node, fact.position.time)
+                        }
+                        EventKind::NodeFault { .. }
+                        | EventKind::Asked { .. }
                         | EventKind::ConfigChanged(_)
                         | EventKind::PartitionStarted { .. }
                         | EventKind::PartitionHealed { .. } => true,
@@ -123,6 +128,15 @@ impl<'a> Ribbons<'a> {
             format!("an uneven axis: {durations:?}")
         })?;
         Ok(())
+    }
+
+    /// Returns true if a restart at `time` is that of a machine which replaces `node`. Such a machine
+    /// starts by itself, some time after the command.
+    fn is_start_of_replacement(&self, node: NodeId, time: SimTime) -> bool {
+        let log = self.snapshot.run.log();
+        let replacement = Command::Members(MemberChange::Replace(node));
+        log.iter().any(|logged| logged.command == replacement)
+            && log.iter().all(|logged| logged.position.time != time)
     }
 
     fn each_command_has_a_mark(&self) -> Verdict {

@@ -6,7 +6,7 @@ use laggard_testkit::{sample, scenario};
 
 use super::{
     driver::Driver,
-    walk::{Input, Law, Moment, Start, Verdict, assert_laws_hold, require, value_word},
+    walk::{Input, KnownFault, Law, Moment, Start, Verdict, assert_laws_hold, require, value_word},
 };
 use crate::tui::state::View;
 
@@ -43,7 +43,7 @@ pub(super) const LAWS: &[Law] = &[
     .at_least(3),
     Law::when(
         "a tab that leaves half of a large screen empty shortens nothing",
-        |it| leaves_half_empty(it) && (it.tab != Some(View::Timeline) || has_short_values(it)),
+        |it| leaves_half_empty(it) && !may_clip_a_value(it),
         shortens_nothing,
     )
     .at_least(3),
@@ -152,7 +152,13 @@ fn leaves_half_empty(moment: &Moment) -> bool {
         && moment.body_rows().iter().filter(is_used).count() < 20
 }
 
-/// The labels of the Timeline have a limit that does not depend on the window.
+fn may_clip_a_value(moment: &Moment) -> bool {
+    moment.tolerates(KnownFault::TimelineClipsLongValues)
+        && moment.tab == Some(View::Timeline)
+        && !has_short_values(moment)
+}
+
+/// Returns true if every value fits the narrowest label of the Timeline.
 fn has_short_values(moment: &Moment) -> bool {
     let mut operations = moment.snapshot.operations.operations.iter();
     operations.all(|operation| match operation.versions() {

@@ -6,10 +6,18 @@
 
 use strum::{IntoStaticStr, VariantArray};
 
-use super::start::Start;
+use super::start::{Extra, Start, improvised};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, IntoStaticStr, VariantArray)]
-pub(crate) enum KnownFault {}
+pub(crate) enum KnownFault {
+    /// The start of traffic sends a client to its home, although it has already acted on another
+    /// side of the partition.
+    TrafficMovesClientAcrossWall,
+    /// The labels of the Timeline have a limit that does not grow with the window.
+    TimelineClipsLongValues,
+    /// The ribbons fold the time in which the replacement of a replica starts.
+    ReplacementStartsInGap,
+}
 
 /// Keys that show a known fault.
 pub(super) struct Example {
@@ -21,6 +29,22 @@ pub(super) struct Example {
 
 impl KnownFault {
     pub(super) fn example(self) -> Example {
-        match self {}
+        match self {
+            Self::TrafficMovesClientAcrossWall => Example {
+                law: "no client crosses a wall",
+                start: Start::built_in("favorite-color"),
+                keys: r#"3 p w : "traffic light" Enter; 1 r;"#,
+            },
+            Self::TimelineClipsLongValues => Example {
+                law: "a tab that leaves half of a large screen empty shortens nothing",
+                start: Start::built_in("favorite-color"),
+                keys: r#"W "a-rather-long-name-of-a-colour" Enter (resize 200x50) Tab;"#,
+            },
+            Self::ReplacementStartsInGap => Example {
+                law: "equal times have equal widths",
+                start: Start::new(improvised(5, "leaderless: {n: 3}", Extra::Nothing)),
+                keys: r#"(resize 120x36) c : "replace-replica" Enter (60 s) w;"#,
+            },
+        }
     }
 }
