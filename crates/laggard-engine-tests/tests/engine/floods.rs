@@ -102,6 +102,29 @@ fn the_remedy_of_a_flood_prevents_it() {
     }
 }
 
+#[test]
+#[ignore = "slow"]
+fn messages_that_grow_are_a_flood_before_they_are_many() {
+    for (cluster, rate) in [
+        ("conflicts: siblings", 1_000),
+        ("replication: {chain: {timeout: 1ms}}", 100),
+    ] {
+        let preset = format!(
+            "cluster: {{{cluster}}}
+network: {{latency: 1h}}
+keys: [x]
+workload: {{rate: {rate}/s, reads: 0%, stop: 1h}}"
+        );
+        let mut simulation = Simulation::new(Arc::new(scenario(&preset)), Seed(1));
+        let mut facts = Vec::new();
+        while simulation.step(&mut facts) == Ok(true) {
+            facts.clear();
+        }
+        let flood = simulation.flood().expect("a flood");
+        assert!(flood.count < 50_000, "{cluster}: {flood}");
+    }
+}
+
 /// Checks a law that always holds, and whose first `floods` plans are flooded. Returns the number
 /// of plans that it has played.
 fn check_law_with_floods(floods: u32) -> u32 {

@@ -54,6 +54,10 @@ pub struct Heartbeat {
 }
 
 impl MessageInfo for Heartbeat {
+    fn list_bytes(&self) -> usize {
+        size_of_val(&*self.counters)
+    }
+
     fn header(&self) -> MessageHeader {
         MessageHeader {
             own_cause: Some(self.round),

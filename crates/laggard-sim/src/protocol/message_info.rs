@@ -8,6 +8,11 @@ use crate::{
     data::Version,
 };
 
+/// The estimate for an item in a list that only refers to a version.
+pub(super) const BYTES_OF_VERSION: usize = 8;
+/// The estimate for an item that has further fields, such as a key or a position in a log.
+pub(super) const BYTES_OF_ENTRY: usize = 24;
+
 /// The connections between two machines. A lost message delays only later ones on its connection.
 pub(super) mod channel {
     /// The connection for writes and their acknowledgements.
@@ -35,6 +40,12 @@ pub trait MessageInfo {
     /// a partition drops it.
     fn is_streamed(&self) -> bool {
         false
+    }
+
+    /// Returns the bytes of the list that the message carries, such as a batch of writes. It is an
+    /// estimate that is the same on every platform, and 0 for a message of a fixed size.
+    fn list_bytes(&self) -> usize {
+        0
     }
 
     /// Returns the client's request, if the message forwards one to another replica.

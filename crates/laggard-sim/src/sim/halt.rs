@@ -15,6 +15,11 @@ const BACKLOG_PER_COPY: u64 = 8;
 /// The most pending events that all operations together may add. Without this limit, a flood could
 /// fill the memory of a server that has run for a day.
 const MAX_BACKLOG_OF_OPERATIONS: u64 = 500_000;
+/// The kilobytes that the lists in all messages may have together, apart from those of a repair.
+/// Few messages can fill the memory if each repeats all earlier writes.
+const BASE_KILOBYTES: u64 = 200_000;
+/// The bytes that a repair needs for each key and pair of replicas, in both directions.
+const REPAIR_BYTES_PER_KEY: u64 = 48;
 
 impl Simulation {
     /// Returns why the run cannot go on, or `None` if it can. Commands are still accepted.
@@ -22,7 +27,7 @@ impl Simulation {
     pub fn halt(&self) -> Option<Halt> {
         if self.program_failure.is_some() {
             Some(Halt::ProgramFailed)
-        } else if self.is_flooded() {
+        } else if self.has_too_many_events() || self.has_too_much_data() {
             Some(Halt::Flooded)
         } else {
             None
@@ -36,7 +41,7 @@ impl Simulation {
         }
         let count = self.arrivals().count();
         let timers = usize::try_from(self.queue.len()).unwrap_or(usize::MAX) - count;
-        if timers > count {
+        if timers > count && !self.has_too_much_data() {
             return Some(Flood {
                 count: timers,
                 kind: FloodKind::Timers,
@@ -57,7 +62,7 @@ impl Simulation {
     }
 
     #[inline]
-    fn is_flooded(&self) -> bool {
+    fn has_too_many_events(&self) -> bool {
         let pending = self.queue.len();
         if pending <= BASE_BACKLOG {
             return false;
@@ -67,6 +72,16 @@ impl Simulation {
         let of_repair = 2 * nodes * nodes;
         let of_operations = BACKLOG_PER_COPY * nodes * u64::from(self.next_op.0);
         pending - BASE_BACKLOG > of_repair + of_operations.min(MAX_BACKLOG_OF_OPERATIONS)
+    }
+
+    #[inline]
+    fn has_too_much_data(&self) -> bool {
+        if self.kilobytes_in_flight <= BASE_KILOBYTES {
+            return false;
+        }
+        let nodes = self.nodes.len() as u64;
+        let of_repair = nodes * nodes * self.keys.len() as u64 * REPAIR_BYTES_PER_KEY / 1_000;
+        self.kilobytes_in_flight - BASE_KILOBYTES > of_repair
     }
 
     fn flood_kind_of(&self, message: &NetworkMessage) -> FloodKind {

@@ -7,7 +7,7 @@ use crate::units::group_digits;
 /// The reason why a run takes no further step, although events may be due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Halt {
-    /// So many messages are in flight that going on would only fill the memory.
+    /// So many or such large messages are in flight that going on would only fill the memory.
     /// [`Simulation::flood`](crate::Simulation::flood) describes them.
     Flooded,
     /// The user's program has failed. [`Simulation::program_failure`](crate::Simulation::program_failure) says how.

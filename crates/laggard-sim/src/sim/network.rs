@@ -102,6 +102,7 @@ impl Simulation {
             cause,
             stamp,
             label: MessageSummary { kind, carries, op },
+            kilobytes: u16::try_from(body.list_bytes() / 1_000).unwrap_or(u16::MAX),
             body,
         };
         if let Some(copy_arrives) = duplicate {
@@ -141,6 +142,7 @@ impl Simulation {
     }
 
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
+        self.kilobytes_in_flight -= u64::from(message.kilobytes);
         if !self.stalled_connections.is_empty()
             && let Some(patience) = self.settings.protocol.connection_timeout()
             && let Some(next) =
@@ -337,11 +339,14 @@ impl Simulation {
         let is_wanted =
             |event: &ScheduledEvent| event.message().is_some_and(|message| message.id == id);
         match self.queue.take(is_wanted)? {
-            (due, ScheduledEvent::Arrival(message)) => Some(TakenMessage {
-                message,
-                due,
-                held_since: None,
-            }),
+            (due, ScheduledEvent::Arrival(message)) => {
+                self.kilobytes_in_flight -= u64::from(message.kilobytes);
+                Some(TakenMessage {
+                    message,
+                    due,
+                    held_since: None,
+                })
+            }
             _ => None,
         }
     }
@@ -398,6 +403,7 @@ impl Simulation {
 
     #[inline]
     pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: NetworkMessage) {
+        self.kilobytes_in_flight += u64::from(message.kilobytes);
         let slot = self.queue.push(arrives, ScheduledEvent::Arrival(message));
         if self.message_index.is_built() {
             self.index_message(slot);

@@ -137,6 +137,8 @@ pub struct Simulation {
     pub(crate) etcd: LockStore,
     /// The first failure of a user's program.
     pub(crate) program_failure: Option<Arc<ProgramFailure>>,
+    /// The total size of the lists that the messages in the queue carry.
+    pub(super) kilobytes_in_flight: u64,
     /// The calls of that program, while they are recorded.
     pub(crate) recorded_calls: Option<Vec<CallRecord>>,
     /// The load balancer's checks of each server, for each pool. Empty without Patroni.
@@ -225,6 +227,7 @@ impl Simulation {
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
             program_failure: None,
+            kilobytes_in_flight: 0,
             recorded_calls: None,
             health_checks: Vec::new(),
             cache: CacheState::at_start(&scenario),

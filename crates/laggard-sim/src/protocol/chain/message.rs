@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::protocol::message_info::{BYTES_OF_ENTRY, BYTES_OF_VERSION};
 use crate::{
     base::{OperationId, WriteId},
     data::Version,
@@ -58,6 +59,14 @@ pub struct ChainWrite {
 }
 
 impl MessageInfo for ChainMessage {
+    fn list_bytes(&self) -> usize {
+        match &self.body {
+            ChainMessageBody::Writes { writes, .. } => writes.len() * BYTES_OF_ENTRY,
+            ChainMessageBody::Snapshot { contents, .. } => contents.len() * BYTES_OF_VERSION,
+            _ => 0,
+        }
+    }
+
     fn forwarded_request(&self) -> Option<&ClientRequest> {
         match &self.body {
             ChainMessageBody::Forward(request) => Some(request),

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{ClientRequest, Placement};
+use crate::protocol::message_info::{BYTES_OF_ENTRY, BYTES_OF_VERSION};
 use crate::{
     action::AntiEntropyMode,
     base::{KeyId, NodeId, OperationId, WriteId},
@@ -152,6 +153,18 @@ pub enum ReadKind {
 }
 
 impl MessageInfo for LeaderlessMessage {
+    fn list_bytes(&self) -> usize {
+        match self {
+            Self::Write { held, .. } | Self::ReadReply { held, .. } | Self::Hint { held, .. } => {
+                held.all_versions().len() * BYTES_OF_VERSION
+            }
+            Self::Sync { contents, .. } | Self::SyncReply { contents, .. } => {
+                contents.len() * BYTES_OF_ENTRY
+            }
+            _ => 0,
+        }
+    }
+
     fn forwarded_request(&self) -> Option<&ClientRequest> {
         match self {
             Self::Forward(request) => Some(request),

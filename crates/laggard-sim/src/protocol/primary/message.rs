@@ -13,6 +13,7 @@
 
 use std::{slice, sync::Arc};
 
+use crate::protocol::message_info::BYTES_OF_VERSION;
 use crate::{
     base::{NodeId, OperationId, SimDuration, SimTime, WriteId},
     data::Version,
@@ -188,6 +189,10 @@ pub(super) struct PrimaryProgress {
 }
 
 impl MessageInfo for ReplicaSetMessage {
+    fn list_bytes(&self) -> usize {
+        self.versions().len() * BYTES_OF_VERSION
+    }
+
     fn forwarded_request(&self) -> Option<&ClientRequest> {
         match self {
             Self::Forward(request) => Some(request),

@@ -7,6 +7,7 @@ use super::{
     log::{LogHistory, SqlEntry, SqlLog, SqlPosition},
     policy::{SqlPolicy, SynchronousCommit},
 };
+use crate::protocol::message_info::{BYTES_OF_ENTRY, BYTES_OF_VERSION};
 use crate::{
     action::NodeStatus,
     base::{SimTime, WriteId},
@@ -101,6 +102,14 @@ pub(super) enum MemberAnswer {
 }
 
 impl MessageInfo for SqlMessage {
+    fn list_bytes(&self) -> usize {
+        match &self.body {
+            SqlMessageBody::Entries { entries, .. } => entries.len() * BYTES_OF_ENTRY,
+            SqlMessageBody::Copy(copy) => copy.rows.len() * BYTES_OF_VERSION,
+            _ => 0,
+        }
+    }
+
     fn header(&self) -> MessageHeader {
         use SqlMessageBody as Body;
         let carries = self.versions().map(|version| version.id).max();

@@ -22,6 +22,8 @@ pub(crate) struct NetworkMessage {
     /// The sender's last timestamp.
     pub(in crate::sim) stamp: Timestamp,
     pub(in crate::sim) label: MessageSummary,
+    /// The size of the list in `body`, in whole kilobytes.
+    pub(in crate::sim) kilobytes: u16,
     pub(crate) body: ProtocolMessage,
 }
 

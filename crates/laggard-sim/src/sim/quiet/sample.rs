@@ -138,6 +138,7 @@ impl<'a> QuietCopy<'a> {
         let mut chores = Vec::new();
         let mut queue = mem::take(&mut copy.simulation.queue);
         copy.simulation.message_index = LazyMessageIndex::default();
+        copy.simulation.kilobytes_in_flight = 0;
         while let Some((due, event)) = queue.pop() {
             let rank = timers.len() + chores.len();
             if let ScheduledEvent::Arrival(message) = event {
