@@ -99,12 +99,17 @@ fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
     Ok((scenario, seed))
 }
 
-/// Says so if the run has ended because its program failed.
-fn warn_of_program_failure(timeline: &Timeline) {
+/// Says so if the run has ended because its program failed or its messages piled up.
+fn warn_of_halt(timeline: &Timeline) {
+    let end = timeline.position().time;
     if let Some(failure) = timeline.simulation().program_failure() {
-        let end = timeline.position().time;
         print_error(&format!(
             "warning: the run ends at {end}, because the program has failed: {failure}"
+        ));
+    } else if let Some(flood) = timeline.simulation().flood() {
+        let remedy = flood.remedy();
+        print_error(&format!(
+            "warning: the run ends at {end}, because {flood}; {remedy}"
         ));
     }
 }
@@ -126,8 +131,8 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
     let exported = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
-    if exported.timeline.simulation().program_failure().is_some() {
-        warn_of_program_failure(&exported.timeline);
+    if exported.timeline.simulation().halt().is_some() {
+        warn_of_halt(&exported.timeline);
     } else if laggard_run::is_cut_off(&exported.timeline) {
         let end = exported.timeline.position().time;
         print_error(&format!(

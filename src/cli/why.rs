@@ -227,11 +227,13 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
         None
     };
     let mut cut_off = None;
+    let mut flood = None;
     let mut answer = if let Some(answer) = stage_answer {
         answer
     } else {
         args.work.limit_explanation(|| -> CliResult<_> {
             (timeline, cut_off) = args.play_loaded(&scenario, seed)?;
+            flood = timeline.simulation().flood();
             with_delayed_message("The fixes are still being tested", || {
                 WhyAnswer::of(&mut timeline, what, args.scope())
             })
@@ -244,6 +246,12 @@ fn print_answer(args: &WhyArgs, format: ReportFormat) -> CliResult {
         answer.opening.push(format!(
             "The run was cut off at {time}, so nothing is known of what follows."
         ));
+        if let Some(flood) = flood {
+            let remedy = flood.remedy();
+            answer.opening.push(format!(
+                "A flood has stopped it: {flood}. To prevent that, {remedy}."
+            ));
+        }
         answer.lasting = None;
     }
     if format == ReportFormat::Json {

@@ -194,11 +194,13 @@ impl ActorHandle {
         let has_arrived = |snapshot: &Arc<Snapshot>| {
             snapshot.view.position.time >= end && snapshot.clock.state == ClockState::Stopped
         };
-        self.snapshots
-            .wait_for(has_arrived)
-            .await
-            .map_err(|_| CallError::Closed)?;
-        Ok(())
+        let is_over =
+            |snapshot: &Arc<Snapshot>| has_arrived(snapshot) || snapshot.flood().is_some();
+        let last = self.snapshots.wait_for(is_over).await;
+        match last.map_err(|_| CallError::Closed)?.flood() {
+            Some(flood) => Err(CallError::FloodedDuringCall(flood)),
+            None => Ok(()),
+        }
     }
 
     /// Waits until all changes of the class so far are in the journal, or writing has failed.

@@ -93,7 +93,7 @@ impl PictureExport {
         let report = with_progress_message(&args.preset, &scenario, || {
             laggard_explain::run(&scenario, seed, |_, _| {})
         });
-        super::warn_of_program_failure(&report.timeline);
+        super::warn_of_halt(&report.timeline);
         let focus = match &args.key {
             Some(name) => find_key(report.timeline.simulation(), name)
                 .map_err(|error| export_error(error, name))?,

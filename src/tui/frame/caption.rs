@@ -91,7 +91,7 @@ impl<'a> Caption<'a> {
         if let Some(replay) = &snapshot.session.replay_status {
             return Self::plain(styles, replay, "Press any key to stop it.");
         }
-        if let Some(caption) = Self::of_flood(styles, snapshot) {
+        if let Some(caption) = Self::of_flood(ui, snapshot) {
             return caption;
         }
         if let Some(caption) = Self::of_picked_link(ui, snapshot) {
@@ -194,7 +194,7 @@ impl<'a> Caption<'a> {
     }
 
     /// Returns the caption of a run that a flood has stopped, with the keys that prevent the flood.
-    fn of_flood(styles: Styles<'a>, snapshot: &Snapshot) -> Option<Self> {
+    fn of_flood(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
         let advice = match snapshot.flood()?.kind {
             FloodKind::Retransmission => "Press K, and switch retransmission off.",
             FloodKind::AntiEntropy => {
@@ -206,7 +206,8 @@ impl<'a> Caption<'a> {
         Some(Self {
             layout: CaptionLayout::Story,
             advice: Some(advice.to_owned()),
-            ..Self::of_headline(styles, snapshot.caption().into())
+            status: notice::response_sentence(ui, snapshot),
+            ..Self::of_headline(ui.styles(), snapshot.caption().into())
         })
     }
 

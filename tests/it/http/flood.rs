@@ -33,6 +33,7 @@ data: {x: 1}";
     assert!(answer.contains("mostly for resent writes"), "{answer}");
     assert!(answer.contains("set `retransmit: off`"), "{answer}");
     assert_eq!(header(&answer, "retry-after"), None);
+    assert_eq!(server.ask("POST /wait", "1s").0, 504);
     assert_eq!(server.ask("GET /state", "").0, 200);
 
     let errors = BufReader::new(server.child.stderr.take().expect("a pipe"));

@@ -212,7 +212,7 @@ impl Recorder {
                 continue;
             };
             if let (Actor::Replica(_), Actor::Replica(_)) = (message.from, message.to) {
-                self.flights.forget(id, Chatter::Earlier);
+                self.flights.forget(id, message.fate, Chatter::Earlier);
             }
             if let Some(end) = message.end.and_then(|end| self.trace.events.get_mut(&end)) {
                 end.kind = EventRole::Mark;
@@ -232,7 +232,7 @@ impl Recorder {
         for (id, message) in open {
             self.trace.events.remove(&id);
             if let (Actor::Replica(_), Actor::Replica(_)) = (message.from, message.to) {
-                self.flights.forget(id, Chatter::Earlier);
+                self.flights.forget(id, message.fate, Chatter::Earlier);
             }
         }
         self.flights.clear();

@@ -112,6 +112,9 @@ pub enum CannotTravel {
     /// No event is pending.
     #[error("nothing more will happen by itself")]
     Quiescent,
+    /// Only background messages have come so far.
+    #[error("only background messages have arrived so far")]
+    NothingVisible,
     /// The run is halted at the playhead.
     #[error("the run cannot go on from here")]
     Halted(Halt),

@@ -18,8 +18,9 @@ impl Timeline {
     ///
     /// # Errors
     ///
-    /// Returns [`CannotTravel::Quiescent`] if the events or the budget run out before a visible
-    /// step, and [`CannotTravel::Halted`] if the run halts. The steps up to then stay performed.
+    /// Returns [`CannotTravel::Quiescent`] if the events run out before a visible step,
+    /// [`CannotTravel::NothingVisible`] if the budget does, and [`CannotTravel::Halted`] if the run
+    /// halts. The steps up to then stay performed.
     pub fn step_visibly(&mut self, budget: u64) -> Result<(), CannotTravel> {
         for _ in 0..budget {
             let step = self.step_and_look().map_err(CannotTravel::Halted)?;
@@ -27,7 +28,7 @@ impl Timeline {
                 return Ok(());
             }
         }
-        Err(CannotTravel::Quiescent)
+        Err(CannotTravel::NothingVisible)
     }
 
     /// Performs the next step, and returns whether it was visible. Returns `None` if there is no

@@ -263,14 +263,15 @@ impl Flights {
         self.sent.clear();
     }
 
-    /// Counts a message that was drawn under the id `drawn`.
-    pub(super) fn forget(&mut self, drawn: u64, reason: Chatter) {
+    /// Counts a message that was drawn under the id `drawn`, and has come to `fate`.
+    pub(super) fn forget(&mut self, drawn: u64, fate: Fate, reason: Chatter) {
         self.chatter.0[reason as usize] += 1;
-        if let Some(flight) = self
-            .open
-            .values_mut()
-            .find(|flight| flight.sending.id == drawn)
-        {
+        if !fate.is_open() {
+            return;
+        }
+        // In a flood, very many flights are open, and the drawn ones are among the newest.
+        let mut flights = self.open.values_mut();
+        if let Some(flight) = flights.rfind(|flight| flight.sending.id == drawn) {
             flight.folded = Some(reason);
         }
     }
