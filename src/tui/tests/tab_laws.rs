@@ -248,3 +248,9 @@ fn cap_has_its_cards_its_wall_and_both_bands_at_every_size() {
         }
     }
 }
+
+#[test]
+fn the_laws_hold_on_a_page_without_a_tab() {
+    let keys = r#": "join" Enter (resize 104x34); (resize 104x35);"#;
+    assert_laws_hold(&Start::built_in("favorite-color"), keys);
+}

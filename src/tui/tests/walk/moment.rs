@@ -206,9 +206,13 @@ impl Moment {
         self.snapshot.script.has_question()
     }
 
-    /// Returns the area of the tab, without any cards above it.
+    /// Returns the area of the tab, without any cards above it. It is empty if a page, such as that
+    /// for joining, takes the whole screen.
     pub(crate) fn body(&self) -> Rect {
-        self.frame.views[0].0
+        self.frame
+            .views
+            .first()
+            .map_or(Rect::ZERO, |(area, _)| *area)
     }
 
     pub(crate) fn layer(&self, wanted: Layer) -> Option<Rect> {
