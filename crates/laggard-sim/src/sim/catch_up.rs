@@ -23,7 +23,7 @@ use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{AntiEntropyMode, AntiEntropySchedule, Command, Membership, NodeFault, SettingChange},
     base::{KeyId, NodeId, OperationId, SimDuration, SimTime},
-    data::{KeyState, Version},
+    data::{ConflictResolution, KeyState, Version},
     protocol::{
         EventKind, ProtocolMessage, ReplicaOutput,
         leaderless::{CATCH_UP_BIT, LeaderlessMessage as Message},
@@ -183,16 +183,36 @@ impl Simulation {
 
     /// Plans the pushes that follow from what `node` has just done.
     pub(super) fn plan_for_outputs(&mut self, node: NodeId, outputs: &[ReplicaOutput]) {
-        let mut has_purged = false;
+        let mut needs_comparison = false;
         for output in outputs {
-            if let ReplicaOutput::Accepted { op, version } = output {
-                self.await_copies(node, *op, version);
+            match output {
+                ReplicaOutput::Accepted { op, version } => self.await_copies(node, *op, version),
+                ReplicaOutput::Report(EventKind::Purged { .. }) => needs_comparison = true,
+                ReplicaOutput::Report(EventKind::Stored { key, .. }) => {
+                    needs_comparison |= self.has_other_siblings_than_peer(node, *key);
+                }
+                _ => {}
             }
-            has_purged |= matches!(output, ReplicaOutput::Report(EventKind::Purged { .. }));
         }
-        if has_purged {
+        if needs_comparison {
             self.compare_all_replicas();
         }
+    }
+
+    /// Returns true if `node` and a peer have received the same writes of `key`, but keep different
+    /// siblings. Under one shared vector, that depends on the order of the merges. Both replicas
+    /// acknowledge every write, so no coordinator is responsible for the difference.
+    fn has_other_siblings_than_peer(&self, node: NodeId, key: KeyId) -> bool {
+        if self.settings.conflict_resolution(key) != ConflictResolution::VectorSiblings {
+            return false;
+        }
+        let own = self.held(node, key);
+        let vector = own.history();
+        self.owners(key)
+            .map(|peer| self.held(peer, key))
+            .filter(|theirs| *theirs != own)
+            .map(KeyState::history)
+            .any(|theirs| theirs.includes(&vector) && vector.includes(&theirs))
     }
 
     /// Makes the coordinator `from` responsible for a write until its replicas acknowledge it.
