@@ -1,5 +1,6 @@
 //! The two ends of a connection between a replica and its primary, and the timers of a member.
 
+use super::ReplicationId;
 use crate::base::{NodeId, OperationId, SimTime};
 
 /// The number of a connection, unique for the replica that opens it.
@@ -18,6 +19,8 @@ pub(super) struct Follower {
     pub(super) node: NodeId,
     /// `None` if the follower copies from another replica, which passes its reports on.
     pub(super) connection: Option<ConnectionId>,
+    /// The data set that the replica was sent when the connection began.
+    pub(super) replid: ReplicationId,
     /// The offset that the replica has acknowledged.
     pub(super) acked: u64,
     /// False while `acked` is only the offset at which the connection began.

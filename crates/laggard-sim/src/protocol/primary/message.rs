@@ -24,8 +24,8 @@ use crate::{
 };
 
 use super::{
-    ConnectionId, EpochHistory, LastEntry, MemberRole, RegionMessage, ReplicationIdPair, Resync,
-    mongodb::message::MongoMessage,
+    ConnectionId, EpochHistory, LastEntry, MemberRole, RegionMessage, ReplicationId,
+    ReplicationIdPair, Resync, mongodb::message::MongoMessage,
 };
 
 /// A description of a member's data set.
@@ -78,10 +78,11 @@ pub enum ReplicaSetMessage {
         start: u64,
         version: Arc<Version>,
     },
-    /// A replica has the stream up to `offset`. `round` numbers the periodic acknowledgements, and
-    /// is `None` in an answer to `GetAck`.
+    /// A replica has the data set `replid` up to `offset`. `round` numbers the periodic
+    /// acknowledgements, and is `None` in an answer to `GetAck`.
     Ack {
         connection: ConnectionId,
+        replid: ReplicationId,
         offset: u64,
         round: Option<u64>,
     },

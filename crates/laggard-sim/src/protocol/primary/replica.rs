@@ -152,9 +152,11 @@ impl ReplicaSetMember {
         let actor = ActorIds::first_actor_of_founder(primary);
         let members = Arc::<[NodeId]>::from(group.members.as_slice());
         let is_primary = primary == me;
+        let replid = ReplicationId::of(seed, actor);
         let follower = |node| Follower {
             node,
             connection: Some(1),
+            replid,
             acked: 0,
             has_acked: true,
             last_heard: SimTime::ZERO,
@@ -182,7 +184,7 @@ impl ReplicaSetMember {
                 term: 1,
                 start: 0,
             }),
-            identity: ReplicationIdPair::new(ReplicationId::of(seed, actor)),
+            identity: ReplicationIdPair::new(replid),
             disk: None,
             election: ElectionState::default(),
             monitor: is_monitored.then(|| Monitor::new(primary, &members)),
@@ -357,8 +359,11 @@ impl ReplicaSetMember {
                 }
             }
             Message::Ack {
-                connection, offset, ..
-            } => self.on_ack(link(connection), *offset, ctx),
+                connection,
+                replid,
+                offset,
+                ..
+            } => self.on_ack(link(connection), *replid, *offset, ctx),
             Message::GetAck { connection } => self.on_get_ack(from, *connection, ctx),
             Message::Ping {
                 connection,

@@ -15,7 +15,8 @@ use crate::{
 
 use super::{
     ConnectionId, DataSetInfo, DiscardReason, MemberRole, MemberState, MemberTimer,
-    ReplicaSetMember, ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
+    ReplicaSetMember, ReplicaSetMessage as Message, ReplicationEvent, ReplicationId, Resync,
+    ResyncAnswer,
     link::{ConnectionState, Follower, PeerLink},
     member_context::MemberContext,
     message::PrimaryProgress,
@@ -65,6 +66,7 @@ impl ReplicaSetMember {
             ConnectionState::Up { connection } => {
                 let ack = Message::Ack {
                     connection,
+                    replid: self.identity.replid,
                     offset: self.log.end(),
                     round: Some(self.cron_count),
                 };
@@ -274,6 +276,7 @@ impl ReplicaSetMember {
         self.followers.push(Follower {
             node,
             connection,
+            replid: self.identity.replid,
             acked,
             has_acked: false,
             last_heard: ctx.now(),
@@ -316,7 +319,7 @@ impl ReplicaSetMember {
     }
 
     /// Handles the answer to `Psync`. A repeated request may get two answers, and the second is
-    /// ignored.
+    /// ignored if it describes the same data set.
     pub(super) fn on_resync_answer(
         &mut self,
         link: PeerLink,
@@ -327,9 +330,15 @@ impl ReplicaSetMember {
             node: from,
             connection,
         } = link;
-        if self.upstream == (ConnectionState::Up { connection })
-            || !self.accepts(link, answer.data.term, ctx)
-        {
+        if self.upstream == (ConnectionState::Up { connection }) {
+            // The source has restarted or was promoted between its two answers, so its stream does
+            // not continue the log that the first answer has brought.
+            if answer.data.identity.replid != self.identity.replid {
+                self.connect(ctx);
+            }
+            return;
+        }
+        if !self.accepts(link, answer.data.term, ctx) {
             return;
         }
 
@@ -359,6 +368,7 @@ impl ReplicaSetMember {
         });
         let message = Message::Ack {
             connection,
+            replid,
             offset,
             round: Some(connection << 32),
         };
@@ -423,6 +433,7 @@ impl ReplicaSetMember {
         if self.upstream == (ConnectionState::Up { connection }) {
             let message = Message::Ack {
                 connection,
+                replid: self.identity.replid,
                 offset: self.log.end(),
                 round: None,
             };
@@ -437,7 +448,18 @@ impl ReplicaSetMember {
         }
     }
 
-    pub(super) fn on_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
+    /// Handles a replica's report that it has the data set `replid` up to `offset`.
+    pub(super) fn on_ack(
+        &mut self,
+        link: PeerLink,
+        replid: ReplicationId,
+        offset: u64,
+        ctx: &mut MemberContext,
+    ) {
+        // A replica may have taken the answer of an earlier process to the same request. Its offset
+        // then refers to another log, and it must connect again.
+        self.followers
+            .retain(|follower| follower.link() != Some(link) || follower.replid == replid);
         let Some(follower) = self
             .followers
             .iter_mut()

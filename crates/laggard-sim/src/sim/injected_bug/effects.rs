@@ -127,9 +127,13 @@ impl InjectedBug {
     ) -> Option<ReplicaSetMessage> {
         match *message {
             ReplicaSetMessage::Ack {
-                connection, round, ..
+                connection,
+                replid,
+                round,
+                ..
             } if self == Self::AcknowledgesAhead => Some(ReplicaSetMessage::Ack {
                 connection,
+                replid,
                 round,
                 offset: u64::MAX,
             }),

@@ -167,6 +167,7 @@ impl ReplicaSetMember {
         if let (Some(source), ConnectionState::Up { connection }) = (self.source(), self.upstream) {
             let ack = Message::Ack {
                 connection,
+                replid: self.identity.replid,
                 offset: self.log.end(),
                 round: None,
             };
