@@ -154,6 +154,31 @@ fn a_program_like_the_leaderless_protocol_converges_alike_and_gets_no_other_verd
     expect_at_least(verdict_count, 1, "anomalies");
 }
 
+/// Replica b keeps `first` and drops Ben's write, because the clock of a is ahead. That a has
+/// replaced `first` by `second` says nothing about Ben's write.
+#[test]
+fn a_write_that_a_program_has_dropped_is_no_lost_update() {
+    let text = "
+title: An update that never wins
+cluster:
+  replicas: [{name: a, clock: {skew: +700ms}}, b]
+  replication: {leaderless: {n: all, read_repair: off, anti_entropy: off}}
+network: {latency: 300ms}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - read: {by: ben, key: x}
+  - {write: {by: ann, key: x, value: first}, after: 1s}
+  - {write: {by: ann, key: x, value: second}, after: 200ms}
+  - {write: {by: ben, key: x, value: dropped}, after: 200ms}
+  - pause: 2s
+";
+    let run = play_with(text, gossip(Ranking::Timestamps, Sending::Once));
+    let anomalies = run.ledger().anomalies().iter();
+    let kinds: Vec<_> = anomalies.map(|anomaly| anomaly.kind).collect();
+    assert!(kinds.contains(&AnomalyKind::LostWrite), "{kinds:?}");
+    assert!(!kinds.contains(&AnomalyKind::LostUpdate), "{kinds:?}");
+}
+
 #[test]
 fn a_correct_program_keeps_the_reads_of_a_sticky_client_in_order_under_any_rule() {
     for_scripts(Conditions::Sticky, |text| {

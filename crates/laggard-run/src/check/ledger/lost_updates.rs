@@ -135,7 +135,7 @@ impl KeyHistory {
         ancestors()
             .filter(|record| record.writer() != update.writer())
             .filter(|record| !self.has_returned(found, &record.version))
-            .filter(|record| self.ends_by(record, &update.version, simulation))
+            .filter(|record| self.ends_by(record, update, simulation))
             .filter(is_parent)
             .map(|record| record.id)
             .collect()
@@ -153,7 +153,7 @@ impl KeyHistory {
 
     /// True if `update` is what ends the effect of its ancestor `record`. A context also covers
     /// writes that a conflict, a rollback or their expiry had removed before.
-    fn ends_by(&self, record: &WriteRecord, update: &Version, simulation: &Simulation) -> bool {
+    fn ends_by(&self, record: &WriteRecord, update: &WriteRecord, simulation: &Simulation) -> bool {
         let version = &record.version;
         let has_lost_conflict = record
             .dropped_for
@@ -163,9 +163,31 @@ impl KeyHistory {
             || record.removal.is_some()
             || record.loss == LossStatus::Reported
             || self.has_expired(version, simulation);
-        let deletes_again = version.value.is_tombstone() && update.value.is_tombstone();
-        // Under an unknown rule, only what a replica does shows that the update wins.
-        let is_undecided = self.conflicts.is_opaque() && record.dropped_for.is_none();
-        !is_gone && !deletes_again && !is_undecided && !self.conflicts.prefers(version, update)
+        let deletes_again = version.value.is_tombstone() && update.version.value.is_tombstone();
+        let is_undecided =
+            self.conflicts.is_opaque() && !self.was_seen_to_replace(update, record, simulation);
+        !is_gone
+            && !deletes_again
+            && !is_undecided
+            && !self.conflicts.prefers(version, &update.version)
+    }
+
+    /// True if a replica has shown that `update` wins against its ancestor `record`, which is the
+    /// only evidence under an unknown rule. A third write that has replaced `record` proves nothing.
+    fn was_seen_to_replace(
+        &self,
+        update: &WriteRecord,
+        record: &WriteRecord,
+        simulation: &Simulation,
+    ) -> bool {
+        let Some(dropped) = record.dropped_for else {
+            return false;
+        };
+        let is_built_on_update = |winner: &WriteRecord| winner.version.covers(&update.version);
+        dropped.winner == update.id
+            || self.record(dropped.winner).is_some_and(is_built_on_update)
+            || simulation
+                .held(update.coordinator, self.key)
+                .contains(&update.version)
     }
 }
