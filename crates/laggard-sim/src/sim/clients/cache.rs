@@ -98,7 +98,8 @@ impl Simulation {
     }
 
     /// Returns true if an open operation, or a message that is in flight or on hold, may still
-    /// change an entry of `key`. A lookup cannot, because it will hit that entry.
+    /// change an entry of `key`, or if the watcher is about to see the key expire. A lookup cannot
+    /// change the entry, because it will hit it.
     pub fn may_change_cache_entry(&self, key: KeyId) -> bool {
         let mut messages = self.cache.iter().flat_map(|cache| cache.messages.values());
         let may_change = |sent: &SentMessage| {
@@ -107,6 +108,25 @@ impl Simulation {
         messages.any(may_change)
             || self.open.iter().any(|(_, open)| open.key == key)
             || self.has_forwarded_write(key)
+            || self.watcher_awaits_expiry(key)
+    }
+
+    /// Returns true if `key` has expired at a primary, whose delete has yet to reach the replica
+    /// that the watcher follows.
+    fn watcher_awaits_expiry(&self, key: KeyId) -> bool {
+        let Some(watched) = self.settings.cache.as_ref().and_then(|policy| policy.watch) else {
+            return false;
+        };
+        let held = self.held(watched, key);
+        let has_deadline = held
+            .versions()
+            .iter()
+            .any(|version| version.expires.is_some());
+        let sends_delete = |primary| {
+            let is_connected = primary == watched || self.can_reach(primary, watched);
+            is_connected && self.shown(primary, key).shows_nothing()
+        };
+        has_deadline && !held.shows_nothing() && self.primaries().any(sends_delete)
     }
 
     /// Returns true if a forwarded write of `key` is in flight, on hold or at a frozen replica. Its
