@@ -51,12 +51,31 @@ fn every_operation_ends_whatever_happens_to_its_messages() {
     });
 }
 
+/// Returns true if the watcher has seen a primary delete `key` because of its expiry, and that delete
+/// was not yet due at a primary in the state `before`. Such a delete is a new write.
+fn watcher_sees_later_expiry(before: &Simulation, after: &Simulation, key: KeyId) -> bool {
+    let cache = before.settings().cache.as_ref();
+    let Some(watched) = cache.and_then(|cache| cache.watch) else {
+        return false;
+    };
+    let held = before.held(watched, key);
+    let has_deadline = held
+        .versions()
+        .iter()
+        .any(|version| version.expires.is_some());
+    let was_due = before.primaries().any(|primary| {
+        let is_connected = primary == watched || before.can_reach(primary, watched);
+        is_connected && before.shown(primary, key).shows_nothing()
+    });
+    has_deadline && !was_due && !held.shows_nothing() && after.held(watched, key).shows_nothing()
+}
+
 #[test]
 fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
     let shown = |state: &KeyState| {
         let values = state.versions().iter().map(|version| &version.value);
         let values = values.filter(|value| !value.is_tombstone());
-        values.map(ToString::to_string).collect::<BTreeSet<_>>()
+        values.cloned().collect::<BTreeSet<_>>()
     };
     let mut outdated = 0;
     for_plans(Protocols::Cached, runs(10, 400), 30..=60, |mut plan| {
@@ -105,6 +124,9 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
             for entry in entries
                 .iter()
                 .filter(|entry| entry.expires.is_none() && !has_limit)
+                .filter(|entry| {
+                    !watcher_sees_later_expiry(played.simulation(), simulation, entry.key)
+                })
             {
                 prop_assert_eq!(
                     simulation.cached(entry.cache, entry.key),
