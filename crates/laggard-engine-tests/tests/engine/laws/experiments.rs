@@ -364,9 +364,19 @@ fn replay_with(
     let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
     let asked = || timeline.log().iter().map(|logged| logged.op);
     let read = if is_about_write { None } else { anomaly.op };
-    let affected_op = read
-        .or_else(|| asked().find(wrote))
-        .expect("nobody writes but us");
+    // An initial value can be lost too, and no operation has written it.
+    let start = replay.simulation();
+    let holds_write = |node| {
+        anomaly
+            .write
+            .is_some_and(|write| start.held(node, anomaly.key).ids().contains(&write))
+    };
+    let affected_op = if is_about_write && start.node_ids().any(holds_write) {
+        None
+    } else {
+        let op = read.or_else(|| asked().find(wrote));
+        Some(op.expect("nobody writes but us"))
+    };
     let mut op = affected_op;
     // Each operation, with its id in the first run and in the replay.
     let mut operations: Vec<(OperationId, OperationId)> = Vec::new();
@@ -388,8 +398,8 @@ fn replay_with(
         }
         if let Command::Submit(_) = &logged.command {
             operations.push((logged.op, replay.simulation().next_op()));
-            if logged.op == affected_op {
-                op = replay.simulation().next_op();
+            if Some(logged.op) == affected_op {
+                op = Some(replay.simulation().next_op());
             }
         }
 
@@ -401,23 +411,24 @@ fn replay_with(
     }
 
     let until = timeline.position().time.max(replay.position().time) + SimDuration::secs(120);
-    while (is_about_write || outcome(&replay, op).is_none())
+    while (is_about_write || op.is_some_and(|op| outcome(&replay, op).is_none()))
         && replay.step_within(until).unless_halted()
     {}
 
-    let own_write = write_of(&replay, op);
+    let own_write = op.map_or(anomaly.write, |op| write_of(&replay, op));
     let same = |other: &Arc<Anomaly>| {
         let is_same_subject = if is_about_write {
             other.write == own_write
         } else {
-            other.op == Some(op)
+            other.op == op
         };
         let are_losses = harms_write(other.kind) && harms_write(anomaly.kind);
         (other.kind == anomaly.kind || are_losses) && is_same_subject
     };
     let is_reported = replay.ledger().anomalies().iter().any(same);
     // An operation that failed can neither be stale nor be lost, but a write may still be shown too early.
-    if !is_reported && !outcome(&replay, op).is_some_and(|outcome| outcome.is_ok()) {
+    let has_succeeded = |op| outcome(&replay, op).is_some_and(|outcome| outcome.is_ok());
+    if !is_reported && !op.is_none_or(has_succeeded) {
         return Ok(None);
     }
     // A write that only a standby has taken gives no anomaly, although the primary never gets it.
@@ -431,7 +442,9 @@ fn replay_with(
     let missed = operations.iter().find(|(first, _)| wrote(first));
     Ok(Some(ReplayFinding {
         happens: is_reported || is_lost,
-        returns_missed_write: missed.is_some_and(|(_, own)| returns_version_of(&replay, op, *own)),
+        returns_missed_write: op
+            .zip(missed)
+            .is_some_and(|(op, (_, own))| returns_version_of(&replay, op, *own)),
     }))
 }
 
