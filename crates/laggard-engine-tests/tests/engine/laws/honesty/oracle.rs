@@ -561,9 +561,13 @@ impl Oracle {
         for write in self
             .writes
             .iter_mut()
-            .filter(|write| write.spread == Spread::Everywhere)
+            .filter(|write| write.spread != Spread::UnderWay)
         {
-            if !is_held(simulation, &write.version) {
+            // A copy in flight can still reach a node that has nothing newer, such as one that is
+            // about to become a replica of the key.
+            if is_held(simulation, &write.version) {
+                write.spread = Spread::Everywhere;
+            } else if write.spread == Spread::Everywhere {
                 write.spread = Spread::Vanished;
                 write.doubtful |= write.superseded == Some(simulation.position().step);
             }
