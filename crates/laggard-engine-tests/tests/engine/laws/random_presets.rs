@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_history::HistoryOutcome;
 use laggard_run::{
     Timeline,
     check::{AnomalyKind, Loss, Verdict},
@@ -31,15 +32,13 @@ fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
     }
 }
 
+/// Returns true if the exported history leaves open whether a delete has happened. That includes a
+/// delete that was refused after an earlier attempt had ended in a timeout.
 fn has_uncertain_delete(run: &Timeline) -> bool {
     run.history().operations.iter().any(|operation| {
         let is_delete =
             matches!(&*operation.act, KeyOperation::Write { value, .. } if value.is_tombstone());
-        is_delete
-            && operation
-                .answer
-                .as_ref()
-                .is_none_or(OperationOutcome::is_uncertain)
+        is_delete && operation.outcome() == HistoryOutcome::Unknown
     })
 }
 
