@@ -44,6 +44,7 @@ pub use message::LeaderlessMessage;
 use message::{DigestComparison, Digests, KeySubset, ReadKind};
 pub use quorum::{is_met, minimal_quorum};
 pub(crate) use replica::LeaderlessReplica;
+pub(crate) use tombstones::is_past_grace;
 
 use super::{
     ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,

@@ -23,10 +23,10 @@ use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{AntiEntropyMode, AntiEntropySchedule, Command, Membership, NodeFault, SettingChange},
     base::{KeyId, NodeId, OperationId, SimDuration, SimTime},
-    data::{ConflictResolution, KeyState, Version},
+    data::{ConflictResolution, KeyState, Version, VersionVector},
     protocol::{
         EventKind, ProtocolMessage, ReplicaOutput,
-        leaderless::{CATCH_UP_BIT, LeaderlessMessage as Message},
+        leaderless::{CATCH_UP_BIT, LeaderlessMessage as Message, is_past_grace},
     },
 };
 
@@ -200,19 +200,32 @@ impl Simulation {
     }
 
     /// Returns true if `node` and a peer have received the same writes of `key`, but keep different
-    /// siblings. Under one shared vector, that depends on the order of the merges. Both replicas
-    /// acknowledge every write, so no coordinator is responsible for the difference.
+    /// siblings. Both acknowledge every write, so no coordinator is responsible for the difference.
     fn has_other_siblings_than_peer(&self, node: NodeId, key: KeyId) -> bool {
-        if self.settings.conflict_resolution(key) != ConflictResolution::VectorSiblings {
-            return false;
-        }
-        let own = self.held(node, key);
-        let vector = own.history();
-        self.owners(key)
-            .map(|peer| self.held(peer, key))
-            .filter(|theirs| *theirs != own)
-            .map(KeyState::history)
-            .any(|theirs| theirs.includes(&vector) && vector.includes(&theirs))
+        self.settings.conflict_resolution(key).keeps_siblings()
+            && self.owners(key).filter(|peer| *peer != node).any(|peer| {
+                self.lacks_only_dropped_versions(node, peer, key)
+                    || self.lacks_only_dropped_versions(peer, node, key)
+            })
+    }
+
+    /// Returns true if `node` would store the state of `peer`, but only for versions that it has
+    /// dropped. Under one shared vector, a replica drops a version or keeps it depending on the
+    /// order of the merges. It also drops an old tombstone, unless that has a sibling.
+    fn lacks_only_dropped_versions(&self, node: NodeId, peer: NodeId, key: KeyId) -> bool {
+        let [own, theirs] = [node, peer].map(|replica| self.held(replica, key));
+        let shared_vector = match self.settings.conflict_resolution(key) {
+            ConflictResolution::VectorSiblings => own.history(),
+            _ => VersionVector::EMPTY,
+        };
+        let was_received = |version: &Arc<Version>| {
+            own.contains(version)
+                || shared_vector.covers(version.dot)
+                || is_past_grace(version, self.clock(node), &self.settings)
+        };
+        theirs.as_crdt().is_none()
+            && theirs.all_versions().iter().rev().all(was_received)
+            && self.would_store(node, key, theirs)
     }
 
     /// Makes the coordinator `from` responsible for a write until its replicas acknowledge it.

@@ -29,13 +29,21 @@ use super::{
 use crate::{
     action::{ClusterSettings, Durability},
     base::{LocalTime, WriteId},
-    data::{ClockKind, KeyState},
+    data::{ClockKind, KeyState, Version},
 };
 
 /// Returns true if `held` is a single tombstone that is older than the grace period by `clock`.
 pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &ClusterSettings) -> bool {
-    let rules = settings.protocol.tombstones();
-    let (Some(rules), KeyState::One(version)) = (rules, held) else {
+    matches!(held, KeyState::One(version) if is_past_grace(version, clock, settings))
+}
+
+/// Returns true if `version` is a tombstone that is older than the grace period by `clock`.
+pub(crate) fn is_past_grace(
+    version: &Version,
+    clock: LocalTime,
+    settings: &ClusterSettings,
+) -> bool {
+    let Some(rules) = settings.protocol.tombstones() else {
         return false;
     };
     let grace = i64::try_from(rules.gc_grace.as_nanos()).unwrap_or(i64::MAX);
