@@ -98,7 +98,7 @@ impl Simulation {
     }
 
     /// Returns true if an open operation, or a message that is in flight or on hold, may still
-    /// change an entry of `key`, or if the watcher is about to see the key expire. A lookup cannot
+    /// change an entry of `key`, or if the watcher is about to see the key change. A lookup cannot
     /// change the entry, because it will hit it.
     pub fn may_change_cache_entry(&self, key: KeyId) -> bool {
         let mut messages = self.cache.iter().flat_map(|cache| cache.messages.values());
@@ -108,15 +108,20 @@ impl Simulation {
         messages.any(may_change)
             || self.open.iter().any(|(_, open)| open.key == key)
             || self.has_forwarded_write(key)
-            || self.watcher_awaits_expiry(key)
+            || self.is_watcher_behind(key)
     }
 
-    /// Returns true if `key` has expired at a primary, whose delete has yet to reach the replica
-    /// that the watcher follows.
-    fn watcher_awaits_expiry(&self, key: KeyId) -> bool {
+    /// Returns true if the replica that the watcher follows has yet to receive a change of `key` on
+    /// which the key's replicas agree. That is their value if the watched replica is about to
+    /// become one of them, or the delete of a key that has expired at a primary.
+    fn is_watcher_behind(&self, key: KeyId) -> bool {
         let Some(watched) = self.settings.cache.as_ref().and_then(|policy| policy.watch) else {
             return false;
         };
+        if !self.is_owner(watched, key) {
+            let has_new_data = |owner| self.would_store(watched, key, self.held(owner, key));
+            return self.stores(watched, key) && self.owners(key).any(has_new_data);
+        }
         let held = self.held(watched, key);
         let has_deadline = held
             .versions()
