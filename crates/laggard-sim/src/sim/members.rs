@@ -389,7 +389,7 @@ impl Simulation {
 
     /// Returns true if `node` replaces a lost machine and does not have its copy yet.
     #[inline]
-    pub(super) fn is_replacing(&self, node: NodeId) -> bool {
+    pub fn is_replacing(&self, node: NodeId) -> bool {
         self.transfer.as_deref().is_some_and(|transfer| {
             transfer.kind == TransferKind::Replacement && transfer.node == node
         })

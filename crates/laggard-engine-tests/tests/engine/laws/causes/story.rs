@@ -277,7 +277,10 @@ impl<'a> Story<'a> {
                 is_failure(failure)
                     && faults.iter().all(|fault| match fault.kind {
                         EventKind::NodeFault { node, fault, .. } => {
-                            end.status(node) == fault.info().status_after
+                            // A replacement runs, but is down for the others until it has its copy.
+                            let status = fault.info().status_after;
+                            end.status(node) == status
+                                || (status == NodeStatus::Crashed && end.is_replacing(node))
                         }
                         EventKind::PartitionStarted { id } => {
                             end.partitions().active().iter().any(|it| it.id == id)
