@@ -33,9 +33,10 @@ impl Timeline {
         let now = self.position().time;
         self.quiet.begin(now);
         // The ledger must see each step for as long as a write may turn out to be lost.
-        if self.ledger().has_suspects() {
+        let Some(safe_until) = self.ledger().suspects_safe_until(self.simulation()) else {
             return false;
-        }
+        };
+        let until = until.min(safe_until);
         let next_command = self.log.get(self.cursor);
         let until = next_command.map_or(until, |logged| logged.position.time.min(until));
         let is_dispensable: IsDispensable = match self.quiet.mode {

@@ -328,3 +328,31 @@ fn a_period_in_which_heartbeats_came_unevenly_is_not_taken_for_the_rule() {
         assert_same_run(&scenario, Seed(seed), &format!("seed {seed}"));
     }
 }
+
+#[test]
+fn time_is_passed_over_while_only_a_hint_keeps_a_write() {
+    // With a grace period, the hint expires during the pause, even if its holder is down.
+    let grace = ", tombstones: {gc_grace: 30m, compact_every: 10s}";
+    for (tombstones, step) in [("", "pause: 1s"), (grace, "pause: 1s"), (grace, "crash: a")] {
+        let cluster = format!(
+            "cluster:
+  replicas: [a, b, c]
+  replication:
+    leaderless: {{n: 1, write: any, anti_entropy: {{every: 1s}}, hints: {{holder: coordinator}}{tombstones}}}"
+        );
+        let script = format!(
+            "  - crash: b
+  - write: {{at: a, key: x, value: 1}}
+  - {{pause: 20s, claim: {{lost_writes: 0}}}}
+  - {step}
+  - pause: 25m"
+        );
+        for script in [format!("{script}\n  - pause: 10m"), script] {
+            let scenario = preset(&cluster, "10ms", &script);
+            assert!(
+                assert_same_run(&scenario, Seed(0), &script),
+                "{cluster}\n{script}"
+            );
+        }
+    }
+}

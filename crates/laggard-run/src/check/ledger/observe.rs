@@ -67,11 +67,6 @@ impl Ledger {
         }
     }
 
-    /// Returns true if some write may yet turn out to be lost.
-    pub(crate) fn has_suspects(&self) -> bool {
-        !self.suspects.all.is_empty()
-    }
-
     /// Looks for the writes that were completed, lost or counted twice in the last step.
     /// `facts` is the number of facts in that step.
     #[inline]

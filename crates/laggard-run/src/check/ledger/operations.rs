@@ -274,9 +274,10 @@ impl Ledger {
         let history = &mut self.keys[request.key.index()];
         history.acknowledge(write, at.time);
         // A replica also acknowledges a write that it finds too old to store, and reports no drop.
+        // Nor does any fact report that a hint has become too old, or was not in a disk's snapshot.
         if history
             .record(write)
-            .is_some_and(|record| record.storage == WriteStorage::Nowhere)
+            .is_some_and(|record| record.storage != WriteStorage::Replica)
         {
             self.suspect(request.key, write);
         }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{EventKind, KeyId, Simulation, WriteId, protocol::MessageKind};
+use laggard_sim::{EventKind, KeyId, SimTime, Simulation, WriteId, protocol::MessageKind};
 
 use super::{
     key_history::KeyHistory,
@@ -105,6 +105,24 @@ impl Ledger {
 
     pub(super) fn suspect_all(&mut self) {
         (0..self.keys.len()).for_each(|key| self.suspect_key(KeyId::at(key)));
+    }
+
+    /// Returns the time before which no suspect can be lost while data and hints stay the same.
+    /// Returns `None` if one may be lost in any step.
+    pub(crate) fn suspects_safe_until(&self, simulation: &Simulation) -> Option<SimTime> {
+        let purges = simulation.settings().protocol.tombstones().is_some();
+        let mut until = SimTime::MAX;
+        for suspect in &self.suspects.all {
+            let version = &self.keys[suspect.key.index()]
+                .record(suspect.write?)?
+                .version;
+            // The target of a hint refuses a tombstone as soon as its own clock finds it too old.
+            if purges && version.value.is_tombstone() {
+                return None;
+            }
+            until = until.min(simulation.hint_expiry(version)?);
+        }
+        Some(until)
     }
 
     /// Marks the suspects whose copies this fact may have changed.

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{KeyId, NodeId},
+    base::{KeyId, NodeId, SimTime},
     data::{KeyState, Version},
     protocol::{
         ProtocolMessage, Replica,
@@ -293,19 +293,26 @@ impl Simulation {
     /// Returns true if a replica keeps `write` as a hint for a target that lacks it. The holder may
     /// be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
+        self.hint_expiry(write).is_some()
+    }
+
+    /// Returns when one of the hints that [keep `write`](Self::is_hinted) expires, which is
+    /// [`SimTime::MAX`] if hints never do. Returns `None` if there is no such hint.
+    pub fn hint_expiry(&self, write: &Version) -> Option<SimTime> {
         let now = self.position().time;
         let rules = self.settings().protocol.tombstones();
         let mut hints = self
             .nodes
             .iter()
             .flat_map(|node| &node.replica.leaderless().hints.hints);
-        hints.any(|(&(to, key), hint)| {
+        hints.find_map(|(&(to, key), hint)| {
             // The holder will delete a hint that is older than the grace period of tombstones.
-            let is_expired = rules.is_some_and(|rules| now.since(hint.since) >= rules.gc_grace);
-            key == write.key
+            let expiry = rules.map_or(SimTime::MAX, |rules| hint.since + rules.gc_grace);
+            let keeps_write = key == write.key
                 && hint.held.contains(write)
-                && !is_expired
-                && self.is_new_to(to, key, &hint.held)
+                && now < expiry
+                && self.is_new_to(to, key, &hint.held);
+            keeps_write.then_some(expiry)
         })
     }
 }
