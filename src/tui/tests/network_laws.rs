@@ -113,7 +113,9 @@ impl Moment {
                 || self.frame.ribbons.is_some()
                 || self.has_refusal
                 || is_told;
-            return require(shows_past && latest.answer.is_some(), || {
+            // An open operation stands above its replica, unless that has left and has no card.
+            let has_left = snapshot.run.simulation().topology().has_left(node);
+            return require(shows_past && (latest.answer.is_some() || has_left), || {
                 format!("{name}'s operation is neither present nor past")
             });
         }
@@ -543,4 +545,6 @@ fn the_story_tells_an_operation_whose_replica_has_left() {
         &Start::built_in("favorite-color"),
         r#"r : "remove-replica" Enter (20 s) (20 s);"#,
     );
+    let chain = improvised(8, "chain: {}", Extra::Cache("latency: 300ms"));
+    assert_laws_hold(&Start::new(chain), r#"r : "remove-replica" Enter;"#);
 }
