@@ -147,26 +147,24 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
 fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
     for_plans(Protocols::Any, runs(15, 100), 0..=60, |plan| {
         let mut timeline = plan.start();
-        let mut seen = vec![(timeline.position(), visible_state(&timeline), 0)];
+        let mut seen = vec![(timeline.position(), visible_state(&timeline))];
         for step in &plan.moves {
             play_move(&mut timeline, step);
             // Record the state after each move. The seeks below visit these positions in a
             // scrambled order.
-            seen.push((
-                timeline.position(),
-                visible_state(&timeline),
-                timeline.fact_log().len(),
-            ));
+            seen.push((timeline.position(), visible_state(&timeline)));
         }
 
         let end = timeline.position();
         let all = facts(&timeline);
         let order = (0..seen.len()).map(|i| (i * 7_919) % seen.len());
-        for (position, shown, known) in order.map(|i| &seen[i]) {
+        for (position, shown) in order.map(|i| &seen[i]) {
             timeline.seek(*position);
             prop_assert_eq!(timeline.position(), *position);
             prop_assert_eq!(&visible_state(&timeline), shown);
-            same_facts(&facts(&timeline), &all[..*known])?;
+            // A long run has dropped its oldest facts, so only their steps identify them.
+            let known = all.partition_point(|fact| fact.position.step <= position.step);
+            same_facts(&facts(&timeline), &all[..known])?;
         }
 
         timeline.seek(end);
