@@ -1,7 +1,7 @@
 //! A change is judged by what the user wanted: the new value is read, or the write is kept.
 
 use laggard_explain::fixes::FixOutcome;
-use laggard_run::{QuietTime, check::AnomalyKind};
+use laggard_run::{QuietTime, Timeline, check::AnomalyKind};
 use laggard_sim::action::SessionGuarantee;
 use laggard_testkit::{built_in, play_scenario};
 
@@ -138,7 +138,9 @@ clients: [{name: ann, route: round_robin}, {name: ben, route: round_robin}]
 data: {x: 0}
 workload: {rate: 5/s, stop: 3s}
 ";
-    for mut timeline in runs(preset).take(5) {
+    // With some seeds, no read of the workload is stale.
+    let has_stale_read = |run: &Timeline| run.ledger().tally.stale_reads > 0;
+    for mut timeline in runs(preset).filter(has_stale_read).take(5) {
         let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
         assert_eq!(
             tested(&report, "remote_apply").outcome,
