@@ -59,7 +59,11 @@ pub(super) const LAWS: &[Law] = &[
     Law::when(
         "a new anomaly gets a band",
         |it| {
-            it.has_room() && it.has_room_for_band() && !it.hides_verdicts() && it.has_new_anomaly()
+            it.has_room()
+                && it.has_room_for_band()
+                && !it.hides_verdicts()
+                && it.has_new_anomaly()
+                && !it.may_lack_band_of_loss()
         },
         Moment::has_an_amber_band,
     )
@@ -318,6 +322,21 @@ impl Moment {
             }
         }
         Ok(())
+    }
+
+    /// Returns true if the replica that accepted the latest lost write has left with the last gesture.
+    fn may_lack_band_of_loss(&self) -> bool {
+        let run = &self.snapshot.run;
+        let loss = self.snapshot.findings.losses.last();
+        let record = loss.and_then(|loss| run.ledger().find(loss.write));
+        let has_just_left = |node: NodeId| {
+            let earlier = self.before().snapshot.run.simulation();
+            run.simulation().topology().has_left(node)
+                && earlier.node_ids().any(|it| it == node)
+                && !earlier.topology().has_left(node)
+        };
+        self.tolerates(KnownFault::LossAtRemovedReplicaHasNoBand)
+            && record.is_some_and(|record| has_just_left(record.coordinator))
     }
 
     /// Returns true if the last gesture has brought about a stale read, a failure or a loss.
