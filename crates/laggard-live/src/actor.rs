@@ -185,7 +185,8 @@ impl ActorHandle {
     ///
     /// # Errors
     ///
-    /// Returns [`CallError::Closed`] if the network actor has stopped.
+    /// Returns [`CallError::Closed`] if the network actor has stopped, and
+    /// [`CallError::FloodedDuringCall`] if a flood has stopped the run.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
         let end = self.fresh_snapshot().await.view.position.time + span;
         self.requests

@@ -16,7 +16,7 @@ const BACKLOG_PER_COPY: u64 = 8;
 /// fill the memory of a server that has run for a day.
 const MAX_BACKLOG_OF_OPERATIONS: u64 = 500_000;
 /// The kilobytes that the lists in all messages may have together, apart from those of a repair.
-/// Few messages can fill the memory if each repeats all earlier writes.
+/// Even a few messages can fill the memory if each repeats all earlier writes.
 const BASE_KILOBYTES: u64 = 200_000;
 /// The bytes that a repair needs for each key and pair of replicas, in both directions.
 const REPAIR_BYTES_PER_KEY: u64 = 48;
