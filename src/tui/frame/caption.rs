@@ -203,11 +203,17 @@ impl<'a> Caption<'a> {
             FloodKind::Messages => "Press K and lower the latency. Then press R to start over.",
             FloodKind::Timers => "Open the preset with a lower rate of operations.",
         };
+        let status = notice::response_sentence(ui, snapshot);
+        let mut headline: Headline = snapshot.caption().into();
+        if status.is_some() {
+            // The response to a key takes the row of the advice, which matters more than the count.
+            advice.clone_into(&mut headline.rest);
+        }
         Some(Self {
             layout: CaptionLayout::Story,
             advice: Some(advice.to_owned()),
-            status: notice::response_sentence(ui, snapshot),
-            ..Self::of_headline(ui.styles(), snapshot.caption().into())
+            status,
+            ..Self::of_headline(ui.styles(), headline)
         })
     }
 

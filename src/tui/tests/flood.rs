@@ -38,7 +38,9 @@ fn a_flood_pauses_the_run_which_can_be_rewound_saved_and_changed() {
         driver.assert_shows(&["A flood has stopped the run."]);
     }
 
-    driver.keys(",");
+    driver.keys(">");
+    driver.assert_shows(&["Speed", "switch retransmission off"]);
+    driver.keys("<,");
     assert!(position(&driver) < stopped_at);
     assert_eq!(driver.snapshot().flood(), None);
     driver.run("to-latest");
