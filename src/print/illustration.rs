@@ -5,7 +5,9 @@ use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_support::text::join;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
-use laggard_widgets::{cluster::ClusterPicture, diagram::Timeline, drawings::ScriptDrawing};
+use laggard_widgets::{
+    cluster::ClusterPicture, diagram::Timeline, drawings::ScriptDrawing, drawn::Drawn,
+};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -63,7 +65,7 @@ impl Illustrator {
         let mut buffer = empty_buffer(size(snapshot));
         let mut area = buffer.area;
         if let Some(drawing) = ScriptDrawing::of(snapshot, styles, area) {
-            area = drawing.draw(area, &mut buffer);
+            area = drawing.draw(area, &mut buffer, &mut Drawn::default());
         }
         ClusterPicture::new(snapshot, styles).render(area, &mut buffer, &mut Vec::new());
         self.finish(buffer)
@@ -106,7 +108,7 @@ impl Illustrator {
         let mut buffer = empty_buffer(COMPARISON_SIZE);
         if let Some(comparison) = &snapshot.comparison {
             let picture = ComparisonPicture::new(&self.ui, snapshot, comparison);
-            picture.render(buffer.area, &mut buffer, &mut Vec::new());
+            picture.draw(buffer.area, &mut buffer, &mut Vec::new());
         }
         self.finish(buffer)
     }

@@ -19,5 +19,5 @@ mod footer;
 pub(super) mod header;
 pub(super) mod key_line;
 pub(super) mod lab_stage;
-mod notice;
+pub(crate) mod notice;
 mod tab_bar;

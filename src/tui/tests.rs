@@ -36,6 +36,7 @@ pub(crate) mod gallery;
 mod grid_laws;
 mod header_laws;
 mod help;
+mod highlight_laws;
 mod hold;
 mod idle;
 mod incidents;

@@ -254,15 +254,19 @@ fn a_sentence_that_compares_two_runs_has_both_below_it() {
 
 #[test]
 fn the_words_for_the_picture_of_a_question_cover_what_the_picture_covers() {
-    let (_, second) = FIRST_PAGE
-        .split_once("What does Cleo read")
-        .expect("a question");
-    let (before_answer, after) = second.split_once("<details").expect("an answer");
-    assert!(before_answer.contains("rome: hidden"), "{before_answer}");
-    for spoiler in ["holds green", "DIVERGED"] {
+    let around_answer = |question: &str| {
+        let (_, rest) = FIRST_PAGE.split_once(question).expect("a question");
+        rest.split_once("<details").expect("an answer")
+    };
+    let (before_answer, after) = around_answer("What does he get");
+    assert!(before_answer.contains("lima: hidden"), "{before_answer}");
+    for spoiler in ["lima: holds blue", "DIVERGED"] {
         assert!(!before_answer.contains(spoiler), "{before_answer}");
-        assert!(after.contains(spoiler));
+        assert!(after.contains(spoiler), "{spoiler}");
     }
+    // This read comes a day later, so the present value is a premise of the question.
+    let (before_answer, _) = around_answer("What does Cleo read");
+    assert!(before_answer.contains("rome: holds green"));
 }
 
 /// Every link on the page points to one of its moments, and every part of the drawing is visible

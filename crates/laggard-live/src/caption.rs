@@ -171,8 +171,8 @@ pub enum CaptionKind {
     MessageLost(OperationId),
     /// The retry of this write was refused, and its client has found its own write.
     ReadBack(OperationId),
-    /// A counter includes two attempts of one update.
-    CountedTwice,
+    /// A counter includes two attempts of this update, which the run may have forgotten.
+    CountedTwice(Option<OperationId>),
     /// An acknowledged write is lost. It is `None` if the run no longer remembers the write.
     LostWrite(Option<OperationId>),
     /// A client has overwritten a write that its read had not returned. The client's write comes
@@ -187,8 +187,8 @@ pub enum CaptionKind {
     },
     /// These two acknowledged writes are concurrent.
     Conflict([OperationId; 2]),
-    /// This session guarantee was broken.
-    GuaranteeBroken(SessionGuarantee),
+    /// This session guarantee was broken by an operation, which the run may have forgotten.
+    GuaranteeBroken(SessionGuarantee, Option<OperationId>),
     /// The replicas agree again.
     Converged,
     /// This replica became the leader.
@@ -234,6 +234,31 @@ pub enum CaptionKind {
 }
 
 impl CaptionKind {
+    /// Returns the operation whose outcome the caption reports.
+    pub fn operation(self) -> Option<OperationId> {
+        match self {
+            Self::Waiting(op)
+            | Self::Saved { write: op, .. }
+            | Self::NotApplied { write: op, .. }
+            | Self::Read(op)
+            | Self::QuorumRead(op)
+            | Self::StaleRead { read: op, .. }
+            | Self::StaleCacheHit { read: op, .. }
+            | Self::Inversion([_, op])
+            | Self::Mitigation(op)
+            | Self::Failed(op)
+            | Self::Retry(op)
+            | Self::MessageLost(op)
+            | Self::ReadBack(op)
+            | Self::LostUpdate(Some([op, _])) => Some(op),
+            Self::StaleReadOfUnknownWrite(op)
+            | Self::CountedTwice(op)
+            | Self::LostWrite(op)
+            | Self::GuaranteeBroken(_, op) => op,
+            _ => None,
+        }
+    }
+
     /// Returns true if the event is an anomaly or a conflict, which has an explanation.
     pub fn is_trouble(self) -> bool {
         self.is_anomaly() || matches!(self, Self::Conflict(_))
@@ -246,10 +271,10 @@ impl CaptionKind {
             Self::StaleRead { .. }
                 | Self::StaleReadOfUnknownWrite(_)
                 | Self::Inversion(_)
-                | Self::CountedTwice
+                | Self::CountedTwice(_)
                 | Self::LostWrite(_)
                 | Self::LostUpdate(_)
-                | Self::GuaranteeBroken(_)
+                | Self::GuaranteeBroken(..)
                 | Self::SplitBrain(_)
                 | Self::StaleCacheHit { .. }
                 | Self::Busy {

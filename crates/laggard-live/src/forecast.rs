@@ -59,6 +59,8 @@ pub(crate) struct FutureArrival {
 /// The near future of a run.
 #[derive(Debug, Default)]
 pub(crate) struct Forecast {
+    /// False if no copy of the run has gone ahead, so that an empty list proves nothing.
+    pub(crate) is_made: bool,
     /// The time at which the awaited event happens.
     pub(crate) awaited_at: Option<SimTime>,
     /// The answers that clients receive, in the order of time.
@@ -77,7 +79,10 @@ impl Forecast {
 
     fn of(timeline: &Timeline, awaited: Option<&RunTarget>) -> Self {
         let limit = awaited.map_or(timeline.position().time + HORIZON, RunTarget::limit);
-        let mut forecast = Self::default();
+        let mut forecast = Self {
+            is_made: true,
+            ..Self::default()
+        };
         let mut copy = timeline.copy(None);
         for _ in 0..MAX_STEPS {
             let before = copy.position().step;

@@ -114,11 +114,18 @@ pub(crate) fn commanded_operations(timeline: &Timeline) -> impl Iterator<Item = 
         .filter_map(|logged| timeline.history().operation(logged.op))
 }
 
-/// Returns false for the anomalies that are shown as a failed operation or as two leaders, and for
-/// those that nobody can notice.
+/// Returns false for the anomalies that are shown as a failed operation, as two leaders or as a lost
+/// write, and for those that nobody can notice.
 pub(crate) fn is_reported(timeline: &Timeline, anomaly: &Anomaly) -> bool {
     match (anomaly.kind, anomaly.dependency) {
-        (AnomalyKind::Unavailable | AnomalyKind::SplitBrain, _) => false,
+        (AnomalyKind::Broken(SessionGuarantee::ReadYourWrites), _) => {
+            !only_misses_lost_write(timeline, anomaly)
+        }
+        (AnomalyKind::Broken(SessionGuarantee::MonotonicReads), _) => true,
+        // A read has found that an earlier write has won against a later one. That is the loss of
+        // the later write, and nothing is wrong with the winner.
+        (AnomalyKind::Broken(_), None)
+        | (AnomalyKind::Unavailable | AnomalyKind::SplitBrain, _) => false,
         // A write replaces an earlier one of its key anyway. Only a client that asked for their
         // order has reason to complain.
         (AnomalyKind::Broken(guarantee), Some((key, _))) if key == anomaly.key => {
@@ -131,6 +138,17 @@ pub(crate) fn is_reported(timeline: &Timeline, anomaly: &Anomaly) -> bool {
         }
         _ => true,
     }
+}
+
+/// Returns true for a read that is not stale, and misses a write whose loss has already been reported.
+fn only_misses_lost_write(timeline: &Timeline, anomaly: &Anomaly) -> bool {
+    let read = anomaly.op.and_then(|op| timeline.history().operation(op));
+    let mut logged = timeline.ledger().anomalies().iter().rev();
+    read.is_some_and(|read| read.staleness.is_none())
+        && logged.any(|loss| {
+            (loss.kind, loss.write) == (AnomalyKind::LostWrite, anomaly.write)
+                && loss.position < anomaly.position
+        })
 }
 
 pub(crate) fn recent_anomalies(timeline: &Timeline) -> impl Iterator<Item = &Anomaly> {
@@ -217,7 +235,7 @@ pub(crate) fn incident_of_read(timeline: &Timeline, read: &RunOperation) -> Opti
         let mut in_step = timeline.ledger().anomalies().in_step(step);
         let wanted = (Some(read.op), AnomalyKind::Broken(guarantee));
         in_step
-            .find(|anomaly| (anomaly.op, anomaly.kind) == wanted)?
+            .find(|it| (it.op, it.kind) == wanted && is_reported(timeline, it))?
             .write
     };
     if let Some(seen) = write_missed_under(SessionGuarantee::MonotonicReads) {

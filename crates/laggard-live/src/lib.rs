@@ -5,7 +5,7 @@
 //! | to do this | use |
 //! |-|-|
 //! | give commands, pause, rewind and undo | [`Laboratory`], [`LaboratoryRequest`] |
-//! | read the state at one instant | [`Snapshot`], [`caption`], [`chart`] |
+//! | read the state at one instant | [`Snapshot`], [`Highlights`], [`caption`], [`chart`] |
 //! | run in real time, as a tokio task | [`spawn`], [`ActorHandle`] |
 //! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
 //! | teach | [`class`], [`GoalAttempt`] |
@@ -74,6 +74,7 @@ pub mod diagram;
 pub mod drawings;
 mod forecast;
 mod goal;
+mod highlights;
 mod incident;
 mod journal;
 mod laboratory;
@@ -122,14 +123,16 @@ pub use snapshot::{
     command_label::{CommandLabel, replaces_label},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
+    highlight::{Alarm, Announcement, Highlight, Highlights, Place, Topic},
     mitigation::{Mitigation, MitigationKind},
     question_outcome::correct_answer,
     repairs::ComingRepair,
     replies::OutdatedReply,
     severed::SeveredCopy,
     step_focus::{Endpoints, StepFocus},
-    story::{Story, StoryEntry},
+    story::{OperationPart, Story, StoryEntry},
     suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},
+    verdict::{Verdict, VerdictKind},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;

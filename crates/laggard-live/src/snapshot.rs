@@ -18,10 +18,12 @@ pub(crate) mod command_label;
 mod diagnosis;
 mod diagram;
 pub(crate) mod events;
+mod faults;
 mod findings;
 mod focus;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
+pub(crate) mod highlight;
 mod incident;
 pub(crate) mod mitigation;
 mod on_demand;
@@ -30,6 +32,7 @@ mod program;
 pub(crate) mod question_outcome;
 mod recent;
 pub(crate) mod related_keys;
+mod relevance;
 pub(crate) mod repairs;
 pub(crate) mod replicas;
 pub(crate) mod replies;
@@ -42,6 +45,7 @@ pub(crate) mod step_focus;
 pub(crate) mod story;
 pub(crate) mod suggested_values;
 mod traffic;
+pub(crate) mod verdict;
 pub(crate) mod wait;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -64,6 +68,7 @@ use self::{
     cache::{AnswerCache, SnapshotCache},
     freshness::ReplicaFreshness,
     gossip_scaling::ClusterRounds,
+    highlight::{Highlights, Memo},
     on_demand::on_demand,
     step_focus::answering_step,
 };
@@ -150,6 +155,8 @@ pub struct Snapshot {
 
     /// The expensive answers that successive snapshots share.
     pub(crate) answers: Arc<Mutex<AnswerCache>>,
+    /// See [`Self::highlights`].
+    pub(crate) highlights: Memo<Highlights>,
 }
 
 /// A second run at the same instant as the main run.
@@ -227,6 +234,7 @@ impl Snapshot {
             comparison: None,
             forecast: Arc::default(),
             answers: Arc::clone(&cache.answers),
+            highlights: Memo::default(),
             run,
         }
     }
@@ -450,8 +458,8 @@ impl Snapshot {
     }
 
     /// Returns the replica whose value would give away the answer to the current question. This is
-    /// the replica that the answering read will contact. If that read is the next step, the replica
-    /// is hidden only if the read asks no other replica.
+    /// the only replica that the answering read asks, if that read is the next step. Otherwise the
+    /// value is a premise of the question.
     pub fn hidden_replica(&self) -> Option<NodeId> {
         if !self.script.has_question() {
             return None;
@@ -478,7 +486,7 @@ impl Snapshot {
         if client.policy.route != RoutingPolicy::Fixed || !reads_focus {
             return None;
         }
-        (asks_one || answer.index > next).then_some(node)
+        (asks_one && answer.index == next).then_some(node)
     }
 
     /// Returns the same instant as if the run ended at the playhead.
@@ -490,6 +498,7 @@ impl Snapshot {
                 branch_end: self.view.position,
                 ..self.playhead
             },
+            highlights: Memo::default(),
             ..self
         }
     }

@@ -2,8 +2,8 @@
 //!
 //! A `scene` collects what there is to show. The first `arrangement` that fits then draws it: a
 //! `stack` on a narrow screen, one `row` of cards, or a `grid` with a `legend`.
-//! A `cache` stands above them. The row also draws the `network`. `regions` decides which part of
-//! the screen tells what about an operation.
+//! A `cache` stands above them. The row also draws the `network`. The row of commands and the row
+//! of untold items share their `clauses`.
 //!
 //! These modules use the following terms:
 //!
@@ -23,6 +23,7 @@ mod canvas;
 mod capitals;
 mod card;
 mod chips;
+mod clauses;
 mod client_notes;
 mod clients;
 mod counter_sums;
@@ -42,8 +43,6 @@ mod network;
 mod placement;
 mod printed;
 mod quorum;
-mod regions;
-mod relevance;
 mod remarks;
 mod ring;
 mod row;
@@ -54,6 +53,7 @@ mod stack;
 mod story_row;
 mod strip;
 mod transfer;
+mod untold_row;
 mod value_groups;
 mod verdict;
 mod zones;
@@ -77,13 +77,12 @@ pub(crate) use cache::cache_title;
 use chips::MessageNote;
 pub(crate) use clients::waiting_time;
 pub use large_text::LargeText;
-pub use letters::{LargeWord, WordKind};
 pub use network::layout::{Layer, NetworkLayout};
-pub use regions::Regions;
 use scene::{Scene, SceneOptions, is_grid};
 pub use slide::Slide;
 pub use story_row::StoryRow;
 use transfer::Transfer;
+pub use untold_row::UntoldRow;
 
 /// The minimum height at which the picture gives a row to the progress of a copy.
 const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;
@@ -215,8 +214,7 @@ impl<'a> ClusterPicture<'a> {
             cards[place.node.index()] = place.area;
         }
         layout.keys = scene.drawn_keys.take();
-        layout.large_words = scene.large_words.take();
-        layout.regions = scene.regions;
+        layout.drawn = scene.drawn.take();
         layout
     }
 }

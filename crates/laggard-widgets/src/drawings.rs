@@ -8,7 +8,7 @@ mod operations;
 mod rounds;
 mod vectors;
 
-use laggard_live::Snapshot;
+use laggard_live::{Highlight, Snapshot};
 use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
@@ -29,7 +29,7 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use crate::metrics::over_time::TimeChart;
+use crate::{drawn::Drawn, metrics::over_time::TimeChart};
 
 /// The rows of the lowest cards: their names and their values.
 const MIN_CARD_ROWS: u16 = 2;
@@ -46,12 +46,15 @@ const GAP: usize = 2;
 pub struct ScriptDrawing {
     lines: Vec<Line<'static>>,
     has_cards: bool,
+    /// The items that the lines tell.
+    items: Vec<Highlight>,
 }
 
 impl ScriptDrawing {
     /// Returns `None` if no drawing is asked for. If the run has nothing for a drawing yet, or if it
     /// does not fit `area`, a script gets `None` too, while the user gets a sentence that says why.
     pub fn of(snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+        let mut items = Vec::new();
         let lines = match snapshot.drawing() {
             Drawing::Replicas
             | Drawing::Messages
@@ -62,7 +65,10 @@ impl ScriptDrawing {
             Drawing::Rounds => rounds::lines(snapshot, styles, area),
             Drawing::Exchange => exchange::lines(snapshot, styles, area.width),
             Drawing::Operations => {
-                operations::lines(snapshot, &latest_operations(snapshot), styles, area)
+                let bars = operations::lines(snapshot, &latest_operations(snapshot), styles, area);
+                let (lines, told) = bars.unzip();
+                items = told.unwrap_or_default();
+                lines
             }
             Drawing::Metrics => Some(TimeChart::of_all(snapshot, styles).lines(area.as_size())),
         };
@@ -80,7 +86,11 @@ impl ScriptDrawing {
         }
         let has_cards =
             snapshot.view.replicas.len() <= MAX_CARDS && snapshot.drawing() != Drawing::Metrics;
-        Some(Self { lines, has_cards })
+        Some(Self {
+            lines,
+            has_cards,
+            items,
+        })
     }
 
     /// Returns the operations that have failed a stage together, or `None` if there are none or they
@@ -90,11 +100,12 @@ impl ScriptDrawing {
         let failed: Vec<_> = ids
             .filter_map(|op| snapshot.operations.operation(*op))
             .collect();
-        let lines = operations::lines(snapshot, &failed, styles, area)?;
+        let (lines, items) = operations::lines(snapshot, &failed, styles, area)?;
         let width = lines.iter().map(Line::width).max()?;
         (cells(width) <= area.width && cells(lines.len()) <= area.height).then_some(Self {
             lines,
             has_cards: false,
+            items,
         })
     }
 
@@ -105,6 +116,7 @@ impl ScriptDrawing {
         Some(Self {
             lines: vec![styles.span(text, ColourRole::Dim).into()],
             has_cards: true,
+            items: Vec::new(),
         })
     }
 
@@ -120,7 +132,7 @@ impl ScriptDrawing {
     }
 
     /// Draws it, and returns the part of `area` that is left for the cards. That may be empty.
-    pub fn draw(self, area: Rect, buffer: &mut Buffer) -> Rect {
+    pub fn draw(self, area: Rect, buffer: &mut Buffer, drawn: &mut Drawn) -> Rect {
         let height = cells(self.lines.len());
         let width = cells(self.lines.iter().map(Line::width).max().unwrap_or(0));
         let spare = area.height - height;
@@ -131,6 +143,7 @@ impl ScriptDrawing {
             [cards, place] = rows.spacing((spare - MIN_CARD_ROWS).min(1)).areas(area);
         }
         Paragraph::new(self.lines).render(place.centered(Length(width), Length(height)), buffer);
+        drawn.add(self.items, place);
         cards
     }
 }

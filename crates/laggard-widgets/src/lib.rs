@@ -10,6 +10,8 @@
 //! | the Metrics tab | [`metrics::Metrics`] |
 //! | what a lesson asks for with `show` | [`drawings::ScriptDrawing`] |
 //!
+//! Each picture reports what it has [drawn](drawn::Drawn), and [`cluster::UntoldRow`] names the rest.
+//!
 //! The other modules have the labels and the layout helpers that these pictures share with the
 //! program's panels.
 
@@ -19,8 +21,8 @@ pub mod absence;
 pub mod cluster;
 pub mod diagram;
 pub mod drawings;
+pub mod drawn;
 pub mod events;
-mod failure;
 pub mod flow;
 mod junction;
 pub mod lanes;

@@ -1,20 +1,7 @@
 //! The replicas that belong to the cluster, and words for those that join or leave.
 
 use laggard_live::{Snapshot, sentences::Refusal};
-use laggard_sim::{
-    NodeId, NodeStatus, ReplicaView, TransferKind, action::Membership, scenario::DatabaseSystem,
-};
-
-/// Returns true if a replica has left the cluster and does not run. The screen leaves it out.
-pub fn is_gone(replica: &ReplicaView) -> bool {
-    replica.membership == Membership::Left && replica.status != NodeStatus::Up
-}
-
-/// Returns the replicas that are not [gone](is_gone), sorted by id.
-pub fn present_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
-    let is_present = |node: &NodeId| !is_gone(snapshot.view.replica(*node));
-    snapshot.node_ids().filter(is_present).collect()
-}
+use laggard_sim::{NodeId, TransferKind, action::Membership};
 
 /// Returns the replica that the screen shows with this number, which counts from 1.
 ///
@@ -28,7 +15,7 @@ pub fn numbered_replica(number: u8, snapshot: &Snapshot) -> Result<NodeId, Refus
         return Err(Refusal::NoSuchReplica { count, number });
     }
     let node = NodeId::at(number - 1);
-    if is_gone(snapshot.view.replica(node)) {
+    if snapshot.is_gone(node) {
         let name = snapshot.view.replica_name(node);
         return Err(format!("{name} has left the cluster").into());
     }
@@ -52,13 +39,6 @@ pub fn is_future_owner(snapshot: &Snapshot, node: NodeId) -> bool {
     let replica = snapshot.view.replica(node);
     let key = snapshot.focus.key.index();
     replica.will_own[key] && !replica.owns[key]
-}
-
-/// Returns true if a new replica answers no reads because it is still copying the data. A Redis
-/// replica answers from the start.
-pub fn waits_for_copy(snapshot: &Snapshot, node: NodeId) -> bool {
-    snapshot.view.replica(node).membership == Membership::Joining
-        && snapshot.scenario.system != Some(DatabaseSystem::Redis)
 }
 
 /// Returns the forms of the word for a replica's membership, the longest first. An ordinary member

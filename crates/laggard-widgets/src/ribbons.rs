@@ -26,7 +26,7 @@ use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{
-    Snapshot,
+    Highlight, Snapshot,
     chart::{Cut, Holding, KeyChart},
 };
 use laggard_sim::{NodeId, RunPosition, SharedSort, net::PartitionShape};
@@ -190,21 +190,28 @@ impl<'a> Ribbons<'a> {
     /// Draws everything between the names and the axis. Returns what it has named.
     fn draw_plot(scene: Scene<'_>, buffer: &mut Buffer) -> Named {
         let rows = &scene.layout.rows;
+        let mut outages = Vec::new();
         for lane in &rows.lanes {
-            bands::draw(scene, lane, buffer);
+            if bands::draw(scene, lane, buffer) {
+                outages.push(Highlight::Outage(lane.nodes[0]));
+            }
         }
         let mut grid = Grid::new(scene.layout.area, rows, buffer);
         let walls = walls::walls(scene);
         for wall in &walls {
             wall.draw(scene, &mut grid);
         }
-        let mut named = Named {
-            operations: marks::draw(scene, &mut grid),
-            ..Named::default()
-        };
+        let mut named = marks::draw(scene, &mut grid);
+        named.items.extend(outages);
+        let now = scene.playhead().step;
         for wall in &walls {
-            if wall.label(scene, &mut grid) {
+            let is_named = wall.label(scene, &mut grid);
+            if is_named {
                 named.partitions.push(wall.cut.from.step);
+            }
+            let stands = wall.cut.from.step <= now && wall.cut.to.is_none_or(|to| to.step > now);
+            if stands && (is_named || wall.is_visible(scene, &grid)) {
+                named.items.push(Highlight::Partition);
             }
         }
         let mut notes = Vec::new();
@@ -260,9 +267,16 @@ impl<'a> Ribbons<'a> {
         }
     }
 
+    /// Returns the name of the key, if the run shows others too.
+    fn key_name(&self) -> Option<&str> {
+        let snapshot = self.snapshot;
+        (snapshot.shown_keys().len() > 1).then(|| snapshot.view.key_name(snapshot.focus.key))
+    }
+
     /// Returns the width of the column of names, which takes at most a quarter of a wide area.
     fn names_width(&self, rows: &Rows, area: Rect) -> u16 {
-        let longest = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
+        let names = rows.lanes.iter().map(|lane| self.name(lane).width());
+        let longest = names.chain(self.key_name().map(str::width)).max();
         let wanted = cells(longest.unwrap_or(0)) + NAME_GAP;
         wanted.min(area.width / 4).max(MIN_NAMES_WIDTH)
     }
@@ -311,6 +325,8 @@ impl StatefulWidget for Ribbons<'_> {
                 height: rows.all.end - plot.y + ruler::HEIGHT,
                 ..plot
             },
+            key: snapshot.focus.key,
+            items: Vec::new(),
             axis: window::axis(snapshot, self.end(), &chart, plot.width),
             rows,
         };
@@ -328,8 +344,21 @@ impl StatefulWidget for Ribbons<'_> {
         };
 
         self.draw_names(&layout.rows, names, buffer);
-        let labelled = Self::draw_plot(scene, buffer);
-        ruler::draw(scene, &labelled, buffer);
+        let mut marks = Self::draw_plot(scene, buffer);
+        ruler::draw(scene, &mut marks, buffer);
+        if let Some(key) = self.key_name() {
+            let key = clip(key, usize::from(names.width) - 1, "…");
+            let y = layout.rows.all.end;
+            buffer.set_string(names.x, y, key, self.styles.style(ColourRole::Dim));
+        }
+        layout.items = marks.items;
+        if !legend.content.is_empty() && !legend_area.is_empty() {
+            let shapes = snapshot.view.partitions.iter().map(|cut| &cut.shape);
+            let links = shapes.filter(|shape| walls::link_name(shape, snapshot).is_some());
+            layout
+                .items
+                .extend(links.flat_map(|shape| snapshot.faults_of(shape)));
+        }
         Paragraph::new(legend)
             .wrap(Wrap { trim: true })
             .render(legend_area, buffer);

@@ -10,7 +10,7 @@
 
 use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::NodeId;
-use laggard_widgets::members::{numbered_replica, present_replicas};
+use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
     keys::Action,
@@ -93,7 +93,7 @@ impl Ui {
     }
 
     fn possible_link_ends(&self, snapshot: &Snapshot) -> Vec<NodeId> {
-        let mut ends = present_replicas(snapshot);
+        let mut ends = snapshot.present_replicas();
         ends.retain(|node| *node != self.selection.replica);
         ends
     }

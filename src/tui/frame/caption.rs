@@ -4,7 +4,6 @@
 //! The caption shows the story, a sentence or the goal of a lesson, or else the latest event of the
 //! run. The response to a key and the countdown of a wait take its second row.
 
-use laggard_sim::FloodKind;
 use std::slice::from_ref;
 
 use laggard_explain::cause::short_name;
@@ -14,6 +13,7 @@ use laggard_live::{
     sentences::{self, Headline, split_first_sentence},
 };
 use laggard_run::script::LessonPrompt;
+use laggard_sim::{FloodKind, OperationId};
 use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
@@ -59,6 +59,8 @@ pub(crate) struct Caption<'a> {
     /// The response to a key, or what the clock waits for. It replaces the advice, and also the
     /// second sentence if that does not fit beside the lead.
     status: Option<String>,
+    /// The operation whose outcome the headline reports.
+    pub(crate) operation: Option<OperationId>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -140,6 +142,7 @@ impl<'a> Caption<'a> {
                 ..opening
             };
         }
+        let operation = latest.kind.operation();
         let mut headline = fault_scores(ui, snapshot, latest.kind).unwrap_or_else(|| latest.into());
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
@@ -148,6 +151,7 @@ impl<'a> Caption<'a> {
         Self {
             advice,
             status,
+            operation,
             ..Self::of_headline(styles, headline)
         }
     }
@@ -228,7 +232,7 @@ impl<'a> Caption<'a> {
             .caption_of_link(link.from, link.to)
             .into();
         let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
-        let status = if is_from_script(snapshot) {
+        let status = if snapshot.is_told_by_script() {
             None
         } else {
             notice::response_sentence(ui, snapshot)
@@ -256,11 +260,14 @@ impl<'a> Caption<'a> {
         if let Some(result) = lab_stage::result(snapshot, None) {
             return Self::of_headline(styles, result);
         }
-        let headline = match &snapshot.script.said {
-            Some(said) => split_first_sentence(said.text()),
-            None => snapshot.caption().into(),
-        };
-        Self::of_headline(styles, headline)
+        if let Some(said) = &snapshot.script.said {
+            return Self::of_headline(styles, split_first_sentence(said.text()));
+        }
+        let latest = snapshot.caption();
+        Self {
+            operation: latest.kind.operation(),
+            ..Self::of_headline(styles, latest.into())
+        }
     }
 
     pub(crate) fn of_headline(styles: Styles<'a>, headline: Headline) -> Self {
@@ -270,6 +277,7 @@ impl<'a> Caption<'a> {
             layout: CaptionLayout::Compact,
             advice: None,
             status: None,
+            operation: None,
         }
     }
 
@@ -401,13 +409,6 @@ pub(crate) fn min_height(width: u16) -> u16 {
     } else {
         MIN_HEIGHT
     }
-}
-
-/// Returns true if the caption shows a text of the preset, and not the latest event of the run.
-pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
-    snapshot.session.goal_attempt.is_some()
-        || snapshot.script.said.is_some()
-        || snapshot.script.stage_ending.is_some()
 }
 
 /// Returns the score of the last faults, if Metrics shows a workload and the user's last action began

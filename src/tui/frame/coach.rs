@@ -26,10 +26,7 @@ use laggard_sim::{
     client_name,
 };
 use laggard_support::text::{clip, pluralize};
-use laggard_widgets::{
-    members::{present_replicas, waits_for_copy},
-    sql_status::SqlStatus,
-};
+use laggard_widgets::sql_status::SqlStatus;
 
 pub(crate) use self::advice::Advice;
 #[cfg(test)]
@@ -342,7 +339,7 @@ fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return Some(Advice::new(Action::Settings, "set a longer timeout").remedy());
     }
     let simulation = snapshot.run.simulation();
-    let mut replicas = present_replicas(snapshot).into_iter();
+    let mut replicas = snapshot.present_replicas().into_iter();
     let recovery = replicas.find_map(|node| simulation.recovery(node))?;
     Some(repair(&recovery, snapshot))
 }
@@ -353,7 +350,7 @@ fn about_false_suspicion(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Details {
         return None;
     }
-    let is_up = |node: &NodeId| snapshot.view.is_up(*node) && !waits_for_copy(snapshot, *node);
+    let is_up = |node: &NodeId| snapshot.view.is_up(*node) && !snapshot.waits_for_copy(*node);
     snapshot.node_ids().filter(is_up).find_map(|observer| {
         let believed_down = &snapshot.view.replica(observer).believes_down;
         let suspect = believed_down.iter().copied().find(is_up)?;
@@ -385,7 +382,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     let is_stale = |node: &NodeId| {
-        snapshot.focus.convergence.is_stale(*node) && !waits_for_copy(snapshot, *node)
+        snapshot.focus.convergence.is_stale(*node) && !snapshot.waits_for_copy(*node)
     };
     let is_replicating = snapshot
         .view

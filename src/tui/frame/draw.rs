@@ -17,12 +17,14 @@ mod cards_above;
 mod client_areas;
 mod hidden_names;
 
+use std::mem;
+
 use laggard_live::{Snapshot, diagram::Actor};
 use laggard_sim::action::Command;
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use laggard_widgets::{
-    cluster::ClusterPicture,
+    cluster::{ClusterPicture, NetworkLayout},
     diagram::{DiagramPicture, Timeline},
     drawings::ScriptDrawing,
     events::EventTable,
@@ -82,6 +84,16 @@ const EVENT_HEIGHTS: TabHeights = TabHeights {
 /// Draws one frame. Returns the positions of its parts, which are needed to handle the mouse and
 /// the keys.
 pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
+    let frame = draw_with(0, ui, snapshot, buffer);
+    if frame.missing_rows == 0 {
+        return frame;
+    }
+    // What the footer needs depends on what the picture has drawn, so it is known only now.
+    buffer.reset();
+    draw_with(frame.missing_rows, ui, snapshot, buffer)
+}
+
+fn draw_with(extra_rows: u16, ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
     let frame = LastFrame {
         size: buffer.area.as_size(),
         ..LastFrame::default()
@@ -92,6 +104,7 @@ pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
         buffer,
         frame,
         lent_rows: 0,
+        extra_rows,
     };
     canvas.draw();
     ui.styles().finish_frame(canvas.buffer);
@@ -123,6 +136,8 @@ struct Canvas<'a> {
     frame: LastFrame,
     /// The rows that the body lacks in this frame, because a question has them.
     lent_rows: u16,
+    /// The rows that the footer gets beyond those of its text.
+    extra_rows: u16,
 }
 
 impl<'a> Canvas<'a> {
@@ -207,7 +222,7 @@ impl<'a> Canvas<'a> {
                     ..area
                 });
             }
-            let below = self.draw_body_above(area, footer.rows(), None);
+            let below = self.draw_body_above(area, footer.rows() + self.extra_rows, None);
             footer.render(below, self.buffer, &mut self.frame);
         }
         self.frame.footer = Some(height);
@@ -350,8 +365,8 @@ impl<'a> Canvas<'a> {
                     .selected(self.ui.selection.replica)
                     .acting(self.ui.selection.acting_client(self.snapshot));
             }
-            self.frame.network = picture.draw_low(cards, self.buffer, &mut self.frame.cards);
-            self.find_clients(cards);
+            let network = picture.draw_low(cards, self.buffer, &mut self.frame.cards);
+            self.keep_cluster(network, cards);
         }
         tab
     }
@@ -377,13 +392,14 @@ impl<'a> Canvas<'a> {
     fn draw_replicas_tab(&mut self, area: Rect) {
         if let Some(comparison) = &self.snapshot.comparison {
             let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
-            return picture.render(area, self.buffer, &mut self.frame.cards);
+            let drawn = picture.draw(area, self.buffer, &mut self.frame.cards);
+            return self.frame.drawn.merge(drawn);
         }
 
         if self.ui.side_panel == SidePanel::Closed
             && let Some(drawing) = ScriptDrawing::of(self.snapshot, self.ui.styles(), area)
         {
-            let cards = drawing.draw(area, self.buffer);
+            let cards = drawing.draw(area, self.buffer, &mut self.frame.drawn);
             return self.draw_cluster(cards);
         }
 
@@ -395,7 +411,7 @@ impl<'a> Canvas<'a> {
         if ClusterPicture::is_grid(self.snapshot) {
             self.draw_cluster(area);
             if let Some(ribbons) = ClusterPicture::ribbons_beside_grid(self.snapshot, area) {
-                self.draw_ribbons(ribbons);
+                self.draw_strip(ribbons);
             }
             return;
         }
@@ -422,7 +438,7 @@ impl<'a> Canvas<'a> {
             self.draw_cluster(area);
         } else if has_history(self.snapshot) {
             self.draw_cluster(picture);
-            self.draw_ribbons(ribbons);
+            self.draw_strip(ribbons);
         } else {
             // The cards already stand where they will stay when the ribbons appear.
             self.draw_cluster_above(area.height - picture.height, area);
@@ -464,11 +480,14 @@ impl<'a> Canvas<'a> {
         {
             picture = picture.picked_link(link.from, link.to);
         }
-        self.frame.network = picture.draw(area, self.buffer, &mut self.frame.cards);
-        self.find_clients(area);
+        let network = picture.draw(area, self.buffer, &mut self.frame.cards);
+        self.keep_cluster(network, area);
     }
 
-    fn find_clients(&mut self, area: Rect) {
+    /// Keeps the places of what the picture of the cluster has drawn in `area`.
+    fn keep_cluster(&mut self, mut network: NetworkLayout, area: Rect) {
+        self.frame.drawn.merge(mem::take(&mut network.drawn));
+        self.frame.network = network;
         if !self.ui.is_export {
             let areas = client_areas::client_areas(area, self.buffer, self.snapshot);
             self.frame.clients.extend(areas);
@@ -484,7 +503,8 @@ impl<'a> Canvas<'a> {
             is_explaining: view.is_explaining,
             previous: &self.ui.frame.list,
         };
-        table.render(area, self.buffer, &mut self.frame.list);
+        let drawn = table.draw(area, self.buffer, &mut self.frame.list);
+        self.frame.drawn.merge(drawn);
     }
 
     fn draw_metrics(&mut self, area: Rect) {
@@ -495,17 +515,27 @@ impl<'a> Canvas<'a> {
         metrics.render(area, self.buffer);
     }
 
-    /// Draws the ribbons beside the cards.
-    fn draw_ribbons(&mut self, area: Rect) {
-        let ribbons = Ribbons::new(self.snapshot, self.ui.styles());
+    /// Draws the ribbons beside the cards. They show the key that the caption names.
+    fn draw_strip(&mut self, area: Rect) {
+        let snapshot = match self.snapshot.highlights().key {
+            Some(key) if key != self.snapshot.focus.key => &self.snapshot.with_focus(key),
+            _ => self.snapshot,
+        };
+        self.draw_ribbons(Ribbons::new(snapshot, self.ui.styles()), area);
+    }
+
+    fn draw_ribbons(&mut self, ribbons: Ribbons<'_>, area: Rect) {
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+        if let Some(layout) = &self.frame.ribbons {
+            self.frame.drawn.add(layout.items.iter().copied(), area);
+        }
     }
 
     /// Draws the message diagram, or the ribbons if the run has no diagram. A stage that has failed
     /// shows the operations that prove it.
     fn draw_timeline(&mut self, area: Rect) {
         if let Some(history) = ScriptDrawing::of_failure(self.snapshot, self.ui.styles(), area) {
-            history.draw(area, self.buffer);
+            history.draw(area, self.buffer, &mut self.frame.drawn);
             return;
         }
         let picture = self.diagram(area.width);
@@ -518,8 +548,9 @@ impl<'a> Canvas<'a> {
             if !self.ui.is_export {
                 ribbons = ribbons.selected(self.ui.selection.replica);
             }
-            return ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+            return self.draw_ribbons(ribbons, area);
         };
+        self.frame.drawn.merge(layout.drawn(self.snapshot));
         for (actor, name, _) in &layout.lifelines {
             if let Actor::Client(client) = actor {
                 self.frame.clients.push((*name, *client));

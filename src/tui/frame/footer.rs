@@ -12,14 +12,25 @@
 //! A long text takes the status row. If a preset has a text that is longer still, the footer is
 //! taller at all of its steps. The story and a long notice also take the blank row, but only if the
 //! last row of the picture is blank.
+//!
+//! If the picture had no room for one of the snapshot's highlights, and the story does not tell it,
+//! the row of the story names it instead. That row is always drawn. If it or a warning leaves too
+//! little room for the text, the picture gives up rows.
 
 use std::sync::Arc;
 
-use laggard_live::{Snapshot, sentences::split_first_sentence};
+use laggard_live::{Highlight, Snapshot, sentences::split_first_sentence};
 use laggard_run::script::LessonPrompt;
-use laggard_sim::scenario::Scenario;
-use laggard_term::{paint::cells, theme::Styles};
-use laggard_widgets::{cluster::StoryRow, spacing::row_if};
+use laggard_sim::{OperationId, scenario::Scenario};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use laggard_widgets::{
+    cluster::{StoryRow, UntoldRow},
+    drawn::Statement,
+    spacing::row_if,
+};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{
@@ -43,6 +54,8 @@ use crate::tui::{
 
 /// An exported frame has no status row.
 const STATUS_ROWS: u16 = 1;
+/// Stands before the untold items if the picture has two runs.
+const THIS_RUN: &str = "This run: ";
 
 /// The caption or the question, and the notice.
 pub(crate) struct Footer<'a> {
@@ -52,6 +65,10 @@ pub(crate) struct Footer<'a> {
     notice: Option<Notice>,
     content: QuestionLines,
     is_question: bool,
+    /// The operation whose outcome the caption reports.
+    captioned: Option<OperationId>,
+    /// The rows of the text and of a warning, without any shortening.
+    wanted: u16,
     rows: u16,
 }
 
@@ -76,11 +93,9 @@ impl FooterHeight {
         }
         let longest = longest_text(&snapshot.scenario, width, ui.styles());
         let caption_rows = caption::min_height(width);
-        let rows = if ui.is_export {
-            blank + caption_rows.max(longest)
-        } else {
-            blank + (caption_rows + STATUS_ROWS).max(longest)
-        };
+        let usual = blank + caption_rows + STATUS_ROWS * row_if(!ui.is_export);
+        // A low window has no blank row, so it keeps another for the untold items.
+        let rows = usual.max(blank.max(1) + longest);
         Self {
             scenario: Arc::clone(&snapshot.scenario),
             space,
@@ -103,6 +118,7 @@ impl<'a> Footer<'a> {
         let mut space = height.space;
         let question = QuestionWidget::of(ui, snapshot);
         let is_question = question.is_some();
+        let mut captioned = None;
         let content = if let Some(question) = question {
             let lines_with = |blank| {
                 question.lines(QuestionRoom {
@@ -121,7 +137,9 @@ impl<'a> Footer<'a> {
             }
             lines
         } else {
-            let lines = Caption::new(ui, snapshot).lines(space.width);
+            let caption = Caption::new(ui, snapshot);
+            captioned = caption.operation;
+            let lines = caption.lines(space.width);
             // The opening of a lesson does not come back, so the other steps need not make room for it.
             if !coach::is_before_script(snapshot) || snapshot.scenario.lesson.is_none() {
                 height.rows = height.rows.max(space.blank + cells(lines.len()));
@@ -131,11 +149,13 @@ impl<'a> Footer<'a> {
 
         let notice = Self::notice(ui, snapshot, is_question);
         let mut needed = content.height();
+        let mut wanted = needed;
         if let Some(warning @ Notice::Warning(_)) = &notice {
-            // A warning may shorten a caption, but not a question.
+            // Beside a caption, a warning first tries the blank row. See `LastFrame::missing_rows`.
             let kept = if is_question { content.lines.len() } else { 0 };
             let warning = warning.lines(space.width, height.rows, ui.styles());
             needed = needed.max(cells(kept + warning.len()));
+            wanted = needed.max(cells(content.lines.len() + warning.len()));
         }
         Self {
             ui,
@@ -144,7 +164,9 @@ impl<'a> Footer<'a> {
             notice,
             content,
             is_question,
+            captioned,
             rows: height.rows.max(space.blank + needed),
+            wanted,
         }
     }
 
@@ -159,18 +181,41 @@ impl<'a> Footer<'a> {
 
     /// Returns the row of the story. It belongs to the Replicas tab of a single run, unless the ribbons
     /// or a script tell the story there.
-    fn story(&self, frame: &LastFrame) -> Option<Line<'static>> {
+    fn story(&self, frame: &LastFrame) -> Option<Statement> {
         // Ribbons without free rows between them have no wires and few marks.
         let has_ribbons = frame
             .ribbons
             .as_ref()
             .is_some_and(|ribbons| ribbons.rows.gap > 0);
-        let is_told = has_ribbons || self.snapshot.script.said.is_some();
+        let is_told = has_ribbons || self.is_question || self.snapshot.script.said.is_some();
         if is_told || self.ui.view != View::Replicas || self.snapshot.comparison.is_some() {
             return None;
         }
-        StoryRow::new(self.snapshot, &frame.network.regions, self.ui.styles())?
-            .line(self.space.width)
+        StoryRow::new(self.snapshot, &frame.drawn, self.ui.styles())?.line(self.space.width)
+    }
+
+    /// Returns the highlights that neither a picture nor the caption tells.
+    fn untold(&self, frame: &LastFrame) -> Vec<Highlight> {
+        let shown = self.ui.picture_throttle.shown(self.snapshot);
+        let captioned = self.captioned.map(Highlight::Operation);
+        let items = shown.highlights().items.iter().copied();
+        items
+            .filter(|item| !frame.drawn.has(*item) && Some(*item) != captioned)
+            .collect()
+    }
+
+    fn untold_row(&self, items: &[Highlight]) -> Statement {
+        let styles = self.ui.styles();
+        let row = UntoldRow::new(self.ui.picture_throttle.shown(self.snapshot), items, styles);
+        if self.snapshot.comparison.is_none() {
+            return row.line(self.space.width);
+        }
+        let lead = styles.span(THIS_RUN, ColourRole::Dim);
+        let mut statement = row.line(self.space.width - cells(lead.width()));
+        if statement.line.width() + lead.width() <= self.space.width.into() {
+            statement.line.spans.insert(0, lead);
+        }
+        statement
     }
 
     fn notice(ui: &Ui, snapshot: &Snapshot, is_question: bool) -> Option<Notice> {
@@ -181,7 +226,7 @@ impl<'a> Footer<'a> {
             // The marks and the votes say the same as the response to the end of the vote.
             !ui.question.is_open() && ui.previous_action != Some(Action::SaveVotes)
         } else {
-            !caption::is_from_script(snapshot)
+            !snapshot.is_told_by_script()
                 || matches!(ui.status.line, Some(StatusLine::Definition(_)))
         };
         match Notice::of(ui, snapshot) {
@@ -195,17 +240,22 @@ impl StatefulWidget for Footer<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let story = if self.is_question {
-            None
-        } else {
-            self.story(frame)
-        };
+        let untold = self.untold(frame);
+        let story = self.story(frame);
+        let story = story.filter(|story| untold.iter().all(|item| story.items.contains(item)));
+        let is_story = story.is_some();
+        let statement = story.or_else(|| (!untold.is_empty()).then(|| self.untold_row(&untold)));
+
         let usual_rows = area.height.saturating_sub(self.space.blank);
-        let room = if !self.is_question && is_blank_above(area, buffer) {
+        let free_rows = if !self.is_question && is_blank_above(area, buffer) {
             area.height
         } else {
             usual_rows
         };
+        let room = free_rows.min(area.height.saturating_sub(row_if(!untold.is_empty())));
+        if room < self.wanted {
+            frame.missing_rows = self.wanted - room.min(usual_rows);
+        }
 
         let mut lines = self.content.lines;
         let notice_rows = match self.notice {
@@ -217,9 +267,14 @@ impl StatefulWidget for Footer<'_> {
         });
         caption::shorten(&mut lines, usize::from(room).saturating_sub(notice.len()));
         let content_rows = cells(lines.len());
-        let has_story = story.is_some() && lines.len() + notice.len() < usize::from(room);
-        // The text stays in its usual rows, unless the story has to take the first of them.
-        let rows = usual_rows.min(room - row_if(has_story));
+        let has_free_row = lines.len() + notice.len() < usize::from(free_rows);
+        let has_row = statement.is_some() && (has_free_row || !untold.is_empty());
+        // The text stays in its usual rows, unless the row above it has to take the first of them.
+        let rows = if has_row && has_free_row {
+            usual_rows.min(free_rows - 1)
+        } else {
+            usual_rows.min(room)
+        };
         if !notice.is_empty() {
             // The notice stands in the status row, unless it needs the rows above that too.
             let above = usize::from(rows).saturating_sub(notice.len());
@@ -231,9 +286,11 @@ impl StatefulWidget for Footer<'_> {
             Layout::vertical([Fill(1), Length(cells(lines.len()).max(rows))]).areas(area);
         Paragraph::new(lines).render(text, buffer);
         frame.footer_text = Some(text);
-        if has_story && let Some((story, row)) = story.zip(above.rows().next_back()) {
-            story.render(row, buffer);
-            frame.story = Some(row);
+        frame.captioned = self.captioned;
+        if has_row && let Some((statement, row)) = statement.zip(above.rows().next_back()) {
+            (&statement.line).render(row, buffer);
+            frame.story = is_story.then_some(row);
+            frame.told = Some((row, statement));
             frame.footer_text = Some(row.union(text));
         }
 

@@ -13,7 +13,7 @@ use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::S
 use laggard_support::text::{capitalize, join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 use laggard_widgets::{
-    members::{is_future_owner, is_gone, membership_words},
+    members::{is_future_owner, membership_words},
     outage_label::OutageLabel,
     sql_status::SqlStatus,
 };
@@ -269,7 +269,7 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
 fn describe_replica(node: NodeId, snapshot: &Snapshot) -> String {
     let index = node.index();
     let replica = &snapshot.view.replicas[index];
-    if is_gone(replica) {
+    if snapshot.is_gone(node) {
         return format!("{} {}: has left the cluster", index + 1, replica.name);
     }
     let owns = replica.owns[snapshot.focus.key.index()];

@@ -266,7 +266,7 @@ fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
         ),
         ReplicaFreshness::Stale(stale) => {
             let versions = stale.versions;
-            let age = short_duration(snapshot.view.position.time.since(stale.since));
+            let age = short_duration(snapshot.clock.shown_time.since(stale.since));
             let missing = version_list(&stale.missing, snapshot);
             let text = format!("STALE: {versions} behind for {age}; misses {missing}");
             Field::trouble(name, &text)
@@ -315,10 +315,7 @@ fn run_text(snapshot: &Snapshot) -> String {
         pluralize(tally.reads, "read"),
     ];
 
-    let mut counts = vec![
-        (tally.refused + tally.timed_out, "failed operation"),
-        (tally.lost + tally.partition + tally.down, "dropped message"),
-    ];
+    let mut counts = vec![(tally.refused + tally.timed_out, "failed operation")];
     // These counts would give away the answer to an open question.
     if !snapshot.script.has_question() {
         counts.push((tally.stale_reads, "stale read"));

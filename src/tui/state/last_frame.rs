@@ -1,10 +1,11 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
 use laggard_preset::settings::Setting;
-use laggard_sim::{ClientId, NodeId, SimDuration};
+use laggard_sim::{ClientId, NodeId, OperationId, SimDuration};
 use laggard_widgets::{
     cluster::NetworkLayout,
     diagram::DiagramLayout,
+    drawn::{Drawn, Statement},
     list_window::ListWindow,
     ribbons::{RibbonsLayout, TimeRowLayout},
 };
@@ -29,6 +30,14 @@ pub struct LastFrame {
     /// Each place at which the picture names a client.
     pub(crate) clients: Vec<(Rect, ClientId)>,
     pub(crate) network: NetworkLayout,
+    /// What all pictures together have had room for.
+    pub(crate) drawn: Drawn,
+    /// The row above the caption, which tells the story or names what no picture has drawn.
+    pub(crate) told: Option<(Rect, Statement)>,
+    /// The rows that the footer lacks, because that row or a warning has shortened its text.
+    pub(crate) missing_rows: u16,
+    /// The operation whose outcome the caption on the screen reports.
+    pub(crate) captioned: Option<OperationId>,
     pub(crate) hints: Vec<(Rect, Action)>,
     /// The items of the header, each with the setting that it states.
     pub(crate) stated_settings: Vec<(Rect, &'static Setting)>,

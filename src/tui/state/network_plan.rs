@@ -7,7 +7,6 @@ use laggard_sim::{
     action::{Command, HealTarget},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
-use laggard_widgets::members::present_replicas;
 
 use super::{CommandPlan, PickedLink, command_plan::check_several_replicas, refusal};
 use crate::tui::settings::TurnDirection;
@@ -24,7 +23,7 @@ pub(crate) struct Sides(Vec<Vec<NodeId>>);
 
 impl Sides {
     pub(crate) fn of(snapshot: &Snapshot) -> Self {
-        Self(snapshot.view.divide_by_walls(&present_replicas(snapshot)))
+        Self(snapshot.view.divide_by_walls(&snapshot.present_replicas()))
     }
 
     /// Returns the sides after `p` on a replica. It leaves a cluster without a wall, or else crosses
@@ -121,7 +120,8 @@ impl CommandPlan {
     /// Plans to give the zone of a replica a side of its own.
     pub(crate) fn cut_zone(node: NodeId, snapshot: &Snapshot) -> Result<Self, Refusal> {
         let zone_of = |node| &snapshot.view.replica(node).zone;
-        let (inside, outside): (Vec<_>, Vec<_>) = present_replicas(snapshot)
+        let (inside, outside): (Vec<_>, Vec<_>) = snapshot
+            .present_replicas()
             .into_iter()
             .partition(|other| zone_of(*other) == zone_of(node));
         if outside.is_empty() {

@@ -7,10 +7,7 @@ use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation},
 };
-use laggard_widgets::{
-    cluster::ActingClient,
-    members::{is_gone, present_replicas},
-};
+use laggard_widgets::cluster::ActingClient;
 
 use super::acting::{Requester, clients_after};
 
@@ -226,8 +223,8 @@ impl Selection {
         let view = &snapshot.view;
         let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));
         self.replica = self.replica.min(last_replica);
-        if is_gone(snapshot.view.replica(self.replica)) {
-            let present = present_replicas(snapshot);
+        if snapshot.is_gone(self.replica) {
+            let present = snapshot.present_replicas();
             let before = present.iter().rfind(|node| **node < self.replica);
             self.replica = *before.or(present.first()).unwrap_or(&self.replica);
         }
@@ -238,8 +235,8 @@ impl Selection {
                 .map_or(ClientId(0), |(id, _)| id);
         }
         if let Some(link) = self.link {
-            let end = view.replicas.get(link.to.index());
-            if link.from != self.replica || end.is_none_or(is_gone) {
+            let has_end = link.to.index() < view.replicas.len() && !snapshot.is_gone(link.to);
+            if link.from != self.replica || !has_end {
                 self.link = None;
             }
         }

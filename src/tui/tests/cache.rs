@@ -380,15 +380,12 @@ fn an_operation_that_goes_around_the_caches_has_no_step_at_one() {
     let mut driver = Driver::new(servers(ONE_DATABASE, SEVERAL[1]));
     driver.read_as("ben").wait_secs(3).write_as("cleo", "12");
     driver.assert_shows(&[
-        "4 commit, no cache",
+        "Cleo wrote 12 at db",
         "told no cache",
         "web2 serves the old 10",
     ]);
     driver.read_as("cleo");
-    assert_eq!(
-        steps(&driver.snapshot())[3..],
-        ["4 commit, no cache", "5 read, no cache"]
-    );
+    assert_eq!(steps(&driver.snapshot()).len(), 3);
 }
 
 #[test]

@@ -368,17 +368,24 @@ impl Judge<'_> {
         let run = &snapshot.run;
         let simulation = run.simulation();
         let subject_and_predicate = snapshot.drawn_caches().find_map(|cache| {
-            let subject = capitalize(&snapshot.cache_text(cache));
-            Some((cache, self.rest.strip_prefix(&subject)?.trim_start()))
+            // A long sentence shortens the name.
+            let short = snapshot
+                .short_cache_name(cache, 6)
+                .map(|name| format!("Cache {name}"));
+            let mut subjects = [capitalize(&snapshot.cache_text(cache))]
+                .into_iter()
+                .chain(short);
+            let predicate = subjects.find_map(|subject| self.rest.strip_prefix(&subject))?;
+            Some((cache, predicate.trim_start()))
         });
         let (cache, predicate) = subject_and_predicate.unwrap_or((CacheId(0), self.rest));
         let serves = |is_stale: bool| {
             simulation.cached(cache, key).is_some_and(|held| {
                 let staleness = run.ledger().staleness(key, held, simulation);
                 // A value is also old if the store has replaced it by a write whose answer was lost.
-                let mut replicas = simulation.node_ids();
+                let mut replicas = simulation.owners(key);
                 let is_replaced =
-                    replicas.all(|node| simulation.held(node, key).newest() > held.newest());
+                    replicas.any(|node| simulation.held(node, key).newest() > held.newest());
                 let is_right = if is_stale {
                     staleness.is_some() || is_replaced
                 } else {
@@ -408,9 +415,11 @@ impl Judge<'_> {
                     && read.staleness.is_none()
             }),
             rest if rest.starts_with("That is not stale") => {
-                let mut operations = run.history().operations.iter().rev();
-                let read = operations.find(|read| read.key == key && read.found().is_some());
-                read.is_some_and(|read| read.staleness.is_none())
+                let operations = run.history().operations.iter();
+                let reads = operations.filter(|read| read.key == key && read.found().is_some());
+                reads
+                    .max_by_key(|read| read.returned)
+                    .is_some_and(|read| read.staleness.is_none())
             }
             "has no entry." => simulation.cached(cache, key).is_none(),
             rest if rest.starts_with("is down") => snapshot.view.is_cache_down(cache),
@@ -675,7 +684,7 @@ impl Judge<'_> {
         let rest = if overlap.is_empty() {
             "That read was fresh.".to_owned()
         } else {
-            format!("overlap: {} also acknowledged", self.names(&overlap))
+            format!("overlap: {} also confirmed", self.names(&overlap))
         };
         let answers = format!("answers from {}.", self.names(&read.answered));
         read.answered.len() > 1
@@ -853,7 +862,7 @@ impl Judge<'_> {
             CaptionKind::Retry(op) => self.is_true_of_retry(self.operation(op)),
             CaptionKind::MessageLost(op) => self.is_true_of_lost_message(op),
             CaptionKind::ReadBack(op) => self.is_acknowledged(op),
-            CaptionKind::CountedTwice => self.has_anomaly(AnomalyKind::CountedTwice),
+            CaptionKind::CountedTwice(_) => self.has_anomaly(AnomalyKind::CountedTwice),
             CaptionKind::LostWrite(Some(write)) => self.is_true_of_loss(write),
             CaptionKind::LostWrite(None) => !snapshot.lost_writes().is_empty(),
             CaptionKind::LostUpdate(Some(writes)) => {
@@ -869,7 +878,7 @@ impl Judge<'_> {
                     && self.is_held_without(first, second)
                     && self.is_held_without(second, first)
             }
-            CaptionKind::GuaranteeBroken(guarantee) => {
+            CaptionKind::GuaranteeBroken(guarantee, _) => {
                 self.has_anomaly(AnomalyKind::Broken(guarantee))
             }
             CaptionKind::Converged => self.is_true_of_convergence(),
@@ -885,6 +894,10 @@ impl Judge<'_> {
                 has_left == matches!(change, MembershipEvent::Left | MembershipEvent::Detached)
             }
             CaptionKind::Link(ends, _) => self.is_true_of_link(ends),
+            CaptionKind::Partitioned if self.rest.contains("separates no replicas") => {
+                let mut shapes = snapshot.view.partitions.iter().map(|cut| &cut.shape);
+                shapes.any(|shape| snapshot.node_ids().all(|it| !shape.blocks(NodeId(0), it)))
+            }
             CaptionKind::Partitioned => self.is_true_of_sides(),
             CaptionKind::Healed => {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
@@ -1021,7 +1034,7 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
 
     let mut driver = Driver::gossiping();
     driver.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
-    driver.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
+    driver.assert_shows(&["tokyo got it indirectly", "2 of 3 confirmed"]);
     driver.keys("||||·");
     driver.assert_shows(&["TIMEOUT", "tokyo got it indirectly"]);
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{KeyId, NodeId, WriteId, data::Value};
+use laggard_sim::{KeyId, NodeId, WriteId, action::Command, data::Value};
 use laggard_term::{platform::events::KeyCode, theme::ColourRole};
 use laggard_widgets::cluster::Layer;
 use ratatui::{
@@ -86,7 +86,7 @@ impl Moment {
         // The name of a key may be a part of a value, or of the name of another key.
         let names = self.snapshot.view.keys.iter();
         let longer = names.filter(|other| other.len() > name.len() && other.contains(name));
-        self.face(node).rows().find(|row| {
+        let rows = self.face(node).rows().filter(|row| {
             let text = self.text_of(*row);
             let is_word = |(start, _): (usize, &str)| {
                 text[..start].ends_with([' ', '['])
@@ -95,7 +95,9 @@ impl Moment {
             };
             text.match_indices(name).any(is_word)
                 && !longer.clone().any(|other| text.contains(&**other))
-        })
+        });
+        // A verdict may name a value that is also the name of a key.
+        rows.min_by_key(|row| !self.text_of(*row).contains('='))
     }
 
     /// The script of a lesson chooses the key for each of its steps, so those do not count.
@@ -123,6 +125,8 @@ impl Moment {
                     self.shown_state(node, key).versions(),
                     self.row_of(node, key),
                 ) && self.text_of(row).contains('=')
+                    // The card of a replica that is joining has only an outline.
+                    && self.buffer[row.as_position()].bg != Color::Reset
                 {
                     fills.insert(
                         (version.id, version.value.clone()),
@@ -223,9 +227,11 @@ impl Moment {
         let [Input::Key(KeyChord::Key(KeyCode::Char(_)))] = self.gesture[..] else {
             return None;
         };
-        self.newest
-            .operations
-            .operation(self.typed_commands().last()?.op)
+        let logged = self.typed_commands().last()?;
+        let Command::Submit(_) = logged.command else {
+            return None;
+        };
+        self.newest.operations.operation(logged.op)
     }
 
     fn has_marked_the_client_that_acts(&self) -> Verdict {

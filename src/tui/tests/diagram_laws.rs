@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use laggard_live::diagram::{Actor, Content, Diagram, Fate, Row, Selection, Sign};
+use laggard_live::{
+    Topic, VerdictKind,
+    diagram::{Actor, Content, Diagram, Fate, Presence, Row, Selection, Sign},
+};
 use laggard_sim::{EventKind, Fact, data::CausalOrder};
 use laggard_widgets::diagram::DiagramLayout;
 use ratatui::layout::{Position, Rect};
@@ -53,13 +56,14 @@ pub(super) const LAWS: &[Law] = &[
         covers_nothing,
     ),
     Law::when(
-        "the diagram has the latest verdict",
+        "the diagram has a row for each current verdict",
         |it| {
             shows_present(it)
                 && diagram(it).selection != Selection::Copies
-                && shown_verdict(it).is_some()
+                && it.newest.diagram(diagram(it).selection).begins.is_none()
+                && !it.newest.highlights().announcements.is_empty()
         },
-        has_the_verdict,
+        has_the_verdicts,
     )
     .at_least(5),
     Law::when(
@@ -73,7 +77,7 @@ pub(super) const LAWS: &[Law] = &[
 const TIPS: [&str; 3] = ["►", "◄", "×"];
 
 fn has_diagram(moment: &Moment) -> bool {
-    moment.frame.diagram.is_some()
+    moment.frame.diagram.is_some() && !moment.is_behind_page
 }
 
 fn shows_present(moment: &Moment) -> bool {
@@ -294,10 +298,9 @@ fn explains_each_change(moment: &Moment) -> Verdict {
                     .map(|it| it.values.clone().unwrap_or_default())
                     .collect::<Vec<_>>()
             };
-            if before
-                .actors
-                .get(actor)
-                .is_none_or(|old| values(&old.contents) == values(&state.contents))
+            let old = before.actors.get(actor);
+            if state.presence == Presence::Absent
+                || old.is_none_or(|old| values(&old.contents) == values(&state.contents))
             {
                 continue;
             }
@@ -362,7 +365,15 @@ fn has_only_waited(moment: &Moment) -> bool {
 fn keeps_old_rows(moment: &Moment) -> Verdict {
     let before = &moment.before().newest;
     let old = diagram(moment.before());
+    // The view lacks the pings in flight, which get a row if they change a role.
+    let pings = facts(moment.before()).filter_map(|fact| match fact.kind {
+        EventKind::Sent { arrives, .. } if arrives >= before.clock.shown_time => {
+            Some(fact.position.time)
+        }
+        _ => None,
+    });
     let flights = before.view.messages.iter().map(|message| message.sent);
+    let flights = flights.chain(pings);
     let open = old
         .arrows
         .iter()
@@ -397,33 +408,22 @@ fn covers_nothing(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-fn shown_verdict(moment: &Moment) -> Option<&'static str> {
-    let incident = moment.newest.latest_incident()?;
+fn has_the_verdicts(moment: &Moment) -> Verdict {
     let diagram = diagram(moment);
-    let is_drawn = diagram.keys.iter().any(|(key, _)| *key == incident.key)
-        && moment.newest.diagram(diagram.selection).begins.is_none();
-    is_drawn.then(|| incident.word())
-}
-
-fn has_the_verdict(moment: &Moment) -> Verdict {
-    let word = shown_verdict(moment).ok_or("no verdict")?;
-    let layout = layout(moment);
-    let has_word = |row: &Row| {
-        row.signs
-            .iter()
-            .any(|(_, sign)| matches!(sign, Sign::Alarm(_, other) if *other == word))
-    };
-    let row = layout
-        .diagram
-        .rows
-        .iter()
-        .rposition(has_word)
-        .ok_or(format!("no row has {word}"))?;
-    let place = layout.rows.iter().find(|(_, index)| *index == row);
-    require(
-        place.is_none_or(|(area, _)| moment.text_of(*area).contains(word)),
-        || format!("{word} is not drawn"),
-    )
+    for announcement in &moment.newest.highlights().announcements {
+        if let Topic::Verdict(op, kind @ (VerdictKind::Anomaly(_) | VerdictKind::Lost(_))) =
+            &announcement.topic
+            && diagram.keys.iter().any(|(key, _)| *key == announcement.key)
+        {
+            let rows = diagram.rows.iter();
+            let own = rows.filter(|row| row.outcome_of == Some(*op));
+            let mut signs = own.flat_map(|row| &row.signs);
+            let has_word =
+                signs.any(|(_, sign)| matches!(sign, Sign::Alarm(_, word) if *word == kind.word()));
+            require(has_word, || format!("no row has {}", kind.word()))?;
+        }
+    }
+    Ok(())
 }
 
 fn causes_agree_with_clocks(diagram: &Diagram) -> Verdict {

@@ -7,12 +7,13 @@ use laggard_run::{
     check::run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{OperationOutcome, action::Command, data::KeyState};
+use laggard_term::platform::events::KeyCode;
 use laggard_testkit::{built_in, sample};
 
-use super::walk::{Law, Moment, Start, Verdict, assert_laws_hold, require};
+use super::walk::{Input, Law, Moment, Start, Verdict, assert_laws_hold, require};
 use crate::{
     presets::builtin_presets,
-    tui::{state::ListChoice, tests::driver::Driver},
+    tui::{keys::KeyChord, state::ListChoice, tests::driver::Driver},
 };
 
 const PAUSE_LAW: &str = "the clock pauses at the first OK exactly if a copy lacks the write";
@@ -71,8 +72,11 @@ impl Moment {
         self.continues_the_run()
             && self.history().any(|moment| moment.newest.clock.is_ready)
             && self.history().all(Self::continues_the_run)
+            // Whoever travels in time has taken over the clock.
+            && self.history().all(|it| !it.gesture.contains(&Input::Key(KeyChord::Key(KeyCode::End))))
             && only_write(before).is_none()
-            && only_write(after).is_some()
+            // A copy may hold any of several attempts, and its readers see the same value.
+            && only_write(after).is_some_and(|write| write.all_accepted().len() <= 1)
             && is_undisturbed
             && faults.all(|fault| matches!(fault.kind, FaultKind::Turned(_)))
             && clock.run_until.is_none()

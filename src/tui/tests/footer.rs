@@ -10,7 +10,7 @@ use ratatui::{
 
 use super::{
     driver::{Driver, rows},
-    walk::{Law, require},
+    walk::{Law, Moment, require},
 };
 use crate::{
     presets::builtin_presets,
@@ -23,6 +23,8 @@ pub(super) const LAWS: &[Law] = &[Law::when(
         it.tab.is_some()
             && it.frame.footer_text.is_some()
             && it.has_plain_ground()
+            // What the picture had no room for matters more than the blank row.
+            && (it.frame.told.is_none() || it.has_only_story())
             && it.frame.size.height >= MIN_HEIGHT_FOR_BLANKS
     },
     |it| {
@@ -32,6 +34,14 @@ pub(super) const LAWS: &[Law] = &[Law::when(
         })
     },
 )];
+
+impl Moment {
+    /// Returns true if the row above the caption tells no item that the picture lacks.
+    fn has_only_story(&self) -> bool {
+        let mut items = self.snapshot.highlights().items.iter();
+        self.frame.story.is_some() && items.all(|item| self.frame.drawn.has(*item))
+    }
+}
 
 /// A lower screen has no blank row above its text.
 const MIN_HEIGHT_FOR_BLANKS: u16 = 23;

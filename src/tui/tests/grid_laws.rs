@@ -1,7 +1,6 @@
 //! Laws of the grid, the stack and the picture with a cache.
 
-use laggard_live::{TraceSide, TraceStep, TraceTarget};
-use laggard_run::check::run_history::{Point, RunOperation};
+use laggard_live::{Highlight, TraceSide, TraceStep, TraceTarget};
 use laggard_sim::{CacheId, cache::CacheMessageKind, data::KeyState};
 use laggard_term::theme::ColourRole;
 use laggard_widgets::cluster::ClusterPicture;
@@ -26,16 +25,11 @@ pub(super) const LAWS: &[Law] = &[
         Moment::hides_no_version,
     ),
     Law::when(
-        "an anomaly of this instant has a band, as have two primaries",
-        |it| {
-            let has_rivals = !it.snapshot.view.split_brain_primaries().is_empty();
-            it.shows_cluster()
-                && it.has_room_for_band()
-                && !it.hides_verdicts()
-                && (has_rivals || it.anomaly().is_some())
-        },
-        Moment::has_a_band_for_the_anomaly,
-    ),
+        "the band of a stale hit lies on its cache",
+        |it| it.shows_cache() && it.band_of_hit().is_some(),
+        Moment::has_the_band_on_the_cache,
+    )
+    .at_least(2),
     Law::when(
         "a grid keeps its cards, walls and flights apart",
         |it| {
@@ -190,49 +184,29 @@ impl Moment {
         Ok(())
     }
 
-    /// Returns the operation that has just gone wrong, if there has been no fault since.
-    fn anomaly(&self) -> Option<&RunOperation> {
-        let snapshot = &self.snapshot;
-        let latest = snapshot.operations.operations.last().filter(|operation| {
-            operation.returned.map(Point::time) == Some(snapshot.view.position.time)
-        });
-        let has_gone_wrong = |operation: &&RunOperation| {
-            operation.staleness.is_some()
-                || operation
-                    .answer
-                    .as_ref()
-                    .is_some_and(|answer| !answer.is_ok())
-        };
-        let last_fault = snapshot
-            .operations
-            .faults
-            .last()
-            .map(|fault| fault.position);
-        latest
-            .filter(has_gone_wrong)
-            .filter(|operation| operation.returned >= last_fault && !operation.by_workload)
+    /// Returns the cache that has answered a read, and the band with the verdict on that read.
+    fn band_of_hit(&self) -> Option<(CacheId, Rect)> {
+        self.frame.drawn.items.iter().find_map(|(item, area)| {
+            let Highlight::Verdict(op) = *item else {
+                return None;
+            };
+            let hit = self.snapshot.operations.operation(op)?.cached?;
+            let is_ribbon = self
+                .frame
+                .ribbons
+                .as_ref()
+                .is_some_and(|it| it.area.intersects(*area));
+            (!is_ribbon).then_some((hit.cache, *area))
+        })
     }
 
-    /// The band of a stale hit lies on the cache.
-    fn has_a_band_for_the_anomaly(&self) -> Verdict {
-        let anomaly = self.anomaly();
-        let is_amber = |at: Position| self.buffer[at].bg == self.alarm();
-        if let Some(hit) = anomaly.and_then(|read| read.cached) {
-            // With several keys, the cache has a card for each.
-            let mut cache = self.cache_area(hit.cache)?;
-            let tops = self.drawn_cards().map(|(_, card)| card.y);
-            cache.height = tops
-                .min()
-                .unwrap_or_default()
-                .saturating_sub(cache.y)
-                .max(cache.height);
-            let is_on_cache = cache.positions().any(is_amber);
-            require(is_on_cache, || "the cache has no band".to_owned())?;
-        }
-        let is_band =
-            |row: Rect| row.positions().filter(|at| is_amber(*at)).count() >= self.smallest_band();
-        require(self.body().rows().any(is_band), || {
-            "the anomaly has no band".to_owned()
+    fn has_the_band_on_the_cache(&self) -> Verdict {
+        let (cache, band) = self.band_of_hit().ok_or("no band")?;
+        let card = self.cache_area(cache)?;
+        let is_in_column = (card.left()..card.right()).contains(&band.x);
+        let is_on_replica = self.drawn_cards().any(|(_, card)| card.intersects(band));
+        require(is_in_column && !is_on_replica, || {
+            format!("the band is at {band}")
         })
     }
 
@@ -240,8 +214,10 @@ impl Moment {
     fn row_of_step(&self, step: &TraceStep) -> Option<u16> {
         let client = step.client.map(|client| self.snapshot.client_name(client));
         let words = [step.word, client.as_deref().unwrap_or("watcher")];
+        // The shortest form of a step has only its trouble.
+        let words = words.into_iter().chain(step.progress.trouble());
         let places = words.map(|word| self.find(&format!(" {} {word}", step.number)));
-        places.into_iter().flatten().map(|at| at.y).min()
+        places.flatten().map(|at| at.y).min()
     }
 
     /// Every step is drawn, below the earlier steps of its side.

@@ -1,6 +1,6 @@
 //! An anomaly of several operations stops the clock and gets its textbook name, and a mitigation is shown.
 
-use laggard_live::IncidentKind;
+use laggard_live::{Incident, IncidentKind, Snapshot};
 use laggard_run::check::{self, AnomalyKind, VerdictSubject};
 
 use super::{
@@ -11,8 +11,13 @@ use super::{
 
 pub(super) const LAWS: &[Law] = &[Law::when(
     "the checkers confirm the name of an anomaly",
-    |it| it.has_new_state() && it.newest.latest_incident().is_some(),
-    is_confirmed_by_the_checkers,
+    |it| it.has_new_state() && !listed_incidents(it).is_empty(),
+    |it| {
+        let incidents = listed_incidents(it);
+        incidents
+            .iter()
+            .try_for_each(|one| is_confirmed_by_the_checkers(one, &it.newest))
+    },
 )];
 
 const QUORUM: &str = ":write level⏎►▼►⎋";
@@ -130,10 +135,17 @@ fn repeated_changes_are_one_event_and_end_the_advice_to_partition() {
     driver.assert_shows(&["became 2 s (4 changes)", "oslo  QUORUM"]);
 }
 
-/// Checks the latest incident against the verdicts on the whole run.
-fn is_confirmed_by_the_checkers(moment: &Moment) -> Verdict {
+fn listed_incidents(moment: &Moment) -> Vec<Incident> {
     let snapshot = &moment.newest;
-    let incident = snapshot.latest_incident().ok_or("no incident")?;
+    let items = snapshot.highlights().items.iter();
+    let operations = items.filter_map(|item| snapshot.operations.operation(item.operation()?));
+    operations
+        .filter_map(|it| snapshot.incident_of(it))
+        .collect()
+}
+
+/// Checks an incident against the verdicts on the whole run.
+fn is_confirmed_by_the_checkers(incident: &Incident, snapshot: &Snapshot) -> Verdict {
     let operation = |op| snapshot.operations.operation(op).expect("an operation");
     let witness = operation(incident.witness);
     let has_its_operations = incident.operations.contains(&incident.witness)
@@ -172,7 +184,7 @@ fn the_explanation_names_a_simplification_once_the_run_has_met_it() {
 }
 
 #[test]
-fn a_read_that_misses_its_own_lost_write_is_not_labelled_stale() {
+fn a_read_that_misses_its_own_lost_write_leaves_the_loss_as_the_only_verdict() {
     let preset = "title: t
 cluster: {replicas: [{name: a, clock: {skew: +60s}}, b]}
 clients: [{name: ann, at: a}, {name: ben, at: b}]
@@ -180,8 +192,10 @@ data: {color: blue}";
     let mut driver = Driver::played(laggard_testkit::scenario(preset), "w|||i2rwr");
     assert_eq!(driver.snapshot().run.ledger().tally.stale_reads, 0);
     let text = driver.text(120, 36);
-    assert!(
-        text.contains("WENT BACK") && !text.contains("STALE"),
+    let words = ["LOST", "WENT BACK", "STALE", "OUT OF ORDER"];
+    assert_eq!(
+        words.map(|word| text.contains(word)),
+        [true, false, false, false],
         "{text}"
     );
 }

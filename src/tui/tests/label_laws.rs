@@ -6,7 +6,7 @@ use laggard_sim::{
     action::{ConsistencyLevel, OperationKind},
     data::Value,
 };
-use laggard_widgets::cluster::{Layer, WordKind};
+use laggard_widgets::{cluster::Layer, drawn::WordKind, members::staying_replicas};
 use ratatui::layout::{Margin, Position, Rect};
 
 use super::{
@@ -139,7 +139,20 @@ impl Moment {
                 .split(' ')
                 .filter_map(|word| word.parse::<usize>().ok());
             let (expected, stated) = if *setting == &COPIES {
-                (vec![owners.len()], Some(figures.sum()))
+                // Cassandra keeps its replication factor when too few members remain for it.
+                let members = staying_replicas(snapshot).len();
+                let factor = usize::from(settings.copies);
+                (
+                    vec![
+                        if members < factor {
+                            factor
+                        } else {
+                            owners.len()
+                        },
+                        owners.len(),
+                    ],
+                    Some(figures.sum()),
+                )
             } else if *setting == &WRITE_LEVEL {
                 // A second figure counts the replicas that are joining.
                 (
@@ -246,10 +259,7 @@ impl Moment {
         let simulation = self.snapshot.run.simulation();
         let text = self.text_of(card);
         for (index, &key) in self.frame.network.keys.iter().enumerate() {
-            // On a crashed card, an event may take the two rows of one key among several.
-            let may_be_covered =
-                self.frame.network.keys.len() > 1 && !self.snapshot.view.is_up(node);
-            if !simulation.is_owner(node, key) || may_be_covered {
+            if !simulation.is_owner(node, key) {
                 continue;
             }
             let state = self.shown_state(node, key);
@@ -277,8 +287,9 @@ impl Moment {
                     .char_indices()
                     .skip(1)
                     .map(|(end, _)| format!("{}…", &value[..end]));
-                let is_written =
-                    text.contains(&value) || beginnings.any(|start| text.contains(&start));
+                let unwrapped = |text: &str| text.split_whitespace().collect::<String>();
+                let is_written = unwrapped(&text).contains(&unwrapped(&value))
+                    || beginnings.any(|start| text.contains(&start));
                 require(is_written, || format!("{node} does not show {value}"))?;
             }
         }

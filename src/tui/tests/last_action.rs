@@ -8,7 +8,6 @@ use super::{
     driver::Driver,
     walk::{Law, Moment, Verdict, require},
 };
-use crate::tui::frame::caption::is_from_script;
 
 pub(super) const LAWS: &[Law] = &[Law::when(
     "the caption names the action that has changed the run",
@@ -28,8 +27,10 @@ fn names_the_last_action(moment: &Moment) -> Verdict {
         format!("{latest:?} is older")
     })?;
 
-    // A picked link, a comparison and the scores of traffic have captions of their own.
-    let has_other_subject = is_from_script(snapshot)
+    // A picked link, a comparison, a stop at an anomaly and the scores of traffic have captions of
+    // their own.
+    let has_other_subject = snapshot.is_told_by_script()
+        || moment.has_finding
         || moment.selection.link.is_some()
         || snapshot.comparison.is_some()
         || snapshot.captions().fault_scores().is_some();

@@ -137,7 +137,7 @@ fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
     let mut driver = on_ring("aa3:add-replica⏎w|·");
     driver.assert_shows(&[
         "write waits for 2 + 1",
-        "Ann's write: 3 acknowledged",
+        "Ann's write: 3 confirmed",
         "JOINING",
         "hands over",
         "no reads yet",

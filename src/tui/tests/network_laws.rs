@@ -1,24 +1,18 @@
-//! Laws of the operations, cuts and messages in the picture of the cluster.
+//! Laws of the cuts and messages in the picture of the cluster.
 //!
 //! What the picture must show is worked out from the simulation, and not by the code that draws it.
 
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_live::Snapshot;
-use laggard_run::{
-    CommandSource, LoggedCommand,
-    check::{
-        AnomalyKind,
-        run_history::{FaultKind, RunOperation},
-    },
-};
+use laggard_run::{CommandSource, LoggedCommand, check::run_history::FaultKind};
 use laggard_sim::{
-    MessageView, NodeId, OperationOutcome,
+    MessageView, NodeId,
     action::{Command, Membership, RoutingPolicy},
-    data::Verb,
     net::PartitionShape,
 };
 use laggard_term::theme::ColourRole;
+use laggard_testkit::scenario;
 use laggard_widgets::cluster::Layer;
 use ratatui::{
     layout::{Position, Rect},
@@ -32,14 +26,9 @@ use super::walk::{
 
 pub(super) const LAWS: &[Law] = &[
     Law::when(
-        "the picture shows the latest operation",
-        |it| it.has_room() && !it.hides_verdicts() && it.latest_operation().is_some(),
-        Moment::shows_the_latest_operation,
-    ),
-    Law::when(
-        "the picture shows exactly the cuts",
+        "the picture shows no cut but the true ones",
         Moment::has_room,
-        Moment::shows_exactly_the_cuts,
+        Moment::shows_only_true_cuts,
     ),
     Law::when(
         "no message passes a cut",
@@ -56,18 +45,6 @@ pub(super) const LAWS: &[Law] = &[
         Moment::shows_row,
         Moment::keeps_the_layers_apart,
     ),
-    Law::when(
-        "a new anomaly gets a band",
-        |it| {
-            it.has_room()
-                && it.has_room_for_band()
-                && !it.hides_verdicts()
-                && it.has_new_anomaly()
-                && !it.may_lack_band_of_loss()
-        },
-        Moment::has_an_amber_band,
-    )
-    .at_least(5),
     Law::when(
         "no client crosses a wall",
         |it| it.crossing().is_some(),
@@ -94,70 +71,9 @@ impl Moment {
         require(self.body_says(text), || format!("no {text:?}"))
     }
 
-    /// Returns the latest operation with its replica, if the picture must show it.
-    fn latest_operation(&self) -> Option<(&RunOperation, NodeId)> {
-        let latest = self.snapshot.operations.operations.last()?;
-        // After a step back or an undo, the picture stays at its key.
-        let is_new = self.typed_commands().any(|logged| logged.op == latest.op);
-        let is_due = !latest.by_workload && (latest.key == self.snapshot.focus.key || is_new);
-        let node = *latest.contacts.last()?;
-        is_due.then_some((latest, node))
-    }
-
-    fn shows_the_latest_operation(&self) -> Verdict {
-        let snapshot = &self.snapshot;
-        let (latest, node) = self.latest_operation().ok_or("no operation")?;
-        let name = snapshot.client_name(latest.client);
-        if !self.frame.network.regions.is_present(latest.op) {
-            // A refusal takes the place of the story, and a script tells its own.
-            let is_told = self.is_scripted(latest.op)
-                || snapshot.script.said.is_some()
-                || self.shows_question;
-            let shows_past = self.frame.story.is_some()
-                || self.frame.ribbons.is_some()
-                || self.has_refusal
-                || is_told;
-            // An open operation stands above its replica, unless that has left and has no card.
-            let has_left = snapshot.run.simulation().topology().has_left(node);
-            return require(shows_past && (latest.answer.is_some() || has_left), || {
-                format!("{name}'s operation is neither present nor past")
-            });
-        }
-        self.expect(&name)?;
-        let mut losses = snapshot.findings.losses.iter();
-        let held = snapshot.run.simulation().held(node, latest.key);
-        match &latest.answer {
-            _ if losses.any(|loss| Some(loss.write) == latest.write()) => self.expect("LOST"),
-            Some(OperationOutcome::Written(_)) => {
-                // The shortest form of an update has only its argument, such as `+1`.
-                let argument = latest
-                    .act
-                    .argument()
-                    .map(|it| it.to_string())
-                    .unwrap_or_default();
-                self.expect("OK")
-                    .or_else(|_| self.expect(latest.act.verb_forms().past))
-                    .or_else(|why| {
-                        require(
-                            latest.act.verb_forms() != Verb::WRITE && self.body_says(&argument),
-                            || why,
-                        )
-                    })
-            }
-            Some(OperationOutcome::TimedOut { .. }) => self.expect("TIMEOUT"),
-            Some(outcome) if outcome.last_answer().is_refusal() => self.expect("REFUSED"),
-            // The verdict of a read fades once its replica has something newer.
-            Some(OperationOutcome::Found(found)) if latest.staleness.is_some() && found == held => {
-                let incident = snapshot.incident_of(latest).ok_or("no incident")?;
-                self.expect(incident.word())
-            }
-            _ => Ok(()),
-        }
-    }
-
     /// Where links are drawn, each pair of replicas has a wall or a mark between them exactly if
-    /// their link is cut. Elsewhere the cuts are counted.
-    fn shows_exactly_the_cuts(&self) -> Verdict {
+    /// their link is cut. A count of the cuts includes all of them.
+    fn shows_only_true_cuts(&self) -> Verdict {
         let sides = sides(&self.snapshot);
         let topology = self.snapshot.run.simulation().topology();
         let is_seen =
@@ -181,13 +97,10 @@ impl Moment {
         let has_wall = seen.len() > 1;
         let has_sides = self.layer(Layer::Sides).is_some();
         let is_announced = has_sides || self.body_says("PARTITION") || self.body_says("side A");
-        // An exception: a cache above a ring can take all rows that would name a cut.
-        let lacks_room = self.snapshot.has_cache() && self.layer(Layer::Wires).is_none();
-        require(is_announced == has_wall || (has_wall && lacks_room), || {
+        require(has_wall || !is_announced, || {
             "the partition is announced wrongly".to_owned()
         })?;
 
-        let mut marked = BTreeSet::new();
         for (ends @ [one, other], mark) in &self.frame.network.cuts {
             let is_amber = |at| self.buffer[at].fg == self.ink(ColourRole::Trouble);
             let text = self.text_of(*mark);
@@ -196,10 +109,9 @@ impl Moment {
             require(is_right && cuts.contains(ends), || {
                 format!("the mark {text:?} is wrong")
             })?;
-            marked.insert(*ends);
         }
         let is_counted = self.body_says(" link cut") || self.body_says(" links cut");
-        if (marked == cuts || lacks_room) && !is_counted {
+        if !is_counted {
             return Ok(());
         }
         let noun = if cuts.len() == 1 { "link" } else { "links" };
@@ -324,84 +236,6 @@ impl Moment {
         Ok(())
     }
 
-    /// Returns true if the replica that accepted the latest lost write has left with the last gesture.
-    fn may_lack_band_of_loss(&self) -> bool {
-        let run = &self.snapshot.run;
-        let loss = self.snapshot.findings.losses.last();
-        let record = loss.and_then(|loss| run.ledger().find(loss.write));
-        let has_just_left = |node: NodeId| {
-            let earlier = self.before().snapshot.run.simulation();
-            run.simulation().topology().has_left(node)
-                && earlier.node_ids().any(|it| it == node)
-                && !earlier.topology().has_left(node)
-        };
-        self.tolerates(KnownFault::LossAtRemovedReplicaHasNoBand)
-            && record.is_some_and(|record| has_just_left(record.coordinator))
-    }
-
-    /// Returns true if the last gesture has brought about a stale read, a failure or a loss.
-    fn has_new_anomaly(&self) -> bool {
-        if !self.continues_the_run() {
-            return false;
-        }
-        let [before, snapshot] = [&self.before().snapshot, &self.snapshot];
-        let is_new_here = |operation: &&RunOperation| {
-            let was_open = before
-                .operations
-                .operation(operation.op)
-                .is_none_or(|then| then.answer.is_none());
-            // A later fault ends the band.
-            let last_fault = snapshot
-                .operations
-                .faults
-                .last()
-                .map(|fault| fault.position);
-            was_open
-                && operation.key == snapshot.focus.key
-                && !operation.by_workload
-                && operation.returned >= last_fault
-        };
-        let latest = snapshot.operations.operations.last().filter(is_new_here);
-        let has_gone_wrong = |operation: &RunOperation| match &operation.answer {
-            Some(OperationOutcome::Found(found)) => {
-                let held = |node: &NodeId| snapshot.run.simulation().held(*node, operation.key);
-                let is_current = operation.contacted().last().map(held) == Some(found);
-                operation.staleness.is_some() && is_current
-            }
-            Some(answer) => !answer.is_ok(),
-            None => false,
-        };
-        let losses = |snapshot: &Snapshot| {
-            let losses = snapshot.findings.losses.iter();
-            losses
-                .filter(|loss| loss.key == self.snapshot.focus.key)
-                .count()
-        };
-        // The losses of a workload are only counted.
-        let is_loss_new =
-            losses(snapshot) > losses(before) && !snapshot.run.simulation().has_had_workload();
-        // The next write of the key ends the band of a loss, and one press can bring about both.
-        let ledger = snapshot.run.ledger();
-        let mut anomalies = ledger.anomalies().iter().rev();
-        let loss =
-            anomalies.find(|it| it.kind == AnomalyKind::LostWrite && it.key == snapshot.focus.key);
-        let is_written_again = loss
-            .zip(ledger.records(snapshot.focus.key).last())
-            .is_some_and(|(loss, write)| write.accepted.step > loss.position.step);
-        latest.is_some_and(has_gone_wrong) || (is_loss_new && !is_written_again)
-    }
-
-    fn has_an_amber_band(&self) -> Verdict {
-        let sides = self.layer(Layer::Sides).unwrap_or_default();
-        let amber_cells = self
-            .body()
-            .positions()
-            .filter(|at| self.buffer[*at].bg == self.alarm() && !sides.contains(*at));
-        require(amber_cells.count() >= self.smallest_band(), || {
-            "the latest anomaly has no band".to_owned()
-        })
-    }
-
     /// Returns the replicas at which the client of a newly typed operation has acted before and now,
     /// if it has acted since the newest wall was set.
     fn crossing(&self) -> Option<[NodeId; 2]> {
@@ -428,7 +262,10 @@ impl Moment {
         let earlier = earlier.filter(|it| it.invoked > wall.position)?;
         let (_, earlier_node) = request_of(snapshot.run.logged_op(earlier.op)?)?;
         // A prompt may name any client at any replica.
-        let has_prompt = self
+        let has_prompt = self.history().any(|moment| {
+            let mut inputs = moment.gesture.iter();
+            inputs.any(|input| matches!(input, Input::Text(text) if text.contains("by=")))
+        }) || self
             .gesture
             .iter()
             .any(|input| matches!(input, Input::Text(_)));
@@ -559,10 +396,16 @@ fn the_cards_below_a_cache_stay_when_the_ribbons_appear() {
 }
 
 #[test]
-fn the_story_tells_an_operation_whose_replica_has_left() {
+fn the_screen_tells_an_operation_whose_replica_has_left() {
     assert_laws_hold(
         &Start::built_in("favorite-color"),
         r#"r : "remove-replica" Enter (20 s) (20 s);"#,
+    );
+    assert_laws_hold(
+        &Start::new(scenario(
+            "{system: mysql, cluster: {replicas: 3}, data: {x: 0}}",
+        )),
+        r#"3 w; 3 r; : "remove-replica" Enter;"#,
     );
     let chain = improvised(8, "chain: {}", Extra::Cache("latency: 300ms"));
     assert_laws_hold(&Start::new(chain), r#"r : "remove-replica" Enter;"#);

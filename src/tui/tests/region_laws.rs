@@ -1,6 +1,6 @@
 //! Each region of the main view has one job, and its labels follow from the run.
 
-use laggard_live::LaboratoryRequest;
+use laggard_live::{Highlight, LaboratoryRequest};
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     ClientId, EventKind, MessageId, OperationOutcome,
@@ -8,7 +8,7 @@ use laggard_sim::{
     data::Value,
 };
 use laggard_testkit::{built_in, for_draws, runs};
-use laggard_widgets::cluster::{Layer, WordKind};
+use laggard_widgets::{cluster::Layer, drawn::WordKind};
 use proptest::{collection::vec, prelude::*, sample::select};
 use ratatui::{
     layout::{Position, Rect},
@@ -121,7 +121,7 @@ fn loss_is_on_a_card_or_in_the_past(moment: &Moment) -> Verdict {
     let is_past_loss = |write: &&RunOperation| {
         let mut losses = snapshot.findings.losses.iter();
         losses.any(|loss| Some(loss.write) == write.write())
-            && !moment.frame.network.regions.is_judged_on_card(write.op)
+            && !moment.frame.drawn.has(Highlight::Verdict(write.op))
     };
     let past = snapshot
         .operations
@@ -269,7 +269,7 @@ fn a_write_at_a_primary_names_the_followers_that_it_waited_for() {
         let (preset, design) = &designs[index];
         let mut driver = Driver::new(preset.clone());
         driver.keys(&format!("{design}1w||||||||"));
-        driver.assert_shows(&["acknowledged"]);
+        driver.assert_shows(&["confirmed"]);
         driver.keys(&gestures.concat());
         driver.wait_secs(20);
         let snapshot = driver.snapshot();
@@ -299,7 +299,7 @@ fn a_primary_that_has_stepped_down_still_counts_the_follower_on_its_side() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys(&format!("{RAFT}1p2p1w"));
     driver.wait_secs(21);
-    driver.assert_shows(&["2 of 3 acknowledged", "3 of 5: a majority"]);
+    driver.assert_shows(&["2 of 3 confirmed", "3 of 5: a majority"]);
 }
 
 #[test]

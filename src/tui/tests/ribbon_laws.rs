@@ -104,7 +104,7 @@ impl<'a> Ribbons<'a> {
                 period.contains(&fact.position.time)
                     && match fact.kind {
                         EventKind::Stored { key, .. } => {
-                            key == self.snapshot.focus.key && fact.position.step > 0
+                            key == self.layout.key && fact.position.step > 0
                         }
                         EventKind::NodeFault {
                             node,
@@ -172,7 +172,8 @@ impl<'a> Ribbons<'a> {
                     })
                 }
                 Command::Partition { shape, .. } => {
-                    shape.is_wall() && self.moment.text_of(layout.area).contains(['━', '×'])
+                    let text = self.moment.text_of(layout.area);
+                    shape.is_wall() && (text.contains(['━', '×']) || text.contains("partition"))
                 }
                 _ => false,
             };

@@ -222,7 +222,12 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
     assert_eq!(driver.snapshot().view.position, anomaly);
     assert_eq!(driver.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
     assert!(driver.text(120, 40).contains("partition"));
-    assert_eq!(layout(&driver), ribbons, "travel moves no column");
+    let items = ribbons.items.clone();
+    let after = RibbonsLayout {
+        items,
+        ..layout(&driver)
+    };
+    assert_eq!(after, ribbons, "travel moves no column");
     driver.mouse(MouseEventKind::Drag(left), 0, 0);
     assert_eq!(driver.snapshot().view.position.time, ribbons.axis.start());
     driver.mouse(MouseEventKind::Drag(left), 119, 0);
@@ -239,7 +244,7 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
 #[test]
 fn an_open_question_hides_its_replica_and_the_verdicts() {
     let mut questions = 0;
-    let mut driver = Driver::built_in("lesson-lag");
+    let mut driver = Driver::built_in("lesson-replicas");
     for _ in 0..30 {
         driver.keys("n");
         driver.wait_for_script();

@@ -136,7 +136,7 @@ fn assert_card(driver: &mut Driver, name: &str, words: &[&str]) {
 fn the_picture_tells_who_asked_and_what_came_back() {
     let mut driver = Driver::built_in("quorum");
     play_until(&mut driver, "Two of three are enough");
-    driver.assert_shows(&["Alice wrote  150  OK", "2 acknowledged", "Bob read  150"]);
+    driver.assert_shows(&["Alice wrote  150  OK", "2 confirmed", "Bob read  150"]);
     play_until(&mut driver, "What will her read return?");
     driver.keys("⎋nn|");
     driver.assert_shows(&["Carol", "●○"]);

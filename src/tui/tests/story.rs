@@ -1,6 +1,6 @@
 //! The row of the story keeps the last commands and their outcomes, and all of it is true.
 
-use laggard_live::{Snapshot, StoryEntry};
+use laggard_live::{OperationPart, Snapshot, StoryEntry};
 use laggard_sim::{EventKind, NodeId, OperationId, RunPosition, action::Command};
 
 use super::{
@@ -27,6 +27,11 @@ pub(super) const LAWS: &[Law] = &[
         has_only_true_consequences,
     )
     .at_least(3),
+    Law::when(
+        "no outcome stands before a command that preceded it",
+        |it| it.has_new_state() && it.newest.story().is_some(),
+        has_causes_first,
+    ),
     Law::when(
         "the story has its row unless the picture or a script tells it",
         |it| {
@@ -148,7 +153,7 @@ fn has_only_true_consequences(moment: &Moment) -> Verdict {
                     snapshot.run.fact_log().complete_since() > RunPosition::default();
                 has_forgotten || nodes.iter().all(|node| has_caught_up(snapshot, *node))
             }
-            StoryEntry::Operation(_) | StoryEntry::Command(_) | StoryEntry::Promoted(..) => true,
+            StoryEntry::Operation(..) | StoryEntry::Command(_) | StoryEntry::Promoted(..) => true,
         };
         require(is_true, || format!("{entry:?}"))?;
     }
@@ -159,10 +164,14 @@ fn has_only_true_consequences(moment: &Moment) -> Verdict {
 fn told_operations(snapshot: &Snapshot) -> Vec<OperationId> {
     let entries = snapshot.story().into_iter().flat_map(|story| story.entries);
     let told = entries.filter_map(|entry| match entry {
-        StoryEntry::Operation(operation) => Some(operation.op),
+        StoryEntry::Operation(operation, OperationPart::Whole | OperationPart::Request, _) => {
+            Some(operation.op)
+        }
         _ => None,
     });
-    told.collect()
+    let mut told: Vec<_> = told.collect();
+    told.sort();
+    told
 }
 
 /// A story that is not whole has the latest operations on the shown keys.
@@ -182,16 +191,36 @@ fn has_every_operation(moment: &Moment) -> Verdict {
     )
 }
 
+fn has_causes_first(moment: &Moment) -> Verdict {
+    // The latest answer or verdict that the entries so far have told.
+    let mut told = 0;
+    for entry in moment.newest.story().ok_or("no story")?.entries {
+        match entry {
+            StoryEntry::Operation(_, OperationPart::Request, _) => {}
+            StoryEntry::Operation(operation, _, kind) => {
+                let verdict = kind.and(moment.newest.verdict_on(operation));
+                let end = operation.returned.map_or(0, |end| end.position.step);
+                told = told.max(end).max(verdict.map_or(0, |it| it.step));
+            }
+            StoryEntry::Command(logged) => require(told <= logged.position.step, || {
+                format!("an outcome of step {told} stands before {logged:?}")
+            })?,
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
 fn has_its_row(moment: &Moment) -> Verdict {
     let story = moment.newest.story().ok_or("no story")?;
-    let regions = &moment.frame.network.regions;
+    let present = &moment.newest.highlights().present;
     let is_all_present = story.actions < 3
         && told_operations(&moment.newest)
             .iter()
-            .all(|op| regions.is_present(*op));
-    // Only a long refusal may need the row.
+            .all(|op| present.contains(op));
+    // Only a long refusal, or an item of the list that the story does not tell, may need the row.
     require(
-        moment.frame.story.is_some() || is_all_present || moment.has_refusal,
+        moment.frame.told.is_some() || is_all_present || moment.has_refusal,
         || "the row is missing".to_owned(),
     )
 }

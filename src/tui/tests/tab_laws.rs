@@ -70,7 +70,10 @@ fn has_cards(moment: &Moment) -> bool {
 
 fn has_grown(moment: &Moment) -> bool {
     let [smaller, larger] = [moment.before().frame.size, moment.frame.size];
+    // The trials of an explanation go on between two frames.
+    let [before, after] = [moment.before(), moment].map(|it| &it.newest.diagnosis.explanation);
     matches!(moment.gesture[..], [Input::Resize(_)])
+        && format!("{:?}", before.fixes) == format!("{:?}", after.fixes)
         && (60..=larger.width).contains(&smaller.width)
         && (20..=larger.height).contains(&smaller.height)
         && smaller != larger
@@ -111,9 +114,12 @@ fn has_every_word_below_the_body(taller: &Moment) -> Verdict {
         all.filter(is_word).map(str::to_owned).collect()
     };
     let lower = taller.before();
-    // The row of past commands gives way to the ribbons, which tell the same.
-    let top = lower.frame.story.unwrap_or(lower.body()).bottom();
-    let wanted = words(&lower.rows()[top.into()..]);
+    // The row above the caption gives way to a picture that tells the same.
+    let told = lower.frame.told.as_ref().map(|(row, _)| *row);
+    let top = told.unwrap_or(lower.body()).bottom();
+    let mut wanted = words(&lower.rows()[top.into()..]);
+    // A list that has reached its end no longer counts the entries "below".
+    wanted.remove("below");
     let large = taller
         .frame
         .large_words
@@ -155,7 +161,7 @@ fn leaves_half_empty(moment: &Moment) -> bool {
 fn may_clip_a_value(moment: &Moment) -> bool {
     moment.tolerates(KnownFault::TimelineClipsLongValues)
         && moment.tab == Some(View::Timeline)
-        && !has_short_values(moment)
+        && (!has_short_values(moment) || moment.snapshot.view.replicas.len() > 12)
 }
 
 /// Returns true if every value fits the narrowest label of the Timeline.

@@ -323,7 +323,12 @@ fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
     require(snapshot.clock.is_running() || !has_only_waited, || {
         "the clock has stopped".to_owned()
     })?;
-    require(!snapshot.caption().kind.is_trouble(), || {
+    // The user may pause at an anomaly in order to have it explained.
+    let mut anomalies = snapshot.run.ledger().anomalies().iter();
+    let is_at_anomaly =
+        anomalies.next_back().map(|it| it.position) == Some(snapshot.run.position());
+    let is_wanted = is_at_anomaly && !snapshot.clock.is_running();
+    require(is_wanted || !snapshot.caption().kind.is_trouble(), || {
         format!("{:?}", snapshot.caption())
     })
 }
@@ -460,7 +465,8 @@ fn has_true_columns(moment: &Moment) -> Verdict {
         .ledger()
         .score_columns(54, SimDuration::ZERO, run.position().time);
     require(chart.columns.len() <= 54, || "too many columns".to_owned())?;
-    // A cache, and a replica that has lost data, can be stale although no write is lagging.
+    // A cache, a stand-in and a replica that has lost data can be stale although no write is lagging.
+    // So can a replica that prefers an older write because of a wrong clock.
     let simulation = run.simulation();
     let has_gap = |node| {
         simulation
@@ -469,7 +475,9 @@ fn has_true_columns(moment: &Moment) -> Verdict {
     };
     let is_stale_without_lag = run.ledger().lost_writes(simulation) > 0
         || simulation.node_ids().any(has_gap)
-        || moment.newest.has_cache();
+        || moment.newest.has_cache()
+        || simulation.settings().protocol.has_sloppy_quorum()
+        || moment.newest.view.replicas.iter().any(|it| it.skew != 0);
     // Replicas also agree once the only one with a write has stopped being an owner.
     let scenario = simulation.scenario();
     let has_new_owners = simulation.settings().copies != scenario.settings.copies

@@ -15,6 +15,7 @@ mod input;
 mod known_faults;
 mod law;
 mod moment;
+mod replay;
 mod soak;
 mod start;
 mod stories;
@@ -48,9 +49,9 @@ pub(super) use self::{
     walker::Walker,
 };
 use super::{
-    advice_laws, captions, card_laws, contrast, diagram_laws, first_write, footer, grid_laws, idle,
-    incidents, label_laws, last_action, network_laws, region_laws, ribbon_laws, story, synonyms,
-    tab_laws, traffic,
+    advice_laws, captions, card_laws, contrast, diagram_laws, first_write, footer, grid_laws,
+    highlight_laws, idle, incidents, label_laws, last_action, network_laws, region_laws,
+    ribbon_laws, story, synonyms, tab_laws, traffic,
 };
 use crate::{
     presets::builtin_presets,
@@ -70,6 +71,7 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         first_write::LAWS,
         footer::LAWS,
         grid_laws::LAWS,
+        highlight_laws::LAWS,
         idle::LAWS,
         incidents::LAWS,
         label_laws::LAWS,

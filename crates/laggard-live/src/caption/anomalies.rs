@@ -20,7 +20,7 @@ use laggard_support::text::capitalize;
 
 use super::{
     Caption, CaptionKind, Captions, LaggingReplica, MissedWrite,
-    words::{fits_row, written_version},
+    words::{first_fitting, fits_row, written_version},
 };
 
 impl Captions<'_> {
@@ -77,7 +77,7 @@ impl Captions<'_> {
         let whose = possessive(&client);
         let times = times_text(self.times_held(anomaly));
         Caption::new(
-            CaptionKind::CountedTwice,
+            CaptionKind::CountedTwice(anomaly.op),
             format!("{replica} counts {} update {times}.", mid_sentence(&whose)),
             if has_key {
                 "An attempt reached a replica that had not seen its idempotency key."
@@ -160,7 +160,8 @@ impl Captions<'_> {
             format!("{replica} showed {whose} write without a write that came before it.")
         };
         let rest = format!("This breaks \"{}\".", guarantee_text(guarantee));
-        Caption::new(CaptionKind::GuaranteeBroken(guarantee), lead, rest)
+        let witness = anomaly.op.or(self.write_of(anomaly).map(|write| write.op));
+        Caption::new(CaptionKind::GuaranteeBroken(guarantee, witness), lead, rest)
     }
 
     /// Names the write that `replica` showed too early, and the one that it lacked. Returns `None`
@@ -237,7 +238,10 @@ impl Captions<'_> {
             )
             .unwrap_or_else(|| self.copy_text(copy, &missed, &replica))
         };
-        let lead = missed_write_text(relation, &missed, &client, &value, &replica);
+        let lead = first_fitting(
+            missed_write_text(relation, &missed, &client, &value, &replica),
+            format!("{client} read {value} at {replica}."),
+        );
         let kind = CaptionKind::StaleRead {
             read: read.op,
             missed: write.op,

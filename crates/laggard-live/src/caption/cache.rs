@@ -390,12 +390,11 @@ impl Captions<'_> {
         }
         // A store that has lost its data is behind its cache.
         let mut owners = simulation.owners(key);
-        if owners.all(|node| simulation.held(node, key).newest() < entry.value.newest())
-            && self.snapshot.cache_staleness(cache, key).is_none()
-        {
-            return format!("{subject} serves {value} {until}.");
-        }
-        format!("{subject} serves the old {value} {until}.")
+        let has_newer = self.snapshot.cache_staleness(cache, key).is_some()
+            || owners.any(|node| simulation.held(node, key).newest() > entry.value.newest());
+        let article = if has_newer { "the old " } else { "" };
+        let serves = format!("{subject} serves {article}{value}");
+        first_fitting(format!("{serves} {until}."), format!("{serves}."))
     }
 
     /// Returns true if a recent write or strong read of `key` has left the cache alone.

@@ -6,7 +6,9 @@ use laggard_preset::settings::{ChangeWords, requests::traffic_meaning};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     NodeId, SimDuration,
-    action::{Command, CopyFault, MemberChange, MessageFault, SettingChange, WorkloadSwitch},
+    action::{
+        Command, CopyFault, MemberChange, MessageFault, NodeFault, SettingChange, WorkloadSwitch,
+    },
     data::ClockKind,
     net::{DeliveryOrder, LinkChange, LinkSelector},
 };
@@ -23,11 +25,12 @@ const FROM_NOW_ON: &str = "This applies to messages sent from now on.";
 /// operation or fault that they cause, or not at all.
 pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
     match logged.command {
+        // A primary may wait for its replicas before it stops.
+        Command::Fault(fault, _) => fault == NodeFault::Stop,
         Command::Submit(_)
         | Command::AddKey(_)
         | Command::Partition { .. }
         | Command::Heal(_)
-        | Command::Fault(..)
         | Command::Leave(_) => false,
         // A client that joins for a side of a partition is a detail of that action.
         Command::Join(_) => !logged.continues_action,
@@ -125,6 +128,9 @@ impl Captions<'_> {
                     "{} was told to exchange its keys with the others.",
                     name(node)
                 )
+            }
+            Command::Fault(NodeFault::Stop, node) => {
+                format!("{} was told to shut down.", name(node))
             }
             Command::Repair(None) => "All replicas were told to exchange their keys.".into(),
             Command::Message { fault, .. } | Command::Copy(CopyFault { fault, .. }) => {

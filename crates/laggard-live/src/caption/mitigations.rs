@@ -30,9 +30,13 @@ pub(super) struct GossipUpdate {
 }
 
 impl Captions<'_> {
-    /// Returns `None` unless the operation has repaired a replica, was redirected or had to wait.
+    /// Returns `None` unless the operation has repaired a replica, was redirected or had to wait. If a
+    /// read has returned an old value all the same, the reason for that matters more.
     pub(super) fn mitigation_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let mitigation = self.snapshot.recent.mitigation_of(operation)?;
+        if self.old_value_text(operation).is_some() {
+            return None;
+        }
         let run_words = self.run_words();
         let (noun, action) = match operation.found() {
             Some(found) => (

@@ -155,7 +155,7 @@ impl Captions<'_> {
             FRESH_READ.to_owned()
         } else {
             let overlap = self.replica_list(&overlap);
-            format!("The quorums overlap: {overlap} also acknowledged the write.")
+            format!("The quorums overlap: {overlap} also confirmed the write.")
         };
         Caption::new(CaptionKind::QuorumRead(read.op), lead, rest)
     }

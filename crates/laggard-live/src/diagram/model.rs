@@ -112,6 +112,8 @@ pub struct Row {
     pub banner: Option<Banner>,
     /// The operation whose request this is.
     pub request: Option<OperationId>,
+    /// The operation whose answer or verdict this is.
+    pub outcome_of: Option<OperationId>,
     /// For a verdict, the earlier operation that it refers to.
     pub premise: Option<OperationId>,
 }

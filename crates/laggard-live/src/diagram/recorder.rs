@@ -261,6 +261,7 @@ impl Recorder {
             signs: Vec::new(),
             banner: None,
             request: None,
+            outcome_of: None,
             premise: None,
         }
     }

@@ -35,7 +35,15 @@ impl Merge {
             .facts()
             .rev()
             .filter(|fact| fact.position.step <= playhead.step)
-            .filter(|fact| matches!(fact.kind, EventKind::Delivered { .. }))
+            .filter(|fact| {
+                matches!(
+                    fact.kind,
+                    EventKind::Delivered {
+                        carries: Some(_),
+                        ..
+                    }
+                )
+            })
             .take(MAX_DELIVERIES)
             .find_map(|fact| Self::of_delivery(fact, snapshot, &chart))
     }

@@ -52,7 +52,15 @@ impl Laboratory {
         let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
         // A prompt, and the totals of a burst of operations, disappear when the clock moves on.
         let will_lapse = self.shows_prompt() || base.has_recent_burst();
-        let is_idle = self.is_running() && self.next_visible_at().is_none() && !will_lapse;
+        // A comparison counts the messages of its runs, and heartbeats are among them.
+        let counts_heartbeats = comparison.as_ref().is_some_and(|comparison| {
+            let runs = [&base.run, &comparison.other.run];
+            runs.iter().any(|run| run.simulation().next_at().is_some())
+        });
+        let is_idle = self.is_running()
+            && self.next_visible_at().is_none()
+            && !will_lapse
+            && !counts_heartbeats;
         let forecast = self.forecaster.at(&self.timeline, awaited);
         let diagnosis = DiagnosisView {
             explained: self.diagnoses.explained,

@@ -303,7 +303,7 @@ impl Snapshot {
     /// Returns the last read or write of the focused key that has used `cache`.
     pub fn last_operation_through(&self, cache: CacheId) -> Option<&RunOperation> {
         self.recent_operations()
-            .find(|operation| self.card_of_operation(operation) == cache)
+            .find(|operation| self.card_of_operation(operation) == Some(cache))
     }
 
     /// Returns the latest operations on the focused key, the newest first.
@@ -315,9 +315,10 @@ impl Snapshot {
     }
 
     /// Returns the cache with which an operation is drawn. One that goes around the caches is drawn
-    /// with the first.
-    fn card_of_operation(&self, operation: &RunOperation) -> CacheId {
-        self.cache_of_operation(operation).unwrap_or(CacheId(0))
+    /// beside the only cache, but belongs to none of several.
+    fn card_of_operation(&self, operation: &RunOperation) -> Option<CacheId> {
+        let only = (!self.shows_several_caches()).then_some(CacheId(0));
+        self.cache_of_operation(operation).or(only)
     }
 
     /// Returns the steps that explain what the drawn caches hold for the focused key, in their
@@ -374,7 +375,10 @@ impl Snapshot {
         let events = self.cache_events(self.focus.key);
         for CacheStep { position, event } in events.filter(|step| step.event.cache == cache) {
             if event.kind == CacheEventKind::Bypassed(BypassReason::WriteAround) {
-                if let Some(commit) = steps.last_mut() {
+                if self.shows_several_caches() {
+                    // The write belongs to none of them.
+                    steps.pop();
+                } else if let Some(commit) = steps.last_mut() {
                     commit.step.remark = Some(AROUND);
                 }
             } else if let Some(step) = self.step_of_event(&event.kind, event.op) {
@@ -396,7 +400,7 @@ impl Snapshot {
     /// Returns the last read if it has gone around the caches, which have no event for it.
     fn read_around_caches(&self, cache: CacheId) -> Option<OrderedStep> {
         let read = self.last_operation_of(TraceSide::Reader).filter(|read| {
-            self.cache_of_operation(read).is_none() && self.card_of_operation(read) == cache
+            self.cache_of_operation(read).is_none() && self.card_of_operation(read) == Some(cache)
         })?;
         let op = Some(read.op);
         let target = TraceTarget::Store(read.contacts.last().copied());
@@ -488,7 +492,7 @@ impl Snapshot {
     fn unanswered_commit(&self, cache: CacheId, past: &[OrderedStep]) -> Option<OrderedStep> {
         let write = self
             .last_operation_of(TraceSide::Writer)
-            .filter(|write| self.card_of_operation(write) == cache)?;
+            .filter(|write| self.card_of_operation(write) == Some(cache))?;
         let op = Some(write.op);
         let is_known = past.iter().any(|ordered| ordered.step.op == op)
             || self

@@ -75,6 +75,9 @@ impl Snapshot {
             }
             Command::Partition { shape, .. } => self.partition_label(shape),
             Command::Heal(target) => self.heal_label(target),
+            Command::Fault(NodeFault::Stop, node) if !self.has_stopped_at_once(logged) => {
+                CommandLabel::new(replica(node), "told to stop")
+            }
             Command::Fault(fault, node) => CommandLabel::new(replica(node), fault_words(*fault)),
             Command::Skew { node, offset } => {
                 let error = short_duration(SimDuration(offset.unsigned_abs()));
@@ -117,6 +120,12 @@ impl Snapshot {
             }
             Command::AddKey(_) => CommandLabel::plain(command.name()),
         }
+    }
+
+    /// Returns false for a shutdown that has first waited for the replicas.
+    fn has_stopped_at_once(&self, stop: &LoggedCommand) -> bool {
+        let mut faults = self.operations.faults.iter().rev();
+        faults.any(|fault| fault.position.position.step == stop.position.step + 1)
     }
 
     /// Returns the label of a command at a cache. `noun` is the name of that kind of command.

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use laggard_explain::{ShownProblem, Violation, diagnosis::DiagnosisSubject};
-use laggard_run::check::{AnomalyKind, VerdictSubject, run_history::RunOperation};
+use laggard_run::check::{VerdictSubject, run_history::RunOperation};
 
 use super::Snapshot;
 use crate::incident::{
-    Incident, IncidentKind, commanded_operations, find_inversion, find_violation,
-    incident_of_anomaly, incident_of_read, recent_anomalies,
+    Incident, IncidentKind, commanded_operations, find_violation, incident_of_anomaly,
+    incident_of_read, recent_anomalies,
 };
 
 impl Snapshot {
@@ -42,23 +42,6 @@ impl Snapshot {
             node: incident.node,
             key: incident.key,
         })
-    }
-
-    /// Returns the latest incident of any client. Of several in one step, a lost write is
-    /// preferred.
-    pub fn latest_incident(&self) -> Option<Incident> {
-        let timeline = &*self.run;
-        let logged = recent_anomalies(timeline).next().and_then(|last| {
-            let mut in_step = timeline.ledger().anomalies().in_step(last.position.step);
-            let loss = in_step.find(|anomaly| anomaly.kind == AnomalyKind::LostWrite);
-            incident_of_anomaly(timeline, loss.map_or(last, Arc::as_ref))
-        });
-        // The log of anomalies has no entry for an inversion, so later reads are checked for one.
-        let since = logged.as_ref().map(|incident| incident.position);
-        commanded_operations(timeline)
-            .filter(|read| read.returned.map(|end| end.position) > since)
-            .find_map(|read| find_inversion(timeline, read))
-            .or(logged)
     }
 
     /// Returns the latest incident whose witness is not an operation of the workload.

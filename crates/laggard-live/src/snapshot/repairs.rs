@@ -3,12 +3,13 @@
 //! Anti-entropy after a fault would overtake the read repair or the hints that the user wants to
 //! show. So the commands that switch these on also switch it off.
 
+use laggard_explain::is_quiescent;
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     ClientId, NodeId, SimDuration,
     action::{
-        AntiEntropySchedule, ClientOperation, Command, KeyOperation, ProtocolOption, ReadRepair,
-        SettingChange,
+        AntiEntropySchedule, ClientOperation, Command, KeyOperation, Membership, ProtocolOption,
+        ReadRepair, SettingChange,
     },
 };
 
@@ -88,7 +89,11 @@ impl Snapshot {
     }
 
     /// Returns the running replicas that are stale, and that no write of the focused key will reach.
+    /// One that is leaving the cluster needs none.
     pub fn replicas_left_behind(&self) -> Vec<NodeId> {
+        if !self.forecast.is_made && !is_quiescent(&self.run) {
+            return Vec::new();
+        }
         let now = self.run.position().time;
         let will_get_a_write = |node: NodeId| {
             let mut arrivals = self.forecast.arrivals.iter();
@@ -96,24 +101,31 @@ impl Snapshot {
         };
         self.node_ids()
             .filter(|node| self.focus.convergence.is_stale(*node) && self.view.is_up(*node))
+            .filter(|node| self.view.replica(*node).membership != Membership::Leaving)
             .filter(|node| !will_get_a_write(*node))
             .collect()
     }
 
-    /// Tries on a copy of the run whether a read of `client` at `contact` makes the replicas agree.
+    /// Tries on a copy of the run whether a read of `client` at `contact` makes the replicas agree on
+    /// a value that is not stale.
     pub fn is_repaired_by_read(&self, client: ClientId, contact: NodeId) -> bool {
         let policy = self.view.settings.leaderless();
         if policy.is_none_or(|policy| policy.read_repair == ReadRepair::Off) {
             return false;
         }
+        let key = self.focus.key;
         let read = Command::Submit(ClientOperation {
             node: Some(contact),
-            ..ClientOperation::new(client, self.focus.key, KeyOperation::Read)
+            ..ClientOperation::new(client, key, KeyOperation::Read)
         });
         let mut copy = self.run.simulation().clone();
         let mut facts = Vec::new();
         copy.apply(&read, &mut facts).is_ok()
             && (0..MAX_TRIAL_STEPS).any(|_| copy.step(&mut facts) == Ok(true) && copy.converged())
+            && copy.owners(key).all(|node| {
+                let held = copy.held(node, key);
+                self.run.ledger().staleness(key, held, &copy).is_none()
+            })
     }
 }
 

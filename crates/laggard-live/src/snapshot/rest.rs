@@ -8,7 +8,7 @@ use std::cell::Cell;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, Fact, MonitoredLag, NodeId, SimDuration, SimTime, Simulation,
+    EventKind, Fact, MonitoredLag, NodeId, PatroniStatus, SimDuration, SimTime, Simulation,
     protocol::{LogView, MonitorView, ReplicaRole},
 };
 
@@ -30,6 +30,7 @@ struct ReportedState {
     log: Option<LogView>,
     monitor: Option<MonitorView>,
     lag: Option<MonitoredLag>,
+    patroni: Option<PatroniStatus>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -44,8 +45,9 @@ struct RestForecast {
 #[derive(Debug, Default)]
 pub(crate) struct RestCache {
     forecast: Cell<Option<RestForecast>>,
-    /// The number of commands and the time of the snapshot since which the screen has been idle.
-    idle_since: Option<(usize, SimTime)>,
+    /// The numbers of commands and of anomalies, and the time of the snapshot since which the screen
+    /// has been idle. A write may be found lost while only heartbeats flow.
+    idle_since: Option<((usize, u64), SimTime)>,
 }
 
 impl RestCache {
@@ -71,12 +73,15 @@ impl RestCache {
 
     /// Returns [`ClockView::shown_time`](super::ClockView::shown_time) for a new snapshot.
     pub(crate) fn shown_time(&mut self, timeline: &Timeline, is_idle: bool) -> SimTime {
-        let commands = command_count(timeline);
+        let counts = (
+            command_count(timeline),
+            timeline.ledger().anomalies().count(),
+        );
         let time = match self.idle_since {
-            Some((known, since)) if is_idle && known == commands => since,
+            Some((known, since)) if is_idle && known == counts => since,
             _ => timeline.position().time,
         };
-        self.idle_since = is_idle.then_some((commands, time));
+        self.idle_since = is_idle.then_some((counts, time));
         time
     }
 }
@@ -135,6 +140,7 @@ fn reported_states(simulation: &Simulation) -> Vec<ReportedState> {
         log: simulation.log_view(node),
         monitor: simulation.monitor_view(node),
         lag: simulation.monitored_lag(node),
+        patroni: view.replica(node).sql.as_ref().and_then(|sql| sql.patroni),
     };
     simulation.node_ids().map(state).collect()
 }

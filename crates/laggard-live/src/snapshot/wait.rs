@@ -4,7 +4,7 @@ use laggard_explain::cause::RunWords;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
     KeyId, MessageView, NodeId, OperationId, OperationOutcome, SimDuration, SimTime, Simulation,
-    action::{Command, ConsistencyLevel},
+    action::{Command, ConsistencyLevel, SemiSyncMode},
 };
 
 use crate::snapshot::Snapshot;
@@ -163,7 +163,11 @@ impl Snapshot {
             || answers.is_some_and(|answers| answers.too_few.is_some())
             || future_answer.is_some_and(|answer| !answer.outcome.is_ok())
             || !self.view.messages.iter().any(may_lead_to_answer);
-        (is_stuck || is_late).then(|| (operation.invoked.time() + timeout).since(now))
+        let deadline = operation.invoked.time() + timeout;
+        // A server's own timer may end the wait with an OK at the same instant, as MySQL's does.
+        let succeeds_last =
+            future_answer.is_some_and(|it| it.outcome.is_ok() && it.time == deadline);
+        ((is_stuck || is_late) && !succeeds_last).then(|| deadline.since(now))
     }
 
     /// Counts the replicas of the key that have answered the coordinator or can still do so.
@@ -225,9 +229,11 @@ impl Snapshot {
             || may_settle_for_less
             || self.has_cache()
             || settings.is_mongodb()
-            || settings
-                .sql()
-                .is_some_and(|sql| sql.patroni.is_some() || sql.statement_timeout.is_some());
+            || settings.sql().is_some_and(|sql| {
+                sql.patroni.is_some()
+                    || sql.statement_timeout.is_some()
+                    || sql.semi_sync != SemiSyncMode::Off
+            });
         if has_other_limits || policy.on_miss.is_some() || operation.attempts.is_some() {
             return None;
         }

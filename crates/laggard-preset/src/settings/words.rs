@@ -42,6 +42,7 @@ impl ChangeWords {
         let label = self.setting.label;
         match &self.value {
             NewValue::Off => format!("{label} off"),
+            NewValue::On(rules) if *self.setting == cache::TTL => rules.join(", "),
             NewValue::On(_) => label.to_owned(),
             NewValue::Single(value) => format!("{label} {value}"),
         }

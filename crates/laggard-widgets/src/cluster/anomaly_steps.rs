@@ -14,8 +14,7 @@ use ratatui::{
 };
 
 use super::{
-    acting_client::MAX_NAME_WIDTH, clients::verb_and_value, key_view::KeyView,
-    relevance::stage_witness, scene::Scene, verdict::witness_word,
+    acting_client::MAX_NAME_WIDTH, clients::verb_and_value, key_view::KeyView, scene::Scene,
 };
 
 /// Stands between the steps of two clients within a row.
@@ -56,10 +55,10 @@ impl AnomalySteps {
     /// Returns the steps of the anomaly in the row of clients, or of the failure of a stage.
     pub(super) fn of(scene: &Scene<'_>) -> Option<Self> {
         let snapshot = scene.snapshot;
-        if let Some((_, witness)) = stage_witness(&scene.views) {
+        if let Some(witness) = snapshot.stage_witness() {
             return Self::from_stage_witness(scene, witness);
         }
-        let incident = scene.regions.anomaly.as_ref()?;
+        let incident = scene.highlights.anomaly.as_ref()?;
         let latest = snapshot.operations.operation(incident.witness)?;
         let operations = incident
             .operations
@@ -121,7 +120,7 @@ impl AnomalySteps {
             first.place.content += " · new partition ·";
         }
         let mut last = Step::new(scene, witness, names_keys)?;
-        let word = witness_word(snapshot, witness)?;
+        let word = snapshot.verdict_on(witness)?.kind.word();
         last.verb_and_value += scene.styles.span(format!(" {word}"), ColourRole::Trouble);
         last.place = Span::default();
         Some(Self {

@@ -2,6 +2,7 @@
 //!
 //! Without colours, a band is hatched, because reverse video already marks the newest value.
 
+use laggard_live::Highlight;
 use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
@@ -17,9 +18,12 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     capitals::{CAPITAL_ROWS, Capitals},
-    letters::{BlockLetters, LargeWord, LetterSize, WordKind},
+    letters::{BlockLetters, LetterSize},
 };
-use crate::spacing::{row_if, split_top};
+use crate::{
+    drawn::{Drawn, WordKind},
+    spacing::{row_if, split_top},
+};
 
 /// The rows of an event that has no room for block letters.
 const EVENT_HEIGHT: u16 = 3;
@@ -50,6 +54,10 @@ pub(super) struct Banner {
     pub(super) forms: Vec<String>,
     /// The forms of the words above the text, which say what it applies to.
     pub(super) subject: Vec<String>,
+    /// True if the text without its subject would be read as being about the value below it.
+    pub(super) needs_subject: bool,
+    /// The item that the text tells.
+    pub(super) item: Option<Highlight>,
 }
 
 /// The block letters of an event.
@@ -64,6 +72,8 @@ impl Banner {
             tone,
             forms: forms.into_iter().map(Into::into).collect(),
             subject: Vec::new(),
+            needs_subject: false,
+            item: None,
         }
     }
 
@@ -75,12 +85,11 @@ impl Banner {
         )
     }
 
-    /// Returns this banner, or an exclamation mark if no form fits `width` even without margins.
-    pub(super) fn or_mark(&self, width: u16) -> Self {
-        if self.forms.iter().any(|form| cells(form.width()) <= width) {
-            self.clone()
-        } else {
-            Self::new(self.tone, ["!"])
+    /// Returns the banner for a place at which no value stands below it.
+    pub(super) fn standing_alone(&self) -> Self {
+        Self {
+            needs_subject: false,
+            ..self.clone()
         }
     }
 
@@ -89,13 +98,17 @@ impl Banner {
         matches!(self.tone, Tone::Alarm | Tone::Mitigation)
     }
 
-    /// Returns the rows that the banner takes if `room` is free. Only an event takes more than one.
+    /// Returns the rows that the banner takes if `room` is free. Only an event takes more than one,
+    /// and it takes none if its words do not fit.
     pub(super) fn height(&self, room: Size, styles: Styles<'_>) -> u16 {
         let subject = self.subject_rows(room.width);
         match self.letters(room, styles) {
             Some(Letters::Tall(size)) => subject + size.capital_rows() + LETTER_MARGINS,
             Some(Letters::Low(_)) => subject + LETTERED_HEIGHT,
-            None if self.is_event() => room.height.min(subject + EVENT_HEIGHT),
+            None if self.is_event() => {
+                let height = room.height.min(subject + EVENT_HEIGHT);
+                height * row_if(!self.lines(Size { height, ..room }).is_empty())
+            }
             None => room.height.min(1),
         }
     }
@@ -111,17 +124,12 @@ impl Banner {
         row_if(with_margins(&self.subject, width).is_some())
     }
 
-    /// Fills `area`, and writes the longest form that fits in its middle. Returns that form if it
-    /// is drawn in block letters.
-    pub(super) fn draw(
-        &self,
-        area: Rect,
-        styles: Styles<'_>,
-        buffer: &mut Buffer,
-    ) -> Option<LargeWord> {
+    /// Fills `area`, and writes the longest form that fits in its middle.
+    pub(super) fn draw(&self, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) -> Drawn {
         let area = area.intersection(buffer.area);
+        let mut drawn = Drawn::default();
         if area.is_empty() {
-            return None;
+            return drawn;
         }
         let style = self.style(styles);
         let letters = self.letters(area.as_size(), styles);
@@ -138,33 +146,37 @@ impl Banner {
         }
 
         let Some(letters) = letters else {
-            draw_centred(&self.lines(area.as_size()), area, style, buffer);
-            return None;
+            let lines = self.lines(area.as_size());
+            draw_centred(&lines, area, style, buffer);
+            if !lines.is_empty() {
+                drawn.add(self.item, area);
+            }
+            return drawn;
         };
         let word = &self.forms[0];
         // The subject has a strip of its own, which keeps it away from the letters.
         let [subject, band] = split_top(area, self.subject_rows(area.width));
         Self::new(Tone::Strong, &self.subject).draw(subject, styles, buffer);
-        match letters {
+        drawn.large_words.push(match letters {
             Letters::Low(capitals) => {
                 let [_, below_margin] = split_top(band, 1);
-                Some(capitals.draw(below_margin, style, buffer))
+                capitals.draw(below_margin, style, buffer)
             }
             Letters::Tall(size) => {
-                Some(BlockLetters { word, size, style }.draw(WordKind::Verdict, band, buffer))
+                BlockLetters { word, size, style }.draw(WordKind::Verdict, band, buffer)
             }
-        }
+        });
+        drawn.add(self.item, area);
+        drawn
     }
 
     /// Draws only the word, in a band of [`LETTERED_HEIGHT`] rows. Half a row stays free above it.
-    /// Returns the same as [`Self::draw`].
-    pub(super) fn draw_word(
-        &self,
-        area: Rect,
-        styles: Styles<'_>,
-        buffer: &mut Buffer,
-    ) -> Option<LargeWord> {
-        let word = Self::new(self.tone, &self.forms).draw(area, styles, buffer);
+    pub(super) fn draw_word(&self, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) -> Drawn {
+        let word = Self {
+            subject: Vec::new(),
+            ..self.standing_alone()
+        };
+        let drawn = word.draw(area, styles, buffer);
         if let Some(fill) = self.style(styles).bg {
             let [top, _] = split_top(area, 1);
             for position in top.intersection(buffer.area).positions() {
@@ -174,29 +186,34 @@ impl Banner {
                 buffer[position].set_char('▀').set_style(style);
             }
         }
-        word
+        drawn
     }
 
-    /// Returns the lines of a banner without block letters. The text gives up its margins only if
-    /// it can be neither shortened nor wrapped.
+    /// Returns the lines of a banner without block letters, or none if it does not fit. Only a
+    /// text without its subject gives up its margins, if it can be neither shortened nor wrapped.
     fn lines(&self, room: Size) -> Vec<String> {
-        let rows = usize::from(room.height);
-        let forms = match rows {
-            1 => &self.forms_with_subject(),
-            _ => &self.forms,
+        let height = usize::from(room.height);
+        let subject = with_margins(&self.subject, room.width);
+        let (forms, rows) = match (height, subject) {
+            (2.., Some(_)) => (self.forms.clone(), height - usize::from(self.needs_subject)),
+            (2.., None) if !self.needs_subject => (self.forms.clone(), height),
+            _ => (self.forms_with_subject(), height),
         };
         let wrapped = |form: &String, width| {
             let lines = wrap_words(form, width, rows);
             (lines.join(" ") == *form).then_some(lines)
         };
-        let within = |width| forms.iter().find_map(|form| wrapped(form, width));
-        let mut lines = within(room.width.saturating_sub(2))
-            .or_else(|| within(room.width))
+        let inner = room.width.saturating_sub(2);
+        let mut lines = forms
+            .iter()
+            .find_map(|form| wrapped(form, inner))
+            .or_else(|| {
+                let mut bare = forms.iter().filter(|form| self.forms.contains(form));
+                bare.find_map(|form| wrapped(form, room.width))
+            })
             .unwrap_or_default();
-        if lines.len() < rows
-            && let Some(subject) = with_margins(&self.subject, room.width)
-        {
-            lines.insert(0, subject.clone());
+        if (1..height).contains(&lines.len()) {
+            lines.splice(..0, subject.cloned());
         }
         lines
     }
@@ -210,15 +227,23 @@ impl Banner {
                 .collect::<Vec<_>>()
         };
         let mut forms = self.forms.first().map(with_subject).unwrap_or_default();
-        forms.extend(self.forms.iter().cloned());
+        if !self.needs_subject {
+            forms.extend(self.forms.iter().cloned());
+        }
         forms
     }
 
     /// Returns the largest block letters of an event that fit into `room`.
     fn letters(&self, room: Size, styles: Styles<'_>) -> Option<Letters> {
-        let height = room.height.saturating_sub(self.subject_rows(room.width));
+        let subject = self.subject_rows(room.width);
+        let height = room.height.saturating_sub(subject);
         let room = Size { height, ..room };
-        if !self.is_event() || styles.glyphs.is_ascii() || room.height <= CAPITAL_ROWS {
+        let lacks_subject = self.needs_subject && subject == 0;
+        if !self.is_event()
+            || lacks_subject
+            || styles.glyphs.is_ascii()
+            || room.height <= CAPITAL_ROWS
+        {
             return None;
         }
         let tall = LetterSize::largest(self.forms.get(..1)?, room).map(Letters::Tall);

@@ -17,7 +17,6 @@
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Rect},
-    text::Line,
     widgets::Widget,
 };
 
@@ -35,7 +34,10 @@ use super::{
     remarks::link_remarks,
     scene::Scene,
 };
-use crate::spacing::{RowBudget, row_if, split_top};
+use crate::{
+    drawn::Statement,
+    spacing::{RowBudget, row_if, split_top},
+};
 
 /// A row for the stems and a row for one lane, on which chips do not touch the cards.
 const MIN_WIRE_HEIGHT: u16 = 2;
@@ -76,7 +78,7 @@ pub(super) struct BelowCards<'a> {
     pub(super) layers: Layers,
     pub(super) wires: Vec<Wire<'a>>,
     /// The forms of the line about the links that have no wire of their own.
-    pub(super) remarks: Vec<Line<'static>>,
+    pub(super) remarks: Vec<Statement>,
     details: Option<Details<'a>>,
 }
 

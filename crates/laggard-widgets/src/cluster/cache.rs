@@ -18,7 +18,7 @@ mod rails;
 mod step_label;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, TraceSide, TraceStep};
+use laggard_live::{Highlight, Place, Snapshot, TraceSide, TraceStep};
 use laggard_sim::{CacheId, NodeId, cache::CacheEventKind};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -42,9 +42,11 @@ use super::{
     placement::Placement,
     row::CARD_HEIGHT,
     scene::{MAX_OWNER_CARDS, Scene},
-    verdict::VerdictPlace,
 };
-use crate::spacing::{RowBudget, split_top};
+use crate::{
+    drawn::Statement,
+    spacing::{RowBudget, split_top},
+};
 use columns::columns;
 use rails::{Rails, head_line};
 use step_label::StepLabel;
@@ -86,7 +88,7 @@ impl<'a> CacheAndStore<'a> {
         buffer: &mut Buffer,
         layout: &mut NetworkLayout,
     ) -> Vec<Placement> {
-        if area.height < MIN_STACKED_HEIGHT {
+        if area.height < MIN_STACKED_HEIGHT || self.scene.is_low {
             self.draw_side_by_side(area, buffer, layout)
         } else if self.cache_count() > 1 {
             self.draw_in_columns(area, buffer, layout)
@@ -152,10 +154,11 @@ impl<'a> CacheAndStore<'a> {
                 .last_operation_of(*side)
                 .map(|operation| operation.op)
         });
-        if let Some(line) =
+        if let Some(Statement { line, items }) =
             latest.and_then(|side| head_line(self.scene, &self.steps, side, head.width))
         {
             line.render(head, buffer);
+            self.scene.report_items(items, head);
         }
         self.draw_cache(ONLY_CACHE, cache, buffer);
         let hidden = self.steps.len().saturating_sub(list.height.into());
@@ -251,16 +254,16 @@ impl<'a> CacheAndStore<'a> {
         let remarks = remarks.map(|text| Line::from(styles.span(text, role)));
         if let Some(remark) = first_fitting(remarks, free) {
             remark.right_aligned().render(top, buffer);
+            self.scene
+                .report_items([Highlight::CacheOutage(cache)], top);
         }
         let content = |view: &KeyView, _| Card {
-            banner: self
-                .scene
-                .verdict_at(VerdictPlace::Cache(cache), view.key()),
+            banner: self.scene.verdict_at(Place::Cache(cache), view.key()),
             ..Self::card(cache, view)
         };
         let rows = self.scene.key_rows(card.height);
         self.scene
-            .note_large_words(rows.draw(&[card], card.width, content, buffer));
+            .report(rows.draw(&[card], card.width, content, buffer));
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.
@@ -278,13 +281,21 @@ impl<'a> CacheAndStore<'a> {
             .view
             .cache_entry(cache, key)
             .and_then(|entry| entry.expires);
-        match expires {
+        let forms = match expires {
             Some(expires) if !snapshot.hides_cache() => {
                 let left = short_duration(expires.since(snapshot.view.position.time));
                 vec![format!("expires in {left}"), format!("TTL {left}"), left]
             }
-
             _ => Vec::new(),
+        };
+        // The bands of siblings leave no room for the card's own note.
+        let card = Self::card(cache, self.scene.focus());
+        match (&card.face, card.note.last()) {
+            (Face::Siblings(_), Some(note)) if snapshot.shown_keys().len() == 1 => {
+                let with_time = forms.iter().map(|time| format!("{note} · {time}"));
+                with_time.chain([note.clone()]).collect()
+            }
+            _ => forms,
         }
     }
 

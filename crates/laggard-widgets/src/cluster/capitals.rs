@@ -5,7 +5,8 @@
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
-use super::letters::{LargeWord, WordKind, column_bits, inverted};
+use super::letters::{column_bits, inverted};
+use crate::drawn::{LargeWord, WordKind};
 
 /// The rows of a word. The lower half of the last one stays free.
 pub(super) const CAPITAL_ROWS: u16 = 3;

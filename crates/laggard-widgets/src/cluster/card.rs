@@ -19,9 +19,12 @@ use super::{
     canvas::first_fitting,
     capitals::CAPITAL_ROWS,
     labels::Fields,
-    letters::{BlockLetters, LargeWord, LetterSize, WordKind},
+    letters::{BlockLetters, LetterSize},
 };
-use crate::spacing::split_top;
+use crate::{
+    drawn::{Drawn, LargeWord, WordKind},
+    spacing::split_top,
+};
 
 /// The columns of a sibling in a card of one row.
 const MIN_SIBLING_WIDTH: u16 = 5;
@@ -210,14 +213,11 @@ pub(super) enum SetChange {
     Removed,
 }
 
-impl Card {
-    /// Returns `home = 3` in at most `width` columns, if the card is one of several keys. It has no
-    /// blanks unless `spare` columns remain.
-    fn equation(&self, width: u16, spare: usize) -> Option<Line<'static>> {
-        let key = self.key.as_ref()?;
-        let width = usize::from(width);
-        let value = self.summary();
-        let sign = if key.name.width() + 3 + value.width() + spare <= width {
+impl CardKey {
+    /// Returns the parts of `home = 3` in at most `width` columns. The sign has no blanks unless
+    /// `spare` columns remain.
+    fn equation(&self, value: &str, width: usize, spare: usize) -> (String, &'static str, String) {
+        let sign = if self.name.width() + 3 + value.width() + spare <= width {
             " = "
         } else {
             "="
@@ -226,8 +226,17 @@ impl Card {
             .saturating_sub(sign.len() + value.width())
             .max(width / 2)
             .min(width.saturating_sub(sign.len() + value.width().min(MIN_VALUE_WIDTH)));
-        let name = clip(&key.name, name_room, "…");
-        let value = clip(&value, width.saturating_sub(name.width() + sign.len()), "…");
+        let name = clip(&self.name, name_room, "…");
+        let value = clip(value, width.saturating_sub(name.width() + sign.len()), "…");
+        (name, sign, value)
+    }
+}
+
+impl Card {
+    /// Returns the [equation](CardKey::equation), if the card is one of several keys.
+    fn equation(&self, width: u16, spare: usize) -> Option<Line<'static>> {
+        let key = self.key.as_ref()?;
+        let (name, sign, value) = key.equation(&self.summary(), width.into(), spare);
         let mark = if key.is_chosen {
             Modifier::UNDERLINED
         } else {
@@ -297,8 +306,7 @@ impl Card {
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words` and
 /// `least_width`, which the cards may have later. A card that has no room for the letters below its
-/// banner gets smaller ones, which changes no other card. Returns the words that are drawn in
-/// block letters.
+/// banner gets smaller ones, which changes no other card.
 pub(super) fn draw_cards(
     cards: &[Card],
     areas: &[Rect],
@@ -306,7 +314,7 @@ pub(super) fn draw_cards(
     least_width: u16,
     styles: Styles<'_>,
     buffer: &mut Buffer,
-) -> Vec<LargeWord> {
+) -> Drawn {
     let mut room = Size::new(least_width, u16::MAX);
     for (card, area) in cards.iter().zip(areas) {
         room.width = room.width.min(area.width);
@@ -324,16 +332,16 @@ pub(super) fn draw_cards(
         room = Size::ZERO;
     }
     let letters = LetterSize::largest(&words, room);
-    let mut large_words = Vec::new();
+    let mut drawn = Drawn::default();
     for (card, area) in cards.iter().zip(areas) {
         let widget = CardWidget {
             card,
             styles,
             letters,
         };
-        large_words.extend(widget.draw(*area, buffer));
+        drawn.merge(widget.draw(*area, buffer));
     }
-    large_words
+    drawn
 }
 
 /// Returns the dimmed fill of a value at a frozen replica.
@@ -404,9 +412,8 @@ pub(super) struct CardWidget<'a> {
 }
 
 impl CardWidget<'_> {
-    /// Draws the card. Returns the words that are drawn in block letters.
-    fn draw(self, area: Rect, buffer: &mut Buffer) -> Vec<LargeWord> {
-        let (area, large_verdict) = self.render_banner(area.intersection(buffer.area), buffer);
+    fn draw(self, area: Rect, buffer: &mut Buffer) -> Drawn {
+        let (area, mut drawn) = self.render_banner(area.intersection(buffer.area), buffer);
         let large_value = match &self.card.key {
             _ if area.is_empty() => None,
             Some(key) if !self.has_room_for_equation(key, area) => {
@@ -415,7 +422,8 @@ impl CardWidget<'_> {
             }
             _ => self.render_value(area, buffer),
         };
-        large_verdict.into_iter().chain(large_value).collect()
+        drawn.large_words.extend(large_value);
+        drawn
     }
 
     /// Returns true if the key is named before its value, and not before its version.
@@ -423,7 +431,7 @@ impl CardWidget<'_> {
         let card = self.card;
         let fits = cells(key.name.width() + card.summary().width()).saturating_add(3) <= area.width;
         match card.face {
-            _ if card.is_crashed || card.non_serving_role.is_some() => false,
+            _ if card.is_crashed || card.non_serving_role.is_some() => true,
             Face::Siblings(_) => false,
             _ if area.height == 1 || key.is_compact => true,
             Face::Fields(_) | Face::Set(_) => fits && area.height == 2,
@@ -491,26 +499,12 @@ impl CardWidget<'_> {
         }
     }
 
-    /// Draws the banner if it has room. Returns the rest of the card, and the banner's word if that
-    /// is drawn in block letters.
-    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> (Rect, Option<LargeWord>) {
+    /// Draws the banner if it has room. Returns the rest of the card.
+    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> (Rect, Drawn) {
         let Some(banner) = &self.card.banner else {
-            return (area, None);
+            return (area, Drawn::default());
         };
         let room = Size::new(area.width, self.card.banner_rows(banner, area.as_size()));
-        if room.height == 0 && self.card.key.is_some() && banner.is_event() {
-            // A key that has a single row shares it with its event.
-            let half = area.width / 2;
-            let banner = banner.or_mark(half);
-            // A word that fills its half gets one more column, which keeps it off the edge.
-            let is_full = banner.forms.iter().any(|form| cells(form.width()) == half);
-            let [value, event] = area.layout(&Layout::horizontal([
-                Constraint::Fill(1),
-                Constraint::Length(half + u16::from(is_full)),
-            ]));
-            return (value, banner.draw(event, self.styles, buffer));
-        }
-
         let [top, rest] = split_top(area, banner.height(room, self.styles));
         (rest, banner.draw(top, self.styles, buffer))
     }
@@ -665,10 +659,15 @@ impl CardWidget<'_> {
             (room - 1).clamp(1, MAX_BANDS)
         };
         let more = siblings.len() - shown;
+        let count = format!("+{more}");
 
         let mut constraints = vec![Constraint::Fill(1); shown];
         if more > 0 {
-            constraints.push(Constraint::Length(if is_low { 3 } else { 1 }));
+            constraints.push(Constraint::Length(if is_low {
+                cells(count.len() + 1)
+            } else {
+                1
+            }));
         }
         let layout = if is_low {
             Layout::horizontal(constraints)
@@ -690,9 +689,9 @@ impl CardWidget<'_> {
             row.render(band.centered_vertically(Constraint::Length(1)), buffer);
         }
         if let Some(rest) = bands.get(shown) {
-            let words = format!(" +{more} more");
-            let text = if words.len() > rest.width.into() {
-                format!("+{more}")
+            let words = format!(" {count} more");
+            let text = if words.len() >= rest.width.into() {
+                count
             } else {
                 words
             };
@@ -751,6 +750,12 @@ impl CardWidget<'_> {
                     )
                 })
                 .collect(),
+            Face::Siblings(siblings) => {
+                let room = usize::from(inner.width).saturating_sub(2);
+                let name = self.card.key.as_ref().map_or(0, |key| key.name.width() + 1);
+                let text = first_siblings(siblings, room - name.min(room / 2 + 1).min(room));
+                vec![self.chip(&self.card.colour, &text, "", inner.width)]
+            }
             _ => vec![self.value_chip(inner.width)],
         };
         let badges = self.card.badges.iter().take(MAX_BADGES);
@@ -775,11 +780,7 @@ impl CardWidget<'_> {
     /// Returns the value with its version, as a chip of at most `width` columns.
     fn value_chip(&self, width: u16) -> Line<'static> {
         let has_version = match self.card.face {
-            Face::Absent(_) => matches!(
-                self.card.version,
-                CardVersion::Number(_) | CardVersion::WithKey { .. }
-            ),
-            Face::Siblings(_) => false,
+            Face::Absent(_) => matches!(self.card.version, CardVersion::Number(_)),
             _ => true,
         };
         let version = if has_version {
@@ -791,14 +792,33 @@ impl CardWidget<'_> {
     }
 
     fn chip(&self, colour: &str, text: &str, version: &str, width: u16) -> Line<'static> {
-        let key = if version.is_empty() {
-            None
-        } else {
-            self.card.version.key()
+        let width = width.saturating_sub(2);
+        let (text, version) = match &self.card.key {
+            Some(key) => {
+                let (name, sign, value) = key.equation(text, width.into(), version.width() + 1);
+                let text = format!("{name}{sign}{value}");
+                let has_room = text.width() + version.width() < width.into();
+                (text, if has_room { version } else { "" })
+            }
+            None => share_row(text, version, None, width),
         };
-        let (text, version) = share_row(text, version, key, width.saturating_sub(2));
         Line::from(self.styles.chip(colour, format!("{text} {version}").trim()))
     }
+}
+
+/// Names as many siblings as fit into `width` columns, and counts the others.
+fn first_siblings(siblings: &[Sibling], width: usize) -> String {
+    let parts = |count: usize| {
+        let named = join(siblings[..count].iter().map(|sibling| &sibling.text), " | ");
+        match siblings.len() - count {
+            0 => (named, String::new()),
+            more => (named, format!(" +{more}")),
+        }
+    };
+    let mut forms = (1..=siblings.len()).rev().map(parts);
+    let fitting = forms.find(|(named, more)| named.width() + more.len() <= width);
+    let (named, more) = fitting.unwrap_or_else(|| parts(1));
+    clip(&named, width.saturating_sub(more.len()), "…") + &more
 }
 
 /// Fits a value and its version into `width` columns. If too little of the value would remain, the

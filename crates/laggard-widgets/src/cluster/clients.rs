@@ -7,7 +7,7 @@ mod draw;
 mod line;
 mod words;
 
-use laggard_live::Snapshot;
+use laggard_live::{Highlights, Snapshot};
 use laggard_sim::SharedSort;
 use laggard_support::text::clip;
 use laggard_term::theme::Styles;
@@ -16,8 +16,6 @@ use super::{
     acting_client::{ActingClient, MAX_NAME_WIDTH},
     client_notes::ClientNote,
     key_view::KeyView,
-    regions::Regions,
-    relevance::{recent_operations, stage_witness},
 };
 
 pub(super) use draw::{AnchoredLine, draw_lines};
@@ -29,13 +27,18 @@ pub(crate) use words::waiting_time;
 /// one more. An older operation that still waits shares the longest form of its replica's line.
 pub(super) fn client_lines(
     views: &[KeyView],
-    regions: &Regions,
+    highlights: &Highlights,
     acting: Option<&ActingClient>,
     styles: Styles<'_>,
 ) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
-    if let Some((view, witness)) = stage_witness(views)
-        && let Some(mut line) = operation_line(view, witness, styles)
+    let mut present = highlights.present.iter().filter_map(|op| {
+        let operation = snapshot.operations.operation(*op)?;
+        let view = views.iter().find(|view| view.key() == operation.key)?;
+        Some((operation, operation_line(view, operation, styles)?))
+    });
+    if snapshot.stage_witness().is_some()
+        && let Some((_, mut line)) = present.next()
     {
         if let Some(acting) = acting {
             line.mark_if_of(acting, styles);
@@ -46,11 +49,7 @@ pub(super) fn client_lines(
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut busy_clients = Vec::new();
     let mut nodes_with_shared_line = Vec::new();
-    let present = recent_operations(views).filter(|(_, it)| regions.is_present(it.op));
-    for (view, operation) in present {
-        let Some(line) = operation_line(view, operation, styles) else {
-            continue;
-        };
+    for (operation, line) in present {
         let can_share = operation.answer.is_none() && !nodes_with_shared_line.contains(&line.node);
         match lines.iter_mut().find(|newer| newer.node == line.node) {
             None => lines.push(line),
@@ -111,14 +110,14 @@ fn add_notes(lines: &mut Vec<ClientLine>, snapshot: &Snapshot, styles: Styles<'_
             continue;
         };
         if let Some(own) = lines.iter_mut().find(|line| line.client == client) {
-            own.add_note("", &note, styles);
+            own.add_note(client, "", &note, styles);
         } else if let Some(node) = snapshot.replica_of_client(client) {
             if let Some(shared) = lines.iter_mut().find(|line| line.node == node) {
                 let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
-                shared.add_note(&format!("{name}: "), &note, styles);
+                shared.add_note(client, &format!("{name}: "), &note, styles);
             } else {
                 let mut line = ClientLine::idle(client, node, snapshot, styles);
-                line.add_note("", &note, styles);
+                line.add_note(client, "", &note, styles);
                 lines.push(line);
             }
         }

@@ -1,15 +1,16 @@
 //! Names the single links that are cut.
 
+use laggard_live::Highlight;
 use laggard_sim::{LinkCut, NodeId};
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
-use ratatui::text::Line;
 
 use super::scene::Scene;
+use crate::drawn::Statement;
 
 /// Returns the forms of a line that counts the cut links, the longest first. It is for pictures
 /// that do not draw them all. The list is empty if no link is cut.
-pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
+pub(super) fn summary(scene: &Scene<'_>) -> Vec<Statement> {
     let snapshot = scene.snapshot;
     let links = scene.cut_links();
     if links.is_empty() {
@@ -24,7 +25,8 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
         forms.push(format!("{count} one way"));
     }
     forms.push(count);
-    let line = |text| Line::from(scene.styles.span(text, ColourRole::Trouble));
+    let items = || links.iter().copied().map(Highlight::Cut);
+    let line = |text| Statement::new(scene.styles.span(text, ColourRole::Trouble), items());
     forms.into_iter().map(line).collect()
 }
 

@@ -71,7 +71,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         let name = clip(scene.zone_name(node), MAX_ZONE_WIDTH, "…");
         canvas.put(room.x, y, scene.styles.span(name, ColourRole::Title));
     }
-    walls::draw(&square, &sides, scene.styles, buffer);
+    walls::draw(scene, &square, &sides, buffer);
 
     let clients: Vec<_> = scene.clients.iter().collect();
     let legend = Legend::new(scene, &clients, &quorums, &sides);

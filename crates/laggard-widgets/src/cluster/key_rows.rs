@@ -14,9 +14,8 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::{
     card::{Card, CardKey, draw_cards},
     key_view::KeyView,
-    letters::LargeWord,
 };
-use crate::spacing::row_if;
+use crate::{drawn::Drawn, spacing::row_if};
 
 /// The keys that have room in cards of one height.
 pub(super) struct KeyRows<'a> {
@@ -46,15 +45,15 @@ impl<'a> KeyRows<'a> {
     }
 
     /// Draws a card in each of `areas`. `card_at` returns what the area with an index shows of a key.
-    /// Block letters also suit a card of `least_width`. Returns the words in block letters.
+    /// Block letters also suit a card of `least_width`.
     pub(super) fn draw(
         &self,
         areas: &[Rect],
         least_width: u16,
         card_at: impl Fn(&KeyView, usize) -> Card,
         buffer: &mut Buffer,
-    ) -> Vec<LargeWord> {
-        let mut large_words = Vec::new();
+    ) -> Drawn {
+        let mut drawn = Drawn::default();
         let has_several = self.views.len() > 1;
         let words: Vec<String> = self
             .views
@@ -82,7 +81,7 @@ impl<'a> KeyRows<'a> {
                 colours: &colours,
                 ..self.styles
             };
-            large_words.extend(draw_cards(
+            drawn.merge(draw_cards(
                 &cards,
                 &rows,
                 words.clone(),
@@ -91,7 +90,7 @@ impl<'a> KeyRows<'a> {
                 buffer,
             ));
         }
-        large_words
+        drawn
     }
 
     /// Returns the part of `card` for the key with this index. Blank rows separate the keys if that

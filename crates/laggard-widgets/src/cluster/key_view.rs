@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{ReplicaFreshness, Snapshot, TraceSide};
-use laggard_run::check::WriteRecord;
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,
@@ -21,7 +20,7 @@ use super::{
     },
     labels::ValueLabels,
 };
-use crate::{absence::absence_word, members::waits_for_copy};
+use crate::absence::absence_word;
 
 /// A value in a note or a badge is clipped to this width.
 const NOTE_VALUE_WIDTH: usize = 8;
@@ -100,11 +99,9 @@ impl KeyView {
         Some(versions.max_by_key(|version| version.id)?.value.to_string())
     }
 
-    /// Returns the state that a replica's card shows. This is what the replica holds, without the
-    /// uncommitted writes that it hides from its readers.
+    /// Returns the state that a replica's card shows.
     pub(super) fn shown(&self, node: NodeId) -> Cow<'_, KeyState> {
-        let committed = self.committed_state(node);
-        committed.map_or(Cow::Borrowed(self.held(node)), Cow::Owned)
+        self.snapshot.shown_state(node, self.key())
     }
 
     /// Returns the committed state of a replica that hides a newer write, and otherwise `None`.
@@ -124,20 +121,6 @@ impl KeyView {
         })
     }
 
-    /// Returns the acknowledged write that `node` holds and a later primary lacks. The replica will
-    /// discard it when it follows that primary. A question hides it.
-    pub(super) fn write_at_risk(&self, node: NodeId) -> Option<&WriteRecord> {
-        let run = &self.snapshot.run;
-        let primary = run.simulation().log_view(node)?.diverged_from?.primary;
-        let record = run.ledger().find(self.held(node).newest()?)?;
-        let is_missing = match self.snapshot.freshness(primary) {
-            ReplicaFreshness::Stale(stale) => stale.missing.contains(&record.version.id),
-            ReplicaFreshness::InConflict => record.acknowledged_at().is_some(),
-            ReplicaFreshness::Fresh | ReplicaFreshness::Hidden => false,
-        };
-        is_missing.then_some(record)
-    }
-
     /// Returns the write that `node` misses because of a failover. Waiting will not bring it, so it
     /// is not lag.
     fn missed_by_failover(&self, node: NodeId) -> Option<WriteId> {
@@ -154,7 +137,8 @@ impl KeyView {
             .snapshot
             .node_ids()
             .filter(|other| self.held(*other).newest() == Some(newest));
-        self.write_at_risk(holders.next()?)
+        self.snapshot
+            .write_at_risk(holders.next()?)
             .map(|record| record.version.id)
     }
 
@@ -189,7 +173,9 @@ impl KeyView {
         let mut card = if self.is_owner(node) {
             Card {
                 note: self.note(node),
-                non_serving_role: waits_for_copy(&self.snapshot, node)
+                non_serving_role: self
+                    .snapshot
+                    .waits_for_copy(node)
                     .then_some(NonServingRole::Copying),
                 ..self.card_of_state(&self.shown(node))
             }
@@ -520,7 +506,7 @@ impl KeyView {
         let snapshot = &self.snapshot;
         let mut suspects = snapshot.view.replica(node).believes_down.iter();
         let other = suspects
-            .find(|other| snapshot.view.is_up(**other) && !waits_for_copy(snapshot, **other))?;
+            .find(|other| snapshot.view.is_up(**other) && !snapshot.waits_for_copy(**other))?;
         let name = snapshot.view.replica_name(*other);
         let forms = [
             format!("thinks {name} is down"),

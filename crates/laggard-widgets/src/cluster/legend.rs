@@ -7,6 +7,7 @@
 mod curve;
 
 use laggard_explain::sentences::short_duration;
+use laggard_live::{Highlight, Place};
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -22,7 +23,6 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     anomaly_steps::AnomalySteps,
     banner::{Banner, Tone},
-    canvas::first_fitting,
     clients::ClientLine,
     cuts,
     ink::without_fills,
@@ -33,9 +33,8 @@ use super::{
     sides::Sides,
     transfer::Transfer,
     value_groups::{ValueGroup, ValueGroups},
-    verdict::VerdictPlace,
 };
-use crate::{flow::wrap_spans, role_label::RoleLabel, spacing::split_top};
+use crate::{drawn::Statement, flow::wrap_spans, role_label::RoleLabel, spacing::split_top};
 use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.
@@ -97,7 +96,7 @@ pub(super) struct Legend<'a> {
     /// True if cards stand directly above the first row, which therefore has no chips.
     touches_cards: bool,
     /// The banner of the latest anomaly at a replica.
-    verdict: Option<&'a Banner>,
+    verdict: Option<Banner>,
 }
 
 #[derive(Clone, Copy)]
@@ -111,6 +110,7 @@ struct GridCounts<'a> {
 struct Entry {
     topic: Topic,
     rows: Vec<Line<'static>>,
+    items: Vec<Highlight>,
 }
 
 /// The entries of a legend, each in the longest form that fits.
@@ -122,14 +122,21 @@ struct Entries {
 impl Entries {
     /// Adds the first of `forms` that fits into one row, or else the last one in several rows.
     fn add(&mut self, topic: Topic, forms: Vec<Line<'static>>) {
+        self.add_statement(topic, forms.into_iter().map(Statement::from).collect());
+    }
+
+    /// Works like [`Self::add`] for forms that tell items.
+    fn add_statement(&mut self, topic: Topic, forms: Vec<Statement>) {
         let Some(shortest) = forms.last().cloned() else {
             return;
         };
-        let rows = if let Some(line) = first_fitting(forms, self.width) {
+        let Statement { line, items } =
+            Statement::first_fitting(forms, self.width).unwrap_or(shortest);
+        let rows = if line.width() <= self.width.into() {
             vec![line]
         } else {
             // Spans without a blank between them are one word, such as a name and its ending.
-            let words = shortest.spans.split(|span| span.content == " ");
+            let words = line.spans.split(|span| span.content == " ");
             let words = words.flat_map(|word| word.chunk_by(|one, next| one.style == next.style));
             let spans = words.map(|parts| {
                 let text: String = parts.iter().map(|part| &*part.content).collect();
@@ -137,7 +144,7 @@ impl Entries {
             });
             wrap_spans(spans.collect(), self.width, usize::MAX).lines
         };
-        self.list.push(Entry { topic, rows });
+        self.list.push(Entry { topic, rows, items });
     }
 }
 
@@ -177,9 +184,9 @@ impl<'a> Legend<'a> {
     pub(super) fn with_verdict(mut self, is_needed: bool) -> Self {
         if is_needed
             && let Some(newest) = self.scene.verdicts.first()
-            && !matches!(newest.place, VerdictPlace::Cache(_))
+            && !matches!(newest.place, Place::Cache(_))
         {
-            self.verdict = Some(&newest.banner);
+            self.verdict = Some(newest.banner.standing_alone());
         }
         self
     }
@@ -187,7 +194,7 @@ impl<'a> Legend<'a> {
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) {
         let is_column = area.height >= MIN_COLUMN_HEIGHT;
         // The only row of a legend goes to the operation, which names its verdict.
-        let banner = match self.verdict {
+        let banner = match &self.verdict {
             Some(banner) if area.height > 1 => banner,
             _ => return self.draw_entries(area, is_column, self.touches_cards, buffer),
         };
@@ -197,8 +204,7 @@ impl<'a> Legend<'a> {
             (area.height / 5 * 2).clamp(1, MAX_BANNER_HEIGHT),
         );
         let [top, rest] = split_top(area, banner.height(room, styles));
-        self.scene
-            .note_large_words(banner.draw(top, styles, buffer));
+        self.scene.report(banner.draw(top, styles, buffer));
         self.draw_entries(rest, is_column, false, buffer);
     }
 
@@ -214,7 +220,7 @@ impl<'a> Legend<'a> {
         let main_rows = if is_column {
             main.iter().map(|entry| entry.rows.len()).sum::<usize>() + 1
         } else {
-            packed(main, area.width, height).len()
+            packed(main, area.width, height).0.len()
         };
         let mut fork = Vec::new();
         if let Some(conflict) = &self.scene.fork {
@@ -222,11 +228,12 @@ impl<'a> Legend<'a> {
         }
 
         let rows = height - fork.len();
-        let mut lines = if is_column {
+        let (mut lines, items) = if is_column {
             column(entries, rows - usize::from(!fork.is_empty()))
         } else {
             packed(&entries, area.width, rows)
         };
+        self.scene.report_items(items, area);
         if !fork.is_empty() && !lines.is_empty() && lines.len() < rows {
             lines.push(Line::default());
         }
@@ -310,12 +317,13 @@ impl<'a> Legend<'a> {
                 Some(_) => Topic::OlderOperations,
             };
             let place = self.span(format!("at {}", self.name(client.node)), ColourRole::Dim);
-            let whole = &client.forms[1];
-            let mut forms = vec![whole.clone() + Span::raw(" ") + place];
+            let named = client.named_forms();
+            let mut forms = vec![named[0].clone()];
+            forms[0].line.extend([Span::raw(" "), place]);
             if !is_column {
-                forms.extend_from_slice(&client.forms[1..]);
+                forms.extend(named);
             }
-            entries.add(topic, forms);
+            entries.add_statement(topic, forms);
         }
     }
 
@@ -346,9 +354,12 @@ impl<'a> Legend<'a> {
         let scene = self.scene;
         let mut cuts = cuts::summary(scene);
         if self.counts.is_some() {
-            cuts = with_lead(&self.span(marks::CUT, ColourRole::Trouble), cuts);
+            for form in &mut cuts {
+                let lead = [self.span(marks::CUT, ColourRole::Trouble), Span::raw(" ")];
+                form.line.spans.splice(..0, lead);
+            }
         }
-        entries.add(Topic::Cuts, cuts);
+        entries.add_statement(Topic::Cuts, cuts);
         if let Some([from, to]) = scene.picked_link {
             let latency = scene.snapshot.run.simulation().network().typical(from, to);
             let latency = short_duration(latency);
@@ -374,7 +385,9 @@ impl<'a> Legend<'a> {
             } else {
                 Topic::Quorums
             };
-            entries.add(topic, self.scene.wall_labels());
+            let labels = self.scene.wall_labels().into_iter();
+            let forms = labels.map(|label| Statement::new(label, [Highlight::Partition]));
+            entries.add_statement(topic, forms.collect());
         }
         let (largest, others) = self.sides.groups.split_at(1);
         let firsts = others.iter().chain(largest).map(|side| side[0]);
@@ -434,6 +447,7 @@ impl<'a> Legend<'a> {
         entries.list.push(Entry {
             topic: Topic::Sides,
             rows: texts.into_iter().map(row).collect(),
+            items: vec![Highlight::Partition],
         });
     }
 
@@ -441,7 +455,7 @@ impl<'a> Legend<'a> {
     fn add_quorums(&self, entries: &mut Entries) {
         let quorums = self.quorums;
         for (operation, mark, verb, noun) in [
-            (quorums.write, marks::WRITE, "acknowledged", "the write"),
+            (quorums.write, marks::WRITE, "confirmed", "the write"),
             (quorums.read, marks::READ, "answered", "the read"),
         ] {
             let Some(operation) = operation else {
@@ -536,8 +550,9 @@ impl<'a> Legend<'a> {
                 let role = RoleLabel::of(role).name;
                 let mark = self.span(&role[..1], ColourRole::Selected);
                 let name = self.span(self.name(node), ColourRole::Text);
-                let words = with_lead(&self.span(role, ColourRole::Title), vec![name.into()]);
-                entries.add(Topic::Primary, with_lead(&mark, words));
+                let role = self.span(role, ColourRole::Title);
+                let spans = vec![mark, Span::raw(" "), role, Span::raw(" "), name];
+                entries.add(Topic::Primary, vec![spans.into()]);
             }
         }
         for (status, sign, word) in [
@@ -545,15 +560,12 @@ impl<'a> Legend<'a> {
             (NodeStatus::Frozen, 'z', "frozen"),
         ] {
             let nodes = scene.replicas.iter();
-            let count = nodes
-                .filter(|node| value_groups.statuses[node.index()] == status)
-                .count();
-            if count > 0 {
-                let text = format!("{sign} {count} {word}");
-                entries.add(
-                    Topic::Outages,
-                    vec![self.span(text, ColourRole::Trouble).into()],
-                );
+            let nodes = nodes.filter(|node| value_groups.statuses[node.index()] == status);
+            let items: Vec<_> = nodes.copied().map(Highlight::Outage).collect();
+            if !items.is_empty() {
+                let text = format!("{sign} {} {word}", items.len());
+                let count = Statement::new(self.span(text, ColourRole::Trouble), items);
+                entries.add_statement(Topic::Outages, vec![count]);
             }
         }
         if let Some(node) = scene.selected.filter(|node| scene.replicas.contains(node)) {
@@ -566,21 +578,15 @@ impl<'a> Legend<'a> {
     }
 }
 
-fn with_lead(lead: &Span<'static>, mut forms: Vec<Line<'static>>) -> Vec<Line<'static>> {
-    for form in &mut forms {
-        form.spans.splice(0..0, [lead.clone(), Span::raw(" ")]);
-    }
-    forms
-}
-
 /// Returns a bar that is to `width` columns as `count` is to `total`.
 fn bar(count: usize, total: usize, width: usize) -> String {
     let eighths = (8 * width * count).div_ceil(total.max(1));
     block::FULL.repeat(eighths / 8) + BAR_ENDS[eighths % 8]
 }
 
-/// Fills at most `limit` rows with as many entries as fit.
-fn packed(entries: &[Entry], width: u16, limit: usize) -> Vec<Line<'static>> {
+/// Fills at most `limit` rows with as many entries as fit. Returns the rows and their items.
+fn packed(entries: &[Entry], width: u16, limit: usize) -> (Vec<Line<'static>>, Vec<Highlight>) {
+    let mut items = Vec::new();
     let mut rows: Vec<Line<'static>> = Vec::new();
     for entry in entries {
         if let (Some(row), [line]) = (rows.last_mut(), &entry.rows[..])
@@ -593,13 +599,14 @@ fn packed(entries: &[Entry], width: u16, limit: usize) -> Vec<Line<'static>> {
         } else {
             break;
         }
+        items.extend(&entry.items);
     }
-    rows
+    (rows, items)
 }
 
 /// Arranges the most important entries in paragraphs, with blank rows between them as far as `rows`
-/// allows.
-fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
+/// allows. Returns the rows and their items.
+fn column(entries: Vec<Entry>, rows: usize) -> (Vec<Line<'static>>, Vec<Highlight>) {
     let mut blanks = rows;
     let mut kept = Vec::new();
     for entry in entries {
@@ -614,6 +621,7 @@ fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
     }
     kept.shared_sort_by_key(|entry| (entry.topic.paragraph(), entry.topic != Topic::EarlierSteps));
     let mut lines = Vec::new();
+    let mut items = Vec::new();
     let mut paragraph = None;
     for entry in kept {
         let previous = paragraph.replace(entry.topic.paragraph());
@@ -622,6 +630,7 @@ fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
             blanks -= 1;
         }
         lines.extend(entry.rows);
+        items.extend(entry.items);
     }
-    lines
+    (lines, items)
 }

@@ -14,6 +14,8 @@ use ratatui::{
     widgets::Widget,
 };
 
+use crate::drawn::{LargeWord, WordKind};
+
 /// The height of a capital letter, in pixels.
 const CAPITAL_HEIGHT: usize = 8;
 /// The height of a letter including its descender, in pixels.
@@ -207,26 +209,6 @@ pub(super) struct BlockLetters<'a> {
     pub(super) size: LetterSize,
     /// The letters are drawn in this style's foreground colour.
     pub(super) style: Style,
-}
-
-/// A word that has been drawn in block letters, which the cells do not hold as text.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LargeWord {
-    /// What the word stands for.
-    pub kind: WordKind,
-    /// The word itself.
-    pub text: String,
-    /// The area in whose middle the word stands.
-    pub area: Rect,
-}
-
-/// What a [`LargeWord`] stands for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum WordKind {
-    /// The value on a card, or the question mark that hides it.
-    Value,
-    /// The event on a band, such as `STALE`.
-    Verdict,
 }
 
 impl BlockLetters<'_> {

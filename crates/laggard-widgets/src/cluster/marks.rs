@@ -1,5 +1,6 @@
 //! The marks of replicas in a grid or a stack. The legend explains each by its shortest form.
 
+use laggard_live::{Highlight, Place};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::NodeId;
 use laggard_term::theme::{ColourRole, Styles};
@@ -8,7 +9,7 @@ use ratatui::{
     text::{Line, Span},
 };
 
-use super::{quorum::Quorums, scene::Scene, verdict::VerdictPlace};
+use super::{quorum::Quorums, scene::Scene};
 
 pub(super) const WRITE: &str = "W";
 pub(super) const READ: &str = "R";
@@ -21,21 +22,27 @@ pub(super) struct ReplicaMark {
     pub(super) forms: Vec<String>,
     /// The style of a mark that does not take the colours of its cell.
     pub(super) style: Option<Style>,
+    /// The item that each of the forms tells.
+    pub(super) item: Option<Highlight>,
 }
 
 impl ReplicaMark {
     pub(super) fn new(forms: &[&str], style: Option<Style>) -> Self {
         let forms = forms.iter().map(|form| (*form).to_owned()).collect();
-        Self { forms, style }
+        Self {
+            forms,
+            style,
+            item: None,
+        }
     }
 
     /// Returns the mark of a replica that has a verdict, for a cell that has no room for its banner.
     pub(super) fn of_verdict(scene: &Scene<'_>, node: NodeId) -> Option<Self> {
-        let banner = scene.verdict_at(VerdictPlace::Replica(node), scene.focus().key())?;
+        let banner = scene.verdict_at(Place::Replica(node), scene.focus().key())?;
         Some(Self::new(&[" ! ", "!"], Some(banner.style(scene.styles))))
     }
 
-    /// Returns the mark of a replica that has acknowledged the write or answered the read.
+    /// Returns the mark of a replica that has confirmed the write or answered the read.
     pub(super) fn of_quorums(
         quorums: &Quorums<'_>,
         node: NodeId,

@@ -20,6 +20,7 @@ mod traffic;
 pub(super) mod walls;
 pub(super) mod wire;
 
+use laggard_live::Highlight;
 use laggard_sim::SharedSort;
 use laggard_term::theme::ColourRole;
 use ratatui::{
@@ -89,12 +90,14 @@ impl Network<'_> {
         self.walls.draw_names(scene, self.wall_name_rows, surface);
         for wall in &layout.walls {
             surface.reserve(*wall);
+            scene.report_items([Highlight::Partition], *wall);
         }
         for wire in &self.wires {
             let cells = wire.route.cells();
             layout.links.push((wire.link.ends, cells));
             if let Some(mark) = labels::draw_fault(wire, scene.styles, surface) {
                 layout.cuts.push((wire.link.ends, mark));
+                scene.report_items([Highlight::Cut(wire.link.ends)], mark);
             }
         }
         for wire in &self.wires {

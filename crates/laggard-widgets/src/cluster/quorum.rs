@@ -1,8 +1,8 @@
-//! Draws quorums as banners. One is above the replicas that acknowledged the last write, and another
+//! Draws quorums as banners. One is above the replicas that confirmed the last write, and another
 //! is below the replicas that answered the following read. The read is fresh if the two quorums share
 //! a replica.
 
-use std::{cmp::Reverse, slice};
+use std::cmp::Reverse;
 
 use laggard_explain::sentences::possessive;
 use laggard_live::OutdatedReply;
@@ -16,7 +16,6 @@ use super::{
     banner::{Banner, Tone},
     key_view::find_version,
     placement::{Placement, row_along},
-    relevance::{is_outdated, own_operation, recent_operations},
     scene::{CardLabels, Scene},
 };
 
@@ -34,22 +33,21 @@ pub(super) struct Quorums<'a> {
 impl<'a> Quorums<'a> {
     /// Returns the operations that get banners. No operation gets a banner unless the write or
     /// the read needs several replicas.
-    pub(super) fn of(scene: &'a Scene<'_>) -> Self {
+    pub(super) fn of(scene: &Scene<'a>) -> Self {
         let snapshot = scene.snapshot;
         let protocol = &snapshot.view.settings.protocol;
         let has_quorums = protocol.has_no_leader() || protocol.has_primary();
-        if !has_quorums || scene.has_cache() || scene.shows_loss() {
+        if !has_quorums || scene.has_cache() || scene.highlights.has_loss {
             return Self::default();
         }
 
         let mut quorums = Self::default();
         // The banners of a workload would blink, so only the user's own operation gets one.
         let has_workload = snapshot.run.simulation().workload_running();
-        let own = own_operation(snapshot).map(|own| own.op);
-        let recent = recent_operations(slice::from_ref(scene.focus()));
-        for (_, operation) in
-            recent.filter(|(_, operation)| !has_workload || Some(operation.op) == own)
-        {
+        let own = snapshot.own_operation().map(|own| own.op);
+        let keys = [scene.focus().key()];
+        let recent = snapshot.followed_operations(&keys);
+        for operation in recent.filter(|operation| !has_workload || Some(operation.op) == own) {
             if !operation.act.is_read() {
                 quorums.write = Some(operation);
                 break;
@@ -72,11 +70,8 @@ impl<'a> Quorums<'a> {
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
         // Once the cards have changed, the banners no longer explain the answer.
-        let is_faded = |operation: &RunOperation| {
-            let contact = operation.contacts.last();
-            contact.is_some_and(|node| is_outdated(scene.focus(), operation, *node))
-        };
-        if quorums.read.or(quorums.write).is_some_and(is_faded) {
+        let last = quorums.read.or(quorums.write);
+        if last.is_some_and(|operation| snapshot.is_outdated(operation)) {
             return Self::default();
         }
         quorums
@@ -166,7 +161,7 @@ impl<'a> Quorums<'a> {
         let Some(write) = self.write else {
             return;
         };
-        let count = format!("{} acknowledged", answer_count(write));
+        let count = format!("{} confirmed", answer_count(write));
         let owner = possessive(&scene.snapshot.client_name(write.client));
         let mut forms = Vec::new();
         if let Some(names) = stand_ins(scene, write) {

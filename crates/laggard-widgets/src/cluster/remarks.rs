@@ -1,12 +1,13 @@
 //! The line that names what a row of cards cannot draw: sides without a card, and links without a
 //! wire of their own.
 
+use laggard_live::Highlight;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
-use ratatui::text::Line;
 
 use super::{cuts, network::links::Link, placement::Placement, scene::Scene};
+use crate::drawn::Statement;
 
 /// Returns the forms of the line, the longest first. `listed` are the links between `cards` that
 /// have no wire of their own. The list is empty if there is nothing to say.
@@ -14,7 +15,7 @@ pub(super) fn link_remarks<'a>(
     scene: &Scene<'_>,
     cards: &[Placement],
     listed: impl Iterator<Item = &'a Link> + Clone,
-) -> Vec<Line<'static>> {
+) -> Vec<Statement> {
     let has_card = |node: &NodeId| cards.iter().any(|card| card.node == *node);
     let has_unseen_cut = listed.clone().any(Link::is_cut)
         || scene
@@ -37,22 +38,23 @@ pub(super) fn link_remarks<'a>(
     let mut forms = Vec::new();
     for count in (1..=topics.len()).rev() {
         for long in (0..=count).rev() {
-            let mut line = Line::default();
+            let mut joined = Statement::default();
             for (index, topic) in topics[..count].iter().enumerate() {
                 if index > 0 {
-                    line.push_span("   ");
+                    joined.line.push_span("   ");
                 }
                 let form = if index < long { 0 } else { topic.len() - 1 };
-                line.extend(topic[form].spans.iter().cloned());
+                joined.line.extend(topic[form].line.spans.iter().cloned());
+                joined.items.extend(&topic[form].items);
             }
-            forms.push(line);
+            forms.push(joined);
         }
     }
     forms
 }
 
 /// Names the replicas on the sides that have no card.
-fn unseen_sides(scene: &Scene<'_>, cards: &[Placement]) -> Vec<Line<'static>> {
+fn unseen_sides(scene: &Scene<'_>, cards: &[Placement]) -> Vec<Statement> {
     let is_unseen = |node: &&NodeId| {
         cards
             .iter()
@@ -67,37 +69,33 @@ fn unseen_sides(scene: &Scene<'_>, cards: &[Placement]) -> Vec<Line<'static>> {
     }
     let line = |who| {
         let text = format!("PARTITION cuts off {who}");
-        Line::from(scene.styles.span(text, ColourRole::Trouble))
+        Statement::new(
+            scene.styles.span(text, ColourRole::Trouble),
+            [Highlight::Partition],
+        )
     };
     vec![line(names.join(", ")), line(names.len().to_string())]
 }
 
-fn picked_link<'a>(
-    scene: &Scene<'_>,
-    listed: impl Iterator<Item = &'a Link>,
-) -> Vec<Line<'static>> {
-    let line = |link| {
-        Line::from(
-            scene
-                .styles
-                .span(link_text(scene, link), ColourRole::Accent),
-        )
+fn picked_link<'a>(scene: &Scene<'_>, listed: impl Iterator<Item = &'a Link>) -> Vec<Statement> {
+    let span = |link| {
+        scene
+            .styles
+            .span(link_text(scene, link), ColourRole::Accent)
     };
+    let line = |link| Statement::new(span(link), []);
     listed.filter(|link| link.is_picked).map(line).collect()
 }
 
 /// Names the links whose latency differs from that of the wire which they share.
-fn changed_links<'a>(
-    scene: &Scene<'_>,
-    listed: impl Iterator<Item = &'a Link>,
-) -> Vec<Line<'static>> {
+fn changed_links<'a>(scene: &Scene<'_>, listed: impl Iterator<Item = &'a Link>) -> Vec<Statement> {
     let changed = listed.filter(|link| link.is_worth_listing());
     let texts: Vec<String> = changed.map(|link| link_text(scene, link)).collect();
     if texts.is_empty() {
         return Vec::new();
     }
     let count = pluralize(texts.len() as u64, "unusual link");
-    let line = |text| Line::from(scene.styles.span(text, ColourRole::Text));
+    let line = |text| Statement::new(scene.styles.span(text, ColourRole::Text), []);
     vec![line(texts.join(", ")), line(count)]
 }
 

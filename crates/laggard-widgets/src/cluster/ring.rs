@@ -10,6 +10,7 @@
 //! A key falls on the ring at `▲`. From there its line leads to its owners `●`, and to a replica
 //! that is about to own it, `○`.
 
+use laggard_live::Highlight;
 use laggard_sim::{
     KeyId, NodeId, RingView, TransferKind,
     scenario::{MoveKind, ScriptStep, StepAction},
@@ -158,6 +159,9 @@ impl<'a> KeyRing<'a> {
                 styles.span(shaft + "►", ColourRole::Border),
             );
             let area = Rect { y, ..*stop };
+            if !scene.snapshot.view.is_up(node) {
+                scene.report_items([Highlight::Outage(node)], area);
+            }
             places.push(Placement { node, area });
         }
         places

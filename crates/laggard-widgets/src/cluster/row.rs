@@ -16,6 +16,7 @@
 
 mod low;
 
+use laggard_live::{Highlight, Place};
 use laggard_sim::{NodeId, data::Value};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
@@ -30,7 +31,7 @@ use super::{
     anomaly_steps::AnomalySteps,
     banner::{Banner, LETTERED_HEIGHT, Tone},
     below_cards::{Above, BelowCards},
-    canvas::{Canvas, first_fitting, middle},
+    canvas::{Canvas, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
     counter_sums::has_counters,
     network::{
@@ -47,10 +48,13 @@ use super::{
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
-    verdict::{Verdict, VerdictPlace},
+    verdict::Verdict,
     zones::draw_boxes,
 };
-use crate::spacing::{RowBudget, row_if, split_top};
+use crate::{
+    drawn::{Drawn, Statement},
+    spacing::{RowBudget, row_if, split_top},
+};
 
 const MIN_CARD_WIDTH: u16 = 11;
 /// The maximum width of a card. It keeps a lone card from being wider than a card in a two-replica
@@ -395,8 +399,9 @@ impl<'a> CardRow<'a> {
                 areas.below.bottom() - top.y,
             ),
         };
-        let clients = draw_clients(scene, anchors, &walls, client_rows, buffer);
-        self.draw_anomaly_steps(&clients, anchors, client_rows, buffer);
+        let (clients, client_lines) = draw_clients(scene, anchors, &walls, client_rows, buffer);
+        let steps = self.draw_anomaly_steps(&clients, anchors, client_rows, buffer);
+        scene.report(steps.unwrap_or(client_lines));
         self.draw_balancer(&clients, anchors, areas.balancer, buffer);
 
         for place in self.sliding(areas.names) {
@@ -428,7 +433,7 @@ impl<'a> CardRow<'a> {
         {
             labels.extend(verdict.subject_label(scene.snapshot));
             let band = below.layers.verdict;
-            scene.note_large_words(verdict.banner.draw_word(band, scene.styles, buffer));
+            scene.report(verdict.banner.draw_word(band, scene.styles, buffer));
         }
         let faces = draw_printed_lines(
             scene.snapshot,
@@ -444,7 +449,7 @@ impl<'a> CardRow<'a> {
             quorums.draw_read(scene, &self.columns, areas.below.y, buffer);
         }
         if let Some(banner) = stray_verdict {
-            banner.draw(areas.stems, scene.styles, buffer);
+            scene.report(banner.draw(areas.stems, scene.styles, buffer));
         }
         places.extend(self.in_rows(areas.names.union(areas.cards)));
         places
@@ -457,19 +462,15 @@ impl<'a> CardRow<'a> {
         anchors: &[Placement],
         area: Rect,
         buffer: &mut Buffer,
-    ) {
+    ) -> Option<Drawn> {
         let scene = self.scene;
-        let Some(anomaly) = AnomalySteps::of(scene) else {
-            return;
-        };
+        let anomaly = AnomalySteps::of(scene)?;
         let has_line = |op| lines.iter().any(|line| line.operation == Some(op));
         if !anomaly.is_long() && anomaly.steps.iter().all(|step| has_line(step.operation)) {
-            return;
+            return None;
         }
         let rows = anomaly.rows(area.as_size(), scene.styles);
-        let Some(width) = rows.iter().map(Line::width).max() else {
-            return;
-        };
+        let width = rows.iter().map(Line::width).max()?;
         Clear.render(area, buffer);
         let mut canvas = Canvas::new(area, buffer);
         let x = canvas.centred_on(
@@ -479,14 +480,18 @@ impl<'a> CardRow<'a> {
         for (y, row) in (area.y..).zip(rows) {
             canvas.put(x, y, row);
         }
+        let mut drawn = Drawn::default();
+        let last = anomaly.steps.last()?;
+        drawn.add([Highlight::Operation(last.operation)], area);
+        Some(drawn)
     }
 
     /// Returns the newest verdict if only a band across the screen has room for its block letters.
     /// While the user changes a link, the wires need the rows.
-    fn verdict_to_enlarge(&self, card_height: u16) -> Option<&Verdict> {
+    fn verdict_to_enlarge(&self, card_height: u16) -> Option<&Verdict<'a>> {
         let scene = self.scene;
         let verdict = scene.verdicts.first()?;
-        let is_here = |column: &Placement| verdict.place == VerdictPlace::Replica(column.node);
+        let is_here = |column: &Placement| verdict.place == Place::Replica(column.node);
         let card = self.columns.iter().find(|column| is_here(column))?;
         let has_letters = |width| verdict.banner.has_letters_within(width, scene.styles);
         // A verdict takes at most half of the rows that its key has on a card.
@@ -499,14 +504,14 @@ impl<'a> CardRow<'a> {
     /// strip.
     fn verdict_without_card(&self) -> Option<Banner> {
         let verdict = self.scene.verdicts.first()?;
-        let VerdictPlace::Replica(node) = verdict.place else {
+        let Place::Replica(node) = verdict.place else {
             return None;
         };
         if self.columns.iter().any(|column| column.node == node) {
             return None;
         }
         let name = self.scene.snapshot.view.replica_name(node);
-        let mut banner = verdict.banner.clone();
+        let mut banner = verdict.banner.standing_alone();
         banner
             .forms
             .insert(0, format!("{} at {name}", banner.forms[0]));
@@ -553,8 +558,9 @@ impl<'a> CardRow<'a> {
         let layers = below.layers;
         draw_boxes(scene, zones, areas.zones.union(layers.box_end), buffer);
         below.draw_details(scene, buffer);
-        if let Some(line) = first_fitting(below.remarks, layers.remarks.width) {
-            line.render(layers.remarks, buffer);
+        if let Some(remarks) = Statement::first_fitting(below.remarks, layers.remarks.width) {
+            remarks.line.render(layers.remarks, buffer);
+            scene.report_items(remarks.items, layers.remarks);
         }
         if !layers.sides.is_empty() {
             self.draw_sides(layers.sides.y, buffer);
@@ -680,7 +686,8 @@ impl<'a> CardRow<'a> {
     }
 }
 
-/// Draws the clients of `cards`, each on its side of the walls. Returns the lines that had room.
+/// Draws the clients of `cards`, each on its side of the walls. Returns the lines that had room, and
+/// what they tell.
 ///
 /// If the latest operation does not fit between two walls, it is drawn across them.
 fn draw_clients(
@@ -689,7 +696,7 @@ fn draw_clients(
     walls: &Walls,
     area: Rect,
     buffer: &mut Buffer,
-) -> Vec<ClientLine> {
+) -> (Vec<ClientLine>, Drawn) {
     let mut anchored = Vec::new();
     let mut waiting_mark = None;
     for line in &scene.clients {
@@ -724,19 +731,21 @@ fn draw_clients(
         sides = vec![area];
     }
 
-    let mut drawn = Vec::new();
+    let mut lines = Vec::new();
+    let mut drawn = Drawn::default();
     for side in sides {
         let here: Vec<AnchoredLine<'_>> = anchored
             .extract_if(.., |line| contains(&side, line.anchor()))
             .collect();
-        let count = draw_lines(&mut Canvas::new(side, buffer), &here, scene.styles);
-        drawn.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
+        let (count, items) = draw_lines(&mut Canvas::new(side, buffer), &here, scene.styles);
+        drawn.add(items, side);
+        lines.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
     }
     // Where another client has the row, the acting one stands beside that one's stem.
     if let Some((mark, x)) = waiting_mark {
         Canvas::new(area, buffer).put_if_free(x, area.y + 1, mark);
     }
-    drawn
+    (lines, drawn)
 }
 
 fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {

@@ -6,10 +6,9 @@ use std::{
 };
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::Snapshot;
+use laggard_live::{Highlight, Highlights, Place, Snapshot};
 use laggard_sim::{
     KeyId, NodeId, SharedSort, SimDuration,
-    net::PartitionShape,
     protocol::{RoleKind, chain::ChainPosition},
 };
 use laggard_term::{
@@ -28,17 +27,13 @@ use super::{
     fork::Fork,
     key_rows::KeyRows,
     key_view::KeyView,
-    letters::LargeWord,
     logs::ReplicaLogs,
     placement::Placement,
-    regions::Regions,
     slide::Slide,
-    verdict::{Verdict, VerdictPlace, verdicts},
+    verdict::Verdict,
 };
 use crate::{
-    members::{membership_words, present_replicas, waits_for_copy},
-    outage_label::OutageLabel,
-    role_label::RoleLabel,
+    drawn::Drawn, members::membership_words, outage_label::OutageLabel, role_label::RoleLabel,
 };
 
 /// In a larger cluster only the owners of the key get cards, provided that there are at most this
@@ -65,6 +60,7 @@ pub(super) struct SceneOptions {
     pub(super) picked_link: Option<[NodeId; 2]>,
     pub(super) reserved_rows: u16,
     pub(super) slide: Option<Slide>,
+    pub(super) is_low: bool,
 }
 
 pub(super) struct Scene<'a> {
@@ -74,6 +70,8 @@ pub(super) struct Scene<'a> {
     /// The ends of the link that the user is changing.
     pub(super) picked_link: Option<[NodeId; 2]>,
     pub(super) slide: Option<Slide>,
+    /// True above another tab, where a cache has no steps.
+    pub(super) is_low: bool,
     /// The rows at the bottom of the area that the cards must do without.
     reserved_rows: u16,
     /// The groups of replicas between which walls stand.
@@ -87,14 +85,14 @@ pub(super) struct Scene<'a> {
     pub(super) clients: Vec<ClientLine>,
     pub(super) chips: Vec<Chip>,
     pub(super) fork: Option<Fork<'a>>,
-    /// The anomalies that get a banner, the newest first.
-    pub(super) verdicts: Vec<Verdict>,
-    pub(super) regions: Regions,
+    pub(super) highlights: &'a Highlights,
+    /// The verdicts and alarms that belong on the cards of the shown keys, the newest first.
+    pub(super) verdicts: Vec<Verdict<'a>>,
     pub(super) acting: Option<ActingClient>,
     /// The keys that the cards have had room for. It is empty until cards are drawn.
     pub(super) drawn_keys: RefCell<Vec<KeyId>>,
-    /// The values and verdicts that have been drawn in block letters.
-    pub(super) large_words: RefCell<Vec<LargeWord>>,
+    /// What has been drawn so far.
+    pub(super) drawn: RefCell<Drawn>,
 }
 
 impl<'a> Scene<'a> {
@@ -104,13 +102,14 @@ impl<'a> Scene<'a> {
         } else {
             options.keys
         };
-        let replicas = present_replicas(snapshot);
+        let replicas = snapshot.present_replicas();
         let mut scene = Self {
             snapshot,
             styles,
             selected: options.selected,
             picked_link: options.picked_link,
             slide: options.slide,
+            is_low: options.is_low,
             reserved_rows: options.reserved_rows,
             wall_sides: snapshot.view.divide_by_walls(&replicas),
             replicas,
@@ -118,18 +117,21 @@ impl<'a> Scene<'a> {
             views: key_views(snapshot, &keys),
             acting: options.acting,
             drawn_keys: RefCell::default(),
-            large_words: RefCell::default(),
+            drawn: RefCell::default(),
             clients: Vec::new(),
             chips: Vec::new(),
             fork: None,
             verdicts: Vec::new(),
-            regions: Regions::default(),
+            highlights: snapshot.highlights(),
         };
-        scene.verdicts = verdicts(&scene.views, scene.focus());
-        scene.regions = Regions::new(&scene.views, &scene.verdicts);
+        let announcements = scene.highlights.announcements.iter();
+        let of_shown_keys = announcements.filter(|it| scene.view_of(it.key).is_some());
+        scene.verdicts = of_shown_keys
+            .filter_map(|announcement| Verdict::of(announcement, snapshot))
+            .collect();
         if !scene.has_cache() {
             let acting = scene.acting.as_ref();
-            scene.clients = client_lines(&scene.views, &scene.regions, acting, styles);
+            scene.clients = client_lines(&scene.views, scene.highlights, acting, styles);
         }
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
@@ -145,11 +147,12 @@ impl<'a> Scene<'a> {
 
     /// Returns the view of the key that the user has chosen, or else of the first one.
     pub(super) fn focus(&self) -> &KeyView {
-        let focus = self
-            .views
-            .iter()
-            .find(|view| view.key() == self.snapshot.focus.key);
+        let focus = self.view_of(self.snapshot.focus.key);
         focus.unwrap_or(&self.views[0])
+    }
+
+    fn view_of(&self, key: KeyId) -> Option<&KeyView> {
+        self.views.iter().find(|view| view.key() == key)
     }
 
     /// Returns the logs for these cards, which must be in one row, or `None` if no logs are shown.
@@ -201,10 +204,6 @@ impl<'a> Scene<'a> {
         }
     }
 
-    pub(super) fn is_drawn(&self, node: NodeId) -> bool {
-        self.replicas.binary_search(&node).is_ok()
-    }
-
     /// Returns true if a workload is running, so that single messages cannot be followed.
     pub(super) fn is_busy(&self) -> bool {
         self.snapshot.has_fast_workload()
@@ -243,25 +242,20 @@ impl<'a> Scene<'a> {
     }
 
     /// Returns the banner of the newest verdict at a place.
-    pub(super) fn verdict_at(&self, place: VerdictPlace, key: KeyId) -> Option<Banner> {
+    pub(super) fn verdict_at(&self, place: Place, key: KeyId) -> Option<Banner> {
         let mut verdicts = self.verdicts.iter();
         let verdict = verdicts.find(|verdict| verdict.place == place && verdict.key == key)?;
         Some(verdict.banner.clone())
-    }
-
-    /// Returns true if a lost write is announced. The quorums and suspicions that led to it are over.
-    pub(super) fn shows_loss(&self) -> bool {
-        self.verdicts.iter().any(|verdict| verdict.is_loss)
     }
 
     /// Returns one key of a replica's card, with its verdict or else its `label`. A label that is an
     /// event stands for the verdict.
     fn card(&self, view: &KeyView, node: NodeId, label: Option<&Banner>) -> Card {
         let mut card = view.card(node, self.styles);
-        card.banner = self.verdict_at(VerdictPlace::Replica(node), view.key());
+        card.banner = self.verdict_at(Place::Replica(node), view.key());
         if card.banner.is_none() {
             card.banner = label.cloned();
-            if !self.shows_loss() && view.key() == self.focus().key() {
+            if !self.highlights.has_loss && view.key() == self.focus().key() {
                 card.badges.extend(view.suspicion(node, self.styles));
             }
         } else {
@@ -301,20 +295,12 @@ impl<'a> Scene<'a> {
     /// Returns the ends of each single link that is cut, the lower id first. A link counts once,
     /// whether it is cut in one direction or in both.
     pub(super) fn cut_links(&self) -> BTreeSet<[NodeId; 2]> {
-        let mut links = BTreeSet::new();
-        for partition in &self.snapshot.view.partitions {
-            let (one, other) = match partition.shape {
-                PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
-                PartitionShape::Groups(_)
-                | PartitionShape::GroupsWithClients { .. }
-                | PartitionShape::Isolate(_)
-                | PartitionShape::Clients(_) => continue,
-            };
-            if self.is_drawn(one) && self.is_drawn(other) {
-                links.insert([one.min(other), one.max(other)]);
-            }
-        }
-        links
+        let items = self.highlights.items.iter();
+        let cuts = items.filter_map(|item| match item {
+            Highlight::Cut(ends) => Some(*ends),
+            _ => None,
+        });
+        cuts.collect()
     }
 
     /// Returns the forms of a chip with its sender, the longest first.
@@ -379,13 +365,19 @@ impl<'a> Scene<'a> {
                 });
             self.card(view, node, label)
         };
-        self.note_large_words(rows.draw(&areas, least_width, card_at, buffer));
+        self.report(rows.draw(&areas, least_width, card_at, buffer));
         self.drawn_keys
             .replace(rows.views.iter().map(KeyView::key).collect());
     }
 
-    pub(super) fn note_large_words(&self, words: impl IntoIterator<Item = LargeWord>) {
-        self.large_words.borrow_mut().extend(words);
+    /// Adds what a part of the picture has drawn.
+    pub(super) fn report(&self, drawn: Drawn) {
+        self.drawn.borrow_mut().merge(drawn);
+    }
+
+    /// Notes that `items` can be read in `area`.
+    pub(super) fn report_items(&self, items: impl IntoIterator<Item = Highlight>, area: Rect) {
+        self.drawn.borrow_mut().add(items, area);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
@@ -420,6 +412,9 @@ impl<'a> Scene<'a> {
         }
         let free = area.width.saturating_sub(cells(name.width() + 1));
         name.render(area, buffer);
+        if first_fitting(self.fault(node), free).is_some() {
+            self.report_items([Highlight::Outage(node)], area);
+        }
         if let Some(remark) = first_fitting(forms, free) {
             // Narrow cards are only one column apart, so the remark could be read with the next name.
             let has_margin = area.width <= NARROW_CARD_WIDTH && cells(remark.width()) < free;
@@ -452,7 +447,7 @@ impl<'a> Scene<'a> {
     fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
         let replica = self.snapshot.view.replica(node);
         // The database of a new SQL server starts only when it has its copy. That is no fault.
-        let is_starting = self.snapshot.view.is_up(node) && waits_for_copy(self.snapshot, node);
+        let is_starting = self.snapshot.view.is_up(node) && self.snapshot.waits_for_copy(node);
         if is_starting {
             return Vec::new();
         }

@@ -1,6 +1,7 @@
 //! Arranges the cards of a narrow screen one below the other, with wires on their right and a
 //! [`Legend`] below.
 
+use laggard_live::Highlight;
 use laggard_sim::{NodeId, SharedSort};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -157,6 +158,8 @@ impl<'a> CardStack<'a> {
         let Rect { x, width, .. } = self.area;
         let wall = "━".repeat(width.into());
         canvas.put(x, y, self.scene.styles.span(wall, ColourRole::Trouble));
+        self.scene
+            .report_items([Highlight::Partition], Rect::new(x, y, width, 1));
         if let Some(mut label) = first_fitting(self.scene.wall_labels(), width) {
             label.push_span(" ");
             canvas.put(x, y, label);
@@ -168,11 +171,16 @@ impl<'a> CardStack<'a> {
         let Some(card) = self.cards.iter().find(|card| card.node == client.node) else {
             return false;
         };
-        client.whole_forms().iter().skip(1).any(|form| {
-            let line = without_fills(form.clone(), self.scene.styles);
+        let [brief, bare, _] = client.named_forms();
+        for form in [brief, bare] {
+            let line = without_fills(form.line, self.scene.styles);
             let x = card.area.right().saturating_sub(cells(line.width()));
-            canvas.put_if_free(x, card.area.y, &line)
-        })
+            if canvas.put_if_free(x, card.area.y, &line) {
+                self.scene.report_items(form.items, card.area);
+                return true;
+            }
+        }
+        false
     }
 
     /// Draws the next message for each card beside it, if there are too many for wires.

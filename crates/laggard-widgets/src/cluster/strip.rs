@@ -1,5 +1,6 @@
 //! A strip of all replicas in ring order, for a key that only a few of them own.
 
+use laggard_live::Highlight;
 use laggard_sim::{NodeId, SharedSort};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -46,7 +47,11 @@ impl Widget for Strip<'_> {
                 scene.selected == Some(place.node),
             )
         });
-        for place in &places {
+        for (index, place) in places.iter().enumerate() {
+            let is_covered = places[index + 1..].iter().any(|it| it.area == place.area);
+            if !is_covered && !scene.snapshot.view.is_up(place.node) {
+                scene.report_items([Highlight::Outage(place.node)], place.area);
+            }
             let (text, style) = replica_cell(scene, place.node, place.area.width);
             let cell = place.area.intersection(area);
             Line::styled(text, style).centered().render(cell, buffer);

@@ -268,7 +268,12 @@ impl Scene<'_> {
                 form.content = format!(" {}:{}", self.name(client), form.content).into();
             }
         }
-        let x = sender.unwrap_or(self.columns.list[0].1);
+        // Anywhere else, the note would seem to be about a replica that the client has not asked.
+        let requests = self.diagram.arrows.iter().rev();
+        let mut requests = requests.filter(|arrow| arrow.from == client && arrow.leaves <= row);
+        let x = sender
+            .or_else(|| requests.find_map(|arrow| self.columns.x(arrow.to)))
+            .unwrap_or(self.columns.list[0].1);
         Note {
             x,
             y,

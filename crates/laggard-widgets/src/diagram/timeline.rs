@@ -4,16 +4,17 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{
-    Snapshot,
-    diagram::{Actor, ClockedEvent, Diagram, RunDiagram, Selection},
+    Highlight, Snapshot,
+    diagram::{Actor, ClockedEvent, Diagram, Presence, RunDiagram, Selection},
 };
+use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{NodeId, SimTime, data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
-use super::{DiagramPicture, Emphasis, words::Words};
-use crate::cluster::ValueLabels;
+use super::{DiagramLayout, DiagramPicture, Emphasis, words::Words};
+use crate::{cluster::ValueLabels, drawn::Drawn};
 
 /// With fewer columns for each replica and cache, the ribbons take the place of the diagram.
 const MIN_COLUMNS: usize = 6;
@@ -149,6 +150,88 @@ impl Timeline {
         }
         by_user.or((snapshot.playhead.is_in_past() || self.shows_causes).then_some(last))
     }
+}
+
+impl DiagramLayout {
+    /// Returns what the rows in view tell of the present of the run.
+    pub fn drawn(&self, snapshot: &Snapshot) -> Drawn {
+        let diagram = &self.diagram;
+        let past = diagram.rows_until(snapshot.run.position());
+        let mut drawn = Drawn::default();
+        for &(area, index) in self.rows.iter().filter(|(_, index)| *index < past) {
+            let row = &diagram.rows[index];
+            let operation = |op| snapshot.operations.operation(op);
+            let request = row.request.and_then(operation);
+            let waiting = request.filter(|it| it.answer.is_none()).map(|it| it.op);
+            if self.texts.iter().any(|(at, _)| at.y == area.y) {
+                drawn.add(row.outcome_of.or(waiting).map(Highlight::Operation), area);
+            }
+            if let Some(op) = row.outcome_of
+                && let Some(verdict) = snapshot.highlights().verdict_on(op)
+                && self.has_badge(area.y, verdict.word())
+            {
+                drawn.add([Highlight::Verdict(op)], area);
+            }
+            if row.banner.is_some() && !self.has_clipped_text(area.y) {
+                drawn.add(cuts_begun_in(row.position.step, snapshot), area);
+            }
+            if index + 1 < past {
+                continue;
+            }
+            // A label may cover a wall in one row.
+            let names = self.lifelines.first().map_or(area, |(_, name, _)| *name);
+            if !row.state.walls.is_empty() {
+                drawn.add([Highlight::Partition], area.union(names));
+            }
+            drawn.add(self.outages(index), area.union(names));
+        }
+        drawn
+    }
+
+    /// Returns the outages that stand in the row `now`, and whose beginning is in view. A dashed lifeline
+    /// alone does not say what has happened.
+    fn outages(&self, now: usize) -> impl Iterator<Item = Highlight> {
+        let rows = &self.diagram.rows;
+        let is_down = |actor: Actor, index: usize| {
+            let mut actors = rows[index].state.actors.iter();
+            actors.any(|(other, state)| *other == actor && state.presence == Presence::Down)
+        };
+        self.lifelines.iter().filter_map(move |&(actor, ..)| {
+            let begin = (0..=now)
+                .rev()
+                .take_while(|it| is_down(actor, *it))
+                .last()?;
+            self.rows.iter().find(|(_, index)| *index == begin)?;
+            match actor {
+                Actor::Replica(node) => Some(Highlight::Outage(node)),
+                Actor::Cache(cache) => Some(Highlight::CacheOutage(cache)),
+                Actor::Client(_) | Actor::Process(_) => None,
+            }
+        })
+    }
+
+    fn has_clipped_text(&self, y: u16) -> bool {
+        let mut texts = self.texts.iter();
+        texts.any(|(at, text)| at.y == y && text.trim_end().ends_with('…'))
+    }
+
+    /// Returns true if the badge of a verdict has found room in the row `y`.
+    fn has_badge(&self, y: u16, word: &str) -> bool {
+        let mut texts = self.texts.iter();
+        texts.any(|(at, text)| at.y == y && text.trim_end().ends_with(word))
+    }
+}
+
+/// Returns the items of the partition that began in `step`, if it still stands.
+fn cuts_begun_in(step: u64, snapshot: &Snapshot) -> Vec<Highlight> {
+    let stands = |id| snapshot.view.partitions.iter().any(|it| it.id == id);
+    let faults = snapshot.operations.faults.iter().rev();
+    let mut in_step = faults.filter(|fault| fault.position.position.step == step);
+    let cuts = in_step.find_map(|fault| match &fault.kind {
+        FaultKind::Partition { id, shape, .. } if stands(*id) => Some(snapshot.faults_of(shape)),
+        _ => None,
+    });
+    cuts.unwrap_or_default()
 }
 
 /// Returns the events of a diagram that shows clocks. They are unknown once its beginning is forgotten.

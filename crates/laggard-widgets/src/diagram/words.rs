@@ -16,6 +16,7 @@ use crate::cluster::{ValueLabels, colour_of};
 const MAX_KEY_WIDTH: usize = 10;
 /// The columns of a value in a label, in the order in which they are tried.
 const VALUE_WIDTHS: [usize; 3] = [24, 14, 8];
+const NOTHING: &str = "nothing";
 
 /// Puts the values of the shown keys into words.
 #[derive(Default)]
@@ -59,7 +60,8 @@ impl Words {
     pub(super) fn values(&self, content: &Content, width: usize, absent: &str) -> String {
         let text = match content.values.as_deref() {
             None => absent.to_owned(),
-            Some([]) => "nothing".to_owned(),
+            Some([]) if width < NOTHING.len() => "-".to_owned(),
+            Some([]) => NOTHING.to_owned(),
             Some(values) => join(
                 values.iter().map(|value| self.value(content.key, value)),
                 "|",

@@ -16,7 +16,7 @@ mod orders;
 use std::ops::Range;
 
 use laggard_history::models::{Order, Scope};
-use laggard_live::{Snapshot, class::participants::OperationBar};
+use laggard_live::{Highlight, Snapshot, VerdictKind, class::participants::OperationBar};
 use laggard_run::{
     check::run_history::RunOperation,
     script::{LessonPrompt, submitted},
@@ -40,7 +40,7 @@ use crate::lanes::{
     bar::{self, Bar, Form, POINT},
     columns::{gap_to, points, spread},
     lane::{Lane, lanes},
-    verdict::Verdict,
+    verdict::{Verdict, failure_word},
 };
 
 const MAX_BARS: usize = 16;
@@ -183,13 +183,14 @@ fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<S
     (!values.is_empty()).then(|| format!("At first, {values}."))
 }
 
-/// Returns the picture of as many of the `latest` operations as fit `area`.
+/// Returns the picture of as many of the `latest` operations as fit `area`, and the items that it
+/// tells.
 pub(super) fn lines(
     snapshot: &Snapshot,
     latest: &[&RunOperation],
     styles: Styles<'_>,
     area: Rect,
-) -> Option<Vec<Line<'static>>> {
+) -> Option<(Vec<Line<'static>>, Vec<Highlight>)> {
     let mut chart = (0..latest.len()).find_map(|first| {
         let mut forms = FORMS.into_iter();
         forms.find_map(|form| Chart::new(snapshot, styles, &latest[first..], form, area))
@@ -204,7 +205,7 @@ pub(super) fn lines(
             chart.list_orders(&orders);
         }
     }
-    Some(chart.lines())
+    Some((chart.lines(), chart.items()))
 }
 
 /// Some operations, arranged in an area that they fit.
@@ -363,10 +364,7 @@ impl<'a> Chart<'a> {
 
     fn captions(&self, lane: &Lane) -> Line<'static> {
         let mut row = Line::default();
-        for (place, &index) in lane.bars.iter().enumerate() {
-            let start = self.columns[index].start;
-            let next = lane.bars.get(place + 1);
-            let end = next.map_or(self.width, |next| self.columns[*next].start - 1);
+        for (index, Range { start, end }) in self.caption_columns(lane) {
             row += gap_to(start, &row, " ");
             let bar = &self.bars[index];
             // No room is kept for the verdict, so that no bar moves when a question is answered.
@@ -374,6 +372,30 @@ impl<'a> Chart<'a> {
             row.extend(bar.caption(verdict.as_ref(), end - start, self.styles));
         }
         row
+    }
+
+    /// Returns the index of each bar of a lane, with the columns that its caption may take.
+    fn caption_columns(&self, lane: &Lane) -> impl Iterator<Item = (usize, Range<usize>)> {
+        lane.bars.iter().enumerate().map(|(place, &index)| {
+            let next = lane.bars.get(place + 1);
+            let end = next.map_or(self.width, |next| self.columns[*next].start - 1);
+            (index, self.columns[index].start..end)
+        })
+    }
+
+    /// Returns the operations, and the verdicts that have room in their captions.
+    fn items(&self) -> Vec<Highlight> {
+        let mut items = Vec::new();
+        for (index, columns) in self.lanes.iter().flat_map(|it| self.caption_columns(it)) {
+            let operation = self.operations[index];
+            items.push(Highlight::Operation(operation.op));
+            let word = verdict(self.snapshot, operation).map(|verdict| verdict.word);
+            let word = word.as_deref().or(failure_word(operation));
+            if self.form != Form::Flat && word.is_some_and(|word| word.width() <= columns.len()) {
+                items.push(Highlight::Verdict(operation.op));
+            }
+        }
+        items
     }
 
     fn bars_of(&self, lane: &Lane) -> Line<'static> {
@@ -437,10 +459,9 @@ fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<Verdict> {
     let mut coming = snapshot.scenario.script.iter().skip(step);
     let prompt = coming.find_map(LessonPrompt::of);
     if matches!(prompt, Some(LessonPrompt::Question { .. })) {
-        None
-    } else if operation.act.is_read() {
-        Verdict::of(snapshot, operation)
-    } else {
-        Verdict::of_loss(snapshot, operation)
+        return None;
     }
+    let kind = snapshot.verdict_on(operation)?.kind;
+    let is_shown = operation.act.is_read() || matches!(kind, VerdictKind::Lost(_));
+    is_shown.then(|| Verdict::new(&kind, snapshot))
 }

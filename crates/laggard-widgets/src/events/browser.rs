@@ -141,6 +141,7 @@ fn matches_word(word: &str, row: &TableRow) -> bool {
             let key = row.key.to_lowercase();
             key == value || key.trim_matches('"').starts_with(value)
         }
+        None if word == "stale" && row.is_stale => true,
         Some(_) | None => row.cells.iter().any(|cell| {
             let text: String = cell.iter().map(|(text, _)| text.as_str()).collect();
             text.to_lowercase().contains(word)

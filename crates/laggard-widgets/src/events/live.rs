@@ -30,7 +30,6 @@ use super::{
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated},
     sentence::is_routine,
 };
-use crate::failure::WRONG;
 
 /// A row shows at most this many siblings of an answer.
 const MAX_SIBLINGS: usize = 4;
@@ -149,7 +148,8 @@ impl<'a> RunRows<'a> {
         &self.columns
     }
 
-    fn operation(&self, index: usize) -> Option<&'a RunOperation> {
+    /// Returns the operation of a row, or `None` for the row of an event.
+    pub(super) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
         match self.rows.get(index)?.subject {
             Subject::Operation(operation) => Some(operation),
             Subject::Event(_) | Subject::Folded(_) => None,
@@ -212,6 +212,7 @@ impl<'a> RunRows<'a> {
         if self.snapshot.script.has_question() && has_succeeded(operation) {
             return Routine.saying("OK");
         }
+        let verdict = self.snapshot.verdict_on(operation).map(|it| it.kind);
         if self.anomalies.lost(operation.op) {
             let how = match self.snapshot.findings.write_outcomes.get(&operation.op) {
                 Some(WriteOutcome::RolledBack) => "LOST: rolled back",
@@ -238,25 +239,23 @@ impl<'a> RunRows<'a> {
             None => String::new(),
         };
 
+        if let Some(kind) = verdict.filter(|kind| kind.is_trouble() && has_succeeded(operation)) {
+            let guarantee = match &kind {
+                laggard_live::VerdictKind::Anomaly(incident) => incident.kind.guarantee(),
+                _ => None,
+            };
+            let word = kind.word();
+            return wrong.saying(match (guarantee, &operation.staleness) {
+                _ if !broken.is_empty() => format!("{word}, {broken}"),
+                (Some(guarantee), _) => format!("{word}, breaks {guarantee}"),
+                (None, Some(staleness)) => format!("{word}, {} behind", staleness.versions),
+                (None, None) => word.to_owned(),
+            });
+        }
         match operation.status() {
-            OperationStatus::Stale(staleness) => {
-                let stale = format!("STALE, {} behind", staleness.versions);
-                if broken.is_empty() {
-                    wrong.saying(stale)
-                } else {
-                    wrong.saying(format!("STALE, {broken}"))
-                }
-            }
-            _ if !broken.is_empty() => wrong.saying(broken),
-            OperationStatus::Fresh => match self
-                .snapshot
-                .incident_of(operation)
-                .and_then(|incident| incident.kind.guarantee())
-            {
-                Some(guarantee) => wrong.saying(format!("breaks {guarantee}")),
-                None if self.fails_stage(operation) => wrong.saying(WRONG),
-                None => Notable.saying("fresh"),
-            },
+            _ if !broken.is_empty() && has_succeeded(operation) => wrong.saying(broken),
+            OperationStatus::Stale(_) => wrong.saying("STALE"),
+            OperationStatus::Fresh => Notable.saying("fresh"),
             OperationStatus::Acknowledged => {
                 match self.snapshot.findings.write_outcomes.get(&operation.op) {
                     Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
@@ -269,13 +268,6 @@ impl<'a> RunRows<'a> {
                 Failure.saying(failure_text(operation, label))
             }
         }
-    }
-
-    /// Returns true for the operation that went wrong in the failure of a stage.
-    fn fails_stage(&self, operation: &RunOperation) -> bool {
-        self.snapshot
-            .stage_witness()
-            .is_some_and(|witness| witness.op == operation.op)
     }
 }
 
@@ -332,6 +324,7 @@ impl RowSource for RunRows<'_> {
             key: key.to_owned(),
             kind: operation.act.verb().to_owned(),
             outcome,
+            is_stale: operation.staleness.is_some() && verdict.kind == VerdictKind::Anomaly,
             interval: Interval {
                 from: operation.invoked.time().as_nanos(),
                 to: operation
@@ -540,7 +533,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         TableColumn::new("what", 16..=what.max(28)),
         TableColumn::new("at", replica.min(12)..=replica).drop_priority(4),
         TableColumn::new("level", level.min(12)..=level).drop_priority(5),
-        TableColumn::new("verdict", verdict..=34),
+        TableColumn::new("verdict", verdict..=42),
     ]
 }
 
@@ -646,7 +639,7 @@ impl RunRows<'_> {
             | OperationStatus::Waiting => Text,
         };
         if let Some(failure) = self.snapshot.script.stage_failure()
-            && self.fails_stage(operation)
+            && failure.witness == Some(operation.op)
             && matches!(operation.status(), OperationStatus::Fresh)
         {
             lines.push((format!("{} {}", failure.headline, failure.finding), Trouble));

@@ -60,6 +60,8 @@ pub struct TableRow {
     pub(crate) key: String,
     pub(crate) kind: String,
     pub(crate) outcome: &'static str,
+    /// True for a stale read, which the filter `stale` finds even if its verdict has another word.
+    pub(crate) is_stale: bool,
     pub(crate) interval: Interval,
     /// True for a stale read, a broken guarantee or a lost write.
     pub(crate) is_anomaly: bool,

@@ -9,8 +9,8 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_live::Snapshot;
-use laggard_sim::SimTime;
+use laggard_live::{Highlight, Snapshot};
+use laggard_sim::{OperationId, SimTime};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::{cells, wrap},
@@ -24,7 +24,7 @@ use ratatui::{
     },
     style::{Color, Modifier},
     text::{Line, Span},
-    widgets::{Block, Borders, Paragraph, StatefulWidget, Widget},
+    widgets::{Block, Borders, Paragraph, Widget},
 };
 
 use super::{
@@ -33,13 +33,15 @@ use super::{
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow},
     sentence::{SentenceStyler, is_trouble},
 };
-use crate::{flow::wrap_spans, list_window::ListWindow, spacing::row_if};
+use crate::{drawn::Drawn, flow::wrap_spans, list_window::ListWindow, spacing::row_if};
 
 /// From this width on, a time axis is drawn beside the table.
 const MIN_WIDTH_WITH_AXIS: u16 = 104;
 const MIN_AXIS_WIDTH: u16 = 24;
 /// The columns of the selection mark, in front of every row.
 const GUTTER: u16 = 2;
+/// The index of the column that names the client.
+const CLIENT_COLUMN: usize = 1;
 /// The sentence of an event takes at most this many lines. Enter shows all of it.
 const MAX_SENTENCE_LINES: usize = 3;
 
@@ -58,7 +60,7 @@ impl VisibleRow {
     }
 }
 
-/// The table of the Events tab. Rendering it fills a [`ListWindow`] with the rows that are visible.
+/// The table of the Events tab.
 pub struct EventTable<'a> {
     /// The run whose operations and events are listed.
     pub snapshot: &'a Snapshot,
@@ -72,10 +74,9 @@ pub struct EventTable<'a> {
     pub previous: &'a ListWindow,
 }
 
-impl StatefulWidget for EventTable<'_> {
-    type State = ListWindow;
-
-    fn render(self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) {
+impl EventTable<'_> {
+    /// Draws the table, and fills `window` with the rows that are visible.
+    pub fn draw(&self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) -> Drawn {
         let source = RunRows::of(self.snapshot, self.state);
         let explanation = self.explanation(&source, area.width);
         let explanation_height = if self.is_explaining {
@@ -95,7 +96,7 @@ impl StatefulWidget for EventTable<'_> {
             let summary = self.styles.span(summary, ColourRole::Dim);
             summary.render(above, buffer);
         }
-        self.draw_table(&source, table, buffer, window);
+        let drawn = self.draw_table(&source, table, buffer, window);
         let block = Block::new()
             .borders(Borders::TOP)
             .border_style(self.styles.style(ColourRole::Border))
@@ -104,10 +105,9 @@ impl StatefulWidget for EventTable<'_> {
         Paragraph::new(explanation)
             .block(block)
             .render(below, buffer);
+        drawn
     }
-}
 
-impl EventTable<'_> {
     fn explanation(&self, source: &RunRows<'_>, width: u16) -> Vec<Line<'static>> {
         let mut lines = Vec::new();
         if self.is_explaining {
@@ -142,14 +142,16 @@ impl EventTable<'_> {
         area: Rect,
         buffer: &mut Buffer,
         window: &mut ListWindow,
-    ) {
+    ) -> Drawn {
+        let mut drawn = Drawn::default();
         let count = self.state.count(source);
         if count == 0 || area.is_empty() {
             let text = match source.count() {
                 0 => "Nothing has happened yet.",
                 _ => "No row matches. Esc drops the filter.",
             };
-            return self.styles.span(text, ColourRole::Dim).render(area, buffer);
+            self.styles.span(text, ColourRole::Dim).render(area, buffer);
+            return drawn;
         }
 
         let has_axis = area.width >= MIN_WIDTH_WITH_AXIS;
@@ -204,7 +206,41 @@ impl EventTable<'_> {
                 raise(place, self.styles, buffer);
             }
             window.items.push((place, visible.index));
+            if let Some(operation) = source.operation(visible.index) {
+                let room = area
+                    .width
+                    .saturating_sub(table_width - 1 - widths[widths.len() - 1]);
+                drawn.add(
+                    self.items_of(operation.op, &visible.row, &widths, room),
+                    place,
+                );
+            }
         }
+        drawn
+    }
+
+    /// Returns what the row of an operation tells. At most `room` columns remain for its verdict.
+    fn items_of(
+        &self,
+        op: OperationId,
+        row: &TableRow,
+        widths: &[u16],
+        room: u16,
+    ) -> Vec<Highlight> {
+        let mut items = Vec::new();
+        if widths[CLIENT_COLUMN] > 0 {
+            items.push(Highlight::Operation(op));
+        }
+        if let Some(verdict) = self.snapshot.highlights().verdict_on(op)
+            && let Some((cell, width)) = row.cells.last().zip(widths.last())
+            && self
+                .cell_line(cell, room.min(*width))
+                .to_string()
+                .starts_with(verdict.word())
+        {
+            items.push(Highlight::Verdict(op));
+        }
+        items
     }
 
     /// Returns the rows from the top of the window on, which is scrolled so that the selected row

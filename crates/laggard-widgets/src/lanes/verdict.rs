@@ -1,7 +1,7 @@
 //! The large word on a bar: a failure, an anomaly or a mitigation.
 
 use laggard_explain::sentences::Failure;
-use laggard_live::{IncidentKind, MitigationKind, Snapshot};
+use laggard_live::{MitigationKind, Snapshot, VerdictKind};
 use laggard_run::check::run_history::RunOperation;
 
 use laggard_term::theme::{ColourRole, Styles};
@@ -20,46 +20,25 @@ pub(crate) enum Tone {
 }
 
 impl Verdict {
-    /// Returns the verdict on an operation. During a question, only a failure has one.
     pub(crate) fn of(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
-        if let Some(word) = failure_word(operation) {
-            return Some(Self::alarm(word));
-        }
-        if snapshot.script.has_question() {
-            return None;
-        }
-        if let Some(incident) = snapshot.incident_of(operation) {
-            return Some(Self::alarm(incident.word()));
-        }
-        let Some(mitigation) = snapshot.recent.mitigation_of(operation) else {
-            return Self::of_loss(snapshot, operation);
+        Some(Self::new(&snapshot.verdict_on(operation)?.kind, snapshot))
+    }
+
+    /// A repair of one replica names it.
+    pub(crate) fn new(kind: &VerdictKind, snapshot: &Snapshot) -> Self {
+        let VerdictKind::Mitigation(mitigation) = kind else {
+            return Self::alarm(kind.word());
         };
         let word = match (mitigation.kind, &mitigation.nodes[..]) {
             (MitigationKind::Repaired, [node]) => {
-                format!(
-                    "{} {}",
-                    mitigation.kind.word(),
-                    snapshot.view.replica_name(*node)
-                )
+                format!("{} {}", kind.word(), snapshot.view.replica_name(*node))
             }
-            _ => mitigation.kind.word().to_owned(),
+            _ => kind.word().to_owned(),
         };
-        Some(Self {
+        Self {
             word,
             tone: Tone::Mitigation,
-        })
-    }
-
-    /// Returns the verdict on a write that is lost, however long ago.
-    pub(crate) fn of_loss(snapshot: &Snapshot, operation: &RunOperation) -> Option<Self> {
-        let write = operation.write()?;
-        let is_lost = snapshot
-            .findings
-            .losses
-            .iter()
-            .any(|loss| loss.write == write);
-        (is_lost && !snapshot.script.has_question())
-            .then(|| Self::alarm(IncidentKind::LostWrite.word()))
+        }
     }
 
     pub(crate) fn alarm(word: &str) -> Self {
@@ -67,6 +46,15 @@ impl Verdict {
             word: word.to_owned(),
             tone: Tone::Alarm,
         }
+    }
+
+    /// Returns the word without a background.
+    pub(crate) fn plain_span(&self, styles: Styles<'_>) -> Span<'static> {
+        let role = match self.tone {
+            Tone::Alarm => ColourRole::Trouble,
+            Tone::Mitigation => ColourRole::Title,
+        };
+        styles.span(&self.word, role)
     }
 
     /// Returns the word on its background, with `padding` on both sides.

@@ -34,16 +34,19 @@ struct Stretch<'a> {
     holding: &'a Holding,
 }
 
-pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
+/// Draws a ribbon. Returns true if it shows a replica that is down at the playhead.
+pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> bool {
     let layout = scene.layout;
     let area_of = |columns: &Range<u16>| lane_area(scene, lane, columns);
     let columns = 0..layout.axis.column(scene.end.time) + 1;
     if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
-        return draw_grey(scene.styles, "?", area_of(&columns), buffer);
+        draw_grey(scene.styles, "?", area_of(&columns), buffer);
+        return false;
     }
 
     let bright_end = layout.axis.column(scene.playhead().time) + 1;
     let stretches = stretches(scene, lane, columns.end);
+    let mut is_down = false;
     for stretch in &stretches {
         let area = area_of(&stretch.columns);
         let Some(held) = &stretch.holding.held else {
@@ -62,6 +65,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
         }
         if status == NodeStatus::Crashed {
             draw_crash(scene.styles, area, buffer);
+            is_down |= stretch.columns.contains(&(bright_end - 1));
             continue;
         }
         if held.versions().is_empty() {
@@ -88,6 +92,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
             mark_uncommitted(area_of(&last.columns), buffer);
         }
     }
+    is_down
 }
 
 /// Writes "uncommitted" at the end of a stretch, if its label leaves room there.

@@ -1,8 +1,8 @@
 //! Pins on the axis for the commands that have no mark above it, such as a heal or a new setting.
 
-use laggard_live::{Snapshot, replaces_label};
+use laggard_live::{Highlight, Snapshot, replaces_label};
 use laggard_preset::settings::ChangeWords;
-use laggard_run::LoggedCommand;
+use laggard_run::{LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{
     OperationId, OperationOutcome, RunPosition,
     action::{Command, SettingChange},
@@ -29,6 +29,8 @@ pub(super) struct Named {
     pub(super) operations: Vec<OperationId>,
     /// The steps in which the named partitions began.
     pub(super) partitions: Vec<u64>,
+    /// The items that can be read there.
+    pub(super) items: Vec<Highlight>,
 }
 
 /// Returns the latest commands before `end`, oldest first.
@@ -38,8 +40,9 @@ pub(super) fn latest(snapshot: &Snapshot, end: RunPosition) -> &[LoggedCommand] 
     &log[count.saturating_sub(MAX_COMMANDS)..count]
 }
 
-/// Draws the pins, and their labels beside them. The newest gets its room first.
-pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
+/// Draws the pins, and their labels beside them. The newest gets its room first. Adds the items that the
+/// labels tell to `named`.
+pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
     let Scene {
         snapshot,
         layout,
@@ -101,16 +104,17 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
         let is_line = |x: &u16| matches!(buffer[(*x, y)].symbol(), "─" | "┬");
         let right = (x + 1..layout.area.right()).take_while(is_line).count();
         let left = (layout.area.x..x).rev().take_while(is_line).count();
-        let place = labels.iter().find_map(|label| {
+        let place = labels.iter().find_map(|(label, items)| {
             let label = format!(" {label} ");
             match label.width() {
-                width if width <= right => Some((x + 1, label)),
+                width if width <= right => Some((x + 1, label, items)),
                 // A label that began at the pin before would seem to belong to that one.
-                width if width + 2 <= left && !is_cut => Some((x - cells(width), label)),
+                width if width + 2 <= left && !is_cut => Some((x - cells(width), label, items)),
                 _ => None,
             }
         });
-        if let Some((start, label)) = place {
+        if let Some((start, label, items)) = place {
+            named.items.extend(items);
             buffer.set_string(start, y, label, style_of(pin));
         }
     }
@@ -135,8 +139,9 @@ pub(super) fn moves_wall(earlier: &LoggedCommand, later: &LoggedCommand) -> bool
         )
 }
 
-/// Returns the forms of the label for the commands of one column, the longest first.
-fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [String; 2] {
+/// Returns the forms of the label for the commands of one column, the longest first. Each has the
+/// items that it tells.
+fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [(String, Vec<Highlight>); 2] {
     let mut kept: Vec<&LoggedCommand> = Vec::new();
     for logged in pin {
         kept.retain(|earlier| !replaces_label(logged, earlier) && !moves_wall(earlier, logged));
@@ -146,34 +151,50 @@ fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [String; 2] {
         .iter()
         .map(|logged| long_and_short(logged, snapshot))
         .unzip();
+    let operations = kept
+        .iter()
+        .filter_map(|logged| operation_of(logged, snapshot));
+    let judged = operations.filter(|operation| verdict_at_pin(operation, snapshot).is_some());
+    let items: Vec<_> = judged.map(|it| Highlight::Verdict(it.op)).collect();
     [long, short].map(|mut texts| {
         texts.dedup();
-        texts.join(", ")
+        (texts.join(", "), items.clone())
     })
 }
 
 /// Returns two labels for a command. An operation that the run remembers comes with its outcome.
 fn long_and_short(logged: &LoggedCommand, snapshot: &Snapshot) -> (String, String) {
     let command = &logged.command;
-    if matches!(command, Command::Submit(_))
-        && let Some(operation) = snapshot.operations.operation(logged.op)
-    {
+    if let Some(operation) = operation_of(logged, snapshot) {
         let text = Bar::new(snapshot, operation, &[operation], Form::Inline).text;
-        // A write is lost long after its pin, so that verdict stands on the ribbon where it happens.
-        let has_ok = !operation.act.is_read()
-            && operation
-                .answer
-                .as_ref()
-                .is_some_and(OperationOutcome::is_ok);
-        return match Verdict::of(snapshot, operation) {
-            Some(verdict) if !has_ok => (format!("{text} {}", verdict.word), verdict.word),
-            _ => (text, command.name().to_owned()),
+        return match verdict_at_pin(operation, snapshot) {
+            Some(verdict) => (format!("{text} {}", verdict.word), verdict.word),
+            None => (text, command.name().to_owned()),
         };
     }
     (
         snapshot.command_label(logged).to_string(),
         abbreviate(command, snapshot),
     )
+}
+
+fn operation_of<'a>(logged: &LoggedCommand, snapshot: &'a Snapshot) -> Option<&'a RunOperation> {
+    match logged.command {
+        Command::Submit(_) => snapshot.operations.operation(logged.op),
+        _ => None,
+    }
+}
+
+/// A write is lost long after its pin, so that verdict stands on the ribbon where it happens.
+fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<Verdict> {
+    let has_succeeded = operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok);
+    if has_succeeded && !operation.act.is_read() {
+        return None;
+    }
+    Verdict::of(snapshot, operation)
 }
 
 fn abbreviate(command: &Command, snapshot: &Snapshot) -> String {

@@ -4,7 +4,10 @@ use std::cmp::Reverse;
 
 use laggard_explain::cause::promotions;
 use laggard_explain::sentences::{possessive, times_label};
-use laggard_live::chart::{MarkKind, OperationMark};
+use laggard_live::{
+    Alarm, Highlight, IncidentKind,
+    chart::{MarkKind, OperationMark},
+};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
     NodeId, OperationId, RunPosition, SharedSort,
@@ -16,6 +19,7 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::text::{Line, Span};
 
 use super::{
+    commands::Named,
     grid::{Content, Grid, padded},
     scene::Scene,
 };
@@ -36,11 +40,23 @@ struct RibbonMark {
     verb: &'static str,
     /// The word for what went wrong, such as `STALE`.
     trouble: Option<&'static str>,
+    /// The item that this word tells.
+    item: Option<Highlight>,
+}
+
+/// How much of a mark has found room.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Placed {
+    Nothing,
+    Arrow,
+    /// Only the word of trouble, on the ribbon.
+    Word,
+    Text,
 }
 
 /// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the
-/// newest marks. Returns the operations that have got a mark.
-pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Vec<OperationId> {
+/// newest marks. Returns what they have named.
+pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Named {
     let operations = &scene.chart.marks;
     let mut marks: Vec<RibbonMark> = Vec::new();
     for (index, mark) in operations.iter().enumerate() {
@@ -67,17 +83,25 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Vec<OperationId> {
         what: "promoted".to_owned(),
         verb: "promoted",
         trouble: None,
+        item: None,
     }));
     marks.retain(|mark| scene.shows(mark.position));
     marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.position.step)));
     marks.truncate(scene.capacity());
-    let mut marked = Vec::new();
+    let mut named = Named::default();
     for (index, mark) in marks.iter().enumerate() {
-        if place(scene, mark, &marks[index + 1..], grid) {
-            marked.extend(mark.op);
+        let placed = place(scene, mark, &marks[index + 1..], grid);
+        if matches!(placed, Placed::Arrow | Placed::Text) {
+            named.operations.extend(mark.op);
+        }
+        if matches!(placed, Placed::Word | Placed::Text) {
+            named.items.extend(mark.item);
+        }
+        if placed == Placed::Text {
+            named.items.extend(mark.op.map(Highlight::Operation));
         }
     }
-    marked
+    named
 }
 
 fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
@@ -86,10 +110,21 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         MAX_WORD_WIDTH,
         "…",
     );
+    let snapshot = scene.snapshot;
+    let known = snapshot.operations.operation(mark.op);
+    let verdict = known.and_then(|operation| snapshot.verdict_on(operation));
+    let verdict = verdict.filter(|verdict| verdict.kind.is_trouble());
+    let word = verdict.map(|verdict| verdict.kind.word());
     let (verb, trouble) = match &mark.kind {
         MarkKind::Wrote(value) => (Verb::for_writing(value).past, None),
         MarkKind::Repeated(_) => ("attempt", times_counted(scene, mark).map(times_label)),
-        MarkKind::Read => (Verb::READ.past, is_stale(scene, mark).then_some("STALE")),
+        MarkKind::Read if known.is_some_and(|read| read.answer.is_some()) => {
+            (Verb::READ.past, word)
+        }
+        MarkKind::Read => {
+            let stale = IncidentKind::StaleRead.word();
+            (Verb::READ.past, is_stale(scene, mark).then_some(stale))
+        }
         MarkKind::Invalidated => (Verb::DELETE.past, None),
         MarkKind::Failed(OperationKind::Read, failure) => (Verb::READ.noun, Some(failure.word())),
         MarkKind::Failed(OperationKind::Write, failure) => (Verb::WRITE.noun, Some(failure.word())),
@@ -103,7 +138,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         _ => verb.to_owned(),
     };
     // The mark of an answer has the words that the operation has in a history.
-    if let Some(operation) = scene.snapshot.operations.operation(mark.op)
+    if let Some(operation) = known
         && operation
             .returned
             .is_some_and(|end| end.position == mark.position)
@@ -123,11 +158,12 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         what,
         verb,
         trouble,
+        item: (word.is_some() && word == trouble).then_some(Highlight::Verdict(mark.op)),
     }
 }
 
-/// Returns true if a read was stale. Returns false during a question, so as not to give away the
-/// answer.
+/// Returns true if a read was stale that lies after the playhead, or that the history has forgotten.
+/// Returns false during a question, so as not to give away the answer.
 fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
     let mut anomalies = scene
         .snapshot
@@ -172,14 +208,20 @@ fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
                 None | Some(Value::Tombstone) => "a write".to_owned(),
                 Some(value) => clip(&value.to_string(), MAX_WORD_WIDTH, "…"),
             };
+            let writer = record.and_then(|record| snapshot.operations.operation(record.op));
+            let item = match writer {
+                Some(write) => Some(Highlight::Verdict(write.op)),
+                None => anomaly.write.map(|it| Highlight::Alarm(Alarm::Lost(it))),
+            };
             marks.push(RibbonMark {
+                item,
                 op: None,
                 position: anomaly.position,
                 node: anomaly.node,
                 who: String::new(),
                 what,
                 verb: "",
-                trouble: Some("LOST"),
+                trouble: Some(IncidentKind::LostWrite.word()),
             });
         }
     }
@@ -200,6 +242,7 @@ fn freezes(scene: Scene<'_>) -> Vec<RibbonMark> {
                     what: String::new(),
                     verb: "",
                     trouble: Some("frozen"),
+                    item: None,
                 });
             }
         }
@@ -237,20 +280,21 @@ fn texts(scene: Scene<'_>, mark: &RibbonMark) -> [Vec<Span<'static>>; 3] {
 
 /// Draws a mark above or below its ribbon. Each further attempt uses a shorter text, or may cover
 /// a wall. A text leaves room for the arrows of the marks that are still `waiting`.
-/// Returns false if not even its arrow has room.
-fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut Grid<'_>) -> bool {
+fn place(
+    scene: Scene<'_>,
+    mark: &RibbonMark,
+    waiting: &[RibbonMark],
+    grid: &mut Grid<'_>,
+) -> Placed {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
-        return false;
+        return Placed::Nothing;
     };
     let ribbon = &rows.lanes[lane].rows;
     let x = scene.layout.x_at(mark.position);
     // Ribbons that touch have no row for marks, so only the words of trouble are drawn.
     if rows.gap == 0 {
-        if let Some(word) = mark.trouble {
-            place_on_ribbon(scene, x, ribbon.start, word, grid);
-        }
-        return false;
+        return place_on_ribbon(scene, x, ribbon.start, mark, grid);
     }
     let mut sides = vec![(ribbon.start - 1, "▼")];
     // In a narrow gap, a text below a ribbon would seem to belong to the next one.
@@ -300,7 +344,7 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
         if text.is_empty() && mark.trouble.is_some() {
             let above = ribbon.start - 1;
             if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {
-                return true;
+                return Placed::Text;
             }
         }
         for (y, arrow) in sides.iter().copied() {
@@ -317,29 +361,46 @@ fn place(scene: Scene<'_>, mark: &RibbonMark, waiting: &[RibbonMark], grid: &mut
                 let covers_mark = avoided.iter().any(|column| columns.contains(column));
                 if !covers_mark && grid.all(columns, y, has_room) {
                     grid.text(start, y, &line);
-                    return true;
+                    return if text.is_empty() {
+                        Placed::Arrow
+                    } else {
+                        Placed::Text
+                    };
                 }
             }
         }
     }
-    mark.trouble
-        .is_some_and(|word| place_on_ribbon(scene, x, ribbon.start, word, grid))
+    place_on_ribbon(scene, x, ribbon.start, mark, grid)
 }
 
 /// Draws a word of trouble on a ribbon that has no free row beside it.
-fn place_on_ribbon(scene: Scene<'_>, x: u16, y: u16, word: &str, grid: &mut Grid<'_>) -> bool {
-    let line = Line::from(Span::styled(format!(" {word} "), scene.styles.alarm()));
+fn place_on_ribbon(
+    scene: Scene<'_>,
+    x: u16,
+    y: u16,
+    mark: &RibbonMark,
+    grid: &mut Grid<'_>,
+) -> Placed {
+    let Some(word) = mark.trouble else {
+        return Placed::Nothing;
+    };
+    // Without the operation, the word would seem to judge the ribbon's value.
+    let text = match mark.op {
+        Some(_) => format!(" {} {word} ", mark.verb),
+        None => format!(" {word} "),
+    };
+    let line = Line::from(Span::styled(text, scene.styles.alarm()));
     let width = cells(line.width());
     // The name of a value may stand at the mark's column.
     let behind_value = x + 2..=x + 2 * cells(MAX_WORD_WIDTH);
     let mut starts = [x, x + 1, x.saturating_sub(width)]
         .into_iter()
         .chain(behind_value);
-    let start = starts.find(|start| grid.is_blank(*start..start + width, y));
-    if let Some(start) = start {
-        grid.text(start, y, &line);
-    }
-    start.is_some()
+    let Some(start) = starts.find(|start| grid.is_blank(*start..start + width, y)) else {
+        return Placed::Nothing;
+    };
+    grid.text(start, y, &line);
+    Placed::Word
 }
 
 /// Draws a text next to column `x`. Returns false if neither side has room.

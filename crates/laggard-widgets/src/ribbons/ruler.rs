@@ -16,7 +16,7 @@ use crate::scale::end_label;
 pub(super) const HEIGHT: u16 = 2;
 
 /// Draws the ruler, with a pin for each command that is not `named` above it.
-pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
+pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
     let layout = scene.layout;
     let y = layout.rows.all.end;
     let mut put = |x: u16, symbol: &str, role| {
@@ -43,7 +43,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &Named, buffer: &mut Buffer) {
             ColourRole::Trouble,
         );
         let name = format!(" {} ", walls::NAME);
-        if wall.columns.len() > name.width() + 2 {
+        if wall.has_room_for_name() {
             put(wall.columns.start + 1, &name, ColourRole::Trouble);
         } else {
             put(wall.columns.start, "×", ColourRole::Trouble);

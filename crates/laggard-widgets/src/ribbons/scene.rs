@@ -1,7 +1,7 @@
 //! The data and the layout that all parts of the timeline share.
 
-use laggard_live::{Snapshot, chart::KeyChart};
-use laggard_sim::{NodeId, RunPosition, SimTime};
+use laggard_live::{Highlight, Snapshot, chart::KeyChart};
+use laggard_sim::{KeyId, NodeId, RunPosition, SimTime};
 use laggard_term::theme::Styles;
 use ratatui::layout::{Position, Rect};
 
@@ -12,6 +12,10 @@ use super::{axis::TimeAxis, rows::Rows};
 pub struct RibbonsLayout {
     /// The columns of the axis, and the rows from the first mark to the labels of the axis.
     pub area: Rect,
+    /// The key that the ribbons show.
+    pub key: KeyId,
+    /// The items that they have had room for.
+    pub items: Vec<Highlight>,
     /// The time of each column.
     pub axis: TimeAxis,
     /// The rows of each ribbon.

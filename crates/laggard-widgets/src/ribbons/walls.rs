@@ -93,6 +93,30 @@ impl Wall<'_> {
         }
     }
 
+    /// Returns false if marks have covered the line. On the axis, only a line with its name counts,
+    /// because pins may cover a short one.
+    pub(super) fn is_visible(&self, scene: Scene<'_>, grid: &Grid<'_>) -> bool {
+        if self.row == scene.layout.rows.all.end {
+            return self.has_room_for_name() && !self.has_pin_on_name(scene);
+        }
+        let mut columns = self.columns.clone();
+        columns.any(|x| grid.all(x..x + 1, self.row, |content| content == Content::Wall))
+    }
+
+    /// Returns true if the pin of a command stands where a line on the axis has its name.
+    fn has_pin_on_name(&self, scene: Scene<'_>) -> bool {
+        let name = self.columns.start + 2..self.columns.start + 2 + cells(NAME.len());
+        let commands = super::commands::latest(scene.snapshot, scene.end);
+        commands
+            .iter()
+            .any(|logged| name.contains(&scene.layout.x_at(logged.position)))
+    }
+
+    /// Returns true if the line can hold its name between blanks.
+    pub(super) fn has_room_for_name(&self) -> bool {
+        self.columns.len() > NAME.len() + 4
+    }
+
     /// Writes the name on or below the line, or after the present if the cut still stands. Anywhere else
     /// it would stand over a healthy time. Returns false if there is no room.
     pub(super) fn label(&self, scene: Scene<'_>, grid: &mut Grid<'_>) -> bool {

@@ -21,6 +21,26 @@ use crate::tui::{keys::Action, state::Ui};
 
 /// Returns advice if the selected replica's set has no primary, an isolated one, or several.
 pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let advice = about_leaders(ui, snapshot)?;
+    if advice.action != Action::RunUntilConverged || !snapshot.run.simulation().settled() {
+        return Some(advice);
+    }
+    // The replicas will not agree, so that key would be refused. A failover may come all the same,
+    // and its countdown takes the place of the advice while the clock runs.
+    if snapshot.captions().failover_text().is_some() {
+        return Some(if snapshot.clock.is_running() {
+            advice
+        } else {
+            Advice::new(Action::PauseOrRun, "let the failover go on")
+        });
+    }
+    match &snapshot.diagnosis.convergence_plan {
+        Some(RepairPlan::Commands(commands, _)) => Some(repair(commands.first()?, snapshot)),
+        _ => (!snapshot.view.partitions.is_empty()).then(|| heal(snapshot)),
+    }
+}
+
+fn about_leaders(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.primary()?;
     let members = &policy.group_of(ui.selection.replica)?.members;
     let mut primaries = members.iter().filter(|node| is_leader(**node, snapshot));

@@ -9,7 +9,7 @@ use laggard_sim::{
         policy::{EtcdReach, SqlPolicy},
     },
 };
-use laggard_widgets::{members::waits_for_copy, sql_status::SqlStatus};
+use laggard_widgets::sql_status::SqlStatus;
 
 use super::advice::{
     Advice, heal, is_untouched, name, promote, promote_beyond, run_until_converged,
@@ -26,7 +26,7 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         ProcessState::Stopped | ProcessState::Killed
     );
     // The database of a new server starts by itself once it has its copy.
-    if is_down && policy.patroni.is_none() && !waits_for_copy(snapshot, selected.node) {
+    if is_down && policy.patroni.is_none() && !snapshot.waits_for_copy(selected.node) {
         let server = name(snapshot, selected.node);
         let purpose = format!("administer the database on {server}, which is down");
         return Some(Advice::new(Action::RepairNow, purpose).remedy());

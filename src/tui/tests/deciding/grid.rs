@@ -248,7 +248,7 @@ fn exactly_the_members_of_the_quorums_are_marked() {
         let marks = ['W', 'R'].map(|mark| name.contains(mark) || name.contains("IN BOTH"));
         assert_eq!(marks, expected, "{name}");
     }
-    driver.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);
+    driver.assert_shows(&["W 5 confirmed", "R 5 answered", " in both"]);
 }
 
 #[test]

@@ -4,7 +4,6 @@
 //! Each fault has keys that break the law without the exception. Once the fault is mended, they no
 //! longer do, and a test asks for the exception to be removed.
 
-use laggard_testkit::scenario;
 use strum::{IntoStaticStr, VariantArray};
 
 use super::start::{Extra, Start, improvised};
@@ -18,8 +17,6 @@ pub(crate) enum KnownFault {
     TimelineClipsLongValues,
     /// The ribbons fold the time in which the replacement of a replica starts.
     ReplacementStartsInGap,
-    /// The band of a lost write belongs to the card of its replica, even if that has been removed.
-    LossAtRemovedReplicaHasNoBand,
 }
 
 /// Keys that show a known fault.
@@ -47,13 +44,6 @@ impl KnownFault {
                 law: "equal times have equal widths",
                 start: Start::new(improvised(5, "leaderless: {n: 3}", Extra::Nothing)),
                 keys: r#"(resize 120x36) c : "replace-replica" Enter (60 s) w;"#,
-            },
-            Self::LossAtRemovedReplicaHasNoBand => Example {
-                law: "a new anomaly gets a band",
-                start: Start::new(scenario(
-                    "{system: mysql, cluster: {replicas: 3}, data: {x: 0}}",
-                )),
-                keys: r#"3 w; 3 r; : "remove-replica" Enter;"#,
             },
         }
     }

@@ -14,7 +14,10 @@ use laggard_term::{
     platform::events::KeyCode,
     theme::{ColourRole, Glyphs, Styles, Theme, ValueColours},
 };
-use laggard_widgets::cluster::{LargeWord, Layer, WordKind};
+use laggard_widgets::{
+    cluster::Layer,
+    drawn::{LargeWord, WordKind},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
@@ -23,10 +26,13 @@ use ratatui::{
 
 use super::{input::Input, known_faults::KnownFault};
 use crate::tui::{
-    frame::coach::{Advice, choose_advice},
+    frame::{
+        coach::{Advice, choose_advice},
+        notice,
+    },
     keys::KeyChord,
     panels::QuestionWidget,
-    state::{LastFrame, Selection, SidePanel, StatusLine, SummaryPage, View},
+    state::{LastFrame, Overlay, Selection, SidePanel, StatusLine, SummaryPage, View},
     tests::{
         captions::caption,
         driver::{Driver, rows},
@@ -50,12 +56,15 @@ pub(crate) struct Moment {
     pub(crate) selection: Selection,
     /// The tab in view, or `None` if a panel, a list, a question or a page is open.
     pub(crate) tab: Option<View>,
+    /// True if a tab stands above the caption or a question, and nothing covers them.
+    pub(crate) shows_footer: bool,
+    /// True if a page, such as the help, covers the tab.
+    pub(crate) is_behind_page: bool,
     pub(crate) has_refusal: bool,
+    /// True if the caption says at what the laboratory has stopped.
+    pub(crate) has_finding: bool,
     /// True if the footer explains a term that was searched for.
     pub(crate) has_definition: bool,
-
-    /// True if the Events tab has a filter, or the Timeline dims all but the causes of an event.
-    pub(crate) is_filtered: bool,
     /// True if a question with its choices takes the place of the caption.
     pub(crate) shows_question: bool,
     /// The rows of the caption on a screen of 80 columns.
@@ -86,22 +95,22 @@ impl Moment {
             || ui.side_panel != SidePanel::Closed
             || ui.summary_page != SummaryPage::Hidden
             || ui.views.join.is_open;
+        let is_behind_page = matches!(ui.overlay, Overlay::Choice(kind, _) if kind.is_page());
         let shows_question = QuestionWidget::of(ui, &newest).is_some();
         let advice = shown_advice(driver, &buffer);
         Self {
             gesture,
             advice,
-            is_filtered: match ui.view {
-                View::Events => ui.views.events.table.is_filtered(),
-                _ => ui.views.timeline.diagram.shows_causes,
-            },
             shows_question,
             snapshot: Arc::new(ui.picture_throttle.shown(&newest).clone()),
-            newest,
+            newest: Arc::clone(&newest),
             buffer,
             frame: ui.frame.clone(),
             selection: ui.selection.clone(),
             tab: (!is_covered).then_some(ui.view),
+            shows_footer: ui.frame.footer_text.is_some() && !is_behind_page,
+            is_behind_page,
+            has_finding: notice::finding(ui, &newest).is_some(),
             has_refusal: driver.refusal().is_some(),
             has_definition: matches!(ui.status.line, Some(StatusLine::Definition(_))),
             caption: caption(driver),
@@ -272,7 +281,7 @@ impl Moment {
 
     /// Returns the words of this kind that the picture of the cluster has in block letters.
     pub(crate) fn large_words(&self, kind: WordKind) -> impl Iterator<Item = &LargeWord> {
-        let words = self.frame.network.large_words.iter();
+        let words = self.frame.drawn.large_words.iter();
         words.filter(move |word| word.kind == kind)
     }
 
@@ -293,21 +302,6 @@ impl Moment {
     /// Returns the fill of a band that announces trouble.
     pub(crate) fn alarm(&self) -> Color {
         self.styles().alarm().bg.expect("a theme with fills")
-    }
-
-    /// Returns false if a cache leaves the cards too few rows for a band.
-    pub(crate) fn has_room_for_band(&self) -> bool {
-        let cards = self.layer(Layer::Cards).unwrap_or_default();
-        !self.snapshot.has_cache() || (self.is_at_least(80, 24) && cards.height >= 3)
-    }
-
-    /// Returns the width of the smallest band. Among several keys, it may be only a mark.
-    pub(crate) fn smallest_band(&self) -> usize {
-        if self.frame.network.keys.len() > 1 {
-            1
-        } else {
-            " TIMEOUT ".len()
-        }
     }
 
     /// Returns the colour of text and lines with this role.

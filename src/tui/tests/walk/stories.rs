@@ -78,6 +78,10 @@ pub(super) fn all() -> Vec<(Start, String)> {
             Start::new(servers("cluster: {replicas: 2}", SEVERAL[1])),
             cache_race,
         ),
+        (
+            Start::built_in("cache-per-process"),
+            "r (1 s) i w (1 s) i r (1 s); r (1 s); r (1 s);",
+        ),
         // Traffic alone, and the price of a partition.
         (
             opening(),

@@ -13,7 +13,7 @@ use laggard_explain::{
     rerun::anomaly_count,
     sentences::{Failure, short_duration},
 };
-use laggard_live::{Comparison, ComparisonKind, Snapshot};
+use laggard_live::{Comparison, ComparisonKind, Highlight, Snapshot};
 use laggard_preset::settings::{Setting, SettingKind, TABLE};
 use laggard_run::check::{
     AnomalyKind,
@@ -22,7 +22,7 @@ use laggard_run::check::{
 use laggard_sim::{SharedSort, SimDuration, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
-use laggard_widgets::{cluster::ClusterPicture, lanes::single_bar, spacing::row_if};
+use laggard_widgets::{cluster::ClusterPicture, drawn::Drawn, lanes::single_bar, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -30,7 +30,7 @@ use ratatui::{
         Layout, Rect,
     },
     text::Line,
-    widgets::{Block, Borders, Paragraph, Row, StatefulWidget, Table, Widget},
+    widgets::{Block, Borders, Paragraph, Row, Table, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -56,7 +56,7 @@ const SUMMARY_ROWS: u16 = 3;
 const ROWS_FOR_NETWORK: u16 = 9;
 const MAX_NAME_WIDTH: usize = 8;
 
-/// Both runs of a comparison. Its state receives the areas of this run's cards.
+/// Both runs of a comparison.
 pub(crate) struct ComparisonPicture<'a> {
     ui: &'a Ui,
     sides: [Side<'a>; 2],
@@ -112,8 +112,9 @@ impl<'a> ComparisonPicture<'a> {
     }
 
     /// Draws the last of the listed operations, each with its client, its verdict and its duration.
-    fn render_operations(&self, snapshot: &Snapshot, area: Rect, buffer: &mut Buffer) {
+    fn render_operations(&self, snapshot: &Snapshot, area: Rect, buffer: &mut Buffer) -> Drawn {
         let styles = self.ui.styles();
+        let mut drawn = Drawn::default();
         let origins = &self.listed[self.listed.len() - usize::from(area.height)..];
         let shown: Vec<_> = origins
             .iter()
@@ -135,8 +136,13 @@ impl<'a> ComparisonPicture<'a> {
             if line.width() + duration.width() < row.width.into() {
                 Line::from(duration).right_aligned().render(row, buffer);
             }
+            if line.width() <= row.width.into() {
+                let items = [Highlight::Operation, Highlight::Verdict];
+                drawn.add(items.map(|item| item(operation.op)), row);
+            }
             line.render(row, buffer);
         }
+        drawn
     }
 
     /// Returns the areas of a run's title, picture, operations and figures.
@@ -167,10 +173,16 @@ impl<'a> ComparisonPicture<'a> {
         [title, picture, operations, figures]
     }
 
-    fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+    fn render_side(
+        &self,
+        side: &Side<'_>,
+        area: Rect,
+        buffer: &mut Buffer,
+        cards: &mut Vec<Rect>,
+    ) -> Drawn {
         let styles = self.ui.styles();
         let [title, picture, operations, figures] = self.divide_side(side, area);
-        self.render_operations(side.snapshot, operations, buffer);
+        let mut drawn = self.render_operations(side.snapshot, operations, buffer);
 
         let text = clip(&side.title, usize::from(area.width.saturating_sub(2)), "…");
         let label = styles.span(format!(" {text} "), ColourRole::Title);
@@ -187,9 +199,10 @@ impl<'a> ComparisonPicture<'a> {
         {
             cluster = cluster.selected(selected);
         }
-        StatefulWidget::render(cluster, picture, buffer, cards);
+        drawn.merge(cluster.draw(picture, buffer, cards).drawn);
 
         self.render_figures(side, figures, buffer);
+        drawn
     }
 
     fn render_figures(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer) {
@@ -215,12 +228,10 @@ impl<'a> ComparisonPicture<'a> {
             buffer,
         );
     }
-}
 
-impl StatefulWidget for ComparisonPicture<'_> {
-    type State = Vec<Rect>;
-
-    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+    /// Draws both runs, and stores the areas of this run's cards in `cards`. Returns what it has drawn
+    /// of this run.
+    pub(crate) fn draw(&self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) -> Drawn {
         let styles = self.ui.styles();
         let note_rows = cells(self.notes.len()).min(area.height / 6);
         let [area, notes] = Layout::vertical([Fill(1), Length(note_rows)]).areas(area);
@@ -253,8 +264,8 @@ impl StatefulWidget for ComparisonPicture<'_> {
                 Layout::vertical([Length(half), Fill(1), Length(half)]).areas(area);
             [top, bottom]
         };
-        self.render_side(&self.sides[0], areas[0], buffer, cards);
         self.render_side(&self.sides[1], areas[1], buffer, &mut Vec::new());
+        self.render_side(&self.sides[0], areas[0], buffer, cards)
     }
 }
 

@@ -228,7 +228,7 @@ impl Recorder {
                 }
                 EventKind::AttemptFailed { op, ref outcome } => {
                     if let Some(request) = self.requests.get(op).cloned() {
-                        self.record_failure(&request, outcome);
+                        self.record_failure(op, &request, outcome);
                     }
                 }
                 EventKind::Answered { op, ref outcome } => {
@@ -251,7 +251,7 @@ impl Recorder {
     ) {
         let [client, replica] = [Actor::Client(request.client), Actor::Replica(request.node)];
         if !outcome.is_ok() {
-            return self.record_failure(request, outcome);
+            return self.record_failure(op, request, outcome);
         }
         let settings = self.simulation().settings();
         let mut signs = Vec::new();
@@ -292,6 +292,7 @@ impl Recorder {
         let step_now = self.position().step;
         let finish = |row: &mut Row| {
             row.signs.extend(signs);
+            row.outcome_of = Some(op);
             row.premise = premise;
             if row.position.step == step_now {
                 row.state = state;
@@ -315,7 +316,7 @@ impl Recorder {
     }
 
     /// Draws an error. Only a refusal by a running replica is certainly a message.
-    fn record_failure(&mut self, request: &Request, outcome: &OperationOutcome) {
+    fn record_failure(&mut self, op: OperationId, request: &Request, outcome: &OperationOutcome) {
         if *outcome == OperationOutcome::ClientLeft {
             return;
         }
@@ -327,8 +328,9 @@ impl Recorder {
         let is_up = self.simulation().status(request.node) == NodeStatus::Up;
         if failure == Failure::Refused && is_up {
             let label = outcome_label(request.key, outcome);
-            self.add_instant(replica, client, label, Fate::Arrived)
-                .signs = signs;
+            let row = self.add_instant(replica, client, label, Fate::Arrived);
+            row.signs = signs;
+            row.outcome_of = Some(op);
             return;
         }
         if let OperationOutcome::TimedOut {
@@ -344,7 +346,7 @@ impl Recorder {
                 Sign::Note(vec![format!("only {counts} replied"), counts]),
             ));
         }
-        self.add_mark(signs);
+        self.add_mark(signs).outcome_of = Some(op);
     }
 
     /// Gives a row to each verdict of this step that is about a write.
@@ -388,7 +390,9 @@ impl Recorder {
             let content =
                 version.map(|version| Content::single(version.key, version.value.clone()));
             let signs = vec![(Actor::Replica(anomaly.node), Sign::Alarm(content, word))];
-            self.add_mark(signs).premise = incident.and_then(|it| it.operations.first().copied());
+            let row = self.add_mark(signs);
+            row.outcome_of = incident.as_ref().map(|it| it.witness);
+            row.premise = incident.and_then(|it| it.operations.first().copied());
         }
     }
 

@@ -31,6 +31,7 @@ use crate::{
         placement::Placement,
         row::CARD_HEIGHT,
     },
+    drawn::Statement,
     spacing::{RowBudget, split_top},
 };
 
@@ -130,8 +131,11 @@ impl CacheAndStore<'_> {
         let operation = snapshot.last_operation_through(cache);
         let client = operation.map(|operation| snapshot.client_name(operation.client));
         let name = client.clone().unwrap_or_else(|| users_of(cache, snapshot));
-        if let Some(line) = client_line(self.scene, operation, Some(name), head.width) {
+        if let Some(Statement { line, items }) =
+            client_line(self.scene, operation, Some(name), head.width)
+        {
             line.render(head, buffer);
+            self.scene.report_items(items, head);
         }
 
         let steps: Vec<_> = self

@@ -14,13 +14,15 @@ use ratatui::{
 };
 
 use super::step_label::{StepLabel, head_name};
-use crate::cluster::{
-    acting_client::ActingClient,
-    canvas::{Canvas, first_fitting, middle},
-    clients::operation_line,
-    placement::Placement,
-    relevance::is_outdated,
-    scene::Scene,
+use crate::{
+    cluster::{
+        acting_client::ActingClient,
+        canvas::{Canvas, middle},
+        clients::operation_line,
+        placement::Placement,
+        scene::Scene,
+    },
+    drawn::Statement,
 };
 
 /// The columns of a step beside its label: the start, the tip, and a space on each side.
@@ -169,7 +171,8 @@ impl Rails<'_> {
     }
 
     fn draw_head(&self, rail: Rail, canvas: &mut Canvas<'_>) {
-        let Some(line) = head_line(self.scene, self.steps, rail.side, self.reach(rail) + 1) else {
+        let head = head_line(self.scene, self.steps, rail.side, self.reach(rail) + 1);
+        let Some(Statement { line, items }) = head else {
             return;
         };
         let x = match rail.edge {
@@ -177,6 +180,13 @@ impl Rails<'_> {
             Edge::Right => canvas.area.right() - cells(line.width()),
         };
         canvas.put(x, canvas.area.y, line);
+        self.scene.report_items(
+            items,
+            Rect {
+                height: 1,
+                ..canvas.area
+            },
+        );
     }
 
     /// Gives each of the latest steps a row. They are centred beside the card.
@@ -285,7 +295,7 @@ pub(super) fn head_line(
     steps: &[TraceStep],
     side: TraceSide,
     width: u16,
-) -> Option<Line<'static>> {
+) -> Option<Statement> {
     let snapshot = &scene.focus().snapshot;
     let name = head_name(snapshot, steps, side);
     client_line(scene, snapshot.last_operation_of(side), name, width)
@@ -297,13 +307,10 @@ pub(super) fn client_line(
     operation: Option<&RunOperation>,
     name: Option<String>,
     width: u16,
-) -> Option<Line<'static>> {
+) -> Option<Statement> {
     let view = scene.focus();
     let styles = scene.styles;
-    let operation = operation.filter(|operation| {
-        let contact = operation.contacts.last();
-        contact.is_some_and(|node| !is_outdated(view, operation, *node))
-    });
+    let operation = operation.filter(|operation| !scene.snapshot.is_outdated(operation));
     let mut line = operation.and_then(|operation| operation_line(view, operation, styles));
     if let (Some(line), Some(acting)) = (&mut line, &scene.acting) {
         // The line stands above no card, so it gets no arrow.
@@ -324,9 +331,10 @@ pub(super) fn client_line(
         } else {
             ColourRole::Title
         };
-        forms.push(styles.span(clip(&name, width.into(), "…"), role).into());
+        let name = styles.span(clip(&name, width.into(), "…"), role);
+        forms.push(Statement::new(name, []));
     }
-    first_fitting(forms, width)
+    Statement::first_fitting(forms, width)
 }
 
 fn total_width(parts: &[Line<'_>]) -> u16 {

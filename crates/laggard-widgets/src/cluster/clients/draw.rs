@@ -1,5 +1,6 @@
 //! Places the lines of the clients in one row, each above its card.
 
+use laggard_live::Highlight;
 use laggard_sim::SharedSort;
 use laggard_term::{
     paint::cells,
@@ -66,17 +67,17 @@ fn find_arrow(form: &Line<'_>, styles: Styles<'_>) -> Option<(usize, u16)> {
 }
 
 /// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last
-/// row. Returns the number drawn.
+/// row. Returns the number drawn, and the items that they tell.
 ///
 /// `lines` is ordered from newest to oldest. If room is short, the oldest lines are left out.
 pub(in crate::cluster) fn draw_lines(
     canvas: &mut Canvas<'_>,
     lines: &[AnchoredLine<'_>],
     styles: Styles<'_>,
-) -> usize {
+) -> (usize, Vec<Highlight>) {
     let area = canvas.area;
     if area.is_empty() {
-        return 0;
+        return (0, Vec::new());
     }
     // The name of an idle client is dropped before any answer is cut to its shortest form.
     let answers = lines
@@ -106,10 +107,11 @@ pub(in crate::cluster) fn draw_lines(
                     }
                 }
             }
-            return count;
+            let items = shown.iter().flat_map(|it| it.line.statement(detail).items);
+            return (count, items.collect());
         }
     }
-    0
+    (0, Vec::new())
 }
 
 /// Returns the first column of each line, so that no two lines touch and each covers its anchor.

@@ -1,6 +1,6 @@
 //! The line of one client, in all its forms.
 
-use laggard_live::Snapshot;
+use laggard_live::{Highlight, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, ClientView, NodeId, OperationId,
@@ -11,10 +11,13 @@ use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 use super::words::{Detail, OperationWords};
-use crate::cluster::{
-    acting_client::{ActingClient, MAX_NAME_WIDTH, arrow},
-    client_notes::ClientNote,
-    key_view::KeyView,
+use crate::{
+    cluster::{
+        acting_client::{ActingClient, MAX_NAME_WIDTH, arrow},
+        client_notes::ClientNote,
+        key_view::KeyView,
+    },
+    drawn::Statement,
 };
 
 /// The line of text about a client, above the replica that it uses.
@@ -33,6 +36,8 @@ pub(in crate::cluster) struct ClientLine {
     pub(super) has_lost_message: bool,
     /// True if the line's client is the acting one.
     pub(in crate::cluster) is_marked: bool,
+    /// The clients on which the longer forms have a note.
+    noted: Vec<ClientId>,
 }
 
 impl ClientLine {
@@ -52,12 +57,25 @@ impl ClientLine {
             is_balanced: false,
             has_lost_message: false,
             is_marked: false,
+            noted: Vec::new(),
         }
     }
 
-    /// Returns the brief forms that name the client.
-    pub(in crate::cluster) fn named_forms(&self) -> &[Line<'static>] {
-        &self.forms[Detail::Brief as usize..Detail::Least as usize]
+    /// Returns one form, with the items that it tells.
+    pub(super) fn statement(&self, detail: Detail) -> Statement {
+        let mut items = Vec::new();
+        if detail < Detail::Least {
+            items.extend(self.operation.map(Highlight::Operation));
+        }
+        if detail <= Detail::Bare {
+            items.extend(self.noted.iter().copied().map(Highlight::ClientCut));
+        }
+        Statement::new(self.form(detail).clone(), items)
+    }
+
+    /// Returns the brief forms that name the client. All but the last have the value and the verdict.
+    pub(in crate::cluster) fn named_forms(&self) -> [Statement; 3] {
+        [Detail::Brief, Detail::Bare, Detail::Verdict].map(|detail| self.statement(detail))
     }
 
     /// Marks the name if the line is about the acting client. At the selected replica it gets an arrow.
@@ -79,9 +97,16 @@ impl ClientLine {
         }
     }
 
-    /// Appends `note` to the forms that have room for remarks. `subject` is empty, or the name of
-    /// another client and a space.
-    pub(super) fn add_note(&mut self, subject: &str, note: &ClientNote, styles: Styles<'_>) {
+    /// Appends the `note` on `client` to the forms that have room for remarks. `subject` is empty, or
+    /// the name of another client and a space.
+    pub(super) fn add_note(
+        &mut self,
+        client: ClientId,
+        subject: &str,
+        note: &ClientNote,
+        styles: Styles<'_>,
+    ) {
+        self.noted.push(client);
         for (detail, words) in [
             (Detail::Full, &note.long),
             (Detail::Brief, &note.short),
@@ -110,11 +135,6 @@ impl ClientLine {
     pub(in crate::cluster) fn shortest_named_form(&self) -> &Line<'static> {
         self.form(Detail::Verdict)
     }
-
-    /// Returns the forms that have the client, the value and the verdict.
-    pub(in crate::cluster) fn whole_forms(&self) -> &[Line<'static>] {
-        &self.forms[..=Detail::Bare as usize]
-    }
 }
 
 pub(in crate::cluster) fn operation_line(
@@ -133,6 +153,7 @@ pub(in crate::cluster) fn operation_line(
         is_balanced: place == node && went_through_balancer(&view.snapshot, operation),
         has_lost_message: words.lost.is_some(),
         is_marked: false,
+        noted: Vec::new(),
     })
 }
 

@@ -1,7 +1,7 @@
 //! Puts one operation into words, at several levels of detail.
 
-use laggard_explain::sentences::{Failure, is_second_person, short_duration, times_label};
-use laggard_live::{AnswerCount, sentences::countdown_text};
+use laggard_explain::sentences::{Failure, is_second_person, short_duration};
+use laggard_live::{AnswerCount, VerdictKind, sentences::countdown_text};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome,
@@ -94,8 +94,7 @@ pub(super) struct OperationWords<'a> {
     styles: Styles<'a>,
     /// The message of the latest attempt that the network has dropped.
     pub(super) lost: Option<ClientMessage>,
-    /// The word for what is wrong with a read.
-    anomaly: Option<&'static str>,
+    verdict: Option<VerdictKind>,
 }
 
 impl<'a> OperationWords<'a> {
@@ -106,19 +105,13 @@ impl<'a> OperationWords<'a> {
         styles: Styles<'a>,
     ) -> Self {
         let snapshot = &view.snapshot;
-        let is_judged = operation.act.is_read() && !snapshot.script.has_question();
-        let incident = if is_judged {
-            snapshot.incident_of(operation)
-        } else {
-            None
-        };
         Self {
             view,
             operation,
             node,
             styles,
             lost: snapshot.recent.lost_message(operation),
-            anomaly: incident.map(|incident| incident.word()),
+            verdict: snapshot.verdict_on(operation).map(|verdict| verdict.kind),
         }
     }
 
@@ -274,7 +267,7 @@ impl<'a> OperationWords<'a> {
                     .is_one_of_several
                     .then(|| Span::raw(self.view.key_prefix(""))),
             ),
-            // The banner of a failure stands in the row of its key, so a short line can do without the key.
+            // The caption of a failure names its key, so a short line can do without it.
             (KeyOperation::Write { value, .. }, Some(answer))
                 if detail == Detail::Bare && !answer.is_ok() =>
             {
@@ -316,14 +309,16 @@ impl<'a> OperationWords<'a> {
     /// Returns the words after the value: `OK`, `STALE`, `●●○`.
     fn outcome(&self, detail: Detail) -> Vec<OutcomeWord> {
         let operation = self.operation;
-        let snapshot = &self.view.snapshot;
         let trouble = |word: &str| OutcomeWord::new(word, ColourRole::Trouble);
         let attempts = operation.attempts.as_ref();
         let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
 
         let mut words = match operation.answer.as_ref().or(failure) {
             None => self.progress(detail),
-            Some(OperationOutcome::Found(_)) => self.anomaly.map(trouble).into_iter().collect(),
+            Some(OperationOutcome::Found(_)) => match &self.verdict {
+                Some(VerdictKind::Anomaly(incident)) => vec![trouble(incident.word())],
+                _ => Vec::new(),
+            },
             Some(OperationOutcome::Written(_)) => vec![OutcomeWord::new("OK", ColourRole::Text)],
             Some(OperationOutcome::Waited {
                 replicas, wanted, ..
@@ -341,16 +336,8 @@ impl<'a> OperationWords<'a> {
                 words = vec![loss];
             }
         }
-        let times = if snapshot.script.has_question() {
-            None
-        } else {
-            snapshot
-                .run
-                .ledger()
-                .times_counted(operation.op)
-                .map(times_label)
-        };
-        if let Some(verdict) = times {
+        if let Some(counted @ VerdictKind::Counted(_)) = &self.verdict {
+            let verdict = counted.word();
             if detail >= Detail::Verdict {
                 words = vec![trouble(verdict)];
             } else {
@@ -404,7 +391,12 @@ impl<'a> OperationWords<'a> {
                 ));
             }
             Some(left) if detail != Detail::Least || words.is_empty() => {
-                words.push(OutcomeWord::new(left, ColourRole::Trouble));
+                // Right after a number, the time would read as a part of that value.
+                let dot = if words.is_empty() { "· " } else { "" };
+                words.push(OutcomeWord::new(
+                    format!("{dot}{left}"),
+                    ColourRole::Trouble,
+                ));
             }
             _ if words.is_empty() => words.push(OutcomeWord::new("…", ColourRole::Dim)),
             _ => {}

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use laggard_live::Highlight;
 use laggard_sim::{NodeId, NodeStatus};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -27,7 +28,7 @@ use crate::{
         sides::Sides,
         value_groups::ValueGroups,
     },
-    members::{membership_words, waits_for_copy},
+    members::membership_words,
     outage_label::OutageLabel,
     role_label::RoleLabel,
 };
@@ -114,7 +115,7 @@ impl Cells<'_> {
     /// the name has no fill.
     fn card_fill(&self, node: NodeId) -> Style {
         let view = self.scene.focus();
-        let answers_reads = view.is_owner(node) && !waits_for_copy(self.scene.snapshot, node);
+        let answers_reads = view.is_owner(node) && !self.scene.snapshot.waits_for_copy(node);
         if answers_reads && self.scene.views.len() == 1 && view.held(node).versions().len() < 2 {
             self.fill(node)
         } else {
@@ -185,7 +186,7 @@ impl Cells<'_> {
             width - lead,
             text.width().max(usual_width),
         );
-        let marks_width: usize = marks.iter().map(|(word, _)| word.width()).sum();
+        let marks_width: usize = marks.iter().map(|mark| mark.forms[0].width()).sum();
 
         let room = width - lead - marks_width.min(width - lead);
         let text = if is_wide {
@@ -201,12 +202,14 @@ impl Cells<'_> {
         buffer.set_string(row.x + 1, row.y, text, style);
 
         let mut x = inner.right() - cells(marks_width);
-        for (word, style) in marks {
+        for ReplicaMark { forms, style, item } in marks {
+            let word = forms[0].as_str();
             let area = Rect::new(x, row.y, cells(word.width()), 1);
             if style.is_some() {
                 Clear.render(area, buffer);
             }
             Line::styled(word, style.unwrap_or_default()).render(area, buffer);
+            self.scene.report_items(item, area);
             x = area.right();
         }
     }
@@ -225,11 +228,14 @@ impl Cells<'_> {
             marks.extend(ReplicaMark::of_verdict(self.scene, node));
         }
         if let Some(outage) = OutageLabel::of_replica(replica)
-            && !(snapshot.view.is_up(node) && waits_for_copy(snapshot, node))
+            && !(snapshot.view.is_up(node) && snapshot.waits_for_copy(node))
         {
             let is_frozen = replica.status == NodeStatus::Frozen;
             let sign = if is_frozen { "z" } else { "×" };
-            marks.push(mark(&[outage.large, sign], Some(ColourRole::Trouble)));
+            marks.push(ReplicaMark {
+                item: Some(Highlight::Outage(node)),
+                ..mark(&[outage.large, sign], Some(ColourRole::Trouble))
+            });
         }
         if self
             .scene
@@ -305,13 +311,9 @@ impl Cells<'_> {
     }
 }
 
-/// Chooses a form for as many marks as fit into `width` beside a text of `text_width` columns, of
+/// Keeps one form each of as many marks as fit into `width` beside a text of `text_width` columns, of
 /// which two must remain. The most important mark comes last, so that it stands at the edge.
-fn fitted(
-    marks: Vec<ReplicaMark>,
-    width: usize,
-    text_width: usize,
-) -> Vec<(String, Option<Style>)> {
+fn fitted(marks: Vec<ReplicaMark>, width: usize, text_width: usize) -> Vec<ReplicaMark> {
     let shortest = |mark: &ReplicaMark| mark.forms.last().map_or(0, |form| form.width());
     let mut free = width.saturating_sub(text_width.min(2));
     let mut kept = Vec::new();
@@ -331,12 +333,13 @@ fn fitted(
     let mut chosen = Vec::new();
     for mark in kept {
         if has_blanks && !chosen.is_empty() {
-            chosen.push((" ".to_owned(), None));
+            chosen.push(ReplicaMark::new(&[" "], None));
         }
         let room = spare + shortest(&mark);
-        if let Some(form) = mark.forms.into_iter().find(|form| form.width() <= room) {
+        if let Some(form) = mark.forms.iter().find(|form| form.width() <= room) {
             spare = room - form.width();
-            chosen.push((form, mark.style));
+            let forms = vec![form.clone()];
+            chosen.push(ReplicaMark { forms, ..mark });
         }
     }
     chosen.reverse();

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use laggard_term::theme::{ColourRole, Styles};
+use laggard_live::Highlight;
+use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Position};
 
 use super::square::{Cell, Square};
-use crate::cluster::sides::Sides;
+use crate::cluster::{scene::Scene, sides::Sides};
 
 const UP: usize = 1;
 const DOWN: usize = 2;
@@ -19,16 +20,19 @@ const JUNCTIONS: [&str; 16] = [
 ];
 
 /// Draws the walls into those gaps that the square has.
-pub(super) fn draw(square: &Square, sides: &Sides, styles: Styles<'_>, buffer: &mut Buffer) {
+pub(super) fn draw(scene: &Scene<'_>, square: &Square, sides: &Sides, buffer: &mut Buffer) {
     if !sides.has_wall() {
         return;
     }
-    for (position, directions) in segments(square, sides) {
-        if square.area.contains(position) {
-            buffer[position]
-                .set_symbol(JUNCTIONS[directions])
-                .set_style(styles.style(ColourRole::Trouble));
-        }
+    let mut segments = segments(square, sides);
+    segments.retain(|position, _| square.area.contains(*position));
+    if !segments.is_empty() {
+        scene.report_items([Highlight::Partition], square.area);
+    }
+    for (position, directions) in segments {
+        buffer[position]
+            .set_symbol(JUNCTIONS[directions])
+            .set_style(scene.styles.style(ColourRole::Trouble));
     }
 }
 

@@ -3,7 +3,7 @@
 use laggard_sim::{KeyId, MessageId, NodeId};
 use ratatui::layout::{Position, Rect};
 
-use crate::cluster::{letters::LargeWord, regions::Regions};
+use crate::drawn::Drawn;
 
 /// Where the last frame drew the parts of the network.
 #[derive(Debug, Clone, Default)]
@@ -20,10 +20,8 @@ pub struct NetworkLayout {
     pub layers: Vec<(Layer, Rect)>,
     /// The keys on the cards, from the top. The list is empty if the replicas are too small for cards.
     pub keys: Vec<KeyId>,
-    /// The values and verdicts that are drawn in block letters.
-    pub large_words: Vec<LargeWord>,
-    /// What the clients' row and the cards tell.
-    pub regions: Regions,
+    /// The items and the large words that the picture has had room for.
+    pub drawn: Drawn,
 }
 
 /// A part of the picture that has rows of its own.

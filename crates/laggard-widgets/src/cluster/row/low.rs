@@ -7,6 +7,7 @@
 //! 1 of 3: NO QUORUM ┃       2 of 3: a quorum        sides
 //! ```
 
+use laggard_live::Highlight;
 use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Rect};
 
@@ -23,8 +24,15 @@ use crate::{
 
 impl ClusterPicture<'_> {
     /// Works like [`Self::draw`], but gives the rows of the network to the cards and to the labels of a
-    /// partition's sides. A cache, and a cluster that does not fit one row, are drawn as usual.
-    pub fn draw_low(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) -> NetworkLayout {
+    /// partition's sides. A cache stands beside the cards. A cluster that does not fit one row is drawn
+    /// as usual.
+    pub fn draw_low(
+        mut self,
+        area: Rect,
+        buffer: &mut Buffer,
+        cards: &mut Vec<Rect>,
+    ) -> NetworkLayout {
+        self.options.is_low = true;
         let count = self.snapshot.view.replicas.len();
         if self.snapshot.has_cache() || count > MAX_OWNER_CARDS {
             return self.draw(area, buffer, cards);
@@ -37,7 +45,7 @@ impl ClusterPicture<'_> {
         row.draw_low(buffer, cards);
         NetworkLayout {
             keys: scene.drawn_keys.take(),
-            large_words: scene.large_words.take(),
+            drawn: scene.drawn.take(),
             ..NetworkLayout::default()
         }
     }
@@ -66,7 +74,8 @@ impl CardRow<'_> {
             area: self.area,
         };
         if !areas.clients.is_empty() {
-            draw_clients(scene, &self.columns, &walls, areas.clients, buffer);
+            let (_, drawn) = draw_clients(scene, &self.columns, &walls, areas.clients, buffer);
+            scene.report(drawn);
         }
         for place in self.in_rows(areas.names) {
             scene.draw_name(place, Vec::new(), buffer);
@@ -86,6 +95,14 @@ impl CardRow<'_> {
         }
         let mut canvas = Canvas::new(self.area, buffer);
         for &x in &self.walls {
+            scene.report_items(
+                [Highlight::Partition],
+                Rect {
+                    x,
+                    width: 1,
+                    ..self.area
+                },
+            );
             for y in self.area.top()..self.area.bottom() {
                 canvas.put_behind_text(x, y, scene.styles.span("┃", ColourRole::Trouble));
             }

@@ -112,6 +112,7 @@ impl<'a> Layout<'a> {
             signs: vec![(actor(*event), Sign::Event)],
             banner: None,
             request: None,
+            outcome_of: None,
             premise: None,
         };
         let arrow = |&(from, to): &(usize, usize)| {
