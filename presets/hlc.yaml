@@ -48,8 +48,8 @@ script:
   - until: converged
   - say: Every replica has 12. Amsterdam's message pushed New York's clock ahead, so the later write got the later timestamp.
     claim: {all: [{lost_writes: 0}, {replica: ams, key: price, holds: 12}]}
-  # Act two.
   - isolate: nyc
+    act: Concurrent writes
   - write: {by: alice, key: stock, value: 90}
   - pause: 4s
   - write: {by: bob, key: stock, value: 70}

@@ -6,7 +6,10 @@ use laggard_sim::scenario::Drawing;
 use laggard_support::text::join;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_widgets::{
-    cluster::ClusterPicture, diagram::Timeline, drawings::ScriptDrawing, drawn::Drawn,
+    cluster::ClusterPicture,
+    diagram::{DiagramRoom, Timeline},
+    drawings::ScriptDrawing,
+    drawn::Drawn,
 };
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -22,7 +25,7 @@ use crate::tui::{
 };
 
 const DIAGRAM_WIDTH: u16 = 78;
-/// A longer story shows its newest rows.
+/// A longer story gets the brief form.
 const MAX_DIAGRAM_HEIGHT: u16 = 24;
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 
@@ -56,7 +59,11 @@ impl Illustrator {
         self.assign_colours(snapshot);
         let styles = self.ui.styles();
         if snapshot.drawing().is_diagram() && Timeline::has_diagram(snapshot, DIAGRAM_WIDTH) {
-            let picture = Timeline::default().picture(snapshot, styles, Vec::new());
+            let room = DiagramRoom {
+                size: Size::new(DIAGRAM_WIDTH, MAX_DIAGRAM_HEIGHT),
+                spare_rows: 0,
+            };
+            let picture = Timeline::default().picture(snapshot, styles, Vec::new(), room);
             let [height, _] = picture.heights();
             let mut buffer = empty_buffer(Size::new(DIAGRAM_WIDTH, height.min(MAX_DIAGRAM_HEIGHT)));
             picture.draw(buffer.area, &mut buffer);

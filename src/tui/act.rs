@@ -227,7 +227,7 @@ impl Ui {
             Screenshot => vec![Effect::Screenshot],
             Redraw => vec![Effect::Repaint],
             Suspend => vec![Effect::Suspend],
-            AllMessages => self.toggle_all_messages(),
+            AllMessages => self.show_next_form(snapshot),
             Quit => vec![Effect::Quit],
         })
     }

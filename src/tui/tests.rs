@@ -4,6 +4,7 @@ mod acting;
 mod advice;
 mod advice_laws;
 mod availability;
+mod brief_laws;
 mod budget;
 mod cache;
 mod call_laws;

@@ -63,6 +63,7 @@ pub(crate) use rule::define_model;
 use state::ReplicaProblem;
 pub use symptom::RerunOutcome;
 use symptom::Symptom;
+pub use tiebreak::stamp_texts;
 use words::Question;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};

@@ -91,6 +91,7 @@ fn message_cargo(
         MessageKind::Hint => "late copy",
         MessageKind::RequestVote => "request for a vote",
         MessageKind::Vote => "vote",
+        MessageKind::VoteRefusal => "refusal to vote",
         _ => "message",
     };
     (name, carries.and_then(|write| write_value(write, timeline)))

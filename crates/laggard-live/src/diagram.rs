@@ -6,9 +6,11 @@
 //! recorder   repeats the run, and notes the events that matter
 //! trace      the events and the messages that it has noted
 //! rows       puts the events into rows, and decides which arrows bend
+//! brief      sums the rows up in words, and folds them until they fit
 //! order      the causes of a row, and logical clocks
 //! ```
 
+pub mod brief;
 mod model;
 mod order;
 mod recorder;
@@ -19,12 +21,12 @@ use std::sync::Arc;
 
 use laggard_sim::SimTime;
 pub use model::{
-    Actor, ActorState, Arrow, Banner, Content, Diagram, Fate, Label, Lifeline, Presence, Row, Sign,
-    State,
+    Actor, ActorState, Arrow, Banner, Content, Diagram, Effect, Fate, Label, Lifeline, Operation,
+    Order, Presence, Row, Sign, State,
 };
 pub use order::{CausalPast, ClockedEvent, VectorClock};
-pub(crate) use recorder::Recorder;
 pub use recorder::{Chatter, ChatterCounts};
+pub(crate) use recorder::{CommandWords, Recorder};
 
 /// The messages that a diagram draws.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -47,4 +49,9 @@ pub struct RunDiagram {
     pub chatter: ChatterCounts,
     /// The time from which events are drawn, if earlier ones are forgotten.
     pub begins: Option<SimTime>,
+    /// The most rows that the diagram has had at any step so far. Its height may shrink, because a
+    /// message that has had no effect loses its rows.
+    pub greatest_height: usize,
+    /// The number of requests on keys that are not shown.
+    pub other_requests: u64,
 }

@@ -161,6 +161,8 @@ pub struct ScriptStep {
     pub note: Option<Arc<str>>,
     /// What the screen draws from this step on, or `None` if that does not change.
     pub show: Option<Drawing>,
+    /// The heading of the act that begins with this step in the message diagram.
+    pub act: Option<Arc<str>>,
     /// What this sentence invites phones to do, or `None` for the setting of the scenario.
     pub phones: Option<PhoneAccess>,
     /// Its line in the file, from 1; 0 without a file.

@@ -12,9 +12,11 @@
 //!                               not drawn: 44 heartbeats
 //! ```
 //!
+//! That is the full form. A story that is too long for it is drawn in the brief form.
 //! [`DiagramPicture`] draws any [`Diagram`], and [`Timeline`] gives it that of a run.
 
 mod arrows;
+mod brief;
 mod canvas;
 mod columns;
 mod lifelines;
@@ -30,11 +32,14 @@ use std::{
 };
 
 pub use arrows::DrawnArrow;
+use brief::BriefForm;
+pub use brief::BriefLayout;
 use canvas::Canvas;
 use columns::Columns;
 use laggard_explain::sentences::short_duration;
-use laggard_live::diagram::{Actor, Arrow, CausalPast, Diagram, Lifeline};
+use laggard_live::diagram::{Actor, Arrow, CausalPast, Diagram, Lifeline, RunDiagram, Sign};
 use laggard_sim::SimTime;
+use laggard_support::text::join;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -42,13 +47,13 @@ use laggard_term::{
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
-    text::Line,
+    text::{Line, Span},
     widgets::Widget,
 };
-pub use timeline::{Choices, Timeline};
+pub use timeline::{Choices, DiagramRoom, Form, Timeline};
 use unicode_width::UnicodeWidthStr;
 use window::{Slot, Window};
-use words::Words;
+use words::{MAX_VALUE_WIDTH, Words};
 
 use crate::spacing::split_top;
 
@@ -58,6 +63,8 @@ const TIME_WIDTH: u16 = 6;
 const MARGIN_GAP: u16 = 2;
 /// A taller figure has no blank row between its events.
 const MAX_SPACED_HEIGHT: u16 = 32;
+/// The columns of a diagram on a screen of 80.
+const USUAL_WIDTH: u16 = 78;
 /// The time of the row in which the messages in flight end.
 const LATER: &str = "later";
 
@@ -81,6 +88,8 @@ pub struct DiagramPicture<'a> {
     footer: Vec<String>,
     /// False if the rows have only an order.
     has_times: bool,
+    /// The lines that are drawn in the place of the rows.
+    brief: Option<BriefForm>,
 }
 
 /// What is bright. Everything else is dimmed.
@@ -97,9 +106,10 @@ pub struct DiagramLayout {
     pub diagram: Arc<Diagram>,
     /// The chosen row.
     pub chosen: Option<usize>,
-    /// Each row in view, with its index.
+    /// Each row in view, with its index. In the brief form, several may have one place, and a fold has
+    /// none.
     pub rows: Vec<(Rect, usize)>,
-    /// The newest rows in view, which are consecutive.
+    /// The rows from the first to the last in view.
     pub recent_rows: Range<usize>,
     /// The name of each lifeline, and the column of its middle.
     pub lifelines: Vec<(Actor, Rect, u16)>,
@@ -107,15 +117,17 @@ pub struct DiagramLayout {
     pub arrows: Vec<DrawnArrow>,
     /// Each piece of text between the names and the last line.
     pub texts: Vec<(Position, String)>,
+    /// The lines, if the brief form was drawn.
+    pub brief: Option<BriefLayout>,
 }
 
-/// What all parts of the picture need.
-struct Scene<'a> {
+/// What all parts of the picture need. `W` says what is in view.
+struct Scene<'a, W = Window> {
     picture: &'a DiagramPicture<'a>,
     diagram: &'a Diagram,
     styles: Styles<'a>,
     columns: Columns,
-    window: Window,
+    window: W,
 }
 
 impl Emphasis {
@@ -157,6 +169,7 @@ impl<'a> DiagramPicture<'a> {
             margin,
             footer: Vec::new(),
             has_times: false,
+            brief: None,
         }
     }
 
@@ -168,8 +181,21 @@ impl<'a> DiagramPicture<'a> {
     /// Returns the rows that the whole diagram needs without blank rows, and with one between all
     /// events.
     pub fn heights(&self) -> [u16; 2] {
-        let rows = window::row_count(&self.diagram);
+        if let Some(brief) = &self.brief {
+            return brief.heights();
+        }
+        let rows = self.diagram.height();
         [rows, 2 * rows].map(|rows| cells(rows).saturating_add(self.head_height() + 1))
+    }
+
+    /// Returns true if the picture has the brief form.
+    pub fn is_brief(&self) -> bool {
+        self.brief.is_some()
+    }
+
+    /// Returns true if the picture has had to fold lines, so that it has no row to spare.
+    pub fn is_folded(&self) -> bool {
+        self.brief.as_ref().is_some_and(|brief| !brief.is_whole())
     }
 
     /// Returns the rows of a figure that shows the whole diagram. A short story gets blank rows.
@@ -185,9 +211,11 @@ impl<'a> DiagramPicture<'a> {
     /// Draws the diagram. Returns `None` if `area` is too small for its lifelines and one row.
     pub fn draw(&self, area: Rect, buffer: &mut Buffer) -> Option<DiagramLayout> {
         let area = area.intersection(buffer.area);
+        if let Some(brief) = &self.brief {
+            return self.draw_brief(brief, area, buffer);
+        }
         let [head, rest] = split_top(area, self.head_height());
-        let needs_footer =
-            !self.footer.is_empty() || window::row_count(&self.diagram) > rest.height.into();
+        let needs_footer = !self.footer.is_empty() || self.diagram.height() > rest.height.into();
         let [plot, footer] = split_top(rest, rest.height.checked_sub(needs_footer.into())?);
         let window = Window::new(&self.diagram, plot, self.chosen, self.top)?;
         let mut times = self.times(&window);
@@ -218,7 +246,11 @@ impl<'a> DiagramPicture<'a> {
             picture: self,
             diagram: &self.diagram,
             styles: self.styles,
-            columns: Columns::new(self.lifelines_in(&window), lines)?,
+            columns: Columns::new(
+                self.lifelines_in(&window),
+                lines,
+                self.value_width(&window, area),
+            )?,
             window,
         };
 
@@ -230,22 +262,21 @@ impl<'a> DiagramPicture<'a> {
         Scene::draw_notes(&mut canvas, notes);
         let texts = canvas.into_texts();
 
-        for (y, time) in times {
-            let is_chosen = scene.window.y_of_row(self.chosen) == Some(y);
-            let role = if is_chosen {
-                ColourRole::Selected
-            } else {
-                ColourRole::Dim
-            };
-            let x = area.x + time_width - cells(time.width());
-            buffer.set_span(x, y, &self.styles.span(time, role), time_width);
-        }
+        let chosen = scene.window.y_of_row(self.chosen);
+        self.draw_times(times, chosen, area.x..area.x + time_width, buffer);
         self.draw_margin(
             &scene,
             Position::new(scene.columns.right() + MARGIN_GAP, area.y),
             buffer,
         );
-        self.draw_footer(&scene.window, footer, buffer);
+        let hidden = [scene.window.rows_above(), scene.window.rows_below()];
+        // The line follows the last row, so that it is read as a part of the picture.
+        let footer = Rect {
+            y: scene.window.bottom().min(footer.y),
+            ..footer
+        };
+        self.footer_line(&scroll_marks(hidden), &self.footer, footer.width)
+            .render(footer, buffer);
         Some(DiagramLayout {
             diagram: Arc::clone(&self.diagram),
             chosen: self.chosen,
@@ -267,6 +298,7 @@ impl<'a> DiagramPicture<'a> {
             lifelines,
             arrows,
             texts,
+            brief: None,
         })
     }
 
@@ -295,11 +327,9 @@ impl<'a> DiagramPicture<'a> {
         let mut times: Vec<(u16, String)> = Vec::new();
         for (y, slot) in window.slots() {
             let time = match slot {
-                Slot::Row(row) => {
-                    short_duration(self.diagram.rows[row].position.time.since(SimTime::ZERO))
-                }
+                Slot::Row(row) => self.time_of(row),
                 Slot::Later => LATER.to_owned(),
-                Slot::Blank(_) | Slot::Fold(_) => continue,
+                Slot::Blank(_) => continue,
             };
             let is_chosen = self.chosen.is_some_and(|row| slot == Slot::Row(row));
             if is_chosen || times.last().is_none_or(|(_, last)| *last != time) {
@@ -307,6 +337,10 @@ impl<'a> DiagramPicture<'a> {
             }
         }
         times
+    }
+
+    fn time_of(&self, row: usize) -> String {
+        short_duration(self.diagram.rows[row].position.time.since(SimTime::ZERO))
     }
 
     fn draw_margin(&self, scene: &Scene<'_>, corner: Position, buffer: &mut Buffer) {
@@ -323,24 +357,86 @@ impl<'a> DiagramPicture<'a> {
         }
     }
 
-    fn draw_footer(&self, window: &Window, area: Rect, buffer: &mut Buffer) {
-        let mut counts = Vec::new();
-        for (arrow, count) in [("↑", window.rows_above()), ("↓", window.rows_below())] {
-            counts.extend((count > 0).then(|| format!("{arrow} {count} more")));
-        }
-        let counts = self.styles.span(counts.join("  "), ColourRole::Accent);
-        let room = usize::from(area.width)
-            .saturating_sub(counts.width() + if counts.width() > 0 { 2 } else { 0 });
-        // The line follows the last row, so that it is read as a part of the picture.
-        let area = Rect {
-            y: window.bottom().min(area.y),
-            ..area
-        };
-        counts.render(area, buffer);
-        if let Some(text) = self.footer.iter().find(|text| text.width() <= room) {
-            Line::from(self.styles.span(text, ColourRole::Dim))
-                .right_aligned()
-                .render(area, buffer);
+    fn draw_times(
+        &self,
+        times: Vec<(u16, String)>,
+        chosen: Option<u16>,
+        columns: Range<u16>,
+        buffer: &mut Buffer,
+    ) {
+        for (y, time) in times {
+            let role = if chosen == Some(y) {
+                ColourRole::Selected
+            } else {
+                ColourRole::Dim
+            };
+            let width = cells(time.width().min(columns.len()));
+            buffer.set_span(columns.end - width, y, &self.styles.span(time, role), width);
         }
     }
+
+    /// Returns `marks` at the left, and the longest of `forms` that fits beside them at the right.
+    fn footer_line(&self, marks: &str, forms: &[String], width: u16) -> Line<'static> {
+        let room = usize::from(width).saturating_sub(marks.width());
+        let gap = if marks.is_empty() { 0 } else { 2 };
+        let mut line = Line::from(self.styles.span(marks, ColourRole::Accent));
+        if let Some(text) = forms.iter().find(|text| text.width() + gap <= room) {
+            line += Span::raw(" ".repeat(room - text.width()));
+            line += self.styles.span(text, ColourRole::Dim);
+        }
+        line
+    }
+
+    /// Returns the columns of the longest value in view. A usual screen has none to spare for it.
+    fn value_width(&self, window: &Window, area: Rect) -> u16 {
+        if area.width <= USUAL_WIDTH {
+            return 0;
+        }
+        let arrows = self
+            .diagram
+            .arrows
+            .iter()
+            .filter(|arrow| window.shows(arrow));
+        let signs = window
+            .rows()
+            .flat_map(|(_, row)| &self.diagram.rows[row].signs);
+        let new = signs.filter_map(|(_, sign)| match sign {
+            Sign::Value(content) => Some(content),
+            _ => None,
+        });
+        let first = self
+            .diagram
+            .state_before(window.rows_above())
+            .actors
+            .values();
+        let contents = arrows.filter_map(|arrow| arrow.label.content.as_ref());
+        let contents = contents.chain(new).chain(first.flat_map(|it| &it.contents));
+        let widths = contents.map(|it| self.words.content(it, MAX_VALUE_WIDTH, "").width());
+        cells(widths.max().unwrap_or(0))
+    }
+}
+
+/// Returns the words for the rows that are scrolled out of view, above and below.
+fn scroll_marks(hidden: [usize; 2]) -> String {
+    let marks = ["↑", "↓"]
+        .into_iter()
+        .zip(hidden)
+        .filter(|(_, count)| *count > 0);
+    join(
+        marks.map(|(arrow, count)| format!("{arrow} {count} more")),
+        "  ",
+    )
+}
+
+/// Puts the time from which a diagram is drawn before each of `forms`, if it has forgotten rows.
+fn with_beginning(mut forms: Vec<String>, run: &RunDiagram) -> Vec<String> {
+    if let Some(begins) = run.begins {
+        let since = format!("from {} on", short_duration(begins.since(SimTime::ZERO)));
+        forms = forms
+            .iter()
+            .map(|form| format!("{since}; {form}"))
+            .chain([since.clone()])
+            .collect();
+    }
+    forms
 }

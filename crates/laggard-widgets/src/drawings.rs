@@ -58,6 +58,8 @@ impl ScriptDrawing {
         let lines = match snapshot.drawing() {
             Drawing::Replicas
             | Drawing::Messages
+            | Drawing::BriefMessages
+            | Drawing::FullMessages
             | Drawing::LamportClocks
             | Drawing::VectorClocks => return None,
             Drawing::VersionVectors => vectors::lines(snapshot, styles),

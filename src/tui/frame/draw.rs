@@ -25,7 +25,7 @@ use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use laggard_widgets::{
     cluster::{ClusterPicture, NetworkLayout},
-    diagram::{DiagramPicture, Timeline},
+    diagram::{DiagramPicture, DiagramRoom, Timeline},
     drawings::ScriptDrawing,
     events::EventTable,
     metrics::{Metrics, score_line},
@@ -38,7 +38,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Position, Rect, Size,
     },
-    style::Style,
+    style::{Color, Style},
     widgets::{Clear, Paragraph, StatefulWidget, Widget, Wrap},
 };
 
@@ -57,6 +57,7 @@ use crate::tui::{
 const MIN_SIZES: [Size; 2] = [Size::new(60, 18), Size::new(40, 28)];
 /// The margins grow from one column to three while the frame between them has this width.
 const WIDE: u16 = 98;
+const HEADER_HEIGHT: u16 = 2;
 /// The heights from which there is a blank row below the header, above the footer or a panel, and
 /// below the cards of another tab. Each takes the row that the window has gained, and no other.
 const HEADER_BLANK_FROM: u16 = 22;
@@ -193,14 +194,17 @@ impl<'a> Canvas<'a> {
         let has_tabs = self.ui.view != View::Replicas
             && !self.ui.is_export
             && matches!(self.open_panel(), None | Some(Panel::Prompt));
+        let diagram = self.frame.diagram.as_ref();
+        let change = diagram.and_then(|it| it.first_change_of_settings(self.snapshot));
         Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view))
+            .with_first_settings(change.map(|row| self.snapshot.before_row(row)))
             .with_drawn_keys(self.frame.network.keys.clone())
             .render(header, self.buffer, &mut self.frame);
     }
 
     /// Draws the header, the body, and below it either a panel or the footer.
     fn draw_laboratory(&mut self, area: Rect) {
-        let [header, area] = Layout::vertical([Length(2), Fill(1)])
+        let [header, area] = Layout::vertical([Length(HEADER_HEIGHT), Fill(1)])
             .spacing(self.row_from(HEADER_BLANK_FROM))
             .areas(area);
         let area = self.draw_time_row(area);
@@ -224,11 +228,25 @@ impl<'a> Canvas<'a> {
             }
             let below = self.draw_body_above(area, footer.rows() + self.extra_rows, None);
             footer.render(below, self.buffer, &mut self.frame);
+            self.draw_diagram_footer(below);
         }
         self.frame.footer = Some(height);
         self.mark_chosen_message();
         drag::draw(self.ui, self.snapshot, &self.frame, self.buffer);
         self.draw_header(header);
+    }
+
+    /// Draws the last row of a brief diagram into the first row of `footer`, if that has stayed blank.
+    fn draw_diagram_footer(&mut self, footer: Rect) {
+        let brief = self.frame.diagram.as_ref().and_then(|it| it.brief.as_ref());
+        if let Some(line) = brief.and_then(|brief| brief.footer.as_ref())
+            && let Some(row) = footer.rows().next()
+            && row
+                .positions()
+                .all(|at| self.buffer[at].symbol() == " " && self.buffer[at].bg == Color::Reset)
+        {
+            line.render(row, self.buffer);
+        }
     }
 
     /// Marks the chip of the message that the open list is about.
@@ -316,26 +334,38 @@ impl<'a> Canvas<'a> {
             Some(Panel::Prompt) | None => self.ui.view,
         };
         let mut area = area;
+        let mut diagram = None;
         if view != View::Replicas {
             area = self.draw_run_name(area);
-            area = self.draw_cards_above(view, area);
+            if view == View::Timeline {
+                diagram = self.diagram(area);
+            }
+            let heights = diagram.as_ref().map(|it| {
+                if it.is_folded() {
+                    [area.height; 2]
+                } else {
+                    it.heights()
+                }
+            });
+            area = self.draw_cards_above(view, heights, area);
         }
         self.frame.views.push((area, view));
         match view {
             View::Replicas => self.draw_replicas_tab(area),
-            View::Timeline => self.draw_timeline(area),
+            View::Timeline => self.draw_timeline(diagram, area),
             View::Events => self.draw_events(area),
             View::Metrics => self.draw_metrics(area),
         }
     }
 
-    /// Draws low cards above a tab, if it has room for them. Returns the area of the tab.
-    fn draw_cards_above(&mut self, view: View, area: Rect) -> Rect {
+    /// Draws low cards above a tab, if it has room for them. Returns the area of the tab. `diagram`
+    /// has the [heights](DiagramPicture::heights) of the Timeline's diagram.
+    fn draw_cards_above(&mut self, view: View, diagram: Option<[u16; 2]>, area: Rect) -> Rect {
         let snapshot = self.ui.picture_throttle.shown(self.snapshot);
         let styles = self.ui.styles();
         let (heights, low) = match view {
             View::Replicas => return area,
-            View::Timeline => match self.diagram(area.width).map(|picture| picture.heights()) {
+            View::Timeline => match diagram {
                 // A figure needs no cards, because the lifelines show the values.
                 Some(_) if self.ui.is_export => return area,
                 Some([compact, spaced]) => {
@@ -533,13 +563,23 @@ impl<'a> Canvas<'a> {
 
     /// Draws the message diagram, or the ribbons if the run has no diagram. A stage that has failed
     /// shows the operations that prove it.
-    fn draw_timeline(&mut self, area: Rect) {
+    fn draw_timeline(&mut self, picture: Option<DiagramPicture<'_>>, area: Rect) {
         if let Some(history) = ScriptDrawing::of_failure(self.snapshot, self.ui.styles(), area) {
             history.draw(area, self.buffer, &mut self.frame.drawn);
             return;
         }
-        let picture = self.diagram(area.width);
-        self.frame.diagram = picture.and_then(|picture| picture.draw(area, self.buffer));
+        self.frame.diagram = picture.and_then(|picture| {
+            // The brief form first gives up its last row, which the footer may have room for.
+            let is_short = picture.is_brief() && picture.heights()[0] > area.height + self.blank();
+            let above = self.blank_above(area) * row_if(is_short);
+            picture.draw(
+                area.union(Rect {
+                    y: area.y - above,
+                    ..area
+                }),
+                self.buffer,
+            )
+        });
         let Some(layout) = &self.frame.diagram else {
             let mut ribbons = Ribbons::new(
                 self.ui.picture_throttle.shown(self.snapshot),
@@ -558,7 +598,12 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    fn diagram(&self, width: u16) -> Option<DiagramPicture<'a>> {
+    /// Returns 1 if the blank row below the header lies right above `area`, and else 0.
+    fn blank_above(&self, area: Rect) -> u16 {
+        row_if(area.y == self.buffer.area.y + HEADER_HEIGHT + 1) * self.row_from(HEADER_BLANK_FROM)
+    }
+
+    fn diagram(&self, area: Rect) -> Option<DiagramPicture<'a>> {
         let Self { ui, snapshot, .. } = *self;
         let mut marked = Vec::new();
         if !ui.is_export {
@@ -569,11 +614,15 @@ impl<'a> Canvas<'a> {
                     .map(|client| Actor::Client(client.id)),
             );
         }
-        Timeline::has_diagram(snapshot, width).then(|| {
+        let room = DiagramRoom {
+            size: area.as_size(),
+            spare_rows: self.blank_above(area) + self.blank(),
+        };
+        Timeline::has_diagram(snapshot, area.width).then(|| {
             ui.views
                 .timeline
                 .diagram
-                .picture(snapshot, ui.styles(), marked)
+                .picture(snapshot, ui.styles(), marked, room)
         })
     }
 

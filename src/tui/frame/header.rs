@@ -33,11 +33,13 @@ use crate::{
     course::lessons::untaught_terms,
     tui::{
         keys::{self, Action, View},
-        state::{ChangedSettings, LastFrame, Overlay, Toggle, Ui},
+        state::{ChangedSettings, LastFrame, Overlay, Selection, Toggle, Ui},
     },
 };
 use rules::Rules;
 
+/// Stands before rules that have changed since.
+const AT_FIRST: &str = "at first: ";
 /// The columns between the left and the right part of a row.
 const GAP: u16 = 2;
 /// Separates the title from the subtitle, which gives the step and the key.
@@ -61,6 +63,8 @@ pub(crate) struct Header<'a> {
     tab: Option<View>,
     /// The keys that the cards show.
     drawn_keys: Vec<KeyId>,
+    /// The run at the top of a diagram in which the settings change.
+    first_settings: Option<Snapshot>,
 }
 
 impl<'a> Header<'a> {
@@ -70,11 +74,19 @@ impl<'a> Header<'a> {
             snapshot,
             tab,
             drawn_keys: Vec::new(),
+            first_settings: None,
         }
     }
 
     pub(crate) fn with_drawn_keys(self, drawn_keys: Vec<KeyId>) -> Self {
         Self { drawn_keys, ..self }
+    }
+
+    pub(crate) fn with_first_settings(self, first_settings: Option<Snapshot>) -> Self {
+        Self {
+            first_settings,
+            ..self
+        }
     }
 
     fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
@@ -332,6 +344,44 @@ impl<'a> Header<'a> {
     }
 
     fn render_rules_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        // A problem states its own settings, and may ask for one of them.
+        if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
+            self.render_present_rules(area, false, buffer, frame);
+        } else if let Some(first) = &self.first_settings {
+            self.render_first_rules(first, area, buffer, frame);
+        } else {
+            self.render_present_rules(area, true, buffer, frame);
+        }
+    }
+
+    /// Draws the rules that hold at the top of a diagram. Its rows tell how they have changed since.
+    fn render_first_rules(
+        &self,
+        first: &Snapshot,
+        area: Rect,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) {
+        let lead = self.span(AT_FIRST, ColourRole::Accent);
+        let [left, rest] =
+            Layout::horizontal([Constraint::Length(cells(lead.width())), Constraint::Fill(1)])
+                .areas(area);
+        lead.render(left, buffer);
+        let changes = ChangedSettings::of(first, self.ui.frame.changed_settings.as_ref());
+        let mut rules = Rules::of(first, &Selection::default(), &changes.list);
+        rules.avoid(&untaught_terms(&first.scenario, self.snapshot.script.next));
+        rules.draw(rest, self.ui.styles(), buffer, frame);
+        frame.changed_settings = Some(changes);
+    }
+
+    /// Draws the latency, and the other rules if `has_rules` is true.
+    fn render_present_rules(
+        &self,
+        area: Rect,
+        has_rules: bool,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) {
         let changes = ChangedSettings::of(self.snapshot, self.ui.frame.changed_settings.as_ref());
         let selection = &self.ui.selection;
         let mut rules = Rules::of(self.snapshot, selection, &changes.list);
@@ -353,8 +403,7 @@ impl<'a> Header<'a> {
             }
         }
         frame.changed_settings = Some(changes);
-        // A problem states its own settings, and may ask for one of them.
-        if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
+        if !has_rules {
             return;
         }
         let count = rules.draw(rest, self.ui.styles(), buffer, frame);

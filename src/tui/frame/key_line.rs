@@ -11,7 +11,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::diagram::Timeline;
+use laggard_widgets::diagram::{Form, Timeline};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -541,13 +541,12 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 hints.add_group("↑↓", "choose a row");
                 hints.add(Action::Inspect, "its causes");
                 if !snapshot.drawing().has_clocks() {
-                    let shows_all = ui.views.timeline.diagram.shows_all;
                     hints.add(
                         Action::AllMessages,
-                        if shows_all {
+                        if ui.views.timeline.diagram.form == Some(Form::AllMessages) {
                             "fewer messages"
                         } else {
-                            "all messages"
+                            "more messages"
                         },
                     );
                 }

@@ -209,8 +209,8 @@ actions! {
         "Show only the operations and events that match a filter"
         ": client:bob key:cart kind:read outcome:unknown stale.",
     AllMessages "all-messages" Views Secondary "all messages", Main: key('m') =>
-        "Draw every message in the Timeline"
-        ", or fold the chatter again.",
+        "Draw more messages in the Timeline"
+        ": its full form, then every message, then fewer again.",
     Close "close" Move Secondary "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close the open panel.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>

@@ -59,7 +59,12 @@ pub(super) fn suits(drawing: Drawing, snapshot: &Snapshot) -> bool {
         Drawing::Merge => is_leaderless,
         Drawing::Rounds => has_gossip && settings.propagation == WritePropagation::Gossip,
         Drawing::Exchange => has_gossip,
-        Drawing::Replicas | Drawing::Messages | Drawing::Operations | Drawing::Metrics => false,
+        Drawing::Replicas
+        | Drawing::Messages
+        | Drawing::BriefMessages
+        | Drawing::FullMessages
+        | Drawing::Operations
+        | Drawing::Metrics => false,
     }
 }
 

@@ -225,6 +225,7 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
             claim: None,
             note: None,
             show: None,
+            act: None,
             phones: None,
             line: 1,
             text: String::new(),

@@ -1,13 +1,13 @@
 //! Laws of the message diagram. They compare it with the run's facts and cards, and follow its lines
 //! through the finished cells.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_live::{
     Topic, VerdictKind,
-    diagram::{Actor, Content, Diagram, Fate, Presence, Row, Selection, Sign},
+    diagram::{Actor, Banner, Content, Diagram, Fate, Presence, Row, Selection, Sign, State},
 };
-use laggard_sim::{EventKind, Fact, data::CausalOrder};
+use laggard_sim::{EventKind, Fact, SimTime, action::Command, data::CausalOrder};
 use laggard_widgets::diagram::DiagramLayout;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
@@ -22,7 +22,7 @@ pub(super) const LAWS: &[Law] = &[
     ),
     Law::when(
         "each line of the diagram leads to the end of a true message",
-        has_diagram,
+        has_full_form,
         lines_are_messages,
     ),
     Law::when(
@@ -52,7 +52,7 @@ pub(super) const LAWS: &[Law] = &[
     ),
     Law::when(
         "no text of the diagram covers a text or an end",
-        has_diagram,
+        has_full_form,
         covers_nothing,
     ),
     Law::when(
@@ -62,6 +62,8 @@ pub(super) const LAWS: &[Law] = &[
                 && diagram(it).selection != Selection::Copies
                 && it.newest.diagram(diagram(it).selection).begins.is_none()
                 && !it.newest.highlights().announcements.is_empty()
+                // A guarantee that a client chooses afterwards may add a verdict to an old write.
+                && it.newest.run.log().iter().all(|logged| !matches!(logged.command, Command::SetClient { .. }))
         },
         has_the_verdicts,
     )
@@ -74,21 +76,25 @@ pub(super) const LAWS: &[Law] = &[
     .at_least(3),
 ];
 
-const TIPS: [&str; 3] = ["►", "◄", "×"];
+pub(super) const TIPS: [&str; 3] = ["►", "◄", "×"];
 
-fn has_diagram(moment: &Moment) -> bool {
+fn has_full_form(moment: &Moment) -> bool {
+    has_diagram(moment) && layout(moment).brief.is_none()
+}
+
+pub(super) fn has_diagram(moment: &Moment) -> bool {
     moment.frame.diagram.is_some() && !moment.is_behind_page
 }
 
-fn shows_present(moment: &Moment) -> bool {
+pub(super) fn shows_present(moment: &Moment) -> bool {
     has_diagram(moment) && !moment.newest.playhead.is_in_past()
 }
 
-fn layout(moment: &Moment) -> &DiagramLayout {
+pub(super) fn layout(moment: &Moment) -> &DiagramLayout {
     moment.frame.diagram.as_ref().expect("a diagram")
 }
 
-fn diagram(moment: &Moment) -> &Diagram {
+pub(super) fn diagram(moment: &Moment) -> &Diagram {
     &layout(moment).diagram
 }
 
@@ -98,16 +104,19 @@ fn facts(moment: &Moment) -> impl Iterator<Item = &Fact> {
     facts.filter(|fact| fact.position.time <= moment.newest.clock.shown_time)
 }
 
+/// Returns the number of messages that replicas have sent. A duplicate has no fact for its sending.
+pub(super) fn sent_messages(moment: &Moment) -> u64 {
+    let messages = facts(moment).filter_map(|fact| match fact.kind {
+        EventKind::Sent { message, .. }
+        | EventKind::Delivered { message, .. }
+        | EventKind::Dropped { message, .. } => Some(message),
+        _ => None,
+    });
+    messages.collect::<BTreeSet<_>>().len() as u64
+}
+
 fn counts_every_message(moment: &Moment) -> Verdict {
-    // A duplicate has no fact for its sending.
-    let sent: BTreeSet<_> = facts(moment)
-        .filter_map(|fact| match fact.kind {
-            EventKind::Sent { message, .. }
-            | EventKind::Delivered { message, .. }
-            | EventKind::Dropped { message, .. } => Some(message),
-            _ => None,
-        })
-        .collect();
+    let sent = sent_messages(moment);
     let diagram = diagram(moment);
     let arrows = diagram.arrows.iter();
     let drawn = arrows
@@ -119,20 +128,44 @@ fn counts_every_message(moment: &Moment) -> Verdict {
         })
         .count();
     let counted = moment.newest.diagram(diagram.selection).chatter.total();
-    require(drawn as u64 + counted == sent.len() as u64, || {
-        format!("{drawn} drawn and {counted} counted, of {}", sent.len())
+    require(drawn as u64 + counted == sent, || {
+        format!("{drawn} drawn and {counted} counted, of {sent}")
     })
 }
 
-fn texts(layout: &DiagramLayout) -> impl Iterator<Item = (Rect, &str)> {
+pub(super) fn texts(layout: &DiagramLayout) -> impl Iterator<Item = (Rect, &str)> {
     layout.texts.iter().map(|(at, text)| {
         let width = u16::try_from(text.width()).expect("a short text");
         (Rect::new(at.x, at.y, width, 1), text.as_str())
     })
 }
 
-/// Returns the tips that the eye reaches from `tail`, going to the right if `step` is 1.
-fn follow(moment: &Moment, tail: Position, step: i16) -> Vec<Position> {
+/// Checks that the cells of a line from a replica lie on its side of each wall in their rows.
+pub(super) fn stays_on_its_side(
+    moment: &Moment,
+    tail: Position,
+    cells: &[Position],
+    state_at: impl Fn(u16) -> Option<Arc<State>>,
+) -> Verdict {
+    for pair in layout(moment).lifelines.windows(2) {
+        let (Actor::Replica(node), _, left) = pair[0] else {
+            continue;
+        };
+        let wall = left.midpoint(pair[1].2);
+        let is_beyond = |at: &&Position| at.x != wall && (at.x < wall) != (tail.x < wall);
+        let mut beyond = cells.iter().filter(is_beyond);
+        let wrong =
+            beyond.find(|at| state_at(at.y).is_some_and(|state| state.walls.contains(&node)));
+        require(wrong.is_none(), || {
+            format!("the line from {tail} is behind a wall at {wrong:?}")
+        })?;
+    }
+    Ok(())
+}
+
+/// Returns the tips that the eye reaches from `tail`, going to the right if `step` is 1. Adds the cells
+/// on the way to `path`.
+fn follow(moment: &Moment, tail: Position, step: i16, path: &mut Vec<Position>) -> Vec<Position> {
     let is_text = |at| texts(layout(moment)).any(|(area, _)| area.contains(at));
     let across = |at: Position| (Position::new(at.x.wrapping_add_signed(step), at.y), false);
     let down = |at: Position| (Position::new(at.x, at.y + 1), true);
@@ -142,9 +175,10 @@ fn follow(moment: &Moment, tail: Position, step: i16) -> Vec<Position> {
         let Some(cell) = moment.buffer.cell(at) else {
             continue;
         };
+        if !is_text(at) && cell.symbol() != " " {
+            path.push(at);
+        }
         match (cell.symbol(), is_falling) {
-            // A line that enters the fold cannot be followed behind the fold's text.
-            _ if is_text(at) && moment.rows()[usize::from(at.y)].contains('╌') => {}
             _ if is_text(at) => open.push(if is_falling { down(at) } else { across(at) }),
             (tip, false) if TIPS.contains(&tip) => tips.push(at),
             ("─" | "━" | "│" | "┃" | "╎" | "╏" | "┴" | "┻", false) | ("┴" | "┻", true) =>
@@ -181,9 +215,10 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
             continue;
         };
         let arrow = &layout.diagram.arrows[drawn.index];
+        let mut path = Vec::new();
         let reached: BTreeSet<_> = [-1, 1]
             .into_iter()
-            .flat_map(|step| follow(moment, tail, step))
+            .flat_map(|step| follow(moment, tail, step, &mut path))
             .map(|at| (at.x, at.y))
             .collect();
         let siblings = layout
@@ -200,6 +235,15 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
         require(lifeline_at(tail.x) == Some(arrow.from), || {
             format!("{tail} is not on its sender")
         })?;
+        if matches!(
+            (arrow.from, arrow.to),
+            (Actor::Replica(_), Actor::Replica(_))
+        ) {
+            stays_on_its_side(moment, tail, &path, |y| {
+                let (_, row) = layout.rows.iter().find(|(area, _)| area.y == y)?;
+                Some(Arc::clone(&layout.diagram.rows[*row].state))
+            })?;
+        }
 
         if let Some(tip) = drawn.tip.filter(|tip| moment.buffer[*tip].symbol() != "×") {
             let mut beyond = (1..moment.buffer.area.width).map(|distance| {
@@ -353,6 +397,9 @@ fn has_only_waited(moment: &Moment) -> bool {
             .all(|input| matches!(input, Input::Wait(_)))
         && diagram(moment).selection != Selection::All
         && !moment.newest.view.runs_program()
+        && moment.newest.run.log().len() == before.newest.run.log().len()
+        // A heartbeat may move a commit point, and a new position in a chain has no fact.
+        && diagram(moment).end == diagram(before).end
         && diagram(before)
             .arrows
             .iter()
@@ -372,6 +419,9 @@ fn keeps_old_rows(moment: &Moment) -> Verdict {
         }
         _ => None,
     });
+    // Nor has it the messages in the inbox of a frozen replica.
+    let has_inbox = before.view.replicas.iter().any(|replica| replica.inbox > 0);
+    let pings = pings.chain(has_inbox.then_some(SimTime::ZERO));
     let flights = before.view.messages.iter().map(|message| message.sent);
     let flights = flights.chain(pings);
     let open = old
@@ -380,12 +430,14 @@ fn keeps_old_rows(moment: &Moment) -> Verdict {
         .filter(|arrow| arrow.fate.is_open())
         .map(|arrow| old.rows[arrow.leaves].position.time);
     let oldest = flights.chain(open).fold(before.clock.shown_time, Ord::min);
-    let settled: Vec<Row> = old
+    let mut settled: Vec<Row> = old
         .rows
         .iter()
         .take_while(|row| row.position.time < oldest)
         .cloned()
         .collect();
+    // The next change of the same setting takes the place of the last row.
+    settled.pop_if(|row| matches!(row.banner, Some(Banner::Setting(_))));
     require(diagram(moment).rows.starts_with(&settled), || {
         format!("the diagram was\n{}", moment.before().rows().join("\n"))
     })

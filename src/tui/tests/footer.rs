@@ -25,6 +25,8 @@ pub(super) const LAWS: &[Law] = &[Law::when(
             && it.has_plain_ground()
             // What the picture had no room for matters more than the blank row.
             && (it.frame.told.is_none() || it.has_only_story())
+            // The dim last row of a brief diagram separates as well.
+            && it.frame.diagram.iter().flat_map(|it| &it.brief).all(|it| it.footer.is_none())
             && it.frame.size.height >= MIN_HEIGHT_FOR_BLANKS
     },
     |it| {

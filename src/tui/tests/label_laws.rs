@@ -22,7 +22,13 @@ pub(super) const LAWS: &[Law] = &[
     ),
     Law::when(
         "the header follows from the settings",
-        |it| it.tab.is_some() && !it.frame.stated_settings.is_empty(),
+        |it| {
+            // Above a diagram in which they change, it has the first settings.
+            let mut diagram = it.frame.diagram.iter();
+            it.tab.is_some()
+                && !it.frame.stated_settings.is_empty()
+                && diagram.all(|layout| layout.first_change_of_settings(&it.newest).is_none())
+        },
         Moment::header_follows_from_the_settings,
     ),
     Law::when(

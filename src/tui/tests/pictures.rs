@@ -112,6 +112,7 @@ pub(crate) fn lesson() -> Scenario {
         claim: None,
         note: None,
         show: None,
+        act: None,
         phones: None,
         line: 1,
         text: String::new(),

@@ -6,7 +6,7 @@ use laggard_testkit::{sample, scenario};
 
 use super::{
     driver::Driver,
-    walk::{Input, KnownFault, Law, Moment, Start, Verdict, assert_laws_hold, require, value_word},
+    walk::{Input, Law, Moment, Start, Verdict, assert_laws_hold, require},
 };
 use crate::tui::state::View;
 
@@ -43,7 +43,7 @@ pub(super) const LAWS: &[Law] = &[
     .at_least(3),
     Law::when(
         "a tab that leaves half of a large screen empty shortens nothing",
-        |it| leaves_half_empty(it) && !may_clip_a_value(it),
+        leaves_half_empty,
         shortens_nothing,
     )
     .at_least(3),
@@ -77,6 +77,21 @@ fn has_grown(moment: &Moment) -> bool {
         && (60..=larger.width).contains(&smaller.width)
         && (20..=larger.height).contains(&smaller.height)
         && smaller != larger
+        && has_same_diagram(moment)
+}
+
+/// Returns false if the larger window has room for the full form, or for an earlier act, and has given
+/// the cards or a part of the header for that.
+fn has_same_diagram(moment: &Moment) -> bool {
+    let [before, after] = [moment.before(), moment].map(|it| {
+        let layout = it.frame.diagram.as_ref();
+        let change = layout.and_then(|layout| layout.first_change_of_settings(&it.newest));
+        (
+            layout.is_some_and(|layout| layout.brief.is_some()),
+            change.map(|row| row.id),
+        )
+    });
+    before == after
 }
 
 fn has_grown_taller(moment: &Moment) -> bool {
@@ -156,22 +171,6 @@ fn leaves_half_empty(moment: &Moment) -> bool {
         && moment.is_at_least(200, 50)
         && !moment.shows_question
         && moment.body_rows().iter().filter(is_used).count() < 20
-}
-
-fn may_clip_a_value(moment: &Moment) -> bool {
-    moment.tolerates(KnownFault::TimelineClipsLongValues)
-        && moment.tab == Some(View::Timeline)
-        && (!has_short_values(moment) || moment.snapshot.view.replicas.len() > 12)
-}
-
-/// Returns true if every value fits the narrowest label of the Timeline.
-fn has_short_values(moment: &Moment) -> bool {
-    let mut operations = moment.snapshot.operations.operations.iter();
-    operations.all(|operation| match operation.versions() {
-        [] => true,
-        [version] => value_word(&version.value).len() <= 8,
-        _ => false,
-    })
 }
 
 fn shortens_nothing(moment: &Moment) -> Verdict {

@@ -49,8 +49,8 @@ pub(super) use self::{
     walker::Walker,
 };
 use super::{
-    advice_laws, captions, card_laws, contrast, diagram_laws, first_write, footer, grid_laws,
-    highlight_laws, idle, incidents, label_laws, last_action, network_laws, region_laws,
+    advice_laws, brief_laws, captions, card_laws, contrast, diagram_laws, first_write, footer,
+    grid_laws, highlight_laws, idle, incidents, label_laws, last_action, network_laws, region_laws,
     ribbon_laws, story, synonyms, tab_laws, traffic,
 };
 use crate::{
@@ -65,6 +65,7 @@ use crate::{
 static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
     let mut laws = [
         advice_laws::LAWS,
+        brief_laws::LAWS,
         captions::LAWS,
         card_laws::LAWS,
         contrast::LAWS,

@@ -6,13 +6,16 @@ use laggard_live::{
     diagram::{Actor, Row},
 };
 use laggard_sim::{NodeId, RunPosition};
-use laggard_widgets::diagram::{Choices, Timeline};
-use ratatui::layout::Position;
+use laggard_widgets::diagram::{Choices, DiagramLayout, Form, Timeline};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+};
 
 use crate::tui::{
-    frame::draw::inner_width,
+    frame::draw::{draw, inner_width},
     keys::Action,
-    state::{DraggedAxis, Effect, Ui, View, item_at},
+    state::{DraggedAxis, Effect, Ui, View},
 };
 
 impl Ui {
@@ -51,16 +54,29 @@ impl Ui {
         Some(Vec::new())
     }
 
-    /// Draws every message, or only those that matter.
-    pub(crate) fn toggle_all_messages(&mut self) -> Vec<Effect> {
+    /// Goes from the brief form to the full one, to every message, and back.
+    pub(crate) fn show_next_form(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let form = if self.view == View::Timeline {
+            let layout = self.diagram_layout(snapshot);
+            self.views.timeline.diagram.next_form(layout.as_ref())
+        } else {
+            Some(Form::AllMessages)
+        };
         let state = &mut self.views.timeline.diagram;
-        state.shows_all = !state.shows_all || self.view != View::Timeline;
+        state.form = form;
         state.top = None;
         self.show_view(View::Timeline)
     }
 
+    /// Returns the diagram as the next frame will draw it. Its form depends on the room, and a key may
+    /// come before that frame.
+    fn diagram_layout(&self, snapshot: &Snapshot) -> Option<DiagramLayout> {
+        let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, self.frame.size)));
+        draw(self, snapshot, &mut buffer).diagram
+    }
+
     fn select_next_lifeline(&mut self, is_right: bool, snapshot: &Snapshot) {
-        let diagram = self.views.timeline.diagram.choices(snapshot).diagram;
+        let diagram = self.views.timeline.diagram.choices(snapshot, None).diagram;
         let mut nodes: Vec<NodeId> = diagram
             .lifelines
             .iter()
@@ -88,7 +104,11 @@ impl Ui {
             diagram,
             rows,
             chosen,
-        } = self.views.timeline.diagram.choices(snapshot);
+        } = self
+            .views
+            .timeline
+            .diagram
+            .choices(snapshot, self.diagram_layout(snapshot).as_ref());
         let mut rows = rows.into_iter();
         let past = diagram.rows_until(snapshot.run.position());
         let next = if is_down {
@@ -129,12 +149,8 @@ impl Ui {
         if let Some(&(Actor::Replica(node), ..)) = names.find(|(_, name, _)| name.contains(at)) {
             return Some(self.go_to_replica(node.index(), snapshot));
         }
-        let row = layout.diagram.rows[item_at(&layout.rows, at)?].clone();
-        let top = layout
-            .diagram
-            .rows
-            .get(layout.recent_rows.start)
-            .map(|row| row.id);
+        let row = layout.diagram.rows[layout.row_at(at)?].clone();
+        let top = layout.scrolled(0);
         let effects = self.choose_row(&row);
         // The row stays under the mouse.
         self.views.timeline.diagram.top = top;
@@ -142,17 +158,9 @@ impl Ui {
     }
 
     pub(super) fn scroll_diagram(&mut self, by: isize) {
-        let Some(layout) = &self.frame.diagram else {
-            return;
-        };
-        let rows = &layout.diagram.rows;
-        let first = layout.recent_rows.start.saturating_add_signed(by);
-        let is_at_end = first + layout.recent_rows.len() > rows.len() && layout.chosen.is_none();
-        self.views.timeline.diagram.top = if is_at_end {
-            None
-        } else {
-            rows.get(first).map(|row| row.id)
-        };
+        if let Some(layout) = &self.frame.diagram {
+            self.views.timeline.diagram.top = layout.scrolled(by);
+        }
     }
 
     fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {

@@ -6,7 +6,7 @@ use crate::http::Server;
 
 /// The keys of a step that are no faults: its timing, its story, and what clients do.
 const NO_FAULTS: &str = "after after_answer_to at label since step until when within pause \
-    answer choices claim compare goal hint judge note predict say show phones \
+    act answer choices claim compare goal hint judge note predict say show phones \
     add decrement delete increment join new_key read remove traffic workload write";
 
 fn state(server: &Server) -> Value {

@@ -256,7 +256,7 @@ pub(super) fn exact_stamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [S
 
 /// Formats two timestamps in seconds, with enough decimals to differ. If the times are equal, adds
 /// the counts of a hybrid clock.
-pub(super) fn stamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [String; 2] {
+pub fn stamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [String; 2] {
     let [one, other] = stamps;
     if clocks == ClockKind::Lamport {
         return stamps.map(|stamp| stamp.time.to_string());

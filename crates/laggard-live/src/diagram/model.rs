@@ -1,12 +1,14 @@
 //! The parts of a diagram. They say nothing about columns or colours.
 
-use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap, fmt, sync::Arc};
 
 use laggard_sim::{
     CacheId, ClientId, KeyId, NodeId, OperationId, RunPosition,
-    data::{KeyState, Value},
+    data::{KeyState, Value, Verb},
     protocol::ReplicaRole,
 };
+
+use laggard_support::text::join;
 
 use super::Selection;
 
@@ -27,6 +29,30 @@ pub struct Diagram {
     pub rows: Vec<Row>,
     /// The messages, in the order in which they were sent.
     pub arrows: Vec<Arrow>,
+    /// The operations that the rows refer to.
+    pub operations: BTreeMap<OperationId, Arc<Operation>>,
+}
+
+/// What a client has asked for, and what it has got.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Operation {
+    /// Its client.
+    pub client: ClientId,
+    /// Its key.
+    pub key: KeyId,
+    /// The word for what it does.
+    pub verb: Verb,
+    /// True for a read.
+    pub is_read: bool,
+    /// What follows the verb of a delete or an update, as in `cup to cart`.
+    pub object: Option<String>,
+    /// The value that it writes, or that it has read.
+    pub content: Option<Content>,
+    /// The replicas whose replies have counted for the answer.
+    pub counted: Vec<NodeId>,
+    /// The operations without which its outcome makes no sense: the write that a read has returned,
+    /// the last one that it has missed, and those of its anomaly.
+    pub related: Vec<OperationId>,
 }
 
 /// Whoever sends and receives messages.
@@ -71,8 +97,10 @@ pub struct ActorState {
     pub role: Option<ReplicaRole>,
     /// What a replica's program says about itself.
     pub status: Option<Arc<str>>,
-    /// The requests for which a client waits, or the hints that a replica keeps.
+    /// The number of requests for which a client waits.
     pub pending: usize,
+    /// The value of the newest hint that a replica keeps.
+    pub hint: Option<Value>,
 }
 
 /// Whether an actor takes part in the run.
@@ -108,14 +136,12 @@ pub struct Row {
     pub state: Arc<State>,
     /// What stands on or beside the lifelines.
     pub signs: Vec<(Actor, Sign)>,
-    /// A change of the network.
+    /// A change of the network or of the settings, or an order.
     pub banner: Option<Banner>,
     /// The operation whose request this is.
     pub request: Option<OperationId>,
     /// The operation whose answer or verdict this is.
     pub outcome_of: Option<OperationId>,
-    /// For a verdict, the earlier operation that it refers to.
-    pub premise: Option<OperationId>,
 }
 
 /// The words for a change that belongs to no single lifeline.
@@ -123,12 +149,46 @@ pub struct Row {
 pub enum Banner {
     /// A wall begins in this row.
     Wall,
+    /// The walls stand elsewhere from this row on.
+    MovedWall,
     /// Links that no wall can show are cut.
     Cut(String),
     /// A partition or a cut has ended.
     Healed(String),
+    /// An operator has given an order, or a message has been tampered with.
+    Order(Order),
+    /// A clock is wrong from this row on.
+    Clock(Order),
+    /// A setting has changed. That begins an act, if there are requests before and after it.
+    Setting(String),
+    /// The script begins an act with this heading.
+    Act(String),
     /// Anything else, such as a gap in the diagram.
     Remark(String),
+}
+
+/// The words for an order or a fault, such as `copy to` `lon` `delayed 3 s`. Each part may be empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Order {
+    /// The words before the subject.
+    pub lead: String,
+    /// The replicas or clients that it concerns.
+    pub subject: String,
+    /// What happens to them.
+    pub predicate: String,
+}
+
+/// Why a message has not changed the value that readers get.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Effect {
+    /// The receiver prefers the value that it has.
+    Ignored,
+    /// The receiver has stored the write, which is not committed yet.
+    Uncommitted,
+    /// The write waits for its dependencies.
+    HeldBack,
+    /// The receiver will apply the write later.
+    Received,
 }
 
 /// Something that stands on or beside a lifeline.
@@ -140,8 +200,18 @@ pub enum Sign {
     Role(ReplicaRole),
     /// A recovery, a change of membership, or the new status of a user's program.
     Status(String),
-    /// A fault, a failure or a verdict. It may be about a value, as in `red LOST`.
+    /// A replica or a cache goes down.
+    Fault(&'static str),
+    /// A failure or a verdict. It may be about a value, as in `red LOST`.
     Alarm(Option<Content>, &'static str),
+    /// What has become of a message that brings no new value.
+    Effect(Effect),
+    /// A replica keeps this value for the replica with this name.
+    Hint(Option<Content>, String),
+    /// What a replica has decided by itself, as a predicate: `gave up`.
+    Decision(String),
+    /// A cause of the row's outcome that no message shows. It may end in values, as in `had seen tea`.
+    Reason(String, Option<Content>),
     /// A remark in each of its lengths, the longest first.
     Note(Vec<String>),
     /// An event of a process, which is drawn as a dot.
@@ -217,6 +287,11 @@ impl Content {
         }
     }
 
+    /// Returns the values, which are none if there is no entry.
+    pub fn held(&self) -> &[Value] {
+        self.values.as_deref().unwrap_or_default()
+    }
+
     pub(super) fn single(key: KeyId, value: Value) -> Self {
         Self {
             key,
@@ -249,6 +324,64 @@ impl Sign {
     }
 }
 
+impl Effect {
+    /// Returns the word that stands beside the receiver.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Ignored => "ignored",
+            Self::Uncommitted => "uncommitted",
+            Self::HeldBack => "held back",
+            Self::Received => "received",
+        }
+    }
+}
+
+impl Banner {
+    /// Returns the words of the banner.
+    pub fn text(&self) -> String {
+        match self {
+            Self::Wall => "partition".to_owned(),
+            Self::MovedWall => "new sides".to_owned(),
+            Self::Order(order) | Self::Clock(order) => order.to_string(),
+            Self::Cut(text)
+            | Self::Healed(text)
+            | Self::Setting(text)
+            | Self::Act(text)
+            | Self::Remark(text) => text.clone(),
+        }
+    }
+}
+
+impl fmt::Display for Order {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let parts = [&self.lead, &self.subject, &self.predicate].into_iter();
+        f.write_str(&join(parts.filter(|part| !part.is_empty()), " "))
+    }
+}
+
+impl State {
+    /// Returns what `actor` holds of `key`.
+    pub fn content(&self, actor: Actor, key: KeyId) -> Option<&Content> {
+        let contents = &self.actors.get(&actor)?.contents;
+        contents.iter().find(|content| content.key == key)
+    }
+
+    /// Returns true if a wall stands between two replicas.
+    pub fn separates(&self, one: Actor, other: Actor) -> bool {
+        let (Actor::Replica(one), Actor::Replica(other)) = (one, other) else {
+            return false;
+        };
+        let between = one.min(other)..one.max(other);
+        self.walls.iter().any(|wall| between.contains(wall))
+    }
+
+    /// Returns true if `actor` runs.
+    pub fn is_up(&self, actor: Actor) -> bool {
+        let state = self.actors.get(&actor);
+        state.is_some_and(|state| state.presence == Presence::Up)
+    }
+}
+
 impl Fate {
     /// Returns true while the message has not ended.
     pub fn is_open(self) -> bool {
@@ -261,6 +394,17 @@ impl Diagram {
     pub fn state_before(&self, row: usize) -> &State {
         row.checked_sub(1)
             .map_or(&self.start, |above| &self.rows[above].state)
+    }
+
+    /// Returns the name of the lifeline of `actor`.
+    pub fn name(&self, actor: Actor) -> &str {
+        let lifeline = self.lifelines.iter().find(|line| line.actor == actor);
+        lifeline.map_or("", |lifeline| &lifeline.name)
+    }
+
+    /// Returns the number of rows, including that in which the messages in flight end.
+    pub fn height(&self) -> usize {
+        self.rows.len() + usize::from(self.arrows.iter().any(|arrow| arrow.fate.is_open()))
     }
 
     /// Returns the number of rows that have happened at `position`.

@@ -10,16 +10,18 @@
 //! messages   decides which messages between replicas are drawn
 //! clients    notes requests, answers and verdicts
 //! caches     notes the messages of caches
+//! reasons    notes the causes that are no messages: orders, settings, clocks and contexts
 //! ```
 
 mod caches;
 mod clients;
 mod messages;
+mod reasons;
 mod states;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_run::Timeline;
+use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{
     ClusterView, EventKind, Fact, KeyId, LazyValue, OperationId, RunPosition, SimTime, Simulation,
     WriteId, data::Version,
@@ -29,7 +31,7 @@ pub use self::messages::{Chatter, ChatterCounts};
 use self::{caches::CacheFlights, clients::Requests, messages::Flights};
 use super::{
     RunDiagram, Selection,
-    model::{Actor, Banner, Diagram, Fate, Label, Row, Sign, State},
+    model::{Actor, Banner, Diagram, Fate, Label, Operation, Row, Sign, State},
     rows,
     trace::{Event, EventRole, Message, Trace},
 };
@@ -40,6 +42,9 @@ const MAX_EVENTS: usize = 2_048;
 /// The number of recent versions that can be looked up for a label.
 const MAX_VERSIONS: usize = 1_024;
 
+/// A diagram that has been taller than this fits no screen, so its height is no longer followed.
+const MAX_FOLLOWED_HEIGHT: usize = 100;
+
 /// What a step needs to know beyond the simulation.
 #[derive(Clone, Copy)]
 struct Step<'a> {
@@ -47,6 +52,16 @@ struct Step<'a> {
     /// A timeline that has passed this step, for its verdicts.
     judged: &'a Timeline,
     view: &'a ClusterView,
+    commands: CommandWords<'a>,
+}
+
+/// How the screen names commands.
+#[derive(Clone, Copy)]
+pub(crate) struct CommandWords<'a> {
+    /// Returns the label of a command.
+    pub(crate) label: &'a dyn Fn(&LoggedCommand) -> String,
+    /// Returns true if the label of a command makes that of the one before it needless.
+    pub(crate) replaces: fn(&LoggedCommand, &LoggedCommand) -> bool,
 }
 
 #[derive(Debug)]
@@ -64,6 +79,14 @@ pub(crate) struct Recorder {
     trace: Trace,
     next_id: u64,
     begins: Option<SimTime>,
+    /// See [`RunDiagram::greatest_height`].
+    greatest_height: usize,
+    /// True if `trace` has changed since its height was measured.
+    has_changed: bool,
+    /// The number of requests on keys that are not shown.
+    other_requests: u64,
+    /// The number of the script's steps whose acts have begun.
+    passed_steps: usize,
     /// The diagram of `trace`, until that changes.
     diagram: Option<Arc<Diagram>>,
 }
@@ -85,10 +108,15 @@ impl Recorder {
             trace: Trace::default(),
             next_id: 0,
             begins: (beginning.step > 0).then_some(beginning.time),
+            greatest_height: 0,
+            has_changed: false,
+            other_requests: 0,
+            passed_steps: 0,
             diagram: None,
         };
         recorder.adopt_state();
         recorder.trace.start = Arc::clone(&recorder.state);
+        recorder.record_wrong_clocks();
         recorder
     }
 
@@ -114,6 +142,7 @@ impl Recorder {
         &mut self,
         timeline: &Timeline,
         view: &LazyValue<ClusterView>,
+        commands: CommandWords<'_>,
         end: RunPosition,
         detail: Option<Detail>,
     ) {
@@ -136,7 +165,9 @@ impl Recorder {
                 facts: &facts,
                 judged: future.as_ref().unwrap_or(timeline),
                 view,
+                commands,
             });
+            self.follow_height();
             if self.trace.events.len() > MAX_EVENTS {
                 self.forget_oldest();
             }
@@ -159,7 +190,25 @@ impl Recorder {
             diagram: Arc::clone(diagram),
             chatter: self.flights.chatter,
             begins: self.begins,
+            greatest_height: self.greatest_height.max(diagram.rows.len()),
+            other_requests: self.other_requests,
         }
+    }
+
+    fn follow_height(&mut self) {
+        if std::mem::take(&mut self.has_changed)
+            && self.selection == Selection::Relevant
+            && self.greatest_height <= MAX_FOLLOWED_HEIGHT
+        {
+            let height = rows::height(&self.trace, self.selection);
+            self.greatest_height = self.greatest_height.max(height);
+        }
+    }
+
+    /// Notes that the trace has changed.
+    fn outdate(&mut self) {
+        self.diagram = None;
+        self.has_changed = true;
     }
 
     fn is_before(&self, end: RunPosition, timeline: &Timeline) -> bool {
@@ -189,11 +238,13 @@ impl Recorder {
                 }
             }
         }
+        self.record_command(step);
         self.find_changes(step);
         self.record_faults(step);
         let new_cache_messages = self.record_cache_arrivals(step);
         self.record_requests(step, &new_cache_messages);
         self.record_arrivals(step);
+        self.record_reasons_of_writes(step);
         self.record_other_changes(step);
         self.record_cache_answers(step);
         self.record_answers(step);
@@ -203,6 +254,10 @@ impl Recorder {
     }
 
     fn forget_oldest(&mut self) {
+        // Each operation has at least two events.
+        while self.trace.operations.len() > MAX_EVENTS / 2 {
+            self.trace.operations.pop_first();
+        }
         while self.trace.events.len() > MAX_EVENTS * 3 / 4
             && let Some((id, event)) = self.trace.events.pop_first()
         {
@@ -218,7 +273,7 @@ impl Recorder {
                 end.kind = EventRole::Mark;
                 end.row
                     .signs
-                    .push((message.to, Sign::note("an earlier message")));
+                    .push((message.to, Sign::note("gets an earlier message")));
             }
         }
     }
@@ -262,12 +317,11 @@ impl Recorder {
             banner: None,
             request: None,
             outcome_of: None,
-            premise: None,
         }
     }
 
     fn add_event(&mut self, kind: EventRole, row: Row) -> &mut Row {
-        self.diagram = None;
+        self.outdate();
         let event = self
             .trace
             .events
@@ -304,7 +358,7 @@ impl Recorder {
     }
 
     fn remove_message(&mut self, id: u64) {
-        self.diagram = None;
+        self.outdate();
         self.trace.events.remove(&id);
         self.trace.messages.remove(&id);
     }
@@ -313,7 +367,7 @@ impl Recorder {
     fn change_message(&mut self, id: u64, change: impl FnOnce(&mut Message)) {
         if let Some(message) = self.trace.messages.get_mut(&id) {
             change(message);
-            self.diagram = None;
+            self.outdate();
         }
     }
 
@@ -323,7 +377,7 @@ impl Recorder {
             && message.fate != fate
         {
             message.fate = fate;
-            self.diagram = None;
+            self.outdate();
         }
     }
 
@@ -354,8 +408,13 @@ impl Recorder {
 
     /// Returns the row with this id, if it is still drawn.
     fn row_mut(&mut self, id: u64) -> Option<&mut Row> {
-        self.diagram = None;
+        self.outdate();
         Some(&mut self.trace.events.get_mut(&id)?.row)
+    }
+
+    fn operation_mut(&mut self, op: OperationId) -> Option<&mut Operation> {
+        self.outdate();
+        self.trace.operations.get_mut(&op).map(Arc::make_mut)
     }
 
     /// Returns true if a client waits for the answer to `op`.

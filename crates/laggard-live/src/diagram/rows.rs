@@ -25,17 +25,7 @@ pub(super) fn arrange(
     selection: Selection,
     simulation: &Simulation,
 ) -> Diagram {
-    let mut arranger = Arranger {
-        trace,
-        selection,
-        rows: Vec::new(),
-        arrows: BTreeMap::new(),
-        last_broadcast: None,
-    };
-    for event in trace.events.values() {
-        arranger.add(event);
-    }
-    let Arranger { rows, arrows, .. } = arranger;
+    let Arranger { rows, arrows, .. } = Arranger::of(trace, selection);
     let mut arrows: Vec<Arrow> = arrows.into_values().collect();
     for arrow in arrows.iter_mut().filter(|arrow| arrow.fate.is_open()) {
         arrow.enters = rows.len();
@@ -58,9 +48,16 @@ pub(super) fn arrange(
         end: Arc::clone(end),
         rows,
         arrows,
+        operations: trace.operations.clone(),
     };
     diagram.lifelines = lifelines(&diagram, simulation);
     diagram
+}
+
+/// Returns the [height](Diagram::height) of the diagram of `trace`.
+pub(super) fn height(trace: &Trace, selection: Selection) -> usize {
+    let Arranger { rows, arrows, .. } = Arranger::of(trace, selection);
+    rows.len() + usize::from(arrows.values().any(|arrow| arrow.fate.is_open()))
 }
 
 struct Arranger<'a> {
@@ -74,6 +71,20 @@ struct Arranger<'a> {
 }
 
 impl<'a> Arranger<'a> {
+    fn of(trace: &'a Trace, selection: Selection) -> Self {
+        let mut arranger = Self {
+            trace,
+            selection,
+            rows: Vec::new(),
+            arrows: BTreeMap::new(),
+            last_broadcast: None,
+        };
+        for event in trace.events.values() {
+            arranger.add(event);
+        }
+        arranger
+    }
+
     fn add(&mut self, event: &Event) {
         match event.kind {
             EventRole::Mark => self.add_mark(&event.row),
@@ -173,7 +184,8 @@ impl<'a> Arranger<'a> {
         during.any(|event| {
             let row = &event.row;
             let is_fault = |sign: &Sign| {
-                matches!(sign, Sign::Alarm(..) | Sign::Status(_)) && event.kind == EventRole::Mark
+                matches!(sign, Sign::Fault(_) | Sign::Alarm(..) | Sign::Status(_))
+                    && event.kind == EventRole::Mark
             };
             let concerns = |(actor, sign): &(Actor, Sign)| {
                 *actor == message.from
@@ -228,14 +240,7 @@ fn share_row(row: &mut Row, later: &Row) {
 /// Returns true if a wall stood between two replicas when one sent `message` to the other. If the wall
 /// has dropped all such messages of a broadcast, they end in the row of their sending.
 fn crosses_wall(message: &Message, sending: &Row) -> bool {
-    let (Actor::Replica(from), Actor::Replica(to)) = (message.from, message.to) else {
-        return false;
-    };
-    sending
-        .state
-        .walls
-        .iter()
-        .any(|wall| (from.min(to)..from.max(to)).contains(wall))
+    sending.state.separates(message.from, message.to)
 }
 
 /// Puts the replicas in the middle. Each client and cache stands at the edge that is nearer to the
@@ -263,8 +268,15 @@ fn lifelines(diagram: &Diagram, simulation: &Simulation) -> Vec<Lifeline> {
         .iter()
         .flat_map(|row| &row.signs)
         .map(|(actor, _)| (*actor, None));
+    // The first message of a client may have been lost or forgotten.
+    let others = diagram.operations.values();
+    let others = others.map(|operation| (Actor::Client(operation.client), None));
     let middle = line.clone();
-    for (client, partner) in ends.chain(signed).filter(|(actor, _)| actor.is_client()) {
+    for (client, partner) in ends
+        .chain(signed)
+        .chain(others)
+        .filter(|(actor, _)| actor.is_client())
+    {
         if line.contains(&client) {
             continue;
         }

@@ -2,7 +2,9 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::model::{Actor, Fate, Label, Row, State};
+use laggard_sim::OperationId;
+
+use super::model::{Actor, Fate, Label, Operation, Row, State};
 
 /// An event, before it is known whether it gets a row of its own.
 #[derive(Debug, Clone)]
@@ -38,4 +40,5 @@ pub(super) struct Trace {
     pub(super) start: Arc<State>,
     pub(super) events: BTreeMap<u64, Event>,
     pub(super) messages: BTreeMap<u64, Message>,
+    pub(super) operations: BTreeMap<OperationId, Arc<Operation>>,
 }

@@ -302,6 +302,7 @@ fn session_step(index: usize, position: RunPosition, action: StepAction) -> Scri
         claim: None,
         note: None,
         show: None,
+        act: None,
         phones: None,
         line: index + 1,
         text: String::new(),

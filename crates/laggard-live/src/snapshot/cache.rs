@@ -3,6 +3,7 @@
 
 use std::sync::{Arc, Mutex};
 
+use laggard_explain::ReportedRead;
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
@@ -10,7 +11,10 @@ use super::{
     Snapshot, arrivals::ArrivalCache, events::EventLineCache, freshness::ForecastCache,
     gossip_scaling::ScalingCache, rest::RestCache,
 };
-use crate::diagram::Recorder;
+use crate::diagram::{
+    Diagram, Recorder,
+    brief::{Brief, Pins, Room},
+};
 use crate::{chart::ChartCache, forecast::ArrivalForecaster, sentences::Headline};
 
 #[derive(Debug, Default)]
@@ -31,10 +35,25 @@ pub(crate) struct AnswerCache {
     pub(crate) arrival: ArrivalForecaster,
     pub(crate) chart: ChartCache,
     pub(crate) diagram: Option<Box<Recorder>>,
+    /// The brief form of the last frame. Finding a cause takes far longer than a frame may.
+    pub(crate) brief: Option<(BriefInput, Arc<Brief>)>,
+    /// See [`Snapshot::before_row`].
+    pub(crate) earlier: Option<Box<Snapshot>>,
     /// See [`Snapshot::at_end`].
     pub(crate) at_end: Option<Box<Snapshot>>,
     pub(crate) scaling: ScalingCache,
     pub(crate) busy_caption: Option<BusyCaption>,
+}
+
+/// All that a brief form depends on.
+#[derive(Debug)]
+pub(crate) struct BriefInput {
+    pub(crate) diagram: Arc<Diagram>,
+    pub(crate) room: Room,
+    /// The pins that do not come from the cause.
+    pub(crate) pins: Pins,
+    /// The number of anomalies, the last read and the script's question decide which problem is shown.
+    pub(crate) problem: (u64, Option<ReportedRead>, bool),
 }
 
 /// The caption of a busy run, which stays for a while so that people can read it.

@@ -1,9 +1,20 @@
 //! Chooses what the message diagram of a snapshot covers, and keeps its recorder for the next one.
 
-use laggard_sim::{KeyId, RunPosition, action::Command};
+use std::sync::Arc;
 
-use super::Snapshot;
-use crate::diagram::{ClockedEvent, Recorder, RunDiagram, Selection};
+use laggard_explain::cause::{Cause, CauseDepth};
+use laggard_sim::{EventKind, KeyId, RunPosition, action::Command};
+
+use super::{
+    Snapshot,
+    cache::{BriefInput, SnapshotCache},
+    command_label::replaces_label,
+    highlight::Highlight,
+};
+use crate::diagram::{
+    ClockedEvent, CommandWords, Diagram, Recorder, Row, RunDiagram, Selection,
+    brief::{Brief, Line, Pins, Room},
+};
 
 /// A lifeline has a stripe for at most this many keys.
 const MAX_KEYS: usize = 3;
@@ -11,6 +22,110 @@ const MAX_KEYS: usize = 3;
 const RECENT_REQUESTS: usize = 8;
 
 impl Snapshot {
+    /// Returns the brief form of `diagram`, which must be that of this snapshot, with the row that the
+    /// user has `chosen`. `height_of` returns the rows that a line needs in `room`.
+    pub fn brief(
+        &self,
+        diagram: &Arc<Diagram>,
+        chosen: Option<usize>,
+        room: Room,
+        height_of: &dyn Fn(&Line) -> usize,
+    ) -> Arc<Brief> {
+        let highlights = self.highlights();
+        let listed = highlights.items.iter().copied();
+        let input = BriefInput {
+            diagram: Arc::clone(diagram),
+            room,
+            pins: Pins {
+                past: diagram.rows_until(self.run.position()),
+                chosen,
+                key: highlights.key.or(Some(self.focus.key)),
+                listed: listed.filter_map(Highlight::operation).collect(),
+                ..Pins::default()
+            },
+            problem: (
+                self.run.ledger().anomalies().count(),
+                self.diagnosis.reported_read,
+                self.script.has_question(),
+            ),
+        };
+        if let Some((known, brief)) = &self.lock_answers().brief
+            && Arc::ptr_eq(&known.diagram, diagram)
+            && (known.room, &known.pins, &known.problem) == (room, &input.pins, &input.problem)
+        {
+            return Arc::clone(brief);
+        }
+        let mut pins = input.pins.clone();
+        self.pin_cause(&mut pins);
+        let brief = Arc::new(Brief::new(diagram, &pins, room.rows, height_of));
+        self.lock_answers().brief = Some((input, Arc::clone(&brief)));
+        brief
+    }
+
+    /// Returns the cause that the brief form keeps, unless it would answer a question.
+    pub fn pinned_cause(&self) -> Option<Cause> {
+        if self.script.has_question() {
+            return None;
+        }
+        let problem = self.shown_problem()?;
+        Cause::find_for_answer(
+            &self.run,
+            &problem.subject,
+            problem.read,
+            CauseDepth::Events,
+        )
+    }
+
+    fn pin_cause(&self, pins: &mut Pins) {
+        use EventKind as Kind;
+        for line in self.pinned_cause().iter().flat_map(|cause| &cause.lines) {
+            let fact = line.event().map(|event| &event.fact.kind);
+            if let Some(
+                Kind::Asked { op, .. } | Kind::Accepted { op, .. } | Kind::Answered { op, .. },
+            ) = fact
+            {
+                pins.named.push(*op);
+            }
+            let receiver = fact.and_then(|fact| match *fact {
+                Kind::Delivered { to: node, .. }
+                | Kind::Dropped { to: node, .. }
+                | Kind::HintStored { holder: node, .. }
+                | Kind::Stored { node, .. }
+                | Kind::HeldBack { node, .. }
+                | Kind::Rejected { node, .. }
+                | Kind::Discarded { node, .. }
+                | Kind::Replication { node, .. } => Some(node),
+                _ => None,
+            });
+            pins.events.push((line.position(), receiver));
+        }
+    }
+
+    /// Returns the run as it was before the step of `row`, and caches it.
+    #[must_use]
+    pub fn before_row(&self, row: &Row) -> Self {
+        let position = RunPosition {
+            step: row.position.step.saturating_sub(1),
+            ..row.position
+        };
+        let mut answers = self.lock_answers();
+        answers.earlier.take_if(|known| {
+            !Arc::ptr_eq(&self.scenario, &known.scenario)
+                || self.run.generation() != known.run.generation()
+                || known.run.position().step != position.step
+        });
+        let earlier = answers.earlier.get_or_insert_with(|| {
+            let mut timeline = self.run.copy(None);
+            timeline.seek(position);
+            Box::new(Self::of(
+                &timeline,
+                self.focus.key,
+                &mut SnapshotCache::default(),
+            ))
+        });
+        earlier.with_focus(self.focus.key)
+    }
+
     /// Returns the diagram of this branch. It includes what follows the playhead, unless that would
     /// give an answer away.
     pub fn diagram(&self, selection: Selection) -> RunDiagram {
@@ -41,7 +156,11 @@ impl Snapshot {
         } else {
             Some(self.detail())
         };
-        recorder.catch_up(&self.run, &self.view, end, detail);
+        let commands = CommandWords {
+            label: &|logged| self.command_label(logged).to_string(),
+            replaces: replaces_label,
+        };
+        recorder.catch_up(&self.run, &self.view, commands, end, detail);
         recorder.diagram()
     }
 
@@ -56,7 +175,8 @@ impl Snapshot {
         begins.is_none().then_some(events)
     }
 
-    /// Returns the focused key and those of the latest requests before `end`, sorted by id. A lesson
+    /// Returns the focused key, that of the latest anomaly and those of the latest requests before
+    /// `end`, sorted by id. A lesson
     /// shows one example after the other, so it has only the keys of its cards.
     fn keys_of_story(&self, end: RunPosition) -> Vec<KeyId> {
         let mut keys = vec![self.focus.key];
@@ -72,7 +192,15 @@ impl Snapshot {
                 .take(RECENT_REQUESTS)
                 .collect()
         };
-        for key in others {
+        // The cause of the latest anomaly may lie before those requests.
+        let anomalies = self.run.ledger().anomalies().iter();
+        let problem = anomalies.rev().map(|anomaly| anomaly.key).next();
+        let problem = if self.scenario.lesson.is_some() {
+            None
+        } else {
+            problem
+        };
+        for key in problem.into_iter().chain(others) {
             if keys.len() < MAX_KEYS && !keys.contains(&key) {
                 keys.push(key);
             }

@@ -54,6 +54,7 @@ fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition])
         claim: None,
         note: None,
         show: None,
+        act: None,
         phones: None,
         line,
         text: String::new(),

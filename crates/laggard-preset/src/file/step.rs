@@ -156,6 +156,9 @@ pub struct StepConfig {
     /// What the screen draws from this step on. Used together with an action. Default: the same as
     /// before, which is `replicas` at first.
     pub show: Option<Drawing>,
+    /// The heading of a new act, which begins with this step. The message diagram shows as many acts
+    /// as fit, each below its heading. Used together with an action.
+    pub act: Option<String>,
     /// What students can do from their phones until the next sentence or question. Used together
     /// with `say`. Default: the `phones` of the preset.
     pub phones: Option<PhoneAccess>,

@@ -98,6 +98,10 @@ impl PresetResolver<'_> {
             let line = self.report.document.line(&path);
             let text = self.first_source_line(&path);
 
+            let heading = step.act.as_deref();
+            self.check_text(heading.unwrap_or_default(), &at.key("act"), LineMode::One);
+            let mut act = heading.map(Into::into);
+
             // If a step has several actions, the first gets the timing and the last gets the claim.
             for action in actions {
                 let timing = std::mem::replace(&mut timing, StepTiming::Next);
@@ -110,6 +114,7 @@ impl PresetResolver<'_> {
                     claim: None,
                     note: None,
                     show: None,
+                    act: act.take(),
                     phones: None,
                     line,
                     text,
@@ -124,6 +129,7 @@ impl PresetResolver<'_> {
                 claim,
                 note,
                 show: step.show,
+                act,
                 phones: step.phones,
                 line,
                 text,

@@ -43,7 +43,7 @@ impl ChangeWords {
         match &self.value {
             NewValue::Off => format!("{label} off"),
             NewValue::On(rules) if *self.setting == cache::TTL => rules.join(", "),
-            NewValue::On(_) => label.to_owned(),
+            NewValue::On(_) => format!("{label} on"),
             NewValue::Single(value) => format!("{label} {value}"),
         }
     }

@@ -183,7 +183,7 @@ pub enum MessageKind {
     /// A candidate's request for a vote.
     #[strum(serialize = "vote?")]
     RequestVote,
-    /// A vote, granted or refused.
+    /// A vote for the candidate.
     Vote,
     /// An order to become primary, or to follow one.
     #[strum(serialize = "order")]
@@ -228,9 +228,21 @@ pub enum MessageKind {
     /// A message of a user's program.
     #[strum(serialize = "message")]
     Program,
+    /// The answer of a voter that does not vote for the candidate.
+    #[strum(serialize = "refusal")]
+    VoteRefusal,
 }
 
 impl MessageKind {
+    /// Returns the kind's part of a message's seed key. The answer of a voter takes the same time,
+    /// whichever it is.
+    pub(crate) fn seed_key(self) -> u64 {
+        match self {
+            Self::VoteRefusal => Self::Vote as u64,
+            kind => kind as u64,
+        }
+    }
+
     /// Returns a short name for display.
     pub fn name(self) -> &'static str {
         self.into()

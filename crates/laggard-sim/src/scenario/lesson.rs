@@ -28,6 +28,10 @@ pub enum Drawing {
     Replicas,
     /// The message diagram, which shows who sent what to whom.
     Messages,
+    /// The message diagram in its brief form, even if the full one would fit.
+    BriefMessages,
+    /// The message diagram in its full form, which scrolls if it does not fit.
+    FullMessages,
     /// The message diagram, with the Lamport clock of each event.
     LamportClocks,
     /// The message diagram, with the vector clock of each event.
@@ -49,7 +53,10 @@ pub enum Drawing {
 impl Drawing {
     /// Returns true for the message diagram, with or without clocks.
     pub fn is_diagram(self) -> bool {
-        self == Self::Messages || self.has_clocks()
+        matches!(
+            self,
+            Self::Messages | Self::BriefMessages | Self::FullMessages
+        ) || self.has_clocks()
     }
 
     /// Returns true for the drawings that label the events of the message diagram.

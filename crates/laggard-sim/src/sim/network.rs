@@ -67,7 +67,7 @@ impl Simulation {
 
         let cause = own_cause.unwrap_or(cause);
         let seed_key = MessageSeedKey {
-            kind: kind as u64,
+            kind: kind.seed_key(),
             cause,
             attempt: u64::from(attempt),
         };

@@ -488,6 +488,8 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "┓" => Filled("m5.7 18v-10.2h-5.7v2.4h3.3v7.8z"),
         "┗" => Filled("m3.3 0v10.2h5.7v-2.4h-3.3v-7.8z"),
         "┛" => Filled("m5.7 0v10.2h-5.7v-2.4h3.3v-7.8z"),
+        "┣" => Filled("m3.3 0h2.4v7.8h3.3v2.4h-3.3v7.8h-2.4z"),
+        "┫" => Filled("m5.7 0h-2.4v7.8h-3.3v2.4h3.3v7.8h2.4z"),
         "┳" => Filled("m0 7.8h9v2.4h-3.3v7.8h-2.4v-7.8h-3.3z"),
         "┻" => Filled("m0 10.2h9v-2.4h-3.3v-7.8h-2.4v7.8h-3.3z"),
         "○" => Stroked("m1.5 9a3 3 0 1 0 6 0a3 3 0 1 0-6 0z"),

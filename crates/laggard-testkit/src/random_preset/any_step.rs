@@ -80,6 +80,7 @@ fn step_template(setting: &str) -> String {
 
         "say" | "note" | "goal" | "hint" => "<setting>: Look.",
         "show" => "read: {<operation>}, show: <Drawing>",
+        "act" => "read: {<operation>}, act: Again",
         "phones" => "say: Look., phones: <PhoneAccess>",
         "compare" => "compare: {set: [network.latency=<time>], words: slower}\nsay: Look.",
         "predict" | "choices" | "answer" => {

@@ -1,7 +1,7 @@
 //! Draws the arrows and their labels.
 //!
 //! A bent arrow leaves in the row of its sending, runs down a *lane* beside its receiver, and enters
-//! in the row of its arrival. Shorter arrows get their lanes first, so they run nearer. At a crossing
+//! in the row of its arrival. If a wall stands in between meanwhile, the lane lies before it. Shorter arrows get their lanes first, so they run nearer. At a crossing
 //! the vertical line stays whole.
 
 use std::ops::Range;
@@ -34,33 +34,37 @@ pub struct DrawnArrow {
 }
 
 /// The signs of one weight of line.
-struct Pen {
-    across: &'static str,
-    upright: &'static str,
-    dashed: &'static str,
+pub(super) struct Pen {
+    pub(super) across: &'static str,
+    pub(super) upright: &'static str,
+    pub(super) dashed: &'static str,
     /// For a line that comes from the left and for one that comes from the right.
-    down: [&'static str; 2],
+    pub(super) down: [&'static str; 2],
     /// For a line that goes on to the right and for one that goes on to the left.
-    onwards: [&'static str; 2],
+    pub(super) onwards: [&'static str; 2],
+    /// The same, if the vertical line goes on too.
+    pub(super) branch: [&'static str; 2],
     fork: &'static str,
     join: &'static str,
 }
 
-const LIGHT: Pen = Pen {
+pub(super) const LIGHT: Pen = Pen {
     across: "─",
     upright: "│",
     dashed: "╎",
     down: ["╮", "╭"],
     onwards: ["╰", "╯"],
+    branch: ["├", "┤"],
     fork: "┬",
     join: "┴",
 };
-const HEAVY: Pen = Pen {
+pub(super) const HEAVY: Pen = Pen {
     across: "━",
     upright: "┃",
     dashed: "╏",
     down: ["┓", "┏"],
     onwards: ["┗", "┛"],
+    branch: ["┣", "┫"],
     fork: "┳",
     join: "┻",
 };
@@ -76,6 +80,8 @@ struct Route<'a> {
     /// The column of its vertical part.
     lane: Option<u16>,
     ends_at_wall: bool,
+    /// The column of the nearest wall that it has to wait for.
+    waits_at: Option<u16>,
     pen: &'static Pen,
     style: Style,
 }
@@ -96,7 +102,7 @@ impl Route<'_> {
 }
 
 /// Returns the columns between two columns.
-fn between(one: u16, other: u16) -> Range<u16> {
+pub(super) fn between(one: u16, other: u16) -> Range<u16> {
     one.min(other) + 1..one.max(other)
 }
 
@@ -178,6 +184,14 @@ impl Scene<'_> {
         canvas: &Canvas<'_>,
     ) -> Option<Route<'a>> {
         let (tail, receiver) = self.columns.x(arrow.from).zip(self.columns.x(arrow.to))?;
+        // A replica that thaws takes messages from its inbox, whatever the network is like by then.
+        if arrow.fate == Fate::Arrived
+            && self.diagram.rows[arrow.enters]
+                .state
+                .separates(arrow.from, arrow.to)
+        {
+            return None;
+        }
         let step_back = |x: u16| if receiver < tail { x + 1 } else { x - 1 };
         let wall = self.wall_in_the_way(arrow, tail, receiver);
         let mut tip = wall.unwrap_or(receiver);
@@ -200,6 +214,7 @@ impl Scene<'_> {
             enters,
             lane: None,
             ends_at_wall: wall.is_some(),
+            waits_at: self.first_wall_of_flight(arrow, tail, tip),
             pen: if arrow.label.content.is_some() {
                 &HEAVY
             } else {
@@ -209,20 +224,34 @@ impl Scene<'_> {
         })
     }
 
-    /// Returns the column of the wall that has dropped a message, or that stands before one in flight.
+    /// Returns the wall that is nearest to `tail`, of those that have stood before `tip` during the
+    /// rows in view of a flight between two replicas.
+    fn first_wall_of_flight(&self, arrow: &Arrow, tail: u16, tip: u16) -> Option<u16> {
+        if !matches!(
+            (arrow.from, arrow.to),
+            (Actor::Replica(_), Actor::Replica(_))
+        ) {
+            return None;
+        }
+        let recent = &self.window.recent;
+        let rows = arrow.leaves.max(recent.start)..arrow.enters.min(recent.end);
+        let rows = self.diagram.rows.get(rows)?.iter();
+        let walls = rows.flat_map(|row| self.columns.walls(&row.state));
+        walls
+            .filter(|wall| between(tail, tip).contains(wall))
+            .min_by_key(|wall| wall.abs_diff(tail))
+    }
+
+    /// Returns the column of the wall that stands before a message which has not arrived.
     fn wall_in_the_way(&self, arrow: &Arrow, tail: u16, receiver: u16) -> Option<u16> {
         let state = match arrow.fate {
-            Fate::Blocked => &self.diagram.rows[arrow.enters].state,
-            Fate::InFlight
-                if matches!(
-                    (arrow.from, arrow.to),
-                    (Actor::Replica(_), Actor::Replica(_))
-                ) =>
-            {
-                &self.diagram.end
-            }
-            _ => return None,
+            Fate::Blocked | Fate::Lost => &self.diagram.rows[arrow.enters].state,
+            Fate::InFlight | Fate::Held => &self.diagram.end,
+            Fate::Arrived => return None,
         };
+        if arrow.fate != Fate::Blocked && !state.separates(arrow.from, arrow.to) {
+            return None;
+        }
         let walls = self
             .columns
             .walls(state)
@@ -230,31 +259,11 @@ impl Scene<'_> {
         walls.min_by_key(|wall| wall.abs_diff(tail))
     }
 
-    fn ink(&self, arrow: &Arrow) -> Style {
-        match arrow.label.content.as_ref().and_then(colour) {
-            _ if !self.picture.emphasis.has_arrow(arrow) => self.styles.style(ColourRole::Dim),
-            Some(value) if self.styles.has_colour(&value) => self.styles.ink(&value),
-            _ => self.styles.style(ColourRole::Text),
-        }
-    }
-
     fn draw_tip(&self, route: &Route<'_>, canvas: &mut Canvas<'_>) {
         let Place::At(y) = route.enters else {
             return;
         };
-        let is_bright = self.picture.emphasis.has_arrow(route.arrow);
-        let (symbol, style) = match route.arrow.fate {
-            Fate::Blocked | Fate::Lost => (
-                "×",
-                if is_bright {
-                    self.styles.alarm()
-                } else {
-                    route.style
-                },
-            ),
-            _ if route.ends_at_wall => ("×", self.styles.style(ColourRole::Trouble)),
-            _ => (if route.goes_left() { "◄" } else { "►" }, route.style),
-        };
+        let (symbol, style) = self.tip_of(route.arrow, route.ends_at_wall, route.goes_left());
         // A chip or a lane may have pushed the tip onto a lifeline.
         if style.bg.is_some() {
             canvas.put(route.tip, y, symbol, style, Use::Solid);
@@ -403,7 +412,7 @@ impl Scene<'_> {
 
     /// Says in words what an arrow would show, beside each of its ends that has a lifeline.
     fn notes_in_place_of(&self, arrow: &Arrow, [leaves, enters]: [Place; 2]) -> Vec<Note> {
-        let [from, to] = [arrow.from, arrow.to].map(|actor| self.name(actor));
+        let [from, to] = [arrow.from, arrow.to].map(|actor| self.diagram.name(actor));
         let [sender, receiver] = [arrow.from, arrow.to].map(|actor| self.columns.x(actor));
         let state = match arrow.fate {
             Fate::Arrived => "",
@@ -444,8 +453,36 @@ impl Scene<'_> {
     }
 }
 
+impl<W> Scene<'_, W> {
+    /// Returns the sign at the end of `arrow`, with its style.
+    pub(super) fn tip_of(
+        &self,
+        arrow: &Arrow,
+        ends_at_wall: bool,
+        goes_left: bool,
+    ) -> (&'static str, Style) {
+        match arrow.fate {
+            Fate::Blocked | Fate::Lost if self.picture.emphasis.has_arrow(arrow) => {
+                ("×", self.styles.alarm())
+            }
+            Fate::Blocked | Fate::Lost => ("×", self.ink(arrow)),
+            _ if ends_at_wall => ("×", self.styles.style(ColourRole::Trouble)),
+            _ => (if goes_left { "◄" } else { "►" }, self.ink(arrow)),
+        }
+    }
+
+    pub(super) fn ink(&self, arrow: &Arrow) -> Style {
+        match arrow.label.content.as_ref().and_then(colour) {
+            _ if !self.picture.emphasis.has_arrow(arrow) => self.styles.style(ColourRole::Dim),
+            Some(value) if self.styles.has_colour(&value) => self.styles.ink(&value),
+            _ => self.styles.style(ColourRole::Text),
+        }
+    }
+}
+
 /// Gives a bent arrow the free column that is nearest to its tip, and that lies before the next
-/// lifeline. Returns false if there is none.
+/// lifeline. One that outlasts a wall gets a column on its sender's side of that. Returns false if
+/// there is none.
 fn find_lane(route: &mut Route<'_>, canvas: &Canvas<'_>) -> bool {
     let rows = route.leaves.y() + 1..route.enters.y();
     let is_free = |x: u16| {
@@ -459,6 +496,7 @@ fn find_lane(route: &mut Route<'_>, canvas: &Canvas<'_>) -> bool {
             let may_pass = |usage| {
                 is_own(usage)
                     || matches!(usage, Use::Upright | Use::Wall)
+                    || (route.waits_at.is_some() && matches!(usage, Use::Lifeline | Use::Bridge))
                     || usage == Use::BottomCorner(route.tip)
             };
             is_own(canvas.at(x, y)) && canvas.all(between(x, route.tip), y, may_pass)
@@ -474,7 +512,9 @@ fn find_lane(route: &mut Route<'_>, canvas: &Canvas<'_>) -> bool {
         !is_lane(x - 1) && !is_lane(x + 1)
     };
     let y = route.enters.y().min(canvas.area.bottom() - 1);
-    let columns = (1..route.tip.abs_diff(route.tail)).map(|distance| route.behind_tip(distance));
+    let nearest = route.waits_at.map_or(0, |wall| wall.abs_diff(route.tip)) + 1;
+    let columns =
+        (nearest..route.tip.abs_diff(route.tail)).map(|distance| route.behind_tip(distance));
     let mut free = columns
         .take_while(|x| !matches!(canvas.at(*x, y), Use::Lifeline | Use::Bridge))
         .filter(|x| is_free(*x));

@@ -1,9 +1,13 @@
 //! Draws the names, the lifelines and the walls.
 
-use laggard_live::diagram::{Actor, ActorState, Presence, State};
+use laggard_live::diagram::{Actor, ActorState, Content, Presence, State};
+use laggard_sim::KeyId;
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::{layout::Rect, style::Style};
+use ratatui::{
+    layout::{Position, Rect},
+    style::Style,
+};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -16,7 +20,7 @@ use crate::cluster::colour_of;
 /// The replicas that a digit selects.
 const DIGITS: usize = 9;
 
-impl Scene<'_> {
+impl<W> Scene<'_, W> {
     /// Draws the names. Returns the place of each, with the middle of its lifeline.
     pub(super) fn draw_head(&self, canvas: &mut Canvas<'_>) -> Vec<(Actor, Rect, u16)> {
         let list = &self.columns.list;
@@ -63,38 +67,16 @@ impl Scene<'_> {
         places
     }
 
-    pub(super) fn draw_lifelines(&self, canvas: &mut Canvas<'_>) {
-        let first = self.diagram.state_before(self.window.rows_above());
-        for y in (canvas.area.y + 1..).take(self.diagram.keys.len()) {
-            self.draw_row(
-                canvas,
-                y,
-                [first, first],
-                self.window.rows_above().saturating_sub(1),
-            );
-        }
-        for (y, slot) in self.window.slots() {
-            let last = self.diagram.rows.len();
-            let (before, after) = match slot {
-                Slot::Row(row) => (row, row + 1),
-                Slot::Blank(row) => (row, row),
-                Slot::Later => (last, last),
-                Slot::Fold(count) => {
-                    self.draw_fold(canvas, y, count);
-                    continue;
-                }
-            };
-            let states = match slot {
-                Slot::Blank(_) | Slot::Later if before == last => [&*self.diagram.end; 2],
-                _ => [before, after].map(|row| self.diagram.state_before(row)),
-            };
-            // A blank row is as bright as the event that it leads to.
-            self.draw_row(canvas, y, states, before.min(last.saturating_sub(1)));
-        }
-    }
-
-    /// Draws one row of all lifelines, from the states before and after it.
-    fn draw_row(&self, canvas: &mut Canvas<'_>, y: u16, [before, after]: [&State; 2], row: usize) {
+    /// Draws one row of all lifelines, from the states before and after it. They have the colours of
+    /// `key`, or else of all keys.
+    pub(super) fn draw_row(
+        &self,
+        canvas: &mut Canvas<'_>,
+        y: u16,
+        [before, after]: [&State; 2],
+        row: usize,
+        key: Option<KeyId>,
+    ) {
         for (lifeline, x) in &self.columns.list {
             let actor = lifeline.actor;
             let is_bright = self.diagram.rows.is_empty() || self.picture.emphasis.has(actor, row);
@@ -116,7 +98,7 @@ impl Scene<'_> {
                     Use::Lifeline,
                 );
             } else if let Some(state) = after.actors.get(&actor) {
-                self.draw_bar(canvas, *x, y, actor, state, is_bright);
+                self.draw_bar(canvas, Position::new(*x, y), actor, state, key, is_bright);
             }
         }
         for x in self.columns.walls(after) {
@@ -127,10 +109,10 @@ impl Scene<'_> {
     fn draw_bar(
         &self,
         canvas: &mut Canvas<'_>,
-        x: u16,
-        y: u16,
+        Position { x, y }: Position,
         actor: Actor,
         state: &ActorState,
+        key: Option<KeyId>,
         is_bright: bool,
     ) {
         match state.presence {
@@ -143,7 +125,7 @@ impl Scene<'_> {
         let half = self.columns.half_width(actor);
         let look = |colour: &str| self.styles.lifeline(colour, is_bright);
         let mut stripes: Vec<_> = self
-            .stripes(actor, state)
+            .stripes(actor, state, key)
             .iter()
             .map(|colour| look(colour))
             .collect();
@@ -158,48 +140,60 @@ impl Scene<'_> {
             };
             canvas.put(column, y, symbol, style, Use::Lifeline);
         }
-        if state.pending > 0 {
-            canvas.mark(
-                x,
-                y,
-                "╎",
-                self.styles.style(ColourRole::Title),
-                Use::Lifeline,
-            );
+        if let Some(hint) = &state.hint {
+            let value = colour_of(hint);
+            let style = if is_bright && self.styles.has_colour(&value) {
+                self.styles.ink(&value)
+            } else {
+                self.styles.style(ColourRole::Dim)
+            };
+            canvas.put(x + half + 1, y, "•", style, Use::Lifeline);
         }
     }
 
     /// Returns the colour of each key, or of each sibling of the only key.
-    fn stripes(&self, actor: Actor, state: &ActorState) -> Vec<String> {
+    fn stripes(&self, actor: Actor, state: &ActorState, key: Option<KeyId>) -> Vec<String> {
         if self.picture.hidden == Some(actor) {
             return Vec::new();
         }
-        let values = state
-            .contents
-            .iter()
-            .map(|content| content.values.as_deref().unwrap_or_default());
-        match state.contents.len() {
-            1 => values.flatten().map(colour_of).collect(),
-            _ => values
-                .map(|values| values.last().map(colour_of).unwrap_or_default())
-                .collect(),
+        let contents = state.contents.iter();
+        let values = contents
+            .filter(|it| key.is_none_or(|key| it.key == key))
+            .map(Content::held);
+        if key.is_some() || state.contents.len() == 1 {
+            return values.flatten().map(colour_of).collect();
         }
+        values
+            .map(|values| values.last().map(colour_of).unwrap_or_default())
+            .collect()
     }
+}
 
-    fn draw_fold(&self, canvas: &mut Canvas<'_>, y: u16, count: usize) {
-        for x in canvas.area.left()..canvas.area.right() {
-            canvas.put(
-                x,
+impl Scene<'_> {
+    pub(super) fn draw_lifelines(&self, canvas: &mut Canvas<'_>) {
+        let first = self.diagram.state_before(self.window.rows_above());
+        for y in (canvas.area.y + 1..).take(self.diagram.keys.len()) {
+            self.draw_row(
+                canvas,
                 y,
-                "╌",
-                self.styles.style(ColourRole::Border),
-                Use::Across(0),
+                [first, first],
+                self.window.rows_above().saturating_sub(1),
+                None,
             );
         }
-        let rows = if count == 1 { "row" } else { "rows" };
-        let text = self
-            .styles
-            .span(format!(" {count} more {rows} "), ColourRole::Accent);
-        canvas.text(canvas.area.x, y, &text);
+        for (y, slot) in self.window.slots() {
+            let last = self.diagram.rows.len();
+            let (before, after) = match slot {
+                Slot::Row(row) => (row, row + 1),
+                Slot::Blank(row) => (row, row),
+                Slot::Later => (last, last),
+            };
+            let states = match slot {
+                Slot::Blank(_) | Slot::Later if before == last => [&*self.diagram.end; 2],
+                _ => [before, after].map(|row| self.diagram.state_before(row)),
+            };
+            // A blank row is as bright as the event that it leads to.
+            self.draw_row(canvas, y, states, before.min(last.saturating_sub(1)), None);
+        }
     }
 }

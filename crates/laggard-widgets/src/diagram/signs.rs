@@ -13,7 +13,7 @@ use ratatui::text::Span;
 use super::{
     Scene,
     canvas::{Canvas, Use},
-    words::colour,
+    words::{MAX_VALUE_WIDTH, colour},
 };
 use crate::role_label::RoleLabel;
 
@@ -38,6 +38,8 @@ pub(super) enum NoteKind {
     Badge,
     /// It stands beside its lifeline, and anywhere in its row if it must.
     Message,
+    /// Like `Message`, but it gives way to one.
+    Reason,
     /// It stands beside its lifeline, or not at all.
     Remark,
 }
@@ -61,7 +63,12 @@ impl Scene<'_> {
                     // The short arrow of a request needs the room for its label.
                     Sign::Status(_) => self.columns.has_text() && row.request.is_none(),
                     Sign::Alarm(..) => actor.is_client(),
-                    Sign::Note(_) => false,
+                    Sign::Fault(_)
+                    | Sign::Effect(_)
+                    | Sign::Hint(..)
+                    | Sign::Decision(_)
+                    | Sign::Reason(..)
+                    | Sign::Note(_) => false,
                     // An arrow may leave from a dot, so it keeps its cell free for that.
                     Sign::Event => {
                         let role = if is_bright {
@@ -84,10 +91,10 @@ impl Scene<'_> {
                         is_bright,
                     )];
                 }
-                let kind = if matches!(sign, Sign::Note(_)) {
-                    NoteKind::Remark
-                } else {
-                    NoteKind::Badge
+                let kind = match sign {
+                    Sign::Note(_) | Sign::Effect(_) => NoteKind::Remark,
+                    Sign::Hint(..) | Sign::Decision(_) | Sign::Reason(..) => NoteKind::Reason,
+                    _ => NoteKind::Badge,
                 };
                 notes.push(Note { x, y, forms, kind });
             }
@@ -188,21 +195,6 @@ impl Scene<'_> {
         chip
     }
 
-    fn named_chip(
-        &self,
-        actor: Actor,
-        content: &Content,
-        text: &str,
-        is_bright: bool,
-    ) -> Span<'static> {
-        match colour(content) {
-            _ if self.picture.hidden == Some(actor) => self.styles.grey_chip("?"),
-            Some(value) if is_bright => self.styles.chip(&value, text),
-            Some(value) => self.styles.faded_chip(&value, text),
-            None => self.styles.grey_chip(text),
-        }
-    }
-
     fn sign_forms(&self, actor: Actor, sign: &Sign, is_bright: bool) -> Vec<Span<'static>> {
         let styles = self.styles;
         let badge = |text: &str, style| {
@@ -212,6 +204,8 @@ impl Scene<'_> {
                 styles.span(format!(" {text} "), ColourRole::Dim)
             }
         };
+        let note =
+            |text: &str, role| styles.span(text, if is_bright { role } else { ColourRole::Dim });
         let status = styles.style(ColourRole::Selected);
         match sign {
             Sign::Value(content) => {
@@ -228,23 +222,30 @@ impl Scene<'_> {
                 .map(|form| badge(&form, status))
                 .collect(),
             Sign::Alarm(content, word) => {
-                let values = content
-                    .iter()
-                    .map(|content| self.picture.words.content(content, STATUS_WIDTHS[1], ""));
+                let values = content.iter().flat_map(|content| {
+                    [MAX_VALUE_WIDTH, STATUS_WIDTHS[1]]
+                        .map(|width| self.picture.words.content(content, width, ""))
+                });
                 let texts = values
                     .map(|value| format!("{value} {word}"))
                     .chain([(*word).to_owned()]);
                 texts.map(|text| badge(&text, styles.alarm())).collect()
             }
             Sign::Event => Vec::new(),
-            Sign::Note(forms) => {
-                let role = if is_bright {
-                    ColourRole::Text
-                } else {
-                    ColourRole::Dim
-                };
-                forms.iter().map(|text| styles.span(text, role)).collect()
+            Sign::Fault(word) => vec![badge(word, styles.alarm())],
+            Sign::Effect(effect) => vec![note(effect.word(), ColourRole::Text)],
+            Sign::Hint(_, target) => vec![note(&format!("hint for {target}"), ColourRole::Text)],
+            Sign::Decision(text) | Sign::Reason(text, None) => {
+                vec![note(text, ColourRole::Trouble)]
             }
+            Sign::Reason(text, Some(content)) => {
+                let values = self.picture.words.values(content, MAX_VALUE_WIDTH, "");
+                vec![note(&format!("{text} {values}"), ColourRole::Trouble)]
+            }
+            Sign::Note(forms) => forms
+                .iter()
+                .map(|text| note(text, ColourRole::Text))
+                .collect(),
         }
     }
 
@@ -265,7 +266,7 @@ impl Scene<'_> {
         let sender = answers.find_map(|arrow| self.columns.x(arrow.from));
         if sender.is_none() {
             for form in &mut forms {
-                form.content = format!(" {}:{}", self.name(client), form.content).into();
+                form.content = format!(" {}:{}", self.diagram.name(client), form.content).into();
             }
         }
         // Anywhere else, the note would seem to be about a replica that the client has not asked.
@@ -282,32 +283,27 @@ impl Scene<'_> {
         }
     }
 
-    pub(super) fn name(&self, actor: Actor) -> &str {
-        let lifeline = self
-            .diagram
-            .lifelines
-            .iter()
-            .find(|lifeline| lifeline.actor == actor);
-        lifeline.map_or("", |lifeline| &lifeline.name)
-    }
-
     fn banner_notes(&self, banner: &Banner, y: u16, row: usize, canvas: &Canvas<'_>) -> Vec<Note> {
         let styles = self.styles;
         let trouble = styles.style(ColourRole::Trouble);
-        let (text, style, state) = match banner {
-            Banner::Wall => ("partition", styles.alarm(), row + 1),
-            Banner::Cut(text) => (text.as_str(), styles.alarm(), row + 1),
-            Banner::Healed(text) => (text.as_str(), trouble, row),
-            Banner::Remark(text) => (text.as_str(), styles.style(ColourRole::Dim), row + 1),
+        let text = banner.text();
+        let (style, state) = match banner {
+            Banner::Wall | Banner::MovedWall | Banner::Cut(_) => (styles.alarm(), row + 1),
+            Banner::Healed(_) => (trouble, row),
+            Banner::Order(_) | Banner::Clock(_) => (trouble, row + 1),
+            Banner::Setting(_) | Banner::Act(_) => (styles.style(ColourRole::Accent), row + 1),
+            Banner::Remark(_) => (styles.style(ColourRole::Dim), row + 1),
         };
         let mut places: Vec<u16> = self
             .columns
             .walls(self.diagram.state_before(state))
             .collect();
-        if places.is_empty() || text.contains(' ') {
+        if places.is_empty()
+            || !matches!(banner, Banner::Wall | Banner::MovedWall | Banner::Healed(_))
+        {
             places = vec![canvas.area.x + canvas.area.width / 2];
         }
-        let text = clip(text, usize::from(canvas.area.width).saturating_sub(2), "…");
+        let text = clip(&text, usize::from(canvas.area.width).saturating_sub(2), "…");
         let forms = vec![Span::styled(format!(" {text} "), style)];
         let notes = places.into_iter().map(|x| Note {
             x,
@@ -328,11 +324,28 @@ impl Scene<'_> {
     }
 }
 
-fn is_worth_naming(role: RoleKind) -> bool {
+impl<W> Scene<'_, W> {
+    pub(super) fn named_chip(
+        &self,
+        actor: Actor,
+        content: &Content,
+        text: &str,
+        is_bright: bool,
+    ) -> Span<'static> {
+        match colour(content) {
+            _ if self.picture.hidden == Some(actor) => self.styles.grey_chip("?"),
+            Some(value) if is_bright => self.styles.chip(&value, text),
+            Some(value) => self.styles.faded_chip(&value, text),
+            None => self.styles.grey_chip(text),
+        }
+    }
+}
+
+pub(super) fn is_worth_naming(role: RoleKind) -> bool {
     role.takes_writes()
         || matches!(
             role,
-            RoleKind::Index | RoleKind::InChain(ChainPosition::Tail)
+            RoleKind::Index | RoleKind::Arbiter | RoleKind::InChain(ChainPosition::Tail)
         )
 }
 
@@ -346,7 +359,7 @@ fn status_forms(status: &str) -> impl Iterator<Item = String> {
         .map(|(text, width)| clip(text, width, "…"))
 }
 
-fn absence_word(actor: Actor) -> &'static str {
+pub(super) fn absence_word(actor: Actor) -> &'static str {
     match actor {
         Actor::Cache(_) => "empty",
         Actor::Client(_) | Actor::Replica(_) | Actor::Process(_) => "none",
@@ -363,7 +376,7 @@ impl Note {
         let far = canvas.area.width;
         let attempts: &[(&dyn Fn(Use) -> bool, u16)] = match self.kind {
             NoteKind::Badge => &[(&passes_behind, near), (&passes_behind, far)],
-            NoteKind::Message => &[
+            NoteKind::Message | NoteKind::Reason => &[
                 (&is_free, near),
                 (&passes_behind, near),
                 (&passes_behind, far),

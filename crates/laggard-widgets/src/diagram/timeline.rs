@@ -2,18 +2,25 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_explain::sentences::short_duration;
 use laggard_live::{
     Highlight, Snapshot,
-    diagram::{Actor, ClockedEvent, Diagram, Presence, RunDiagram, Selection},
+    diagram::{Actor, Banner, ClockedEvent, Diagram, Presence, Row, RunDiagram, Selection},
 };
 use laggard_run::check::run_history::FaultKind;
-use laggard_sim::{NodeId, SimTime, data::CausalOrder, scenario::Drawing};
+use laggard_sim::{NodeId, data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
 use laggard_term::theme::{ColourRole, Styles};
-use ratatui::text::Line;
+use ratatui::{
+    layout::{Position, Rect, Size},
+    text::Line,
+};
 
-use super::{DiagramLayout, DiagramPicture, Emphasis, words::Words};
+use super::{
+    DiagramLayout, DiagramPicture, Emphasis,
+    brief::{BriefForm, Widths},
+    with_beginning,
+    words::Words,
+};
 use crate::{cluster::ValueLabels, drawn::Drawn};
 
 /// With fewer columns for each replica and cache, the ribbons take the place of the diagram.
@@ -29,8 +36,28 @@ pub struct Timeline {
     pub top: Option<u64>,
     /// True if everything but the causes of the chosen row is dimmed.
     pub shows_causes: bool,
-    /// True if no message is folded.
-    pub shows_all: bool,
+    /// The form that the user has asked for. Without one, the script or the room decides.
+    pub form: Option<Form>,
+}
+
+/// How much a diagram draws.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    /// A line of words for each event that changes something, folded until all fit.
+    Brief,
+    /// A row for each message that explains the run. It scrolls.
+    Full,
+    /// Like `Full`, with every message.
+    AllMessages,
+}
+
+/// The room for a diagram.
+#[derive(Debug, Clone, Copy)]
+pub struct DiagramRoom {
+    /// The columns and the rows.
+    pub size: Size,
+    /// The further rows that the brief form may take.
+    pub spare_rows: u16,
 }
 
 /// The rows of a diagram that can be chosen.
@@ -62,6 +89,7 @@ impl Timeline {
         snapshot: &Snapshot,
         styles: Styles<'a>,
         marked: Vec<Actor>,
+        room: DiagramRoom,
     ) -> DiagramPicture<'a> {
         let drawing = snapshot.drawing();
         let run = snapshot.diagram(self.selection(snapshot));
@@ -84,7 +112,7 @@ impl Timeline {
             .filter(|(key, _)| key.index() < snapshot.view.keys.len());
         let hidden_cache = snapshot.hidden_cache().map(Actor::Cache);
         let compared_row = if is_asking { None } else { chosen };
-        DiagramPicture {
+        let mut picture = DiagramPicture {
             styles,
             words: Words {
                 keys: known_keys.map(labels).collect(),
@@ -99,16 +127,49 @@ impl Timeline {
             margin: clocks(&events, compared_row, snapshot, styles),
             footer: footer(&run, snapshot, shows_causes),
             has_times: true,
-            diagram: run.diagram,
+            diagram: Arc::clone(diagram),
+            brief: None,
+        };
+        if self.wants_brief_form(
+            &run,
+            snapshot,
+            room.size.height.saturating_sub(picture.head_height() + 1),
+        ) && let Some(widths) = Widths::new(diagram, room.size.width)
+        {
+            let height = (room.size.height + room.spare_rows).saturating_sub(1);
+            picture.brief = Some(BriefForm::new(&picture, run, snapshot, widths, height));
+        }
+        picture
+    }
+
+    /// Returns true if the brief form is asked for, or if the full one has ever had more than `rows`.
+    fn wants_brief_form(&self, run: &RunDiagram, snapshot: &Snapshot, rows: u16) -> bool {
+        match (self.form, snapshot.drawing()) {
+            _ if run.diagram.selection != Selection::Relevant => false,
+            (Some(form), _) => form == Form::Brief,
+            (None, Drawing::BriefMessages) => true,
+            (None, Drawing::FullMessages) => false,
+            (None, _) => run.greatest_height > rows.into(),
         }
     }
 
-    /// Returns the rows among which the user chooses.
-    pub fn choices(&self, snapshot: &Snapshot) -> Choices {
+    /// Returns the form that follows the one in `layout`, or `None` for the first one.
+    pub fn next_form(&self, layout: Option<&DiagramLayout>) -> Option<Form> {
+        match self.form {
+            Some(Form::AllMessages) => None,
+            _ if layout.is_some_and(|layout| layout.brief.is_some()) => Some(Form::Full),
+            _ => Some(Form::AllMessages),
+        }
+    }
+
+    /// Returns the rows among which the user chooses, while `layout` is drawn.
+    pub fn choices(&self, snapshot: &Snapshot, layout: Option<&DiagramLayout>) -> Choices {
         let run = snapshot.diagram(self.selection(snapshot));
         let events = clocked_events(&run, snapshot);
         let rows = if snapshot.drawing().has_clocks() {
             events.iter().map(|event| event.row).collect()
+        } else if let Some(brief) = layout.and_then(|layout| layout.brief.as_ref()) {
+            brief.brief.stops.clone()
         } else {
             (0..run.diagram.rows.len()).collect()
         };
@@ -120,10 +181,10 @@ impl Timeline {
     }
 
     fn selection(&self, snapshot: &Snapshot) -> Selection {
-        match self.shows_all {
+        match self.form {
             _ if snapshot.drawing().has_clocks() => Selection::Copies,
-            true => Selection::All,
-            false => Selection::Relevant,
+            Some(Form::AllMessages) => Selection::All,
+            _ => Selection::Relevant,
         }
     }
 
@@ -163,29 +224,84 @@ impl DiagramLayout {
             let operation = |op| snapshot.operations.operation(op);
             let request = row.request.and_then(operation);
             let waiting = request.filter(|it| it.answer.is_none()).map(|it| it.op);
-            if self.texts.iter().any(|(at, _)| at.y == area.y) {
+            if self.texts_in(area).next().is_some() {
                 drawn.add(row.outcome_of.or(waiting).map(Highlight::Operation), area);
             }
             if let Some(op) = row.outcome_of
                 && let Some(verdict) = snapshot.highlights().verdict_on(op)
-                && self.has_badge(area.y, verdict.word())
+                && self
+                    .texts_in(area)
+                    .any(|text| text.ends_with(verdict.word()))
             {
                 drawn.add([Highlight::Verdict(op)], area);
             }
-            if row.banner.is_some() && !self.has_clipped_text(area.y) {
+            if row.banner.is_some() && !self.texts_in(area).any(|text| text.ends_with('…')) {
                 drawn.add(cuts_begun_in(row.position.step, snapshot), area);
             }
-            if index + 1 < past {
-                continue;
-            }
+        }
+        if let Some(now) = past
+            .checked_sub(1)
+            .filter(|now| self.recent_rows.contains(now))
+            && let Some((area, _)) = self.rows.iter().rfind(|(_, index)| *index < past)
+        {
             // A label may cover a wall in one row.
-            let names = self.lifelines.first().map_or(area, |(_, name, _)| *name);
-            if !row.state.walls.is_empty() {
-                drawn.add([Highlight::Partition], area.union(names));
+            let area = self
+                .lifelines
+                .first()
+                .map_or(*area, |(_, name, _)| area.union(*name));
+            if !diagram.rows[now].state.walls.is_empty() {
+                drawn.add([Highlight::Partition], area);
             }
-            drawn.add(self.outages(index), area.union(names));
+            drawn.add(self.outages(now), area);
         }
         drawn
+    }
+
+    /// Returns the row that a click at `at` chooses. For a line of the brief form, that is its last.
+    pub fn row_at(&self, at: Position) -> Option<usize> {
+        let item = |places: &[(Rect, usize)]| {
+            let place = places.iter().find(|(area, _)| area.contains(at));
+            place.map(|(_, index)| *index)
+        };
+        match &self.brief {
+            Some(layout) => layout.brief.lines[item(&layout.lines)?]
+                .rows
+                .last()
+                .copied(),
+            None => item(&self.rows),
+        }
+    }
+
+    /// Returns the id of the first row in view after scrolling `by` rows or lines, or `None` if the
+    /// picture then follows the newest.
+    pub fn scrolled(&self, by: isize) -> Option<u64> {
+        let (shown, count) = match &self.brief {
+            Some(layout) => {
+                let first = layout.lines.first()?.1;
+                (first..first + layout.lines.len(), layout.brief.lines.len())
+            }
+            None => (self.recent_rows.clone(), self.diagram.rows.len()),
+        };
+        let first = shown.start.saturating_add_signed(by);
+        if by > 0 && first + shown.len() > count && self.chosen.is_none() {
+            return None;
+        }
+        let row = match &self.brief {
+            Some(layout) => *layout.brief.lines.get(first)?.rows.first()?,
+            None => first,
+        };
+        Some(self.diagram.rows.get(row)?.id)
+    }
+
+    /// Returns the first row whose settings differ from those at the top of the picture, if it is in
+    /// view or has happened. The heading has to state the settings before it.
+    pub fn first_change_of_settings(&self, snapshot: &Snapshot) -> Option<&Row> {
+        let past = self.diagram.rows_until(snapshot.run.position());
+        let is_setting = |row: &&Row| matches!(row.banner, Some(Banner::Setting(_)));
+        let is_heading = |row: &&Row| is_setting(row) || matches!(row.banner, Some(Banner::Act(_)));
+        let end = self.recent_rows.end.max(past).min(self.diagram.rows.len());
+        let rows = self.diagram.rows.get(self.recent_rows.start..end)?.iter();
+        rows.skip_while(is_heading).find(is_setting)
     }
 
     /// Returns the outages that stand in the row `now`, and whose beginning is in view. A dashed lifeline
@@ -210,15 +326,9 @@ impl DiagramLayout {
         })
     }
 
-    fn has_clipped_text(&self, y: u16) -> bool {
-        let mut texts = self.texts.iter();
-        texts.any(|(at, text)| at.y == y && text.trim_end().ends_with('…'))
-    }
-
-    /// Returns true if the badge of a verdict has found room in the row `y`.
-    fn has_badge(&self, y: u16, word: &str) -> bool {
-        let mut texts = self.texts.iter();
-        texts.any(|(at, text)| at.y == y && text.trim_end().ends_with(word))
+    fn texts_in(&self, area: Rect) -> impl Iterator<Item = &str> {
+        let texts = self.texts.iter().filter(move |(at, _)| area.contains(*at));
+        texts.map(|(_, text)| text.trim_end())
     }
 }
 
@@ -308,13 +418,5 @@ fn footer(run: &RunDiagram, snapshot: &Snapshot, shows_causes: bool) -> Vec<Stri
         forms.push(format!("not drawn: {}", run.chatter.parts().join(", ")));
         forms.push(format!("{} not drawn", run.chatter.total()));
     }
-    if let Some(begins) = run.begins {
-        let since = format!("from {} on", short_duration(begins.since(SimTime::ZERO)));
-        forms = forms
-            .iter()
-            .map(|form| format!("{since}; {form}"))
-            .chain([since.clone()])
-            .collect();
-    }
-    forms
+    with_beginning(forms, run)
 }

@@ -6,12 +6,8 @@ use laggard_live::diagram::{Arrow, Diagram};
 use laggard_term::paint::cells;
 use ratatui::layout::Rect;
 
-/// The rows that are kept of the operation that a verdict refers to.
-const PINNED_ROWS: usize = 3;
-/// A lower window keeps no such rows.
-const MIN_HEIGHT_FOR_PINNING: usize = 10;
 /// The rows that stay in view below the chosen one.
-const ROWS_AHEAD: usize = 3;
+pub(super) const ROWS_AHEAD: usize = 3;
 /// The lifelines of a diagram without events are this long.
 const EMPTY_HEIGHT: usize = 3;
 
@@ -22,8 +18,6 @@ pub(super) enum Slot {
     Row(usize),
     /// Only the lifelines, as they are above the row with this index.
     Blank(usize),
-    /// A line in the place of so many rows.
-    Fold(usize),
     /// The ends of the messages in flight.
     Later,
 }
@@ -32,24 +26,17 @@ pub(super) enum Slot {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Place {
     At(u16),
-    /// It is out of view, at this row of the screen, which is a fold or lies just outside the window.
+    /// It is out of view, at this row of the screen, which lies just outside the window.
     Hidden(u16),
 }
 
 pub(super) struct Window {
     top: u16,
     slots: Vec<Slot>,
-    /// The rows above the fold.
-    pinned: Range<usize>,
-    /// The rows below the fold. They may include the row [`Slot::Later`].
+    /// The rows in view. They may include the row [`Slot::Later`].
     pub(super) recent: Range<usize>,
     /// The rows of the diagram, without [`Slot::Later`].
     events: usize,
-}
-
-/// Returns the rows of a diagram, including that of the messages in flight.
-pub(super) fn row_count(diagram: &Diagram) -> usize {
-    diagram.rows.len() + usize::from(diagram.arrows.iter().any(|arrow| arrow.fate.is_open()))
 }
 
 impl Place {
@@ -68,11 +55,10 @@ impl Window {
         top: Option<usize>,
     ) -> Option<Self> {
         let height = usize::from(area.height);
-        let count = row_count(diagram);
+        let count = diagram.height();
         let mut window = Self {
             top: area.y,
             slots: Vec::new(),
-            pinned: 0..0,
             recent: 0..count,
             events: diagram.rows.len(),
         };
@@ -83,41 +69,18 @@ impl Window {
                 .or(chosen.map(|row| row + 1 + ahead));
             let end = wanted_end.unwrap_or(count).clamp(height, count);
             window.recent = end - height..end;
-            if top.is_none() && height >= MIN_HEIGHT_FOR_PINNING {
-                window.pin_premise(diagram, chosen);
-            }
         }
         window.fill(diagram, height);
         (height > 0).then_some(window)
     }
 
-    /// Keeps the operation in view that the latest verdict refers to.
-    fn pin_premise(&mut self, diagram: &Diagram, chosen: Option<usize>) {
-        let first = self.recent.start + PINNED_ROWS + 1;
-        let verdicts = &diagram.rows[first..self.recent.end.min(self.events)];
-        let premise = verdicts.iter().rev().find_map(|row| row.premise);
-        let earlier = &diagram.rows[..self.recent.start];
-        let request = premise.and_then(|op| earlier.iter().position(|row| row.request == Some(op)));
-        if let Some(start) = request
-            && chosen.is_none_or(|row| row >= first)
-        {
-            self.pinned = start..start + PINNED_ROWS;
-            self.recent.start = first;
-        }
-    }
-
     /// Puts a blank row before every event if that fits, or else before every command, or else none.
     fn fill(&mut self, diagram: &Diagram, height: usize) {
-        self.slots.extend(self.pinned.clone().map(Slot::Row));
-        if !self.pinned.is_empty() {
-            self.slots
-                .push(Slot::Fold(self.recent.start - self.pinned.end));
-        }
         let is_command = |index: usize| {
             let row = diagram.rows.get(index);
             index > 0 && row.is_some_and(|row| row.request.is_some() || row.banner.is_some())
         };
-        let spare = height - self.slots.len() - self.recent.len();
+        let spare = height - self.recent.len();
         let has_all = self.recent.len() <= spare;
         let has_some = self
             .recent
@@ -173,7 +136,6 @@ impl Window {
         } else if row >= self.recent.end {
             Place::Hidden(self.bottom())
         } else {
-            let fold = Place::Hidden(self.top + cells(self.pinned.len()));
             let wanted = if row < self.events {
                 Slot::Row(row)
             } else {
@@ -181,24 +143,19 @@ impl Window {
             };
             self.slots()
                 .find(|(_, slot)| *slot == wanted)
-                .map_or(fold, |(y, _)| Place::At(y))
+                .map_or(Place::Hidden(self.bottom()), |(y, _)| Place::At(y))
         }
     }
 
     /// Returns true if a part of `arrow` is in view.
     pub(super) fn shows(&self, arrow: &Arrow) -> bool {
-        let meets = |rows: &Range<usize>| {
-            !rows.is_empty() && arrow.leaves < rows.end && arrow.enters >= rows.start
-        };
-        meets(&self.recent) || meets(&self.pinned)
+        !self.recent.is_empty()
+            && arrow.leaves < self.recent.end
+            && arrow.enters >= self.recent.start
     }
 
     pub(super) fn rows_above(&self) -> usize {
-        if self.pinned.is_empty() {
-            self.recent.start
-        } else {
-            self.pinned.start
-        }
+        self.recent.start
     }
 
     pub(super) fn rows_below(&self) -> usize {

@@ -14,8 +14,10 @@ use crate::cluster::{ValueLabels, colour_of};
 
 /// The most columns of a key before a value.
 const MAX_KEY_WIDTH: usize = 10;
+/// A longer value is cut even where there is room, because it would leave none for anything else.
+pub(super) const MAX_VALUE_WIDTH: usize = 96;
 /// The columns of a value in a label, in the order in which they are tried.
-const VALUE_WIDTHS: [usize; 3] = [24, 14, 8];
+const VALUE_WIDTHS: [usize; 4] = [MAX_VALUE_WIDTH, 24, 14, 8];
 const NOTHING: &str = "nothing";
 
 /// Puts the values of the shown keys into words.
@@ -48,6 +50,13 @@ impl Words {
             .iter()
             .find(|(id, ..)| *id == key && self.keys.len() > 1)?;
         Some(clip(name, MAX_KEY_WIDTH, "…"))
+    }
+
+    /// Returns the whole name of `key`.
+    pub(super) fn full_key_name(&self, key: KeyId) -> &str {
+        let mut keys = self.keys.iter();
+        keys.find(|(id, ..)| *id == key)
+            .map_or("", |(_, name, _)| name)
     }
 
     pub(super) fn value(&self, key: KeyId, value: &Value) -> String {
@@ -94,11 +103,18 @@ impl Words {
             (Some(content), _)
                 if !ends_at_value || self.keys.len() > 1 || label.kinds.is_empty() =>
             {
-                let values = VALUE_WIDTHS.map(|width| self.content(content, width, ""));
-                for value in &values[..2] {
+                let whole = self.content(content, MAX_VALUE_WIDTH, "");
+                let widths = VALUE_WIDTHS
+                    .into_iter()
+                    .filter(|width| *width < whole.width());
+                let mut values = vec![whole.clone()];
+                values.extend(widths.clone().map(|width| self.content(content, width, "")));
+                // The kind is not worth the shortest form of a value.
+                let is_shortest = widths.clone().next_back() == VALUE_WIDTHS.last().copied();
+                for value in &values[..values.len() - usize::from(is_shortest)] {
                     forms.extend(kinds().map(|kind| with_kind(format!("{kind} {value}"))));
                 }
-                forms.extend(values.map(|text| LabelForm {
+                forms.extend(values.into_iter().map(|text| LabelForm {
                     text,
                     names_kind: false,
                 }));

@@ -13,8 +13,6 @@ pub(crate) enum KnownFault {
     /// The start of traffic sends a client to its home, although it has already acted on another
     /// side of the partition.
     TrafficMovesClientAcrossWall,
-    /// The labels of the Timeline have a limit that does not grow with the window.
-    TimelineClipsLongValues,
     /// The ribbons fold the time in which the replacement of a replica starts.
     ReplacementStartsInGap,
 }
@@ -34,11 +32,6 @@ impl KnownFault {
                 law: "no client crosses a wall",
                 start: Start::built_in("favorite-color"),
                 keys: r#"3 p w : "traffic light" Enter; 1 r;"#,
-            },
-            Self::TimelineClipsLongValues => Example {
-                law: "a tab that leaves half of a large screen empty shortens nothing",
-                start: Start::built_in("favorite-color"),
-                keys: r#"W "a-rather-long-name-of-a-colour" Enter (resize 200x50) Tab;"#,
             },
             Self::ReplacementStartsInGap => Example {
                 law: "equal times have equal widths",

@@ -58,6 +58,11 @@ pub(super) fn all() -> Vec<(Start, String)> {
             plain(3, one),
             r#": "vector clocks" Enter; 1 w; 2 w; (1 s); 3 w; (3 s); Up Enter;"#,
         ),
+        // The brief form, with two acts, a copy that waits for a heal, and a lost write.
+        (
+            plain(5, one),
+            r#"Tab; 1 p 2 p 1 w 3 w; (3 s); 1 w P; (1 s); (9 s); 2 r; : "write all" Enter; 5 c 1 w; (1 s); C; (9 s); r; Up; Up; Up Enter;"#,
+        ),
         // The strip.
         (
             plain(3, one),

@@ -264,7 +264,7 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
 /// kinds of the messages.
 fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
     use MessageFault::{Delay, Deliver, Drop, Duplicate, Hold};
-    use MessageKind::{Forward, ForwardReply, RequestVote, Vote};
+    use MessageKind::{Forward, ForwardReply, RequestVote, Vote, VoteRefusal};
     let try_faults = |message: MessageView| {
         for fault in [Deliver, Drop, Duplicate, Delay(SimDuration::secs(1)), Hold] {
             let result = simulation.clone().apply(
@@ -275,10 +275,10 @@ fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
                 &mut Vec::new(),
             );
             let expected = match message.kind {
-                Forward | ForwardReply | RequestVote | Vote if fault == Duplicate => {
+                Forward | ForwardReply | RequestVote | Vote | VoteRefusal if fault == Duplicate => {
                     Err(CommandError::NoDuplicates)
                 }
-                Forward | ForwardReply | RequestVote | Vote => Ok(()),
+                Forward | ForwardReply | RequestVote | Vote | VoteRefusal => Ok(()),
                 _ => Err(CommandError::PartOfStream),
             };
             assert_eq!(result, expected, "{fault:?} of {:?}", message.kind);

@@ -123,12 +123,15 @@ impl Recorder {
             _ => None,
         });
         signs.extend(note.map(|note| (receiver, Sign::note(note))));
-        let row = self.end_message(id, Fate::Arrived);
-        row.signs = signs;
-        row.request = match message.kind {
+        let op = match message.kind {
             CacheMessageKind::Lookup | CacheMessageKind::Commit => message.op,
             _ => None,
         };
+        let level = op.and_then(|op| self.requests.get_mut(op)?.level.take());
+        signs.extend(level.map(|level| (receiver, level)));
+        let row = self.end_message(id, Fate::Arrived);
+        row.signs = signs;
+        row.request = op;
     }
 
     /// Draws what a cache, or the store behind it, answers.

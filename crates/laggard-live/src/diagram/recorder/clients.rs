@@ -19,7 +19,7 @@ use super::{Recorder, Step};
 use crate::{
     diagram::{
         Selection,
-        model::{Actor, Content, Fate, Label, Row, Sign},
+        model::{Actor, Content, Fate, Label, Operation, Row, Sign},
     },
     incident::{incident_of_anomaly, incident_of_read, is_reported},
 };
@@ -36,6 +36,8 @@ pub(super) struct Request {
     pub(super) label: Label,
     /// The replica that has the request.
     pub(super) node: NodeId,
+    /// Its level, if that is not the cluster's and no row has named it yet.
+    pub(super) level: Option<Sign>,
     /// The replicas that the level waits for.
     required: u16,
     /// The id of the row in which a cache or the store behind it has answered.
@@ -94,11 +96,28 @@ impl Recorder {
                     ref action,
                     ..
                 } if self.shows(key) => {
+                    let label = request_label(key, action);
+                    let operation = Operation {
+                        client,
+                        key,
+                        verb: action.verb_forms(),
+                        is_read: action.is_read(),
+                        content: label.content.clone(),
+                        object: match &**action {
+                            KeyOperation::Read => None,
+                            KeyOperation::Write { value, .. } if !value.is_tombstone() => None,
+                            _ => Some(action.object(self.simulation().names().key(key))),
+                        },
+                        counted: Vec::new(),
+                        related: Vec::new(),
+                    };
+                    self.trace.operations.insert(op, Arc::new(operation));
                     let request = Request {
                         client,
                         key,
                         is_read: action.is_read(),
-                        label: request_label(key, action),
+                        label,
+                        level: self.own_level(&fact.kind),
                         node,
                         required,
                         answer: None,
@@ -110,6 +129,7 @@ impl Recorder {
                         self.send_request(op, node, step);
                     }
                 }
+                EventKind::Asked { .. } => self.other_requests += 1,
                 EventKind::Redirected {
                     op,
                     from,
@@ -175,6 +195,7 @@ impl Recorder {
         request.node = node;
         let client = Actor::Client(request.client);
         let label = request.label.clone();
+        let level = request.level.take();
         let is_dropped = step.facts.iter().any(|fact| {
             matches!(fact.kind, EventKind::ClientMessageDropped { op: lost, message: ClientMessage::Request, .. } if lost == op)
         });
@@ -188,13 +209,14 @@ impl Recorder {
                 let effect = step
                     .facts
                     .iter()
-                    .find_map(|fact| self.effect_note(&fact.kind));
-                signs.extend(effect.map(|words| (replica, Sign::note(words))));
+                    .find_map(|fact| self.effect_of(&fact.kind));
+                signs.extend(effect.map(|effect| (replica, Sign::Effect(effect))));
             }
             (Fate::Arrived, signs)
         };
         let row = self.add_instant(client, replica, label, fate);
         row.signs = signs;
+        row.signs.extend(level.map(|level| (replica, level)));
         row.request = Some(op);
     }
 
@@ -234,6 +256,7 @@ impl Recorder {
                 EventKind::Answered { op, ref outcome } => {
                     if let Some(request) = self.requests.end(op) {
                         self.count_waits(request.client);
+                        self.complete_operation(op, step);
                         self.record_answer(op, &request, outcome, step);
                     }
                 }
@@ -259,11 +282,8 @@ impl Recorder {
             replicas, wanted, ..
         } = *outcome
         {
-            let counts = format!("{replicas} of {wanted}");
-            signs.push((
-                replica,
-                Sign::Note(vec![format!("{counts} followers"), counts]),
-            ));
+            let text = format!("{replicas} of {wanted} followers");
+            signs.push((replica, Sign::Reason(text, None)));
         } else if request.required > 1
             && settings.protocol.has_no_leader()
             && request.answer.is_none()
@@ -286,14 +306,19 @@ impl Recorder {
                 .as_ref()
                 .map(|incident| (client, Sign::Alarm(None, incident.word()))),
         );
-        let premise = incident.and_then(|incident| incident.operations.first().copied());
+        if let Some(incident) = incident {
+            signs.extend(
+                self.source_of_replica(incident.node)
+                    .map(|it| (replica, it)),
+            );
+            self.relate(op, incident.operations);
+        }
 
         let state = Arc::clone(&self.state);
         let step_now = self.position().step;
         let finish = |row: &mut Row| {
             row.signs.extend(signs);
             row.outcome_of = Some(op);
-            row.premise = premise;
             if row.position.step == step_now {
                 row.state = state;
             }
@@ -332,6 +357,10 @@ impl Recorder {
             row.signs = signs;
             row.outcome_of = Some(op);
             return;
+        }
+        if *outcome.last_answer() == OperationOutcome::CoordinatorDown {
+            let name = self.simulation().names().node(request.node).to_owned();
+            signs.push((replica, Sign::Reason(format!("{name} is down"), None)));
         }
         if let OperationOutcome::TimedOut {
             received,
@@ -387,12 +416,44 @@ impl Recorder {
             } else {
                 None
             };
-            let content =
-                version.map(|version| Content::single(version.key, version.value.clone()));
-            let signs = vec![(Actor::Replica(anomaly.node), Sign::Alarm(content, word))];
-            let row = self.add_mark(signs);
-            row.outcome_of = incident.as_ref().map(|it| it.witness);
-            row.premise = incident.and_then(|it| it.operations.first().copied());
+            let content = version
+                .as_ref()
+                .map(|version| Content::single(version.key, version.value.clone()));
+            let stamps = version.and_then(|lost| self.deciding_stamps(&lost, step));
+            let signs = [Sign::Alarm(content, word)].into_iter().chain(stamps);
+            let signs = signs.map(|sign| (Actor::Replica(anomaly.node), sign));
+            self.add_mark(signs.collect()).outcome_of = incident.as_ref().map(|it| it.witness);
+            if let Some(incident) = incident {
+                self.relate(incident.witness, incident.operations);
+            }
+        }
+    }
+
+    /// Notes what the client of `op` has got, and from whom.
+    fn complete_operation(&mut self, op: OperationId, step: Step<'_>) {
+        let Some(operation) = self.operation_mut(op) else {
+            return;
+        };
+        let Some(ended) = step.judged.history().operation(op) else {
+            return;
+        };
+        operation.counted = ended.answered.to_vec();
+        let Some(found) = ended.found() else {
+            return;
+        };
+        operation.content = Some(Content::of(ended.key, found));
+        let returned = found.versions().iter().map(|version| version.id);
+        let missed = ended.staleness.iter().filter_map(|it| it.missing.last());
+        let records = returned
+            .chain(missed.copied())
+            .filter_map(|write| step.judged.ledger().record(ended.key, write));
+        operation.related.extend(records.map(|record| record.op));
+    }
+
+    fn relate(&mut self, op: OperationId, others: Vec<OperationId>) {
+        if let Some(operation) = self.operation_mut(op) {
+            let others = others.into_iter().filter(|other| *other != op);
+            operation.related.extend(others);
         }
     }
 

@@ -21,7 +21,7 @@ use laggard_support::text::pluralize;
 use super::{Recorder, Step};
 use crate::diagram::{
     Selection,
-    model::{Actor, Content, Fate, Label, Row, Sign},
+    model::{Actor, Content, Effect, Fate, Label, Row, Sign},
 };
 
 /// With more different messages than this since the last request or fault, the list begins anew.
@@ -130,7 +130,7 @@ fn purpose_and_word(kind: MessageKind) -> (Purpose, &'static str) {
             (Purpose::Reply, kind.name())
         }
         Kind::StreamAck | Kind::RegionAck => (Purpose::Progress, "ack"),
-        Kind::RequestVote | Kind::Vote => (Purpose::Election, kind.name()),
+        Kind::RequestVote | Kind::Vote | Kind::VoteRefusal => (Purpose::Election, kind.name()),
         Kind::Heartbeat
         | Kind::Psync
         | Kind::GetAck
@@ -326,7 +326,7 @@ impl Recorder {
         for fact in step.facts {
             match fact.kind {
                 EventKind::MessageFault { message, fault, .. } => {
-                    self.record_message_fault(message, fault, step.view);
+                    self.record_message_fault(message, fault, step);
                 }
                 EventKind::Dropped { reason, .. } => {
                     if let Some(flight) = self.land(fact, step.view)
@@ -348,13 +348,18 @@ impl Recorder {
         }
     }
 
-    fn record_message_fault(&mut self, id: MessageId, fault: MessageFault, view: &ClusterView) {
+    fn record_message_fault(&mut self, id: MessageId, fault: MessageFault, step: Step<'_>) {
+        let view = step.view;
         let Some(mut flight) = self.flights.open.remove(&id) else {
             return;
         };
         flight.is_pinned = true;
         if self.may_draw(&flight) {
             self.unfold(&mut flight, view);
+        }
+        if self.is_by_command(step) {
+            let Envelope { kind, to, .. } = flight.envelope;
+            self.record_tampering(purpose_and_word(kind).1, to, fault);
         }
         match fault {
             MessageFault::Hold => self.set_fate(flight.sending.id, Fate::Held),
@@ -393,7 +398,7 @@ impl Recorder {
         let node = flight.envelope.to;
         let receiver = Actor::Replica(node);
         let purpose = flight.envelope.purpose();
-        let effect = effects.iter().find_map(|fact| self.effect_note(&fact.kind));
+        let effect = effects.iter().find_map(|fact| self.effect_of(&fact.kind));
         let has_stored = effects
             .iter()
             .any(|fact| matches!(fact.kind, EventKind::Stored { key, .. } if self.shows(key)));
@@ -437,7 +442,7 @@ impl Recorder {
             self.flights.allow_repeats();
         }
         if signs.is_empty() {
-            signs.extend(effect.map(|words| (receiver, Sign::note(words))));
+            signs.extend(effect.map(|effect| (receiver, Sign::Effect(effect))));
         }
         if flight.envelope.kind == MessageKind::ForwardReply
             && let Some(label) = effects
@@ -469,19 +474,19 @@ impl Recorder {
             .is_some_and(|version| self.lacks(envelope.to, &version))
     }
 
-    /// Returns the word for what a receiver does with a message that changes no value.
-    pub(super) fn effect_note(&self, fact: &EventKind) -> Option<&'static str> {
+    /// Returns what a receiver does with a message that changes no value.
+    pub(super) fn effect_of(&self, fact: &EventKind) -> Option<Effect> {
         match *fact {
-            EventKind::Rejected { key, .. } if self.shows(key) => Some("ignored"),
+            EventKind::Rejected { key, .. } if self.shows(key) => Some(Effect::Ignored),
             EventKind::Stored { node, key, .. } if self.shows(key) => self
                 .simulation()
                 .committed_state(node, key)
-                .map(|_| "uncommitted"),
-            EventKind::HeldBack { key, .. } if self.shows(key) => Some("held back"),
+                .map(|_| Effect::Uncommitted),
+            EventKind::HeldBack { key, .. } if self.shows(key) => Some(Effect::HeldBack),
             EventKind::Replication {
                 event: ReplicationEvent::Sql(SqlEvent::Received { write }),
                 ..
-            } => self.shown_version(Some(write)).map(|_| "received"),
+            } => self.shown_version(Some(write)).map(|_| Effect::Received),
             _ => None,
         }
     }

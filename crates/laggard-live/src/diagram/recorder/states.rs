@@ -4,13 +4,10 @@ use std::sync::Arc;
 
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, Simulation,
-    action::{Membership, NodeFault, NodeStatus},
+    action::{Command, Membership, NodeFault, NodeStatus, Protocol},
     cache::CacheEventKind,
     net::PartitionShape,
-    protocol::{
-        MembershipEvent, ReplicaRole, RoleKind,
-        primary::{PromotionCause, ReplicationEvent},
-    },
+    protocol::{MembershipEvent, ReplicaRole, RoleKind, primary::ReplicationEvent},
 };
 use laggard_support::text::join;
 
@@ -32,8 +29,10 @@ impl Recorder {
     /// Brings the state up to date, and notes each change.
     pub(super) fn find_changes(&mut self, step: Step<'_>) {
         // What a region shows depends on its commit point, which moves without a fact.
-        let has_regions = self.simulation().settings().regions().is_some();
-        if !has_regions && step.facts.iter().all(is_about_message) {
+        let settings = self.simulation().settings();
+        // Nor has a new position in a chain a fact.
+        let is_chain = matches!(settings.protocol, Protocol::Chain(_));
+        if settings.regions().is_none() && !is_chain && step.facts.iter().all(is_about_message) {
             return;
         }
         let may_change_roles = step.facts.iter().any(|fact| {
@@ -46,7 +45,7 @@ impl Recorder {
                     | ProgramStatusChanged { .. }
             )
         });
-        self.update_actors(may_change_roles);
+        self.update_actors(may_change_roles || is_chain);
     }
 
     fn update_actors(&mut self, may_change_roles: bool) {
@@ -56,10 +55,9 @@ impl Recorder {
         for node in simulation.node_ids() {
             let actor = Actor::Replica(node);
             let mut state = replica_state(simulation, node, &self.keys);
-            state.pending = simulation
-                .hints(node)
-                .filter(|hint| self.shown_version(Some(hint.write)).is_some())
-                .count();
+            let hints = simulation.hints(node);
+            let hints = hints.filter_map(|hint| self.shown_version(Some(hint.write)));
+            state.hint = hints.max_by_key(|it| it.id).map(|it| it.value.clone());
             if let Some(view) = &view {
                 state.role = view.replica(node).role;
                 let program = view.replica(node).program.as_ref();
@@ -106,8 +104,8 @@ impl Recorder {
                 }
                 EventKind::Cache(event) if self.selection != Selection::Copies => {
                     let sign = match event.kind {
-                        CacheEventKind::WentDown => Sign::Alarm(None, "down"),
-                        CacheEventKind::FailedOver => Sign::Alarm(None, "failover"),
+                        CacheEventKind::WentDown => Sign::Fault("down"),
+                        CacheEventKind::FailedOver => Sign::Fault("failover"),
                         CacheEventKind::CameBack { .. } => Sign::Status("back".to_owned()),
                         _ => continue,
                     };
@@ -134,6 +132,13 @@ impl Recorder {
     }
 
     fn record_network(&mut self, step: Step<'_>) {
+        // A replica changes sides by a heal and a new partition, which are one action.
+        let next = step.judged.logged_at(self.position().step + 1);
+        if next.is_some_and(|it| {
+            it.continues_action && matches!(it.command, Command::Partition { .. })
+        }) {
+            return;
+        }
         let simulation = self.simulation();
         let walls = walls(simulation);
         let active = simulation.partitions().active();
@@ -147,7 +152,9 @@ impl Recorder {
             .any(|fact| matches!(fact.kind, EventKind::PartitionStarted { .. }));
         let banner = match &walls {
             _ if active.is_empty() => Banner::Healed("healed".to_owned()),
-            Some(_) => Banner::Wall,
+            Some(_) if !has_begun => Banner::Healed("healed in part".to_owned()),
+            Some(walls) if self.state.walls.iter().all(|old| walls.contains(old)) => Banner::Wall,
+            Some(_) => Banner::MovedWall,
             None if has_begun => Banner::Cut(cuts),
             None => Banner::Healed(format!("healed, except {cuts}")),
         };
@@ -159,8 +166,8 @@ impl Recorder {
     /// Gives a row to each change that no message has brought, and to what a replica has decided.
     pub(super) fn record_other_changes(&mut self, step: Step<'_>) {
         for fact in step.facts {
-            if let Some((node, text)) = self.decision(fact) {
-                self.changes.push((Actor::Replica(node), Sign::note(text)));
+            if let Some((node, sign)) = self.decision(fact) {
+                self.changes.push((Actor::Replica(node), sign));
             }
         }
         while let Some(&(actor, _)) = self.changes.first() {
@@ -173,48 +180,6 @@ impl Recorder {
                 signs.push((actor, Sign::note(cause.unwrap_or("now visible"))));
             }
             self.add_mark(signs);
-        }
-    }
-
-    fn decision(&self, fact: &Fact) -> Option<(NodeId, String)> {
-        if self.selection == Selection::Copies {
-            return None;
-        }
-        let name = |node: NodeId| self.simulation().names().node(node).to_owned();
-        let leads = |node: NodeId| {
-            let role = self
-                .state
-                .actors
-                .get(&Actor::Replica(node))
-                .and_then(|state| state.role);
-            role.is_some_and(|role| role.kind.takes_writes())
-        };
-        match fact.kind {
-            EventKind::HintStored {
-                holder,
-                target,
-                key,
-                ..
-            } if self.shows(key) => Some((holder, format!("hint for {}", name(target)))),
-            EventKind::HintExpired { holder, key, .. } if self.shows(key) => {
-                Some((holder, "hint expired".to_owned()))
-            }
-            EventKind::Replication {
-                node,
-                event: ReplicationEvent::Suspected { node: other },
-            } if leads(other) => Some((node, format!("suspects {}", name(other)))),
-            EventKind::Replication {
-                node,
-                event:
-                    ReplicationEvent::BecamePrimary {
-                        how: PromotionCause::Promoted,
-                        ..
-                    },
-            } => Some((node, "promoted by hand".to_owned())),
-            EventKind::Deferred { op, node, .. } if self.is_awaited(op) => {
-                Some((node, "waits to catch up".to_owned()))
-            }
-            _ => None,
         }
     }
 }
@@ -261,10 +226,9 @@ fn signs_of_change<'a>(
     before: &'a ActorState,
     after: &'a ActorState,
 ) -> impl Iterator<Item = Sign> + 'a {
-    let values = |content: &'a Content| content.values.as_deref().unwrap_or_default();
     let contents = before.contents.iter().zip(&after.contents);
     let new_values = contents
-        .filter(move |(old, new)| values(old) != values(new))
+        .filter(|(old, new)| old.held() != new.held())
         .map(|(_, new)| Sign::Value(new.clone()));
     // A follower has many states of its connection, none of which is worth a row.
     let rank = |role: Option<ReplicaRole>| {
@@ -306,10 +270,10 @@ fn cause_of_change(fact: &EventKind) -> Option<&'static str> {
 
 fn fault_sign(fault: NodeFault) -> Sign {
     match fault {
-        NodeFault::Crash => Sign::Alarm(None, "crashed"),
-        NodeFault::Stop => Sign::Alarm(None, "stopped"),
-        NodeFault::Destroy => Sign::Alarm(None, "disk lost"),
-        NodeFault::Freeze => Sign::Alarm(None, "frozen"),
+        NodeFault::Crash => Sign::Fault("crashed"),
+        NodeFault::Stop => Sign::Fault("stopped"),
+        NodeFault::Destroy => Sign::Fault("disk lost"),
+        NodeFault::Freeze => Sign::Fault("frozen"),
         NodeFault::Restart => Sign::Status("restarted".to_owned()),
         NodeFault::Thaw => Sign::Status("thawed".to_owned()),
     }

@@ -209,6 +209,7 @@ pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenari
             claim: None,
             note: None,
             show: None,
+            act: None,
             phones: None,
             line,
             text: String::new(),

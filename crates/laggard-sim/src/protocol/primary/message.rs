@@ -239,8 +239,17 @@ impl MessageInfo for ReplicaSetMessage {
                 Kind::RequestVote,
                 Some(from.seed_key(*term)),
             ),
-            Self::Vote { term, from, .. } => {
-                (channel::ELECTIONS, Kind::Vote, Some(from.seed_key(*term)))
+            Self::Vote {
+                term,
+                is_granted,
+                from,
+            } => {
+                let kind = if *is_granted {
+                    Kind::Vote
+                } else {
+                    Kind::VoteRefusal
+                };
+                (channel::ELECTIONS, kind, Some(from.seed_key(*term)))
             }
             Self::StepUp { term } => (channel::REPLICATION, Kind::FailoverCommand, Some(*term)),
             Self::Promote { term } | Self::TakeOver { term } | Self::HandOver { term } => {

@@ -59,7 +59,7 @@ impl NetworkMessage {
             label, cause, body, ..
         } = self;
         MessageSeedKey {
-            kind: label.kind as u64,
+            kind: label.kind.seed_key(),
             cause: *cause,
             attempt: u64::from(body.header().attempt),
         }

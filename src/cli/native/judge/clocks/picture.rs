@@ -113,7 +113,6 @@ impl<'a> Layout<'a> {
             banner: None,
             request: None,
             outcome_of: None,
-            premise: None,
         };
         let arrow = |&(from, to): &(usize, usize)| {
             let leaves = events.iter().rposition(|it| *it == from)?;
