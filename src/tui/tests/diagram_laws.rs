@@ -218,7 +218,15 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
         let mut path = Vec::new();
         let reached: BTreeSet<_> = [-1, 1]
             .into_iter()
-            .flat_map(|step| follow(moment, tail, step, &mut path))
+            .flat_map(|step| {
+                let mut cells = Vec::new();
+                let tips = follow(moment, tail, step, &mut cells);
+                // Behind a label beside the tail, the eye may meet the line of another message.
+                if !tips.is_empty() {
+                    path.append(&mut cells);
+                }
+                tips
+            })
             .map(|at| (at.x, at.y))
             .collect();
         let siblings = layout

@@ -133,8 +133,8 @@ fn has_every_word_below_the_body(taller: &Moment) -> Verdict {
     let told = lower.frame.told.as_ref().map(|(row, _)| *row);
     let top = told.unwrap_or(lower.body()).bottom();
     let mut wanted = words(&lower.rows()[top.into()..]);
-    // A list that has reached its end no longer counts the entries "below".
-    wanted.remove("below");
+    // A list that has reached its end no longer counts the entries "above" or "below".
+    wanted.retain(|word| word != "above" && word != "below");
     let large = taller
         .frame
         .large_words

@@ -347,7 +347,10 @@ impl Scene<'_> {
         } else {
             first.style
         };
-        let forms = self.picture.words.label(&arrow.label, ends_at_value);
+        let forms =
+            self.picture
+                .words
+                .label(&arrow.label, ends_at_value, self.columns.is_crowded());
         let padded: Vec<_> = forms
             .iter()
             .map(|form| Span::styled(format!(" {} ", form.text), style))
@@ -420,7 +423,10 @@ impl Scene<'_> {
             Fate::Held => " held",
             Fate::Blocked | Fate::Lost => " ×",
         };
-        let labels = self.picture.words.label(&arrow.label, false);
+        let labels = self
+            .picture
+            .words
+            .label(&arrow.label, false, self.columns.is_crowded());
         let note = |x: Option<u16>, place, words: &dyn Fn(&str) -> String| {
             let Place::At(y) = place else {
                 return None;

@@ -113,6 +113,11 @@ impl Columns {
         self.right
     }
 
+    /// Returns false if the lifelines have spread out for their values. These are then never cut.
+    pub(super) fn is_crowded(&self) -> bool {
+        self.gap <= USUAL_SHARE * MAX_SHARE_WIDTH
+    }
+
     pub(super) fn has_text(&self) -> bool {
         self.gap >= MIN_GAP_FOR_TEXT
     }

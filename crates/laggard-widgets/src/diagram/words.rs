@@ -91,8 +91,13 @@ impl Words {
     }
 
     /// Returns the forms of a label, the longest first. If the arrow `ends_at_value`, a chip names
-    /// that value already.
-    pub(super) fn label(&self, label: &Label, ends_at_value: bool) -> Vec<LabelForm> {
+    /// that value already. Unless it `may_clip` the value, the shortest form has none.
+    pub(super) fn label(
+        &self,
+        label: &Label,
+        ends_at_value: bool,
+        may_clip: bool,
+    ) -> Vec<LabelForm> {
         let kinds = || label.kinds.iter();
         let with_kind = |text| LabelForm {
             text,
@@ -106,7 +111,7 @@ impl Words {
                 let whole = self.content(content, MAX_VALUE_WIDTH, "");
                 let widths = VALUE_WIDTHS
                     .into_iter()
-                    .filter(|width| *width < whole.width());
+                    .filter(|width| may_clip && *width < whole.width());
                 let mut values = vec![whole.clone()];
                 values.extend(widths.clone().map(|width| self.content(content, width, "")));
                 // The kind is not worth the shortest form of a value.

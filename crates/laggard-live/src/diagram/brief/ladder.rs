@@ -144,7 +144,10 @@ pub(super) fn fit(
                     spared.clone()
                 };
                 let attempt = climb(&more, true, kept.clone());
-                if attempt.excess > 0 || !is_complete(&lines[acts[act].clone()], diagram) {
+                let has_folded = attempt.lines.len() < span(&more).len();
+                if attempt.excess > 0
+                    || (has_folded && !is_complete(&lines[acts[act].clone()], diagram))
+                {
                     break;
                 }
                 (shown, ladder, spared) = (more, attempt, kept);
