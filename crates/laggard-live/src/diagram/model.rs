@@ -301,6 +301,9 @@ impl Content {
 }
 
 impl Label {
+    /// The kind of an answer that is an error without a word of its own.
+    pub(super) const OTHER_ERROR: &str = "error";
+
     pub(super) fn new(kind: &'static str, content: Option<Content>) -> Self {
         Self {
             kinds: vec![kind.into()],

@@ -9,7 +9,7 @@ use laggard_support::text::join;
 
 use super::{Departure, Line, LineArrow, LineKind, Tally, Word};
 use crate::diagram::{
-    Actor, Arrow, Banner, Content, Diagram, Effect, Fate, Operation, Order, Row, Sign,
+    Actor, Arrow, Banner, Content, Diagram, Effect, Fate, Label, Operation, Order, Row, Sign,
 };
 
 /// The number of recent losses and rejections among which a repeat is recognized.
@@ -312,6 +312,7 @@ impl<'a> Writer<'a> {
             && !signs.clone().any(|sign| matches!(sign, Sign::Reason(..)))
         {
             let error = arrow.and_then(|arrow| arrow.label.kinds.first());
+            let error = error.filter(|kind| *kind != Label::OTHER_ERROR);
             line.words
                 .extend(error.map(|kind| Word::Reason(kind.to_string(), None)));
         }
@@ -346,19 +347,17 @@ impl<'a> Writer<'a> {
             let operation = self.diagram.operations.get(op);
             operation.is_some_and(|it| !it.is_read && it.key == read.key)
         };
-        let mut since = self.lines[open.line..].iter().flat_map(|line| &line.rows);
-        let began = self.diagram.rows[open.row]
-            .position
-            .time
-            .since(SimTime::ZERO);
+        let since = self.lines[open.line..].iter().flat_map(|line| &line.rows);
+        let start = self.diagram.rows[open.row].position.time;
         since
-            .any(|row| {
-                self.diagram.rows[*row]
-                    .outcome_of
-                    .as_ref()
-                    .is_some_and(is_write)
+            .map(|row| &self.diagram.rows[*row])
+            .any(|row| row.position.time > start && row.outcome_of.as_ref().is_some_and(is_write))
+            .then(|| {
+                Word::Reason(
+                    format!("began at {}", short_duration(start.since(SimTime::ZERO))),
+                    None,
+                )
             })
-            .then(|| Word::Reason(format!("began at {}", short_duration(began)), None))
     }
 
     /// Puts an immediate answer into the line of its request.
@@ -448,7 +447,9 @@ impl<'a> Writer<'a> {
                 .map(|it| &self.diagram.arrows[it.index])
                 .any(|arrow| arrow.fate == Fate::Arrived && Some(arrow.to) == place);
             let has_changed = earlier.signs.iter().any(|(actor, _)| Some(*actor) == place);
-            is_own || has_arrived || has_changed
+            // A write is lost where its last copy is replaced, whichever replica the verdict names.
+            let is_loss = matches!(line.words.first(), Some(Word::Badge(Some(_), _)));
+            is_own || has_arrived || has_changed || (is_loss && earlier.tally.copies > 0)
         };
         if let Some(cause) = self
             .lines

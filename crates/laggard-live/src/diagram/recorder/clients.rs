@@ -506,7 +506,7 @@ fn outcome_label(key: KeyId, outcome: &OperationOutcome) -> Label {
         OperationOutcome::ReadOnly { .. } => "read-only",
         OperationOutcome::ConditionFailed { .. } | OperationOutcome::RevisionConflict => "conflict",
         OperationOutcome::NotFresh(_) => "too old",
-        _ => "error",
+        _ => Label::OTHER_ERROR,
     };
     Label::new(word, None)
 }
