@@ -107,6 +107,12 @@ impl Captions<'_> {
         // An operation that is still in flight to the cache has no cache event yet.
         if let Some((operation, cache)) = self.operation_in_flight_to_cache()
             && operation.invoked.position.step >= store_step
+            && self
+                .snapshot
+                .operations
+                .faults
+                .last()
+                .is_none_or(|fault| fault.position < operation.invoked)
             && latest.is_none_or(|latest| latest.position.step < operation.invoked.position.step)
         {
             let client = self.cache_client_name(operation.client);
