@@ -86,9 +86,10 @@ impl Snapshot {
     }
 
     /// Returns true while the latest operation waits, or its answer holds. A sentence of the script
-    /// chooses for itself which answers it speaks of.
+    /// chooses for itself which answers it speaks of, and the failure of a stage hides all others.
     fn is_worth_listing(&self, latest: &RunOperation, present: &[OperationId]) -> bool {
-        latest.answer.is_none() || (present.contains(&latest.op) && self.script.said.is_none())
+        (latest.answer.is_none() && self.stage_witness().is_none())
+            || (present.contains(&latest.op) && self.script.said.is_none())
     }
 
     /// Returns the item that a caption speaks of, if it is about no single operation.
