@@ -166,18 +166,20 @@ pub(super) fn fit(
         after: Tally::of(&lines[span.end..]),
         rows: rows_of(span),
         present_act,
-        stops: {
-            let lines = lines.iter().filter(|line| line.kind != LineKind::Repeat);
-            let mut stops: Vec<usize> =
-                lines.filter_map(|line| line.rows.last().copied()).collect();
-            stops.shared_sort_by_key(|row| *row);
-            stops.dedup();
-            stops
-        },
+        stops: stops_of(&lines),
         messages: arrows
             .filter(|it| matches!((it.from, it.to), (Actor::Replica(_), Actor::Replica(_))))
             .count(),
     }
+}
+
+/// See [`Brief::stops`].
+fn stops_of(lines: &[Line]) -> Vec<usize> {
+    let lines = lines.iter().filter(|line| line.kind != LineKind::Repeat);
+    let mut stops: Vec<usize> = lines.filter_map(|line| line.rows.last().copied()).collect();
+    stops.shared_sort_by_key(|row| *row);
+    stops.dedup();
+    stops
 }
 
 /// Returns the lines of each act. A heading begins one if there are requests before and after it.
