@@ -1,7 +1,7 @@
 //! Types the keys of a soak's reports again, which shows within seconds what a change has mended.
 //!
 //! ```text
-//! REPORT=target/soak/reports/1.txt cargo test --lib walk::replay -- --ignored --nocapture
+//! REPORT=target/soak/reports/1.txt cargo test --lib walk::replay -- --nocapture
 //! ```
 
 use std::{env, fs};
@@ -38,7 +38,6 @@ fn read_report(report: &str) -> Option<(Start, &str)> {
     reason = "it shows the screens to whoever mends a breach"
 )]
 #[test]
-#[ignore = "needs the file that REPORT names"]
 fn the_keys_of_a_report_break_no_law() {
     let Ok(path) = env::var("REPORT") else { return };
     let text = fs::read_to_string(path).expect("the file that REPORT names");
