@@ -26,6 +26,7 @@ struct Route<'a> {
     anchor: Option<Range<u16>>,
     tip: Position,
     ends_at_wall: bool,
+    is_bright: bool,
     pen: &'static Pen,
     style: Style,
 }
@@ -148,6 +149,7 @@ impl Scene<'_, Page<'_>> {
             anchor: anchor.or(has_mark.then_some(tail_x..tail_x + 1)),
             tip: Position::new(tip_x, y),
             ends_at_wall: wall.is_some(),
+            is_bright: self.picture.emphasis.has_arrow(arrow),
             pen: if own.is_reply || arrow.label.content.is_none() {
                 &LIGHT
             } else {
@@ -160,9 +162,8 @@ impl Scene<'_, Page<'_>> {
     }
 
     fn draw_ends(&self, route: &Route<'_>, canvas: &mut Canvas<'_>) {
-        let is_bright = self.picture.emphasis.has_arrow(route.arrow);
         if route.anchor.is_none() {
-            let role = if is_bright {
+            let role = if route.is_bright {
                 ColourRole::Title
             } else {
                 ColourRole::Dim
@@ -246,8 +247,8 @@ fn extend_lane<'a>(
 ) -> bool {
     let is_shared = |lane: &&mut Lane<'_>| {
         let other = lane.route;
-        (other.tail, &other.arrow.label, other.style)
-            == (route.tail, &route.arrow.label, route.style)
+        (other.tail, &other.arrow.label, other.is_bright)
+            == (route.tail, &route.arrow.label, route.is_bright)
             && other.goes_left() == route.goes_left()
             && may_run(route, lane.end, is_tip, canvas)
     };
