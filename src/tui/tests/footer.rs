@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     presets::builtin_presets,
-    tui::{frame::lab_stage, panels::QuestionWidget},
+    tui::{frame::lab_stage, panels::QuestionWidget, state::LastFrame},
 };
 
 pub(super) const LAWS: &[Law] = &[Law::when(
@@ -25,8 +25,7 @@ pub(super) const LAWS: &[Law] = &[Law::when(
             && it.has_plain_ground()
             // What the picture had no room for matters more than the blank row.
             && (it.frame.told.is_none() || it.has_only_story())
-            // The dim last row of a brief diagram separates as well.
-            && it.frame.diagram.iter().flat_map(|it| &it.brief).all(|it| it.footer.is_none())
+            && !has_row_of_diagram(&it.frame)
             && it.frame.size.height >= MIN_HEIGHT_FOR_BLANKS
     },
     |it| {
@@ -58,11 +57,20 @@ pub(super) fn is_blank_row(buffer: &Buffer, y: u16) -> bool {
     (0..buffer.area.width).all(|x| buffer[(x, y)] == Cell::EMPTY)
 }
 
+/// Returns true if the dim last row of a brief diagram stands in the place of the blank row.
+fn has_row_of_diagram(frame: &LastFrame) -> bool {
+    let mut brief = frame.diagram.iter().flat_map(|layout| &layout.brief);
+    brief.any(|brief| brief.footer.is_some())
+}
+
 /// Checks that the row above the text is blank, on a screen that has blank rows.
 pub(super) fn check_blank_row(driver: &mut Driver, width: u16, height: u16) {
     let buffer = driver.buffer(width, height);
     if let Some(text) = driver.ui.frame.footer_text
         && height >= MIN_HEIGHT_FOR_BLANKS
+        && !has_row_of_diagram(&driver.ui.frame)
+        // What the picture had no room for matters more than the blank row.
+        && (driver.ui.frame.told.is_none() || driver.ui.frame.story.is_some())
     {
         assert!(
             is_blank_row(&buffer, text.y - 1),
