@@ -7,6 +7,7 @@ use laggard_explain::{
     rerun::CountScope,
 };
 
+use laggard_support::text::join;
 use laggard_term::{
     paint::{cells, wrap_indented},
     shell::{Shell, set_options},
@@ -16,25 +17,21 @@ use unicode_width::UnicodeWidthStr as _;
 /// The list is wrapped at this width, wherever it is printed.
 pub(super) const WIDTH: usize = 80;
 const INDENT: &str = "   ";
-/// The fixes after these get one row each.
+/// Without `--all`, only this many fixes say what they do not prevent in general.
 const FULL_ENTRIES: usize = 2;
-
+/// The columns of an indented line.
+const ROOM: usize = WIDTH - INDENT.len();
 /// Returns the named fixes under their heading.
 /// `first_options` are printed before the `--set` options of each fix.
 pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
     let mut text = match report.named.len() {
         0 => String::new(),
-        1 => "A fix, tested on this run (--all shows more):\n".to_owned(),
-        _ => "Fixes, each tested on this run (--all shows more):\n".to_owned(),
+        1 => "A fix, tested in a simulation of this run (--all shows more):\n".to_owned(),
+        _ => "Fixes, each tested in a simulation of this run (--all shows more):\n".to_owned(),
     };
     for (number, tested) in (1..).zip(&report.named) {
-        if number <= FULL_ENTRIES {
-            text += &entry(number, tested, CountScope::Needed, first_options);
-        } else {
-            text += &brief_entry(number, tested);
-        }
+        text += &entry(number, tested, CountScope::Needed, first_options);
     }
-
     text += &note_lines(&report.notes());
     if report.state == SearchState::Done && report.named.is_empty() {
         text += "Add --all to try every other change.\n";
@@ -46,14 +43,25 @@ pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
 pub(super) fn change_list(report: &FixReport, first_options: &[String]) -> String {
     let mut paragraphs = Vec::new();
     let mut numbers = 1..;
+    let mut useless = Vec::new();
     for group in report.groups() {
+        if group.is_useless {
+            useless.extend(group.fixes.iter().map(|it| &it.fix.change.description));
+            continue;
+        }
         let mut text = format!("{}:\n", group.heading);
         for (tested, number) in group.fixes.iter().zip(&mut numbers) {
             text += &entry(number, tested, CountScope::All, first_options);
         }
         paragraphs.push(text);
     }
-    let notes = [report.notes(), report.unfit_notes(), report.lacking.clone()];
+    let names = (!useless.is_empty())
+        .then(|| format!("Simulated, but did not help: {}.", join(useless, "; ")));
+    let notes = [
+        Vec::from_iter(names),
+        report.notes(),
+        report.lacking.clone(),
+    ];
     paragraphs.push(note_lines(&notes.concat()));
     paragraphs.retain(|text| !text.is_empty());
     paragraphs.join("\n")
@@ -63,60 +71,38 @@ fn note_lines(notes: &[String]) -> String {
     notes.iter().map(|note| wrapped("", note, "")).collect()
 }
 
-/// Returns one row with the title of a fix, as full as fits, and with its worst drawback.
-fn brief_entry(number: usize, tested: &TestedFix) -> String {
-    let drawback = if tested.bad_luck.is_some() {
-        "; needs luck"
-    } else if tested.rerun.new_failures() > 0 {
-        "; causes errors"
-    } else if tested.rerun.adds_anomaly() {
-        "; causes other anomalies"
-    } else {
-        ""
-    };
-    let row = |title: String| format!("{number}. {title}{drawback}");
-    let fix = &tested.fix;
-    let mut rows = [fix.full_title(), fix.title_with_words()]
-        .map(row)
-        .into_iter();
-    let fitting = rows.find(|row| row.width() <= WIDTH);
-    fitting.unwrap_or_else(|| row(fix.title())) + "\n"
-}
-
 fn entry(number: usize, tested: &TestedFix, scope: CountScope, first_options: &[String]) -> String {
-    let mut text = wrapped(&format!("{number}. "), &tested.fix.full_title(), INDENT);
-    text += &result_lines(tested, scope);
-    for caveat in tested.bad_luck_text().iter().chain(&tested.simplifications) {
-        text += &wrapped(INDENT, caveat, INDENT);
+    let mut pieces = Vec::from_iter(tested.answers_text());
+    let figures = tested.rerun.figure_texts(scope);
+    // The figures stay together if they fit on one line.
+    match figures.join(" ") {
+        all if (1..=ROOM).contains(&all.width()) => pieces.push(all),
+        _ => pieces.extend(figures),
     }
-    if tested.outcome.helps() {
-        text += &wrapped(INDENT, &format!("Cost: {}", tested.cost_text()), INDENT);
-        text += &wrapped(
-            INDENT,
-            &format!("Does not prevent: {}", tested.fix.limits),
-            INDENT,
-        );
+    pieces.extend(tested.bad_luck_text());
+    pieces.extend_from_slice(&tested.simplifications);
+    if tested.outcome.helps() && scope == CountScope::All {
+        pieces.extend(tested.cost_text());
     }
-    text + &option_lines(tested, first_options)
+    // A fix that needs luck has just said when the problem returns.
+    let is_brief = scope != CountScope::All && (number > FULL_ENTRIES || tested.bad_luck.is_some());
+    if tested.outcome.helps() && !is_brief {
+        pieces.push(format!("Does not prevent: {}", tested.fix.limits));
+    }
+    wrapped(&format!("{number}. "), &tested.full_title(), INDENT)
+        + &indented_lines(&pieces)
+        + &option_lines(tested, first_options)
 }
 
-/// Returns the wrapped result of a rerun. A figure is never split between lines, and the figures
-/// stay together if they fit on one line.
-fn result_lines(tested: &TestedFix, scope: CountScope) -> String {
-    let room = WIDTH - INDENT.len();
-    let mut figures = tested.rerun.figure_texts(scope);
-    if (1..=room).contains(&figures.join(" ").width()) {
-        figures = vec![figures.join(" ")];
-    }
-    let mut lines = tested
-        .answers_text()
-        .map_or_else(Vec::new, |result| wrap_indented(&result, cells(room), ""));
-    for figure in figures {
+/// Wraps `pieces`. Each begins a line, unless it fits whole behind the previous one.
+fn indented_lines(pieces: &[String]) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for piece in pieces {
         match lines.last_mut() {
-            Some(line) if line.width() + 1 + figure.width() <= room => {
-                let _ = write!(line, " {figure}");
+            Some(line) if line.width() + 1 + piece.width() <= ROOM => {
+                let _ = write!(line, " {piece}");
             }
-            _ => lines.push(figure),
+            _ => lines.extend(wrap_indented(piece, cells(ROOM), "")),
         }
     }
     format!("{INDENT}{}\n", lines.join(&format!("\n{INDENT}")))

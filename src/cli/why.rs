@@ -325,7 +325,13 @@ impl WhyAnswer {
         let mut findings = DiagnosisResult::default();
         let mut explanation = Explanation::default();
         if let Some(subject) = &question.subject {
-            let mut diagnosis = Diagnosis::new(timeline, subject);
+            // A fix is judged by what clients get, and a question about a replica names no client.
+            let mut diagnosis = match subject {
+                DiagnosisSubject::Replica(..) if !what.is_empty() => {
+                    Diagnosis::without_fixes(timeline, subject)
+                }
+                _ => Diagnosis::new(timeline, subject),
+            };
             if scope == FixScope::All {
                 diagnosis.try_everything();
             }
@@ -436,8 +442,7 @@ impl WhyAnswer {
         let mut details: Vec<String> = self.details.iter().flat_map(Detail::rows).collect();
         details.extend_from_slice(&self.explanation.facts);
         if let Some(cause) = &self.explanation.cause {
-            let settings = self.findings.fixes.settings_text(Some(cause));
-            let _ = writeln!(text, "{}", cause_rows(cause, settings).join("\n"));
+            let _ = writeln!(text, "{}", cause_rows(cause).join("\n"));
             if self.is_brief {
                 details.clear();
             } else if !details.is_empty() {
@@ -535,18 +540,15 @@ impl Detail {
             Self::Sentence(text) => vec![text.clone()],
             Self::Paragraph(text) => wrap(text, WIDTH),
             Self::Events(lines) => dated_rows(lines, full_texts(lines)),
-            Self::Cause(cause) => cause_rows(cause, None),
+            Self::Cause(cause) => cause_rows(cause),
         }
     }
 }
 
-/// Returns the question and the lines that answer it, as the screen shows them. The sentence
-/// about the `settings` ends the answer.
-fn cause_rows(cause: &Cause, settings: Option<String>) -> Vec<String> {
+/// Returns the question and the lines that answer it, as the screen shows them.
+fn cause_rows(cause: &Cause) -> Vec<String> {
     let mut rows = wrap(&cause.question, WIDTH);
-    let mut sentences = cause.answer.sentences().to_vec();
-    sentences.extend(settings);
-    rows.extend(answer_rows(&sentences));
+    rows.extend(answer_rows(cause.answer.sentences()));
     // The notes on a user's program refer to versions.
     let texts = if cause.notes.is_empty() {
         cause.brief_lines()

@@ -156,6 +156,11 @@ impl Diagnosis {
         Self::with_search(timeline, subject, FixSearch::new(timeline, subject))
     }
 
+    /// Works like [`Self::new`], but looks only for a way to recover.
+    pub fn without_fixes(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
+        Self::with_search(timeline, subject, FixSearch::empty())
+    }
+
     /// Works like [`Self::new`], but in a long run it tries the fixes on a stretch around the problem.
     pub fn bounded(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
         Self::with_search(timeline, subject, FixSearch::bounded(timeline, subject))

@@ -134,7 +134,6 @@ impl Narrator<'_> {
             _ => findings.repair_text(&names),
         };
         lines.extend(findings.repair_text(&names));
-        lines.extend(findings.fixes.settings_text(cause.as_ref()));
         lines.extend(findings.fixes.sentences());
         Explanation {
             lines,

@@ -18,6 +18,7 @@ mod figures;
 mod judge;
 mod luck;
 mod playback;
+mod primaries;
 mod probe;
 mod problem;
 mod readers;
@@ -32,9 +33,7 @@ mod trial;
 
 pub use crossing::Crossing;
 pub use luck::{BadLuck, SeedTally};
-pub use report::{
-    Fix, FixFigures, FixGroup, FixOutcome, FixReport, NoResult, SearchState, TestedFix, UntestedFix,
-};
+pub use report::{Fix, FixFigures, FixGroup, FixOutcome, FixReport, SearchState, TestedFix};
 pub use search::{FixSearch, possible_changes};
 pub use table::{
     FIX_TABLE, FixEntry, FixTable, Platform, RecoveryAction, RecoveryEntry, UnsimulatedFix, Wording,

@@ -3,8 +3,10 @@
 //! A [`Rerun`] can be made only from the two runs, so advice cannot hide the harm that it does.
 
 mod answer;
+mod others;
+mod primaries;
 
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 use laggard_run::{
     Timeline,
@@ -14,22 +16,24 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration, SimTime, Simulation,
     action::{KeyOperation, OperationKind, SessionGuarantee},
 };
-use laggard_support::{
-    distinct,
-    text::{capitalize, join},
-};
+use laggard_support::text::{capitalize, join};
 use serde::Serialize;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
-pub use self::answer::{ClientAnswer, ReportedAnswer};
+pub(crate) use self::others::OperationPair;
+pub use self::{
+    answer::{ClientAnswer, ReportedAnswer},
+    others::OperationChange,
+    primaries::Vacancy,
+};
 use crate::{
-    sentences::{RequestRouter, client_name, count_word, in_prose, mid_sentence, short_duration},
+    sentences::{client_name, in_prose, mid_sentence, prose_list, short_duration},
     statistics::Slowest,
     violation::Violation,
 };
 
-/// A latency is reported only if it exceeds this percentage of the original latency.
-const NOTABLE_LATENCY_PERCENT: u32 = 110;
+/// Of two durations, a result reports the longer only if it exceeds this percentage of the other.
+const NOTABLE_PERCENT: u32 = 110;
 
 /// The difference that a fix or a repair has made to a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,8 +44,12 @@ pub struct Rerun {
     answers: Vec<ReportedAnswer>,
     /// The client and the kind of each of those operations.
     told_operations: Vec<(ClientId, OperationKind)>,
-    /// The number of new errors that the sentences state.
-    told_errors: u64,
+    /// The number of operations that the sentences only count, by the way in which they differ.
+    counted: BTreeMap<OperationChange, usize>,
+    /// By how much the number of errors rises, according to the sentences.
+    told_errors: i64,
+    /// The times without a primary in the original run and in the rerun, if the sentences state them.
+    vacancies: Option<[Vacancy; 2]>,
     final_value: Option<ClientAnswer>,
     /// True if the sentences show the effect on the problem, so that no count needs to.
     shows_effect: bool,
@@ -74,6 +82,8 @@ pub(crate) enum AnswerRole {
     CorrectRead(AnomalyKind),
     /// A read of the same key that the client of the question has made before.
     EarlierRead,
+    /// Another operation on the key of the question.
+    SameKey,
     Other,
 }
 
@@ -188,6 +198,16 @@ impl Rerun {
         &self.answers
     }
 
+    /// Returns how many further operations differ in each way. The result only counts them.
+    pub fn counted(&self) -> &BTreeMap<OperationChange, usize> {
+        &self.counted
+    }
+
+    /// Returns the times without a primary before and after the change, if the result states them.
+    pub fn vacancies(&self) -> Option<[Vacancy; 2]> {
+        self.vacancies
+    }
+
     /// Returns what reads get once the run has recovered and settled, if the result states that.
     pub fn final_value(&self) -> Option<&ClientAnswer> {
         self.final_value.as_ref()
@@ -215,7 +235,7 @@ impl Rerun {
     pub fn slower(&self, kind: OperationKind) -> Option<SimDuration> {
         let after = self.slowest_after.get(kind);
         let before = self.slowest_before.get(kind);
-        (after > before.scaled(NOTABLE_LATENCY_PERCENT)).then_some(after)
+        (after > before.scaled(NOTABLE_PERCENT)).then_some(after)
     }
 
     /// Returns the sentences about the operations, unless the counts say everything.
@@ -280,7 +300,9 @@ impl Rerun {
             results: Vec::new(),
             answers: Vec::new(),
             told_operations: Vec::new(),
+            counted: BTreeMap::new(),
             told_errors: 0,
+            vacancies: None,
             final_value: None,
             shows_effect: false,
             lasting_damage: Vec::new(),
@@ -301,7 +323,9 @@ impl Rerun {
     pub(crate) fn keep_only_counts(&mut self) {
         self.results.clear();
         self.answers.clear();
+        self.counted.clear();
         self.told_errors = 0;
+        self.vacancies = None;
         self.final_value = None;
         self.shows_effect = false;
     }
@@ -330,6 +354,11 @@ impl Rerun {
         let key = (role == AnswerRole::Other).then(|| names.key(operation.key));
         let verb = operation.act.verb();
         let noun = match (key, &*operation.act) {
+            (None, KeyOperation::Write { value, .. })
+                if role == AnswerRole::SameKey && !value.is_tombstone() =>
+            {
+                format!("{verb} of {}", value.literal())
+            }
             (None, _) => verb.to_string(),
             (Some(key), KeyOperation::Write { value, .. }) if !value.is_tombstone() => {
                 format!("{verb} of {key} = {}", value.literal())
@@ -365,10 +394,26 @@ impl Rerun {
         self.shows_effect |= match role {
             AnswerRole::CorrectRead(_) => true,
             AnswerRole::Target => !answer.is_unchanged(),
-            AnswerRole::EarlierRead | AnswerRole::Other => false,
+            AnswerRole::EarlierRead | AnswerRole::SameKey | AnswerRole::Other => false,
         };
         self.results.push(sentence);
         self.answers.push(answer);
+    }
+
+    /// Adds the new time to the last answer, whose operation has moved.
+    pub(crate) fn add_move(&mut self, before: &RunOperation, after: &RunOperation) {
+        // The events give a read the time of its answer, and a write that of its request.
+        let time = |operation: &RunOperation| match operation.returned {
+            Some(answer) if operation.act.is_read() => answer.time(),
+            _ => operation.invoked.time(),
+        };
+        if let Some(sentence) = self.results.last_mut() {
+            *sentence = format!(
+                "{sentence}, at {} rather than {}",
+                time(after),
+                time(before)
+            );
+        }
     }
 
     /// Adds what reads return once the changed run has recovered and settled.
@@ -453,45 +498,6 @@ impl Rerun {
         self.lasting_damage = counts.chain(entry).collect();
     }
 
-    /// Adds the answer to a `read` that was made beside `node`, on a `fork` of the changed `run`.
-    /// It names the client, because a session's guarantees hold only for that session.
-    pub(crate) fn add_probe(
-        &mut self,
-        run: &Timeline,
-        fork: &Timeline,
-        node: NodeId,
-        read: &RunOperation,
-    ) {
-        let result = match ClientAnswer::of(read) {
-            values @ ClientAnswer::Values(_) => format!(
-                "read {}",
-                values.text(Some(fork.simulation().names().key(read.key)))
-            ),
-            other => format!("get {}", other.text(None)),
-        };
-        self.shows_effect = true;
-        let replica = in_prose(fork.simulation().names().node(node));
-        let client = if read.client.index() < run.simulation().clients().len() {
-            mid_sentence(&client_of(run, read)).to_owned()
-        } else {
-            "a new client".to_owned()
-        };
-        self.results
-            .push(match read.source.filter(|it| *it != node) {
-                Some(source) => {
-                    let source = in_prose(fork.simulation().names().node(source));
-                    let route = match RequestRouter::of(&fork.simulation().names()) {
-                        RequestRouter::Replica => format!("Forwarded from {replica} to {source}"),
-                        RequestRouter::Driver | RequestRouter::Application => {
-                            format!("Connected to {source} instead of {replica}")
-                        }
-                    };
-                    format!("{route}, {client} would {result}")
-                }
-                None => format!("At {replica}, {client} would {result}"),
-            });
-    }
-
     /// Adds that the changed `run` keeps the guarantee, if it does.
     pub(crate) fn add_verdict(&mut self, run: &Timeline, violation: &Violation) {
         if violation.is_ruled_out_in(run) {
@@ -503,36 +509,76 @@ impl Rerun {
 
     /// Records how many operations get an error that had succeeded without the change. The total
     /// would hide a new error behind an old one that the change removes.
-    pub(crate) fn count_failures(&mut self, failed: &[&RunOperation]) {
-        self.new_failures = self.new_failures.max(failed.len() as u64);
-        self.told_errors = failed.iter().filter(|it| it.answer.is_some()).count() as u64;
+    pub(crate) fn count_failures(&mut self, failed: usize) {
+        self.new_failures = self.new_failures.max(failed as u64);
     }
 
-    /// Adds the number of the `failed` operations, which have no sentences of their own.
-    pub(crate) fn add_further_errors(&mut self, failed: &[&RunOperation]) {
-        let kinds = distinct(failed.iter().map(|it| it.act.kind()));
-        let noun = match kinds[..] {
-            [] => return,
-            [OperationKind::Read] => "read",
-            [OperationKind::Write] => "write",
-            _ => "operation",
-        };
-        let answers =
-            distinct(failed.iter().map(|it| ClientAnswer::of(it).text(None))).join(" or ");
-        let count = capitalize(&count_word(failed.len()));
-        let has_told_alike = self
-            .told_operations
+    /// Counts those of `pairs` that differ and have no sentences of their own. Unless the pairs
+    /// `are_complete`, more operations may differ.
+    pub(crate) fn add_other_operations(&mut self, pairs: &[OperationPair<'_>], are_complete: bool) {
+        let is_error = |it: &RunOperation| it.answer.as_ref().is_some_and(|answer| !answer.is_ok());
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for pair in pairs {
+            let Some(change) = pair.change() else {
+                continue;
+            };
+            // A run that has forgotten an operation may well have sent it.
+            if change == OperationChange::Unsent && !are_complete {
+                continue;
+            }
+            self.told_errors +=
+                i64::from(pair.after.is_some_and(is_error)) - i64::from(is_error(pair.before));
+            if self
+                .answers
+                .iter()
+                .all(|it| it.origin != pair.before.origin)
+            {
+                groups.entry(change).or_default().push(*pair);
+            }
+        }
+        if groups.is_empty() {
+            return;
+        }
+        let told: Vec<_> = self.told_operations.iter().map(|(_, kind)| *kind).collect();
+        let text = others::groups_text(&groups, &told);
+        self.results.push(if are_complete {
+            capitalize(&text)
+        } else {
+            format!("Near the end of the run, {text}")
+        });
+        self.counted = groups
             .iter()
-            .any(|(_, kind)| kinds.contains(kind));
-        let other = if has_told_alike { " other" } else { "" };
-        self.results.push(match failed.len() {
-            1 => format!("{count}{other} {noun} now gets {answers}"),
-            _ => format!("{count}{other} {noun}s now get {answers}"),
+            .map(|(change, pairs)| (*change, pairs.len()))
+            .collect();
+    }
+
+    /// Adds the first promotion in which the two runs differ.
+    pub(crate) fn add_other_promotion(&mut self, original: &Timeline, changed: &Timeline) {
+        self.results
+            .extend(primaries::promotion_text(original, changed));
+    }
+
+    /// Adds the time without a primary, if the change has altered it notably.
+    pub(crate) fn add_vacancy(&mut self, before: Vacancy, after: Vacancy) {
+        if let Some(text) = after.text(before) {
+            self.results.push(text);
+            self.vacancies = Some([before, after]);
+        }
+    }
+
+    /// Adds the `lines` of the steps that wait in vain only with the change.
+    pub(crate) fn add_vain_waits(&mut self, lines: &[usize]) {
+        let numbers = prose_list(lines.iter(), lines.len());
+        self.results.extend(match lines.len() {
+            0 => None,
+            1 => Some(format!("The step on line {numbers} waits in vain")),
+            _ => Some(format!("The steps on lines {numbers} wait in vain")),
         });
     }
 
     fn has_told(&self, change: &CountChange) -> bool {
-        change.count == Count::Errors && change.after == change.before + self.told_errors
+        change.count == Count::Errors
+            && change.before.checked_add_signed(self.told_errors) == Some(change.after)
     }
 
     fn latency_changes(&self) -> Vec<LatencyChange> {

@@ -12,8 +12,11 @@ mod regions;
 
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    OperationOutcome, RunPosition, SimDuration,
-    action::{Command, KeyOperation, MemberChange, NodeFault, ReadPreference, SettingChange},
+    NodeId, OperationOutcome, RunPosition, SimDuration,
+    action::{
+        ClientSpec, Command, KeyOperation, MemberChange, MissHandling, NodeFault, ReadPreference,
+        SettingChange,
+    },
     net::PartitionShape,
     protocol::MonitorShortcuts,
     scenario::{
@@ -21,7 +24,7 @@ use laggard_sim::{
             self, Cassandra, Cosmos, Couchdb, Dynamo, Dynamodb, DynamodbGlobal, Mariadb, Mongodb,
             Mysql, Redis, Riak,
         },
-        Destination, Scenario,
+        Destination,
     },
 };
 
@@ -204,7 +207,7 @@ const OF_CAREFUL_OPERATORS: &[Simplification] = &[Simplification {
 
 const FASTER: &[Simplification] = &[Simplification {
     systems: ANY_SYSTEM,
-    applies: |run| sends_clients_far(run.simulation().scenario()),
+    applies: |run| sent_client_far(run) || asked_primary_for_free(run),
     text: "in this model, clients reach a distant replica without delay",
 }];
 
@@ -301,8 +304,10 @@ impl Simplification {
     }
 }
 
-/// A setting sends requests straight to a replica that is distant from the home of a client.
-fn sends_clients_far(scenario: &Scenario) -> bool {
+/// A setting has sent a request straight to a replica that is distant from the home of its client,
+/// and that replica has answered.
+fn sent_client_far(run: &Timeline) -> bool {
+    let scenario = run.simulation().scenario();
     let mut targets = Vec::new();
     for destination in [scenario.destinations.reads, scenario.destinations.writes] {
         if let Some(Destination::Replica(node)) = destination
@@ -317,11 +322,37 @@ fn sends_clients_far(scenario: &Scenario) -> bool {
     {
         targets.push(sql.servers.initial_primary);
     }
-    let mut residents = scenario.clients.iter().filter(|client| client.has_home);
-    residents.any(|client| {
-        targets.iter().any(|target| {
-            *target != client.node && scenario.network.typical(client.node, *target) >= DISTANT
-        })
+    run.history().operations.iter().any(|operation| {
+        let is_far = |(client, target): (&ClientSpec, &NodeId)| {
+            client.has_home
+                && targets.contains(target)
+                && *target != client.node
+                && scenario.network.typical(client.node, *target) >= DISTANT
+        };
+        let client = scenario.client(operation.client);
+        client.zip(operation.contacts.last()).is_some_and(is_far)
+            && !matches!(
+                operation.answer,
+                None | Some(OperationOutcome::TimedOut { .. })
+            )
+    })
+}
+
+/// A client has repeated a read at the primary in no time. Outside SQL, any other way to the primary
+/// costs a round trip, so even a short one would distort a comparison.
+fn asked_primary_for_free(run: &Timeline) -> bool {
+    let simulation = run.simulation();
+    let notable = match simulation.settings().sql() {
+        Some(_) => DISTANT,
+        None => SimDuration(1),
+    };
+    run.history().operations.iter().any(|read| {
+        let policy = &simulation.clients()[read.client.index()].policy;
+        matches!(read.contacts[..], [first, .., last]
+            if read.act.is_read()
+                && policy.on_miss == Some(MissHandling::AskPrimary)
+                && first != last
+                && simulation.network().typical(first, last) >= notable)
     })
 }
 

@@ -194,6 +194,7 @@ impl ManyRuns {
             FixScope::All => report
                 .groups()
                 .into_iter()
+                .filter(|group| !group.is_useless)
                 .flat_map(|group| group.fixes)
                 .collect(),
             FixScope::Named => report.named.iter().collect(),

@@ -133,18 +133,18 @@ impl FixList<'_> {
     }
 
     fn details_of(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
-        let label = match tested.fix.extras_text() {
-            Some(extras) => format!("Result, {extras}:"),
-            None => "Result:".to_owned(),
+        let mut label = match tested.fix.extras_text() {
+            Some(extras) => format!("Result, {extras}"),
+            None => "Result".to_owned(),
         };
-        let cause = self.snapshot.diagnosis.explanation.cause.as_ref();
-        let settings = tested.settings_text(cause);
-        let mut spans = Vec::from_iter(settings.map(|it| self.styles.span(it, ColourRole::Text)));
-        spans.push(self.styles.span(label, ColourRole::Dim));
-        spans.push(
-            self.styles
-                .span(tested.result_text(CountScope::Needed), ColourRole::Text),
-        );
+        if let Some(present) = tested.present_text() {
+            label = format!("{label} ({present})");
+        }
+        let result = tested.result_text(CountScope::Needed);
+        let spans = [
+            self.styles.span(label + ":", ColourRole::Dim),
+            self.styles.span(result, ColourRole::Text),
+        ];
         flow(&spans, width)
     }
 

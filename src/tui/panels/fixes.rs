@@ -8,7 +8,7 @@ use laggard_explain::{
 };
 use laggard_live::{CompareWith, Snapshot};
 use laggard_sim::units::group_digits;
-use laggard_support::text::clip;
+use laggard_support::text::{clip, join};
 use laggard_term::{
     paint::cells,
     shell::set_options,
@@ -111,13 +111,10 @@ impl FixesPage<'_> {
 
     fn settings_lines(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
         let result = format!("Result: {}", tested.result_text(CountScope::All));
-        let price = format!(
-            "Cost: {} Does not prevent: {}",
-            tested.cost_text(),
-            tested.fix.limits
-        );
+        let limits = format!("Does not prevent: {}", tested.fix.limits);
+        let price = join(tested.cost_text().into_iter().chain([limits]), " ");
         let spans = [
-            self.styles.span(tested.fix.full_title(), ColourRole::Title),
+            self.styles.span(tested.full_title(), ColourRole::Title),
             self.styles.span(result, ColourRole::Text),
             self.styles.span(price, ColourRole::Text),
             self.styles

@@ -12,4 +12,4 @@ script:
   - until: converged
 expect: [{replica: a, key: x, holds: -1}]
 # says: a lightweight transaction (UPDATE … IF) for every write
-# never says: passed every test
+# never says: No fix was found

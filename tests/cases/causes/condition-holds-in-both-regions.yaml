@@ -1,5 +1,5 @@
 # says: checks a condition only
-# never says: The run had
+# never says: ; now 
 title: The answer says why a condition did not help
 system: dynamodb-global
 cluster: {replicas: [{name: us, zone: east}, {name: eu, zone: west}]}

@@ -2,7 +2,7 @@
 # says: At 2.1 s: Ann sent the write again
 # With a key, Ben overwrites the value all the same, so that change appears only among all changes.
 # all changes: 1
-# says: retries=with_key
+# says: did not help: the same key for every attempt
 # never says: without having seen
 title: A loss that a retry has caused names the retry
 network: {latency: 500ms}

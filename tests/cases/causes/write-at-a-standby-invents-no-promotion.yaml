@@ -1,4 +1,5 @@
 # why: a
+# why:
 # never says: became the primary
 # says: read_only=true
 title: A primary that was never promoted is not said to have been

@@ -1,6 +1,5 @@
 # says: To recover, heal the partition, and then
-# says: would get a timeout
-title: A replica behind a partition needs a heal, and a quorum only makes its reads fail
+title: A replica behind a partition needs a heal
 cluster: {replication: {leaderless: {write: one, read: one, anti_entropy: {every: 1s}}}}
 clients: [{name: ann, at: a}, {name: ben, at: b}]
 data: {x: 0}

@@ -1,6 +1,6 @@
-# Nobody reads at db3, so a fix under which such a read fails has no error in its run.
+# Nobody reads at db3, so no fix is judged by a read there.
 # why:
-# says: would get a refusal
+# never says: would get
 title: The price of a fix does not claim an error that its run lacks
 system: mysql
 cluster:

@@ -1,7 +1,7 @@
-# The answer names the setting that a fix changes, and a fixed wait needs luck.
+# The title of a fix has the value that it replaces, and a fixed wait needs luck.
 # why:
-# says: read_repair=off
-# says: needs luck
+# says: ; now off
+# says: Needs luck
 title: One reader sees the new owner, and the next does not
 system: cassandra
 cluster: {replication: {leaderless: {write: quorum, read: quorum, read_repair: off, read_timeout: 2s}}}

@@ -1,6 +1,6 @@
 # No fix has failed if none was tried.
 # says: a lightweight transaction
-# never says: passed every test
+# never says: No fix was found
 title: Two withdrawals at QUORUM
 system: cassandra
 cluster: {replication: {leaderless: {write: quorum, read: quorum}}}

@@ -106,8 +106,7 @@ fn check_preset(text: &str) -> Result<usize, String> {
 
     let why = why_text(&mut run.copy(None), "").map_err(|error| error.to_string())?;
     let listed = printed_changes(&why);
-    // Only the first two fixes are printed with their options.
-    if !listed.iter().eq(changes.iter().take(2)) {
+    if listed != changes {
         return Err(format!("the search names {changes:?}, unlike\n{why}"));
     }
     let own_seed = SeedRange {

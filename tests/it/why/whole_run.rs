@@ -3,10 +3,7 @@
 use std::sync::Arc;
 
 use laggard::cli::why_text;
-use laggard_explain::{
-    diagnosis::{Diagnosis, DiagnosisSubject},
-    fixes::NoResult,
-};
+use laggard_explain::diagnosis::{Diagnosis, DiagnosisSubject};
 use laggard_run::{Outcome, Timeline};
 use laggard_sim::work;
 use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
@@ -95,12 +92,7 @@ script:
         "{:?}",
         fixes.notes()
     );
-    assert!(
-        fixes
-            .untested
-            .iter()
-            .any(|fix| fix.reason == NoResult::TooLong)
-    );
+    assert!(!fixes.too_long.is_empty());
 }
 
 #[test]

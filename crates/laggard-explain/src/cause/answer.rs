@@ -10,7 +10,6 @@ mod setting;
 mod text;
 
 pub use form::{AnswerForm, Obstacle};
-use laggard_preset::settings::{cluster, leaderless};
 use laggard_sim::Fact;
 pub use setting::CitedSetting;
 
@@ -52,18 +51,6 @@ impl Answer {
     /// Returns the words for the form, then those for a precaution that did not help, and for each setting.
     pub fn sentences(&self) -> &[String] {
         &self.sentences
-    }
-
-    /// Returns true if the answer gives the value of the setting at this path.
-    pub(crate) fn states(&self, path: &str) -> bool {
-        let key = path.split_once('.').map_or(path, |(_, key)| key);
-        let by_form = match self.form {
-            AnswerForm::Overruled(_) => cluster::CONFLICTS.key.strip_prefix("cluster."),
-            // The line of the deletion has the grace period.
-            AnswerForm::Expired(_) => Some(leaderless::TOMBSTONES.key),
-            _ => None,
-        };
-        by_form == Some(key) || self.settings.iter().any(|it| it.states(key))
     }
 
     /// Returns true if the answer already says what `observation` would add to `fact`.

@@ -13,7 +13,7 @@ use laggard_run::{
 use laggard_sim::{ClientId, Simulation, action::Command};
 
 use super::{
-    Platform,
+    Fix, Platform,
     context::FixContext,
     judge::Judge,
     playback::{Playback, PlaybackState, PlayedRun},
@@ -23,7 +23,7 @@ use super::{
     stretch::Stretch,
 };
 use crate::{
-    cause::{Cause, CauseDepth, CauseKind, run_at},
+    cause::{Cause, CauseDepth, CauseKind, CitedSetting, run_at},
     narrate::operation_of,
     simplifications::simplification_lines,
 };
@@ -41,11 +41,14 @@ pub(super) struct Baseline {
     pub(super) damage: Damage,
     pub(super) context: FixContext,
     simplifications: Vec<String>,
+    /// True if the answer to the question gives the levels, so that no fix needs to.
+    cites_levels: bool,
 }
 
 impl Baseline {
-    /// Returns the values that the settings in `assignments` had when the problem appeared.
-    pub(super) fn present_values(&self, assignments: &[String]) -> Vec<Entry> {
+    /// Returns the first setting that `fix` changes, with the value that it had when the problem
+    /// appeared.
+    pub(super) fn present_setting(&self, fix: &Fix) -> Option<Entry> {
         let simulation = &self.at_problem;
         let mut settings = simulation.settings().clone();
         // An operation can have a level of its own, and that is the one which decided.
@@ -72,18 +75,21 @@ impl Baseline {
         );
         let applies = |entry: &Entry| match &*entry.key {
             // In regions, only reads have a level to choose.
-            "levels" => !has_own_levels && (has_read || settings.regions().is_none()),
+            "levels" => {
+                !self.cites_levels && !has_own_levels && (has_read || settings.regions().is_none())
+            }
             key => !(hides_regions && key.starts_with("multi_region.")),
         };
-        let values = assignments
-            .iter()
-            .filter_map(|it| present_value(it, context));
+        let values = fix.change.set.iter().filter_map(|option| {
+            let (_, value) = option.split_once('=')?;
+            present_value(option, context).filter(|entry| entry.value != value)
+        });
         // Some defaults have no spelling, or are valid only beside another setting.
         let can_be_set = |entry: &Entry| {
             let option = format!("{}={}", entry.key, entry.value);
             self.schedule.scenario.with_changes(&[option]).is_ok()
         };
-        values.filter(applies).filter(can_be_set).collect()
+        values.filter(applies).find(can_be_set)
     }
 
     fn story(&self) -> impl Iterator<Item = &RunOperation> {
@@ -260,7 +266,9 @@ fn judge_baseline(
         at_problem,
         answer.map_or(problem.position, |it| it.position.min(problem.position)),
     );
+    let mut cited = cause.iter().flat_map(|cause| cause.answer.settings());
     BaselineProgress::Played(Box::new(Baseline {
+        cites_levels: cited.any(|it| matches!(it, CitedSetting::Quorums { .. })),
         causes: cause.map(|cause| cause.kinds).unwrap_or_default(),
         context: FixContext::of(&problem, at_problem, &played.run),
         simplifications: simplification_lines(&played.run),

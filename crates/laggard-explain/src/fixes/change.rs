@@ -61,6 +61,20 @@ impl Change {
         )
     }
 
+    /// Returns true if the change sends reads to whichever server says that it is the primary.
+    pub(super) fn asks_primary(self) -> bool {
+        matches!(
+            self,
+            Self::Client(clients::ClientChange::AskPrimaryAfterMiss)
+                | Self::Primary(primary::PrimaryChange::ReadFromPrimary)
+                | Self::Sql(
+                    sql::SqlChange::PrimaryAfterWrite
+                        | sql::SqlChange::WaitForOwnWrite
+                        | sql::SqlChange::SkipLaggingReplicas
+                )
+        )
+    }
+
     /// Returns true if the change lets a client wait for its timer before the last attempt.
     pub(super) fn backs_off(self) -> bool {
         self == Self::Availability(availability::AvailabilityChange::RetryRefusal)

@@ -32,7 +32,7 @@ impl Crossing {
 
     /// Returns the crossing of `operation` in `run`, whose client would otherwise have asked only
     /// the replicas `usual`.
-    pub(super) fn of(run: &Timeline, operation: &RunOperation, usual: &[NodeId]) -> Option<Self> {
+    fn of(run: &Timeline, operation: &RunOperation, usual: &[NodeId]) -> Option<Self> {
         // A client stands beside a replica of the table, and never beside its index.
         let index = run.simulation().settings().index();
         let usual_replica = *usual.first().filter(|node| Some(**node) != index)?;
@@ -81,18 +81,8 @@ pub(super) fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<
         return None;
     }
 
-    let of_workload = fixed
-        .run
-        .history()
-        .operations
-        .iter()
-        .filter(|operation| operation.by_workload);
-    fixed
-        .operations
-        .values()
-        .chain(of_workload)
-        .find_map(|operation| {
-            let before = original.counterpart(operation)?;
-            Crossing::of(&fixed.run, operation, &before.contacts)
-        })
+    fixed.all_operations().find_map(|operation| {
+        let before = original.counterpart(operation)?;
+        Crossing::of(&fixed.run, operation, &before.contacts)
+    })
 }

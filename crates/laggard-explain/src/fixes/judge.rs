@@ -10,20 +10,20 @@ use laggard_run::check::{
     run_history::{OperationOrigin, RunOperation},
 };
 use laggard_sim::{
-    NodeId, OperationOutcome, SimDuration, SimTime,
-    action::{ClientOperation, KeyOperation, SessionGuarantee},
+    NodeId, OperationOutcome, SimDuration,
+    action::{KeyOperation, SessionGuarantee},
     data::{CausalOrder, KeyState, Version},
 };
 
 use super::{
     FixOutcome,
-    crossing::Crossing,
     playback::PlayedRun,
     probe::{Damage, Probe},
     problem::{FixTarget, Problem, has_written},
 };
 use crate::{
     answers::{gave_up_at_once, has_succeeded},
+    cause::{promotions, run_at},
     statistics::RunCount,
     subject::DiagnosisSubject,
 };
@@ -33,6 +33,8 @@ use crate::{
 pub(super) struct FixBehaviour {
     /// The change chooses the replica of each read, so the final reads must not choose another.
     pub(super) routes_reads: bool,
+    /// The change sends reads to whichever server says that it is the primary.
+    pub(super) asks_primary: bool,
     /// The TTL that the change gives to cache entries. The final reads wait until it has passed.
     pub(super) cache_ttl: SimDuration,
     /// The change sends the failed operation this much later, and its client waits meanwhile.
@@ -109,12 +111,8 @@ impl<'a> Judge<'a> {
         if self.outcome().removes_the_problem() {
             return Some(true);
         }
-        let is_seen = match (self.problem.target, &self.problem.subject) {
-            // The read cannot be made while every client is waiting for an answer.
-            (FixTarget::StaleReplica(after, wait), _) => {
-                self.read_at_replica(after, wait).is_some()
-            }
-            (_, DiagnosisSubject::Violation(violation)) => violation.recurs_in(&self.played.run),
+        let is_seen = match &self.problem.subject {
+            DiagnosisSubject::Violation(violation) => violation.recurs_in(&self.played.run),
             _ => true,
         };
         is_seen.then_some(false)
@@ -144,6 +142,10 @@ impl<'a> Judge<'a> {
             .filter(|write| has_succeeded(write))
     }
 
+    fn has_required_write_failed(&self) -> bool {
+        self.acknowledged_writes().count() < self.problem.required_writes.len()
+    }
+
     /// Judges the run up to its end, before any recovery. If the run lacks the problem's operation,
     /// nothing shows that the change helps, so it has no effect.
     fn judge_as_played(&self) -> FixOutcome {
@@ -160,13 +162,10 @@ impl<'a> Judge<'a> {
             },
             FixTarget::Failure(origin) => self.judge_failure(origin),
             FixTarget::Anywhere(kind) => self.judge_whole_run(kind),
-            FixTarget::StaleReplica(after, wait) => match self.read_at_replica(after, wait) {
-                Some((read, _)) => self.judge_read(AnomalyKind::StaleRead, &read),
-                None => FixOutcome::NoEffect,
-            },
             FixTarget::Conflict(origins) => self.judge_conflict(origins),
-            // This problem exists only in a settled run, so `remains_in` decides it.
-            FixTarget::OutdatedEntry => FixOutcome::Prevents,
+            // These problems exist only in a settled run, so `remains_in` decides them.
+            FixTarget::OutdatedCopy if self.has_required_write_failed() => FixOutcome::ErrorInstead,
+            FixTarget::OutdatedEntry | FixTarget::OutdatedCopy => FixOutcome::Prevents,
             FixTarget::Verdict(last_read) => self.judge_guarantee(last_read),
         }
     }
@@ -242,7 +241,7 @@ impl<'a> Judge<'a> {
             FixOutcome::Prevents
         } else if self.misses_a_write(read) {
             FixOutcome::NoEffect
-        } else if self.acknowledged_writes().count() < self.problem.required_writes.len() {
+        } else if self.has_required_write_failed() {
             // The read is correct only because a write that it had missed now fails.
             FixOutcome::ErrorInstead
         } else {
@@ -261,47 +260,30 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Reads at the problem's replica, `wait` after the operation `after` began, but not before the
-    /// required writes are acknowledged. Also returns the fork on which the read was made.
-    fn read_at_replica(
-        &self,
-        after: Option<OperationOrigin>,
-        wait: SimDuration,
-    ) -> Option<(RunOperation, Probe)> {
-        let since = match after {
-            Some(origin) => self.operation(origin)?.invoked.time(),
-            None => SimTime::ZERO,
-        };
-        let answers = self
-            .acknowledged_writes()
-            .filter_map(|write| write.returned);
-        let time = answers.fold(since + wait, |time, answer| time.max(answer.time()));
-        let mut earlier = self.played.run.copy(None);
-        earlier.seek_time(time);
-
-        let Problem { node, key, .. } = *self.problem;
-        let mut probe = Probe::at_playhead(&earlier);
-        let read = probe.read_request(None, node, key)?;
-        let client = probe.ensure_client_reaching(read.client, node);
-        let read = probe.read(&ClientOperation {
-            client,
-            node: Some(node),
-            ..read
-        })?;
-        Some((read, probe))
-    }
-
-    /// Returns the crossing of the read by which a stale replica is judged, if it has one.
-    pub(super) fn probe_crossing(&self) -> Option<Crossing> {
-        let FixTarget::StaleReplica(after, wait) = self.problem.target else {
-            return None;
-        };
-        // The read needs a replay, which is wasted if there is no partition to cross.
-        if !self.played.has_had_partition() {
+    /// Returns a second primary with other data, if the change has sent a read of the problem's key
+    /// to the primary while there were two. A real client may find either of them.
+    pub(super) fn rival_primary(&self, original: &PlayedRun) -> Option<NodeId> {
+        let run = &self.played.run;
+        // Each region has a leader of its own, and no client mistakes one for another.
+        let has_regions = run.simulation().settings().regions().is_some();
+        if !self.behaviour.asks_primary || has_regions || promotions(run).next().is_none() {
             return None;
         }
-        let (read, probe) = self.read_at_replica(after, wait)?;
-        Crossing::of(&probe.run, &read, &[self.problem.node])
+        let is_redirected = |read: &&RunOperation| {
+            read.act.is_read()
+                && read.key == self.problem.key
+                && has_succeeded(read)
+                && original.counterpart(read).map(|it| it.source) != Some(read.source)
+        };
+        let mut reads = self.played.operations.values().filter(is_redirected);
+        reads.find_map(|read| {
+            let then = run_at(run, read.returned?.position)?;
+            let simulation = then.simulation();
+            let source = read.source.filter(|node| simulation.is_primary(*node))?;
+            let digest = |node| simulation.held(node, read.key).digest();
+            let mut primaries = simulation.primaries();
+            primaries.find(|node| digest(*node) != digest(source))
+        })
     }
 
     /// Returns true if `read` lacks a required write that was acknowledged before it began.

@@ -40,6 +40,8 @@ pub enum BadLuck {
     OtherSeeds(SeedTally),
     /// The fix waits for a fixed time, and what it waits for takes longer.
     WaitTooShort,
+    /// The client looks for the primary, and finds this replica, which is one too.
+    OtherPrimary(String),
 }
 
 /// How a fix has done under other seeds.
@@ -70,6 +72,11 @@ impl fmt::Display for BadLuck {
             Self::ShorterOutage => f.write_str("if the outage is shorter"),
             Self::LongerOutage => f.write_str("if the outage is longer"),
             Self::WaitTooShort => f.write_str("if the wait is too short"),
+            Self::OtherPrimary(replica) => write!(
+                f,
+                "if the client finds {}, which is a primary too",
+                in_prose(replica)
+            ),
             Self::OtherSeeds(tally) => {
                 write!(f, "with {} of {} other seeds", tally.failures, tally.runs)?;
                 if tally.has_jitter {

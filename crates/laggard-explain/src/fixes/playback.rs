@@ -3,7 +3,10 @@
 //! A run that follows its script is played from the script, exactly as `laggard run --set` plays
 //! it. A run with typed commands has no such script, so its commands are repeated.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, OnceLock},
+};
 
 use laggard_preset::{CommandChange, Placement, steps_before_read, written_entries};
 use laggard_run::{
@@ -14,15 +17,16 @@ use laggard_run::{
     wait_breaks_requirement,
 };
 use laggard_sim::{
-    EventKind, RunPosition, Seed, SimTime,
+    EventKind, RunPosition, Seed, SimDuration, SimTime,
     action::{Command, KeyOperation},
     scenario::{Scenario, StepAction, StepTiming},
 };
 
+use super::primaries::RoleChanges;
 use crate::{
     answers::has_succeeded,
     replay::{CommandReplay, TimedCommand, added_waits::AddedWaits},
-    rerun::RunEnd,
+    rerun::{RunEnd, Vacancy},
     statistics::{LatencyRecorder, RunCount, RunFigures, Slowest},
 };
 
@@ -41,6 +45,8 @@ pub(super) struct Playback {
     answered: BTreeMap<OperationOrigin, RunOperation>,
     refused_script_steps: u64,
     broken_wait: Option<usize>,
+    vain_waits: Vec<usize>,
+    role_changes: RoleChanges,
     /// After more steps than this, the run counts as too long.
     max_steps: Option<u64>,
 }
@@ -80,7 +86,14 @@ pub(super) struct PlayedRun {
     pub(super) refused_steps: u64,
     /// The line of the first step that waited in vain for something that the preset requires.
     broken_wait: Option<usize>,
+    /// The lines of the steps that waited in vain.
+    pub(super) vain_waits: Vec<usize>,
+    role_changes: RoleChanges,
+    /// Finding this needs a replay, so it is done once, and only if needed.
+    vacancy: OnceLock<Option<Vacancy>>,
     pub(super) slowest: Slowest,
+    /// The pause that a change has inserted before each read.
+    pub(super) read_delay: SimDuration,
     /// The waits that the script needs in order to play as the repeated commands did.
     pub(super) added_waits: AddedWaits,
 }
@@ -95,6 +108,20 @@ impl PlayedRun {
     pub(super) fn faulted_messages(&self) -> impl Iterator<Item = &MessageOrigin> {
         let log = self.run.log().iter();
         log.filter_map(|logged| logged.message.as_deref())
+    }
+
+    /// Returns the operations of the commands, and those of the workload that the run remembers.
+    pub(super) fn all_operations(&self) -> impl Iterator<Item = &RunOperation> {
+        let remembered = self.run.history().operations.iter();
+        let of_workload = remembered.filter(|operation| operation.by_workload);
+        self.operations.values().chain(of_workload)
+    }
+
+    /// Returns the time without a primary, unless the cluster needs none or that time is unknown.
+    pub(super) fn vacancy(&self) -> Option<Vacancy> {
+        *self
+            .vacancy
+            .get_or_init(|| self.role_changes.vacancy(&self.run))
     }
 
     /// Returns the same operation as `other`, which belongs to another run.
@@ -184,6 +211,8 @@ impl Playback {
             answered: BTreeMap::new(),
             refused_script_steps: 0,
             broken_wait: None,
+            vain_waits: Vec::new(),
+            role_changes: RoleChanges::default(),
             max_steps: None,
         }
     }
@@ -233,6 +262,7 @@ impl Playback {
             }
         }
         let slowest = self.latencies.slowest;
+        let read_delay = self.latencies.read_delay;
         let mut figures = self.latencies.finish(&run);
         figures[RunCount::FailedSteps] = refused_steps;
         PlayedRun {
@@ -240,7 +270,11 @@ impl Playback {
             figures,
             refused_steps,
             broken_wait: self.broken_wait,
+            vain_waits: self.vain_waits,
+            role_changes: self.role_changes,
+            vacancy: OnceLock::new(),
             slowest,
+            read_delay,
             added_waits: self.replay.added_waits,
             run,
         }
@@ -251,6 +285,7 @@ impl Playback {
         let run = &self.replay.run;
         run.fact_log().visit_after(self.observed, |fact| {
             self.latencies.observe(run, fact);
+            self.role_changes.observe(fact);
             if let EventKind::Answered { op, .. } = fact.kind
                 && run.logged_op(op).is_some()
                 && let Some(operation) = run.history().operation(op)
@@ -277,9 +312,11 @@ impl Playback {
             PlaybackPhase::PlayingScript(player) => match player.make_move(run) {
                 Progress::StepDone(result) => {
                     if let Some(StepFailure::ConditionNeverHeld { condition, .. }) = &result.failed
-                        && wait_breaks_requirement(condition, run)
                     {
-                        self.broken_wait.get_or_insert(result.line);
+                        if wait_breaks_requirement(condition, run) {
+                            self.broken_wait.get_or_insert(result.line);
+                        }
+                        self.vain_waits.push(result.line);
                     }
                     self.refused_script_steps +=
                         u64::from(is_refused(&result, run.simulation().scenario()));

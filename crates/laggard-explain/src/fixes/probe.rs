@@ -8,17 +8,14 @@ use laggard_run::{
 };
 use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
-    action::{
-        ClientOperation, ClientSpec, Command, HealTarget, KeyOperation, NodeFault, NodeStatus,
-    },
+    action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, NodeStatus},
     cache::CacheCommand,
     data::Version,
-    net::ClientRoute,
 };
 
 use super::readers::can_receive_reads;
 use crate::{
-    client_network::{is_blocked, was_dropped_on_order},
+    client_network::was_dropped_on_order,
     rerun::{Count, CountChange, RunEnd},
 };
 
@@ -81,11 +78,6 @@ impl Damage {
 }
 
 impl Probe {
-    /// Returns a probe of `run` as it is at its playhead.
-    pub(super) fn at_playhead(run: &Timeline) -> Self {
-        Self { run: run.fork() }
-    }
-
     /// Forks `ended`, heals all partitions, restarts the cache and thaws all replicas. Then waits
     /// until the fork has settled, and for `extra_wait` after that. A crashed replica is restarted
     /// only if it has one of the `required_writes` that no running replica has. This tests whether
@@ -106,7 +98,7 @@ impl Probe {
             !running.any(|node| holds(node, write))
         };
 
-        let mut probe = Self::at_playhead(ended);
+        let mut probe = Self { run: ended.fork() };
         probe.apply_if_possible(Command::Heal(HealTarget::All));
         if simulation.is_any_cache_down() {
             probe.apply_if_possible(Command::Cache(CacheCommand::Restart(None)));
@@ -161,29 +153,6 @@ impl Probe {
             .filter(|id| simulation.has_client(*id) && !simulation.is_waiting(*id))
             .min_by_key(|id| (Some(*id) != client, clients[id.index()].node != node))?;
         Some(ClientOperation::new(client, key, KeyOperation::Read))
-    }
-
-    /// Returns `client` if it can reach `node`. If a partition separates them, adds a client with
-    /// the same settings whose home is `node`, and returns that one.
-    pub(super) fn ensure_client_reaching(&mut self, client: ClientId, node: NodeId) -> ClientId {
-        let route = ClientRoute {
-            client,
-            place: None,
-            node,
-        };
-        if !is_blocked(&self.run, route, self.run.position()) {
-            return client;
-        }
-        let clients = self.run.simulation().clients();
-        let newcomer = ClientId::at(clients.len());
-        let spec = ClientSpec {
-            name: format!("reader{}", clients.len()).into(),
-            node,
-            has_home: true,
-            ..clients[client.index()].clone()
-        };
-        self.apply_if_possible(Command::Join(spec));
-        newcomer
     }
 
     /// Performs a read, and returns it with its answer. If a pending `Command::DropNext` drops one

@@ -7,10 +7,7 @@ use laggard_run::{
         run_history::{OperationOrigin, RunOperation},
     },
 };
-use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime,
-    WriteId,
-};
+use laggard_sim::{ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, WriteId};
 
 use crate::{
     cached_read::{cached_read, last_load_sources},
@@ -55,8 +52,8 @@ pub(super) enum FixTarget {
     Failure(OperationOrigin),
     /// The run has any anomaly of this kind. A fix must help all operations of a workload.
     Anywhere(AnomalyKind),
-    /// A read at the problem's replica is stale, this long after this operation.
-    StaleReplica(Option<OperationOrigin>, SimDuration),
+    /// The problem's replica is behind, or differs from its primary, after the run has settled.
+    OutdatedCopy,
     /// These writes are concurrent.
     Conflict([OperationOrigin; 2]),
     /// The cache keeps an old value after the run has settled.
@@ -115,7 +112,9 @@ impl Problem {
     pub(super) fn kind(&self) -> ProblemKind {
         if self.is_failure() {
             ProblemKind::FailedOperation
-        } else if self.anomaly_kind() == Some(AnomalyKind::LostWrite) {
+        } else if let FixTarget::Write(AnomalyKind::LostWrite, _)
+        | FixTarget::Anywhere(AnomalyKind::LostWrite) = self.target
+        {
             ProblemKind::LostWrite
         } else {
             ProblemKind::WrongAnswer
@@ -140,7 +139,6 @@ impl Problem {
         matches!(
             self.target,
             FixTarget::Read(..)
-                | FixTarget::StaleReplica(..)
                 | FixTarget::Verdict(_)
                 | FixTarget::Anywhere(AnomalyKind::StaleRead)
         )
@@ -227,7 +225,8 @@ impl Problem {
         })
     }
 
-    /// Returns the conflict at `node`, or else its staleness. Returns `None` if it has neither.
+    /// Returns the conflict at `node`, or else a stranded write that it lacks, or else its
+    /// staleness. Returns `None` if it has none of these.
     fn of_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         if let Some(conflict) = find_conflicts(timeline, key).swap_remove(node.index()) {
             let here = origin_of_write(timeline, conflict.here.id);
@@ -245,18 +244,19 @@ impl Problem {
         let simulation = timeline.simulation();
         let held = simulation.held(node, key);
         let stale = timeline.ledger().staleness(key, held, simulation)?;
-        // A change may delay the commands, so the moment is measured from the last operation.
-        let applied = &timeline.log()[..timeline.applied_commands()];
-        let last = applied.iter().rfind(|logged| logged.origin.is_some());
-        let since = last.map_or(SimTime::ZERO, |logged| logged.position.time);
-        let wait = timeline.position().time.since(since);
-        let target = FixTarget::StaleReplica(last.and_then(|logged| logged.origin), wait);
-        let mut problem =
-            Self::new(timeline, target, node, key).with_missing_writes(timeline, &stale.missing);
-        // No command is known for the missed writes, so a fix must help the whole workload.
-        if problem.required_writes.is_empty() && !problem.requires_initial_value {
-            problem.target = FixTarget::Anywhere(AnomalyKind::StaleRead);
-        }
+        let stranded = timeline.ledger().stranded_writes(simulation);
+        let mut missing = stale.missing.iter().copied();
+        let problem = match missing.find(|id| stranded.iter().any(|write| write.id == *id)) {
+            Some(write) => {
+                let target = match origin_of_write(timeline, write) {
+                    Some(origin) => FixTarget::Write(AnomalyKind::LostWrite, origin),
+                    None => FixTarget::Anywhere(AnomalyKind::LostWrite),
+                };
+                Self::new(timeline, target, node, key).with_missing_writes(timeline, &[write])
+            }
+            None => Self::new(timeline, FixTarget::OutdatedCopy, node, key)
+                .with_missing_writes(timeline, &stale.missing),
+        };
         simulation.is_owner(node, key).then_some(problem)
     }
 }

@@ -1,6 +1,6 @@
 //! The results of a search for fixes, and the text that presents them.
 
-use std::{ops::RangeInclusive, sync::Arc};
+use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
 
 use laggard_preset::settings::Entry;
 use laggard_run::{Timeline, check::AnomalyKind};
@@ -21,7 +21,7 @@ use super::{
     BadLuck, Crossing, FIX_TABLE, FixEntry, Platform, UnsimulatedFix, context::FixContext,
 };
 use crate::{
-    cause::{Cause, CauseKind},
+    cause::CauseKind,
     rerun::{CountScope, Rerun, anomaly_count},
     sentences::{guarantee_text, prose_list},
     simplifications::{ProblemKind, can_defeat_a_fix, can_hide},
@@ -67,9 +67,9 @@ pub struct TestedFix {
     pub(super) stops_every_writer: bool,
     /// The line of the check, if the outcome is [`FixOutcome::BreaksCheck`].
     pub(super) broken_check: Option<usize>,
-    /// The settings that the fix changes, with the values that they had without it. The list is
-    /// filled only for a fix that has worked in the run itself.
-    pub present_values: Vec<Entry>,
+    /// The first setting that the fix changes, with the value that it had without the fix. It is
+    /// known only for a fix that has worked in the run itself.
+    pub present: Option<Entry>,
     /// True if it saves the problem's write, but the same anomaly strikes other writes of its run.
     pub(super) is_partial: bool,
     /// How the run with the fix differs from the original.
@@ -113,30 +113,6 @@ pub enum FixOutcome {
     NoEffect,
 }
 
-/// A fix that has no result.
-#[derive(Debug, Clone)]
-pub struct UntestedFix {
-    /// The entry of the table.
-    pub entry: &'static FixEntry,
-    /// Its name, with the time and the replica that suit the run if it has any.
-    pub name: String,
-    /// Why it has no result.
-    pub reason: NoResult,
-}
-
-/// Why a fix has no result.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumIter)]
-pub enum NoResult {
-    /// The run lacks what it needs, or the preset refuses it.
-    Unfit,
-    /// The run with it is the original run.
-    NoChange,
-    /// With it, a step of the script is refused or left out.
-    OtherScript,
-    /// One of its runs has reached a limit.
-    TooLong,
-}
-
 /// How far a search has come.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum SearchState {
@@ -168,13 +144,10 @@ pub struct FixReport {
     pub not_simulated: Option<&'static UnsimulatedFix>,
     /// A sentence for each usual fix that the system lacks, with what it has instead.
     pub lacking: Vec<String>,
-    /// Each usual fix that has no result, and every change whose test was too long.
-    pub untested: Vec<UntestedFix>,
+    /// The names of the fixes whose runs have reached a limit.
+    pub too_long: Vec<String>,
     /// True if the limit on work has ended a test.
     pub is_out_of_work: bool,
-    /// True if the problem is a stale replica. A fix must then protect a read there, but need not
-    /// bring the replica up to date.
-    pub is_about_replica: bool,
     /// The stretch of a long run on which the fixes were tried, or `None` for the whole run.
     pub stretch: Option<RangeInclusive<SimTime>>,
     /// The figures over many seeds, if they were asked for.
@@ -186,6 +159,8 @@ pub struct FixReport {
 pub struct FixGroup<'a> {
     /// The result, as a heading.
     pub heading: &'static str,
+    /// True if the reruns have shown nothing in favour of these fixes.
+    pub is_useless: bool,
     /// The fixes. Those that add no anomaly come first.
     pub fixes: Vec<&'a TestedFix>,
 }
@@ -241,23 +216,23 @@ impl Fix {
         })
     }
 
+    /// Returns true if both fixes have the same options, in any order.
+    pub(super) fn has_same_options(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|fix| BTreeSet::from_iter(&fix.change.set));
+        own == others
+    }
+
     /// Returns the name of the fix as the beginning of a line.
     pub fn title(&self) -> String {
         capitalize(&self.change.description)
     }
 
-    /// Returns [`Self::title`], followed by the system's own words.
-    pub fn title_with_words(&self) -> String {
-        if self.words.is_empty() {
-            self.title()
-        } else {
-            format!("{} ({})", self.title(), self.words)
+    /// Returns [`Self::title`], followed by the system's own words and by all else that the fix changes.
+    fn title_with_details(&self) -> String {
+        let mut title = self.title();
+        if !self.words.is_empty() {
+            title = format!("{title} ({})", self.words);
         }
-    }
-
-    /// Returns [`Self::title_with_words`], followed by all else that the fix changes.
-    pub fn full_title(&self) -> String {
-        let title = self.title_with_words();
         match self.extras_text() {
             Some(extras) => format!("{title}, {extras}"),
             None => title,
@@ -272,9 +247,37 @@ impl Fix {
 }
 
 impl TestedFix {
+    /// Returns the name of the fix with the system's own words, all else that it changes, and the
+    /// value that it replaces.
+    pub fn full_title(&self) -> String {
+        let title = self.fix.title_with_details();
+        match self.present_text() {
+            Some(present) => format!("{title}; {present}"),
+            None => title,
+        }
+    }
+
+    /// Returns words such as `now acks=0`. They name the setting unless the title leaves no doubt.
+    pub fn present_text(&self) -> Option<String> {
+        /// The ways to write that a feature is not used.
+        const OFF: [&str; 5] = ["off", "false", "[]", "\"\"", "0s"];
+        let Entry { key, value, .. } = self.present.as_ref()?;
+        let name = key.rsplit('.').next()?;
+        let is_main = self.fix.change.set.first()?.starts_with(key);
+        Some(if is_main && OFF.contains(&&**value) {
+            "now off".to_owned()
+        } else if is_main && self.fix.words.starts_with(name) {
+            format!("now {value}")
+        } else {
+            format!("now {name}={value}")
+        })
+    }
+
     /// Returns the sentences about what clients get, and about the steps that wait.
     pub fn answers_text(&self) -> Option<String> {
-        let text = join(self.rerun.result_text().iter().chain(&self.fix.waits), " ");
+        let results = self.rerun.result_text().into_iter();
+        let crossing = self.crossing.as_ref().map(Crossing::text);
+        let text = join(results.chain(self.fix.waits.clone()).chain(crossing), " ");
         (!text.is_empty()).then_some(text)
     }
 
@@ -297,11 +300,6 @@ impl TestedFix {
             "{text} Even then, the run keeps {}.",
             join(kept, " and ")
         ))
-    }
-
-    /// Works like [`FixReport::settings_text`] for this fix alone.
-    pub fn settings_text(&self, cause: Option<&Cause>) -> Option<String> {
-        settings_text(std::slice::from_ref(self), cause)
     }
 
     /// Forgets the guarantees that `run`, which has the fix, breaks.
@@ -375,13 +373,9 @@ impl TestedFix {
         )
     }
 
-    /// Returns the general cost of the fix, followed by its crossing.
-    pub fn cost_text(&self) -> String {
-        let cost = &self.fix.entry.cost;
-        match &self.crossing {
-            Some(crossing) => format!("{cost} {}", crossing.text()),
-            None => cost.clone(),
-        }
+    /// Returns the general cost of the fix.
+    pub fn cost_text(&self) -> Option<String> {
+        Some(format!("Cost: {}", self.fix.entry.cost))
     }
 
     /// Returns the key of the order in which fixes are listed. The table decides between equals.
@@ -399,6 +393,11 @@ impl FixOutcome {
     /// Returns true if a change with this outcome may be listed as a fix, with its drawback.
     pub fn helps(self) -> bool {
         self.removes_the_problem() || self.harms_others() || self == Self::NeedsLuck
+    }
+
+    /// Returns true if the rerun has shown nothing in favour of the change.
+    fn is_useless(self) -> bool {
+        !self.helps() && !matches!(self, Self::MayNeedSimplification | Self::BreaksCheck)
     }
 
     pub(super) fn harms_others(self) -> bool {
@@ -438,17 +437,11 @@ impl FixReport {
 
     /// Returns the heading above the named fixes. It promises only what all of them do.
     pub fn heading(&self) -> &'static str {
-        if self.is_about_replica || self.named.iter().any(|it| it.bad_luck.is_some()) {
-            "Changes that help"
+        if self.named.iter().any(|it| it.bad_luck.is_some()) {
+            "Changes that help, as simulated"
         } else {
-            "Ways to prevent it"
+            "Ways to prevent it, as simulated"
         }
-    }
-
-    /// Returns a sentence with the present value of each setting that a named fix changes, unless
-    /// the answer of `cause` states them all.
-    pub fn settings_text(&self, cause: Option<&Cause>) -> Option<String> {
-        settings_text(&self.named, cause)
     }
 
     /// Withdraws each fix for which `is_rarer` finds, over more runs than the search has played,
@@ -478,6 +471,7 @@ impl FixReport {
     pub fn groups(&self) -> Vec<FixGroup<'_>> {
         let mut groups = vec![FixGroup {
             heading: self.heading(),
+            is_useless: false,
             fixes: self.named.iter().collect(),
         }];
         for outcome in FixOutcome::iter() {
@@ -489,6 +483,7 @@ impl FixReport {
             fixes.sort_by_key(|tested| tested.order());
             groups.push(FixGroup {
                 heading: outcome.heading(),
+                is_useless: outcome.is_useless(),
                 fixes,
             });
         }
@@ -511,18 +506,19 @@ impl FixReport {
             SearchState::Done if self.named.is_empty() => Vec::from_iter(self.no_fix_text()),
             SearchState::Done => Vec::new(),
         };
-        let reasons = NoResult::iter().filter(|reason| self.is_always_noted(*reason));
-        notes.extend(reasons.filter_map(|reason| self.untested_text(reason)));
+        if !self.too_long.is_empty() {
+            let names = join(distinct(self.too_long.iter()), "; ");
+            notes.push(format!(
+                "Not tested, because the runs were too long: {names}."
+            ));
+        }
         notes.extend(self.broken_check_text());
         notes.extend(self.others.iter().filter_map(TestedFix::doubt_text));
         if let Some(stretch) = self.stretch_text() {
             notes.push(format!("The fixes were tried and counted only {stretch}."));
         }
         if let Some(entry) = self.not_simulated {
-            let text = format!(
-                "A usual fix that is not simulated, and so is untested: {}.",
-                entry.words
-            );
+            let text = format!("Not simulated: {}.", entry.words);
             // Without a tested fix, this one is the answer.
             let place = if self.named.is_empty() {
                 0
@@ -532,31 +528,6 @@ impl FixReport {
             notes.insert(place, text);
         }
         notes
-    }
-
-    /// Returns the sentences about the usual fixes that cannot be tested on this run.
-    pub fn unfit_notes(&self) -> Vec<String> {
-        let reasons = NoResult::iter().filter(|reason| !self.is_always_noted(*reason));
-        reasons
-            .filter_map(|reason| self.untested_text(reason))
-            .collect()
-    }
-
-    /// Returns true if fixes that have no result for this `reason` are named even without `--all`.
-    fn is_always_noted(&self, reason: NoResult) -> bool {
-        reason == NoResult::TooLong || (reason == NoResult::OtherScript && self.named.is_empty())
-    }
-
-    fn untested_text(&self, reason: NoResult) -> Option<String> {
-        let fixes = self.untested.iter().filter(|fix| fix.reason == reason);
-        let names = distinct(fixes.map(|fix| &fix.name));
-        let heading = match reason {
-            NoResult::Unfit => "Usual fixes that do not fit this run",
-            NoResult::NoChange => "Usual fixes that change nothing in this run",
-            NoResult::OtherScript => "Usual fixes with which this script cannot be played",
-            NoResult::TooLong => "Not tested, because the runs were too long",
-        };
-        (!names.is_empty()).then(|| format!("{heading}: {}.", join(names, "; ")))
     }
 
     /// Names the best usual fix against which only a check of the preset speaks.
@@ -573,54 +544,34 @@ impl FixReport {
 
     /// Says what became of the usual fixes, unless that would hide one that is not simulated.
     fn no_fix_text(&self) -> Option<String> {
-        let usual = || self.others.iter().filter(|it| it.fix.addresses_cause);
-        if let Some(tested) = usual().find(|it| it.outcome == FixOutcome::SameAnswers) {
+        let mut usual = self.others.iter().filter(|it| it.fix.addresses_cause);
+        if let Some(tested) = usual.find(|it| it.outcome == FixOutcome::SameAnswers) {
             return Some(format!(
                 "With {}, the anomaly is no longer counted, but every answer and the final value stay the same.",
                 tested.fix.change.description
             ));
         }
-        if self.not_simulated.is_some() || self.untested_text(NoResult::TooLong).is_some() {
-            return None;
-        }
-        if usual().next().is_some() {
-            return Some("None of the fixes that were tried passed every test.".to_owned());
-        }
-        Some("No fix was found for this run.".to_owned())
+        (self.not_simulated.is_none() && self.too_long.is_empty())
+            .then(|| "No fix was found for this run.".to_owned())
     }
 
     /// Returns the named fixes as plain sentences, followed by the [notes](Self::notes).
     pub fn sentences(&self) -> Vec<String> {
-        let problem = if self.is_about_replica {
-            "a stale read there"
-        } else {
-            "it"
-        };
         self.named
             .iter()
             .map(|tested| {
                 let aim = match tested.bad_luck {
-                    Some(_) => format!("To prevent {problem} with luck"),
-                    None => format!("To prevent {problem}"),
+                    Some(_) => "To prevent it with luck",
+                    None => "To prevent it",
                 };
                 format!(
-                    "{aim}: {}. Result: {} Cost: {} Does not prevent: {}",
-                    tested.fix.full_title(),
+                    "{aim}: {}. Result in a simulation: {} Does not prevent: {}",
+                    tested.full_title(),
                     tested.result_text(CountScope::Needed),
-                    tested.cost_text(),
                     tested.fix.limits
                 )
             })
             .chain(self.notes())
             .collect()
     }
-}
-
-fn settings_text(fixes: &[TestedFix], cause: Option<&Cause>) -> Option<String> {
-    let answer = cause.map(|cause| &cause.answer);
-    let all = fixes.iter().flat_map(|tested| &tested.present_values);
-    let new = all.filter(|entry| !answer.is_some_and(|it| it.states(&entry.key)));
-    let values = distinct(new.map(|entry| format!("{}={}", entry.key, entry.value)));
-    (!values.is_empty())
-        .then(|| format!("The run had {}.", prose_list(values.iter(), values.len())))
 }

@@ -10,8 +10,7 @@ use super::{
     baseline::{Baseline, BaselineProgress, BaselineRun},
     context::FixContext,
     figures::FigureRuns,
-    problem::{FixTarget, Problem},
-    report::{NoResult, UntestedFix},
+    problem::Problem,
     stretch::Stretch,
     table::Popularity,
     trial::{self, Trial, TrialProgress},
@@ -102,12 +101,17 @@ impl FixSearch {
                 SearchState::Searching(None)
             }
         };
+        let mut search = Self::empty();
+        search.report.state = state;
+        search.baseline_run = baseline_run;
+        search
+    }
+
+    /// Returns a search that has nothing to try.
+    pub(crate) fn empty() -> Self {
         Self {
-            report: FixReport {
-                state,
-                ..FixReport::default()
-            },
-            baseline_run,
+            report: FixReport::default(),
+            baseline_run: None,
             baseline: None,
             untried_for_cause: VecDeque::new(),
             untried_others: VecDeque::new(),
@@ -191,20 +195,18 @@ impl FixSearch {
             return;
         };
         if let Some(fix) = next {
-            self.trial = Trial::new(fix.clone(), baseline).map(Box::new);
-            if self.trial.is_none() {
-                self.end_untested(fix, NoResult::Unfit);
-            }
+            self.trial = Trial::new(fix, baseline).map(Box::new);
             *steps_left = steps_left.saturating_sub(trial::OVERHEAD_STEPS);
         } else if let Some(trial) = self.trial.take() {
-            let fix = trial.fix().clone();
+            let name = trial.fix().change.description.clone();
             match work::with_share(SHARES_OF_WORK, || trial.advance(baseline, steps_left)) {
                 Some(TrialProgress::Unfinished(trial)) => self.trial = Some(trial),
                 Some(TrialProgress::Tested(tested)) => self.end_trial(Some(*tested)),
-                Some(TrialProgress::Untested(reason)) => self.end_untested(fix, reason),
+                Some(TrialProgress::Unfit) => self.end_trial(None),
+                Some(TrialProgress::TooLong) => self.end_long_trial(name),
                 None => {
                     self.report.is_out_of_work = true;
-                    self.end_untested(fix, NoResult::TooLong);
+                    self.end_long_trial(name);
                 }
             }
             self.report.provisional = self.provisional_fix();
@@ -220,11 +222,12 @@ impl FixSearch {
 
     /// Returns the fix that is being tested, if it has worked so far and would take a free place.
     fn provisional_fix(&self) -> Option<TestedFix> {
-        let mut results = self
+        let results = self
             .best_choice
             .iter()
             .chain(self.trial.as_ref()?.first_result());
         let mut tested = results
+            .filter(|tested| !self.is_repetition(tested))
             .find(|tested| self.can_name(tested) && self.rival_of(tested).is_none())?
             .clone();
         if self.report.stretch.is_some() {
@@ -271,17 +274,6 @@ impl FixSearch {
                 && cause_priority(&candidate.causes).is_some()
         });
         for entry in &FIX_TABLE.fixes {
-            let mut queued = self.untried_for_cause.iter();
-            if cause_priority(&entry.causes).is_some()
-                && entry.wording(platform).is_some()
-                && !queued.any(|fix| fix.entry.name == entry.name)
-            {
-                self.report.untested.push(UntestedFix {
-                    entry,
-                    name: entry.general_name(),
-                    reason: NoResult::Unfit,
-                });
-            }
             if let Some(instead) = entry.lacking.get(&platform)
                 && cause_priority(&entry.causes).is_some()
                 && let Some(written) = entry.change.written_for(&baseline.context, 0)
@@ -291,8 +283,6 @@ impl FixSearch {
                 self.report.lacking.push(note);
             }
         }
-        self.report.is_about_replica =
-            matches!(baseline.problem.target, FixTarget::StaleReplica(..));
         self.baseline = Some(baseline);
     }
 
@@ -355,14 +345,10 @@ impl FixSearch {
         }
     }
 
-    /// Ends a trial that has no result. The report names it, unless nobody would miss it.
-    fn end_untested(&mut self, fix: Fix, reason: NoResult) {
-        if self.best_choice.is_none() && (fix.addresses_cause || reason == NoResult::TooLong) {
-            self.report.untested.push(UntestedFix {
-                entry: fix.entry,
-                name: fix.change.description,
-                reason,
-            });
+    /// Ends the trial of the fix with this `name`, which has reached a limit.
+    fn end_long_trial(&mut self, name: String) {
+        if self.best_choice.is_none() {
+            self.report.too_long.push(name);
         }
         self.end_trial(None);
     }
@@ -378,7 +364,12 @@ impl FixSearch {
         Trial::new(next, baseline)
     }
 
+    /// Records a result, unless an earlier fix has the same options. One rerun cannot confirm two
+    /// different pieces of advice.
     fn add_result(&mut self, mut tested: TestedFix) {
+        if self.is_repetition(&tested) {
+            return;
+        }
         if self.report.stretch.is_some() {
             tested.rerun.keep_only_counts();
         }
@@ -387,6 +378,11 @@ impl FixSearch {
         } else {
             self.report.others.push(tested);
         }
+    }
+
+    fn is_repetition(&self, tested: &TestedFix) -> bool {
+        let mut earlier = self.report.named.iter().chain(&self.report.others);
+        earlier.any(|other| other.fix.has_same_options(&tested.fix))
     }
 
     /// A fix can be named only if it addresses the cause and helps. A rare and costly fix, or one

@@ -221,13 +221,6 @@ impl FixEntry {
             .find_map(|platform| self.systems.get(&platform))
     }
 
-    /// Returns the name of the fix without the time or the replica of any run.
-    pub(super) fn general_name(&self) -> String {
-        self.name
-            .replace("{time}", "some time")
-            .replace("{replica}", "one replica")
-    }
-
     /// Returns what the fix does not prevent in a problem with these causes.
     pub(super) fn limits_for(&self, context: &FixContext, causes: &[CauseKind]) -> &str {
         let mut special = self.limits_with.iter();

@@ -25,7 +25,6 @@ use super::{
     judge::{FixBehaviour, Judge},
     playback::{Playback, PlaybackState, PlayedRun},
     problem::FixTarget,
-    report::NoResult,
     schedule::ChangedPreset,
 };
 use crate::statistics::{AnomalyRate, RunCount};
@@ -55,7 +54,9 @@ pub(super) struct Trial {
 pub(super) enum TrialProgress {
     Unfinished(Box<Trial>),
     Tested(Box<TestedFix>),
-    Untested(NoResult),
+    /// The preset refuses the fix, its run is the original one, or a step of the script is refused.
+    Unfit,
+    TooLong,
 }
 
 impl Trial {
@@ -101,7 +102,7 @@ impl Trial {
         let overhead = match (state, &self.phase) {
             (PlaybackState::Unfinished, _) => return TrialProgress::Unfinished(self),
             (_, TrialPhase::Varied(..)) => VARIATION_OVERHEAD_STEPS,
-            (PlaybackState::TooLong, _) => return TrialProgress::Untested(NoResult::TooLong),
+            (PlaybackState::TooLong, _) => return TrialProgress::TooLong,
             (PlaybackState::Ended, _) => OVERHEAD_STEPS,
         };
         *steps_left = steps_left.saturating_sub(overhead);
@@ -162,7 +163,7 @@ impl BetweenRuns<'_> {
             self.fix.change = change;
             self.fix.waits = waits_text(played, self.baseline);
             let Some(preset) = changed_preset(&self.fix, &schedule.scenario) else {
-                return TrialProgress::Untested(NoResult::Unfit);
+                return TrialProgress::Unfit;
             };
             self.preset = preset;
         }
@@ -175,12 +176,10 @@ impl BetweenRuns<'_> {
         let is_unchanged = played.run.position() == original.run.position()
             && played.figures == original.figures
             && has_same_settings(&self.preset.scenario, &self.baseline.schedule.scenario);
-        if is_unchanged {
-            return TrialProgress::Untested(NoResult::NoChange);
+        if is_unchanged || !self.is_same_schedule(played) {
+            return TrialProgress::Unfit;
         }
-        if !self.is_same_schedule(played) {
-            return TrialProgress::Untested(NoResult::OtherScript);
-        }
+
         let judge = self.judge(played);
         let outcome = judge.outcome();
         let anomalies = played.run.ledger().anomalies();
@@ -196,7 +195,7 @@ impl BetweenRuns<'_> {
                 _ => false,
             },
             rerun: judge.compare_with(original, outcome),
-            present_values: Vec::new(),
+            present: None,
             bad_luck: None,
             kept_guarantees: Vec::new(),
             crossing: None,
@@ -209,10 +208,6 @@ impl BetweenRuns<'_> {
         if self.is_accidental_error(&tested, played) {
             tested.outcome = FixOutcome::ErrorInstead;
             tested.fix.addresses_cause = false;
-        }
-        if self.leaves_replica_read_unchanged(&tested) {
-            tested.outcome = FixOutcome::NoEffect;
-            return TrialProgress::Tested(tested);
         }
         if !self.baseline.has_destroyed_write() && judge.is_same_for_clients(original) {
             tested.outcome = FixOutcome::SameAnswers;
@@ -246,17 +241,26 @@ impl BetweenRuns<'_> {
                 damage.newly_outdated(before),
             );
         }
-        tested.present_values = self.baseline.present_values(&self.fix.change.set);
-        tested.crossing = judge
-            .probe_crossing()
-            .or_else(|| first_crossing(played, original));
+        tested.present = self.baseline.present_setting(&self.fix);
+        tested.crossing = first_crossing(played, original);
         let variations = Variations::new(
             self.baseline,
             &self.fix,
             &self.preset,
             &judge.exposed_replicas(),
+            self.known_bad_luck(&judge, played),
         );
         self.vary(Box::new(variations), tested)
+    }
+
+    /// Returns the bad luck that needs no further run to be seen.
+    fn known_bad_luck(&self, judge: &Judge<'_>, played: &PlayedRun) -> Option<BadLuck> {
+        if self.fix.entry.is_fixed_wait {
+            return Some(BadLuck::WaitTooShort);
+        }
+        let rival = judge.rival_primary(&self.baseline.played)?;
+        let name = played.run.simulation().names().node(rival).to_owned();
+        Some(BadLuck::OtherPrimary(name))
     }
 
     /// Returns true if an error ends the problem, but is not how the fix is meant to work. In a run
@@ -274,19 +278,6 @@ impl BetweenRuns<'_> {
             || (is_loss && has_no_faults && adds_timeout)
     }
 
-    /// Returns true if the problem is a stale replica, and the fix changes neither a count nor the
-    /// answer to a read there. Such a read does not show that the fix helps.
-    fn leaves_replica_read_unchanged(&self, tested: &TestedFix) -> bool {
-        let original = &self.baseline.played;
-        let unchanged = Judge::without_change(&self.baseline.problem, original);
-        matches!(self.baseline.problem.target, FixTarget::StaleReplica(..))
-            && tested.rerun.counts().is_empty()
-            && unchanged
-                .compare_with(original, tested.outcome)
-                .result_text()
-                == tested.rerun.result_text()
-    }
-
     /// Returns true if `played` submits the same operations as the original run, and has no more
     /// refused steps. Otherwise the problem may be gone only because a step is missing.
     fn is_same_schedule(&self, played: &PlayedRun) -> bool {
@@ -301,6 +292,7 @@ impl BetweenRuns<'_> {
         let timer = self.fix.timer.unwrap_or(SimDuration::ZERO);
         let mut behaviour = FixBehaviour {
             routes_reads: change.routes_reads(),
+            asks_primary: change.asks_primary(),
             ..FixBehaviour::default()
         };
         if change.ends_by_timer() {

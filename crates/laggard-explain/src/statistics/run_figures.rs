@@ -98,7 +98,7 @@ pub(crate) struct LatencyRecorder {
     open: Vec<OpenOperation>,
     figures: RunFigures,
     /// The pause that a change inserts before each typed or scripted read. A workload's reads have none.
-    read_delay: SimDuration,
+    pub(crate) read_delay: SimDuration,
     pub(crate) slowest: Slowest,
 }
 

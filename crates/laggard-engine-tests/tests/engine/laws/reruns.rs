@@ -1,6 +1,7 @@
 //! What `laggard why` reports agrees with the runs: the counts and answers of each fix with a run
 //! that has its options, and the worst problem with the verdicts.
 
+mod differences;
 mod partitions;
 
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use std::sync::Arc;
 use laggard_explain::{
     cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
-    fixes::{FIX_TABLE, FixReport, FixSearch, Platform, SearchState, TestedFix},
+    fixes::{FixSearch, TestedFix},
     rerun::{ClientAnswer, Count, CountChange},
     simplification_lines,
 };
@@ -26,7 +27,7 @@ use laggard_sim::{
         ClientOperation, Command, HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee,
     },
     cache::CacheCommand,
-    scenario::{DatabaseSystem, Scenario},
+    scenario::Scenario,
 };
 use laggard_testkit::{
     UnlessHalted as _, expect_at_least,
@@ -206,7 +207,7 @@ fn what_is_said_of_a_fix_is_true_of_a_run_with_its_options() {
             "the named fixes are out of order\n{text}"
         );
         for tested in &report.named {
-            check_present_values(tested, &text, &mut seen);
+            check_present_value(tested, &text, &mut seen);
         }
         for tested in report.named.iter().chain(&report.others) {
             check_counts_and_answers(&original, &subject, tested, &text, &mut seen);
@@ -224,90 +225,20 @@ fn what_is_said_of_a_fix_is_true_of_a_run_with_its_options() {
     expect_at_least(seen.crossings, 1, "fixes that cross a partition");
 }
 
-#[test]
-fn each_fix_of_the_cause_is_listed_or_accounted_for() {
-    let mut untested = 0;
-    for text in presets() {
-        let mut run = play(scenario(&text));
-        let Some(subject) = DiagnosisSubject::worst(&run) else {
-            continue;
-        };
-        if let DiagnosisSubject::Anomaly(anomaly) = &subject {
-            run.seek(anomaly.position);
-        }
-        let mut search = FixSearch::new(&run, &subject);
-        search.try_everything();
-        let report = search.finish();
-        if report.state == SearchState::Done {
-            check_account(&run, &subject, &report, &text);
-            untested += report.untested.len();
-        }
+/// Checks that the present value in the title of a fix belongs to one of its options, and can be set.
+fn check_present_value(tested: &TestedFix, text: &str, seen: &mut Seen) {
+    let Some(Entry { key, value, .. }) = &tested.present else {
+        return;
+    };
+    let option = format!("{key}={value}");
+    if let Err(error) = scenario(text).with_changes(std::slice::from_ref(&option)) {
+        panic!("`--set {option}` is refused: {error}\n{text}");
     }
-    expect_at_least(untested, 50, "usual fixes without a result");
-}
-
-fn check_account(run: &Timeline, subject: &DiagnosisSubject, report: &FixReport, text: &str) {
-    let cause = Cause::find(run, subject, CauseDepth::Events).expect("a cause");
-    let platform = Platform::of(run.simulation().scenario());
-    for entry in &FIX_TABLE.fixes {
-        let is_usual = entry.causes.iter().any(|kind| cause.kinds.contains(kind));
-        let mut tested = report.named.iter().chain(&report.others);
-        assert!(
-            !is_usual
-                || entry.wording(platform).is_none()
-                || tested.any(|it| it.fix.entry.name == entry.name)
-                || report.untested.iter().any(|it| it.entry.name == entry.name),
-            "nothing is said of `{}`\n{text}",
-            entry.name
-        );
-    }
-}
-
-/// Checks that each setting which a listed fix changes has its present value.
-fn check_present_values(tested: &TestedFix, text: &str, seen: &mut Seen) {
-    /// Paths that begin with these words change steps of the script.
-    const STEPS: [&str; 6] = [
-        "script",
-        "before",
-        "after",
-        "set",
-        "if_version",
-        "promote_instead_of",
-    ];
-    /// The defaults of these have no spelling, or are valid only beside another setting.
-    const WITHOUT_DEFAULT: &[&str] = &[
-        "every_client.on_miss",
-        "every_client.when_unable",
-        "multi_region.level",
-        "postgres.max_lag",
-        "mariadb.max_lag",
-        "mysql.max_lag",
-    ];
-    let scenario = scenario(text);
-    for Entry { key, value, .. } in &tested.present_values {
-        let option = format!("{key}={value}");
-        if let Err(error) = scenario.with_changes(std::slice::from_ref(&option)) {
-            panic!("`--set {option}` is refused: {error}\n{text}");
-        }
-    }
-    for option in &tested.fix.change.set {
-        let (path, _) = option.split_once('=').expect("an assignment");
-        if path
-            .split_once('.')
-            .is_some_and(|(first, _)| !STEPS.contains(&first))
-            && !path.starts_with("cluster.send_")
-            && !WITHOUT_DEFAULT.contains(&path)
-            && (scenario.system != Some(DatabaseSystem::DynamodbGlobal)
-                || !path.starts_with("multi_region."))
-        {
-            let mut values = tested.present_values.iter();
-            assert!(
-                values.any(|it| it.key.starts_with(path) || path.starts_with(&it.key)),
-                "no present value: {option}\n{text}"
-            );
-            seen.settings += 1;
-        }
-    }
+    assert!(
+        !tested.fix.change.set.contains(&option),
+        "the fix does not change {option}\n{text}"
+    );
+    seen.settings += 1;
 }
 
 /// Checks that each count and answer of a fix is that of a run with its options.

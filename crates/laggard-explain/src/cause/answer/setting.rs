@@ -1,10 +1,6 @@
 //! The settings that an answer names, with the values that they had when they took effect.
 
-use laggard_preset::settings::{
-    keys, leaderless, primary,
-    requests::{COPIES, READ_LEVEL, WRITE_LEVEL},
-    sql,
-};
+use laggard_preset::settings::requests::{COPIES, READ_LEVEL, WRITE_LEVEL};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, EventKind, Fact, NodeId, OperationOutcome, SimDuration, Simulation,
@@ -28,8 +24,6 @@ use crate::{
 
 /// More owners than this are not named.
 const MAX_OWNERS: usize = 3;
-/// The option that sets the levels of both writes and reads.
-const LEVELS: &str = "levels";
 
 /// The value that a setting had when it decided a problem. Unless it says otherwise, it held when
 /// the write of the answer, or the failed operation, began.
@@ -83,42 +77,6 @@ pub enum CitedSetting {
 }
 
 impl CitedSetting {
-    /// Returns true if its sentence gives the value of the setting with this key.
-    pub(super) fn states(&self, key: &str) -> bool {
-        match self {
-            Self::Quorums { write, read, .. } => {
-                key == COPIES.key
-                    || key == LEVELS
-                    || (key == WRITE_LEVEL.key && write.is_some())
-                    || (key == READ_LEVEL.key && read.is_some())
-            }
-            Self::Acknowledgements(..) => {
-                [LEVELS, WRITE_LEVEL.key, primary::ACKS.key].contains(&key)
-            }
-            Self::HintWindow(_) => key == leaderless::HINTS.key,
-            Self::MinReplicas(..) => {
-                [primary::MIN_REPLICAS.key, primary::MAX_LAG.key].contains(&key)
-            }
-            Self::SynchronousStandbys { .. } => {
-                [sql::STANDBY_NAMES.key, sql::SYNCHRONOUS_COMMIT.key].contains(&key)
-            }
-            Self::SemiSync(..) => [
-                sql::SEMI_SYNC.key,
-                keys::MARIADB_SEMI_SYNC_TIMEOUT.path,
-                keys::MYSQL_SEMI_SYNC_TIMEOUT.path,
-            ]
-            .contains(&key),
-            Self::DownAfter(_) => key == keys::FAILOVER_AFTER.path,
-            Self::ElectionTimeout(_) => key == keys::ELECTION_TIMEOUT.path,
-            Self::Arbiters(_) => key == keys::ARBITERS.path,
-            Self::Owners(_)
-            | Self::Asynchronous(_)
-            | Self::ClockOffset(..)
-            | Self::ClientTimestamp(_)
-            | Self::Votes(..) => false,
-        }
-    }
-
     pub(super) fn text(&self, words: RunWords<'_>) -> String {
         let list = |nodes| words.replicas_in_prose(nodes);
         match self {

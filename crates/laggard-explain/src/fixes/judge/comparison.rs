@@ -7,7 +7,7 @@ use super::{Judge, is_loss};
 use crate::{
     answers::has_succeeded,
     fixes::{FixOutcome, playback::PlayedRun, problem::FixTarget},
-    rerun::{AnswerRole, ClientAnswer, OtherSource, Rerun, RunEnd},
+    rerun::{AnswerRole, ClientAnswer, OperationPair, OtherSource, Rerun, RunEnd},
     subject::DiagnosisSubject,
 };
 
@@ -22,6 +22,7 @@ impl Judge<'_> {
         let mut rerun = Rerun::between(original.end(), self.end_with_backoff());
         let final_value = self.final_value(outcome);
         self.add_answers(&mut rerun, original, outcome, final_value.as_ref());
+        self.add_course(&mut rerun, original);
         if let Some(answer) = final_value {
             let source = self.source_of(&answer);
             rerun.add_final_value(answer, source);
@@ -39,14 +40,11 @@ impl Judge<'_> {
                     rerun.add_appearance(run, self.problem.node, write.key, before, after);
                 }
             }
-            FixTarget::StaleReplica(after, wait) => {
-                if let Some((read, probe)) = self.read_at_replica(after, wait) {
-                    rerun.add_probe(run, &probe.run, self.problem.node, &read);
-                }
-            }
             _ => {}
         }
-        if let DiagnosisSubject::Violation(violation) = &self.problem.subject {
+        if let DiagnosisSubject::Violation(violation) = &self.problem.subject
+            && self.target_operation().is_none()
+        {
             rerun.add_verdict(run, violation);
         }
         rerun
@@ -61,12 +59,7 @@ impl Judge<'_> {
             _ => false,
         };
         let unchanged = Judge::without_change(self.problem, original);
-        let remembered = self.played.run.history().operations.iter();
-        let mut operations = self
-            .played
-            .operations
-            .values()
-            .chain(remembered.filter(|it| it.by_workload));
+        let mut operations = self.played.all_operations();
         is_about_values
             && operations.all(|operation| has_same_answer(operation, original))
             && self.final_answers() == unchanged.final_answers()
@@ -97,8 +90,7 @@ impl Judge<'_> {
         end
     }
 
-    /// Adds the answers that show the effect of the change, in their order: that of the problem's
-    /// operation, one new error, and a read that differs. Further errors are counted.
+    /// Tells the answers that show the effect of the change, and counts all others that differ.
     fn add_answers(
         &self,
         rerun: &mut Rerun,
@@ -106,56 +98,105 @@ impl Judge<'_> {
         outcome: FixOutcome,
         final_value: Option<&ClientAnswer>,
     ) {
-        let target = self.target_operation();
-        let is_other = |other: &&RunOperation| target.is_none_or(|target| target.op != other.op);
-        let mut failed = self.newly_failed(original);
-        rerun.count_failures(&failed);
-        failed.retain(is_other);
-        failed.sort_by_key(|it| !self.problem.required_writes.contains(&it.origin));
+        let changed = self.played.all_operations();
+        let pairs = OperationPair::all(original.all_operations(), changed, self.played.read_delay);
+        let moved = pairs.iter().filter(|pair| pair.has_moved);
+        let moved: Vec<_> = moved.filter_map(|pair| pair.after).collect();
+        rerun.count_failures(self.newly_failed(original).len());
 
-        let mut shown = Vec::from_iter(target);
-        // A write of the story explains what is read. Other errors are only counted.
-        let is_known_write =
-            |it: &&RunOperation| !it.act.is_read() && self.problem.story.contains(&it.origin);
-        if let Some(index) = failed.iter().position(is_known_write) {
-            shown.push(failed.remove(index));
+        let mut shown = self.telling_operations(rerun, original, &moved);
+        // A write whose value is read in the end needs no sentence to say that it still gets OK.
+        shown.retain(|it| {
+            !is_value_of(final_value, it) || !has_same_answer(it, original) || is_among(&moved, it)
+        });
+        shown.sort_by_key(|operation| operation.op);
+        for operation in shown {
+            let before = original.counterpart(operation);
+            let role = self.role_of(operation, outcome);
+            rerun.add_answer(&self.played.run, operation, before, role);
+            if let Some(before) = before
+                && is_among(&moved, operation)
+            {
+                rerun.add_move(before, operation);
+            }
         }
-        if shown.iter().all(|it| has_same_answer(it, original))
-            && let Some(read) = self.first_changed_read(original, final_value)
-        {
+        let has_forgotten = |played: &PlayedRun| {
+            played.run.simulation().has_had_workload()
+                && played.run.history().operations.forgotten() > 0
+        };
+        let are_complete = !has_forgotten(original) && !has_forgotten(self.played);
+        rerun.add_other_operations(&pairs, are_complete);
+    }
+
+    /// Returns the problem's operation and one write that newly fails. If their answers are the same
+    /// as before, adds a read that differs or has `moved`.
+    fn telling_operations<'a>(
+        &'a self,
+        rerun: &mut Rerun,
+        original: &PlayedRun,
+        moved: &[&RunOperation],
+    ) -> Vec<&'a RunOperation> {
+        let mut shown = Vec::from_iter(self.target_operation());
+        let mut failed = self.newly_failed(original);
+        // A write of the story explains what is read. Other errors are only counted.
+        failed.retain(|it| {
+            !it.act.is_read() && self.problem.story.contains(&it.origin) && !is_among(&shown, it)
+        });
+        failed.sort_by_key(|it| !self.problem.required_writes.contains(&it.origin));
+        shown.extend(failed.first());
+        if !shown.iter().all(|it| has_same_answer(it, original)) {
+            return shown;
+        }
+        let mut reads = self.telling_reads();
+        let changed = reads.clone().find(|read| !has_same_answer(read, original));
+        let moved = || reads.find(|read| is_among(moved, read) && !is_among(&shown, read));
+        if let Some(read) = changed.or_else(moved) {
             if let Some(earlier) = self.read_of_overtaking_write(read) {
                 shown = vec![earlier];
                 rerun.mark_effect_shown();
             }
             shown.push(read);
         }
-        shown.sort_by_key(|operation| operation.op);
+        shown
+    }
 
-        for operation in shown {
-            let role = match self.problem.target {
-                FixTarget::Read(..)
-                    if target.is_some_and(|target| is_earlier_read(operation, target)) =>
-                {
-                    AnswerRole::EarlierRead
-                }
-                _ if is_other(&operation) => AnswerRole::Other,
-                FixTarget::Read(kind, _) if outcome.removes_the_problem() => {
-                    AnswerRole::CorrectRead(kind)
-                }
-                // These questions are about several operations.
-                FixTarget::Write(AnomalyKind::Broken(_), _) | FixTarget::Verdict(_) => {
-                    AnswerRole::Other
-                }
-                _ => AnswerRole::Target,
-            };
-            rerun.add_answer(
-                &self.played.run,
-                operation,
-                original.counterpart(operation),
-                role,
-            );
+    fn role_of(&self, operation: &RunOperation, outcome: FixOutcome) -> AnswerRole {
+        let target = self.target_operation();
+        let is_target = target.is_some_and(|target| target.op == operation.op);
+        match self.problem.target {
+            FixTarget::Read(..) if target.is_some_and(|it| is_earlier_read(operation, it)) => {
+                AnswerRole::EarlierRead
+            }
+            _ if !is_target && self.is_on_sole_key(operation) => AnswerRole::SameKey,
+            _ if !is_target => AnswerRole::Other,
+            FixTarget::Read(kind, _) if outcome.removes_the_problem() => {
+                AnswerRole::CorrectRead(kind)
+            }
+            FixTarget::Verdict(_) if outcome.removes_the_problem() => {
+                AnswerRole::CorrectRead(AnomalyKind::StaleRead)
+            }
+            // This question is about several operations.
+            FixTarget::Write(AnomalyKind::Broken(_), _) => AnswerRole::Other,
+            _ => AnswerRole::Target,
         }
-        rerun.add_further_errors(&failed);
+    }
+
+    /// Returns true if the question and its events are about no other key than that of `operation`.
+    fn is_on_sole_key(&self, operation: &RunOperation) -> bool {
+        let story = self.problem.story.iter();
+        let mut known = story.filter_map(|origin| self.operation(*origin));
+        operation.key == self.problem.key && known.all(|it| it.key == operation.key)
+    }
+
+    /// Adds how the promotions, the time without a primary and the waits of the script differ.
+    fn add_course(&self, rerun: &mut Rerun, original: &PlayedRun) {
+        rerun.add_other_promotion(&original.run, &self.played.run);
+        if let Some((before, after)) = original.vacancy().zip(self.played.vacancy()) {
+            rerun.add_vacancy(before, after);
+        }
+        let mut lines = laggard_support::distinct(self.played.vain_waits.iter().copied());
+        lines.retain(|line| !original.vain_waits.contains(line));
+        rerun.add_vain_waits(&lines);
     }
 
     /// If the problem is a write that overtook another, returns the read in which the client of
@@ -202,7 +243,7 @@ impl Judge<'_> {
     fn is_about_final_value(&self) -> bool {
         match self.problem.target {
             FixTarget::Write(kind, _) => is_loss(kind) || kind == AnomalyKind::CountedTwice,
-            FixTarget::Conflict(_) | FixTarget::OutdatedEntry => true,
+            FixTarget::Conflict(_) | FixTarget::OutdatedEntry | FixTarget::OutdatedCopy => true,
             _ => false,
         }
     }
@@ -220,20 +261,13 @@ impl Judge<'_> {
         Some(answer)
     }
 
-    /// Returns the first read that finds other values than in the `original`, unless the
-    /// `final_value` says the same.
-    fn first_changed_read(
-        &self,
-        original: &PlayedRun,
-        final_value: Option<&ClientAnswer>,
-    ) -> Option<&RunOperation> {
+    /// Returns the successful reads whose answers can show the effect of the change.
+    fn telling_reads(&self) -> impl Iterator<Item = &RunOperation> + Clone {
         self.played
             .operations
             .values()
             .filter(|it| it.act.is_read() && has_succeeded(it))
             .filter(|read| read.key == self.problem.key || !self.is_about_final_value())
-            .find(|read| !has_same_answer(read, original))
-            .filter(|read| final_value != Some(&ClientAnswer::of(read)))
     }
 
     /// Returns the operations that fail in this run, but succeeded in the `original`.
@@ -251,6 +285,15 @@ fn is_earlier_read(read: &RunOperation, target: &RunOperation) -> bool {
     read.act.is_read()
         && read.op < target.op
         && (read.client, read.key) == (target.client, target.key)
+}
+
+/// Returns true if `operation` is a write of one of the values in `answer`.
+fn is_value_of(answer: Option<&ClientAnswer>, operation: &RunOperation) -> bool {
+    matches!((answer, &*operation.act), (Some(ClientAnswer::Values(values)), KeyOperation::Write { value, .. }) if values.contains(value))
+}
+
+fn is_among(operations: &[&RunOperation], wanted: &RunOperation) -> bool {
+    operations.iter().any(|operation| operation.op == wanted.op)
 }
 
 fn has_same_answer(operation: &RunOperation, original: &PlayedRun) -> bool {

@@ -16,6 +16,7 @@ use crate::{
         timers::FAILOVER_TIME,
     },
     rerun::{ClientAnswer, anomaly_count},
+    subject::troubled_keys,
 };
 
 /// Settled replicas may need this long to learn that their last write is committed, and to show it.
@@ -27,7 +28,8 @@ impl Judge<'_> {
     pub(super) fn remains_in(&self, recover: impl FnOnce() -> Probe) -> bool {
         match self.problem.target {
             FixTarget::OutdatedEntry => recover().damage().outdated.contains(&self.problem.key),
-            FixTarget::Read(AnomalyKind::StaleRead, _) | FixTarget::StaleReplica(..) => {
+            FixTarget::OutdatedCopy => self.is_copy_outdated(&recover()),
+            FixTarget::Read(AnomalyKind::StaleRead, _) => {
                 let reads = self.perform_final_reads(&mut recover());
                 reads.iter().any(|read| self.misses_a_write(read))
             }
@@ -82,6 +84,15 @@ impl Judge<'_> {
         let mut answers: Vec<_> = served.map(ClientAnswer::of).collect();
         answers.dedup();
         answers
+    }
+
+    /// Returns true if the problem's replica is running, and is behind or differs from its primary.
+    fn is_copy_outdated(&self, probe: &Probe) -> bool {
+        let Problem { node, key, .. } = *self.problem;
+        let simulation = probe.run.simulation();
+        let is_running = |owner| owner == node && simulation.status(node) == NodeStatus::Up;
+        simulation.owners(key).any(is_running)
+            && troubled_keys(&probe.run, node).any(|troubled| troubled == key)
     }
 
     /// Returns true if the ledger lists a required write as lost or stranded.

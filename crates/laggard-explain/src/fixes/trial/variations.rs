@@ -53,11 +53,13 @@ pub(super) struct Variations {
 
 impl Variations {
     /// Plans the runs for `preset`. Each of the `exposed` replicas is the slowest in one of them.
+    /// No run is needed if some bad luck is already `known`.
     pub(super) fn new(
         baseline: &Baseline,
         fix: &Fix,
         preset: &ChangedPreset,
         exposed: &[NodeId],
+        known: Option<BadLuck>,
     ) -> Self {
         let mut untried = VecDeque::new();
         let mut jittered = None;
@@ -99,7 +101,7 @@ impl Variations {
                 ..SeedTally::default()
             },
             jittered,
-            condition: fix.entry.is_fixed_wait.then_some(BadLuck::WaitTooShort),
+            condition: known,
             uncompared: Vec::new(),
             has_failed_with_a_seed: false,
         }

@@ -1,0 +1,177 @@
+//! A result hides nothing: it tells or counts whatever differs for the clients between the run and
+//! a run with the options of the fix. No two fixes have the same options.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use laggard_explain::{
+    diagnosis::DiagnosisSubject,
+    fixes::{FixSearch, TestedFix},
+    rerun::{OperationChange, Vacancy},
+};
+use laggard_preset::WithChanges as _;
+use laggard_run::{
+    Player, Progress, Timeline,
+    check::run_history::{OperationOrigin, RunOperation},
+};
+use laggard_sim::{OperationOutcome, data::Value, scenario::Scenario};
+use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
+
+/// A finished run, and its time without a primary as it was seen after each single step.
+struct Watched {
+    run: Timeline,
+    vacancy: Vacancy,
+}
+
+/// All that a client learns from an answer.
+#[derive(PartialEq)]
+enum Learnt {
+    Written,
+    Read(Vec<Value>),
+    Timeout,
+    Error { is_refusal: bool },
+    Nothing,
+}
+
+fn watch(preset: Scenario) -> Watched {
+    let seed = preset.seed;
+    let mut run = Timeline::new(Arc::new(preset), seed);
+    let mut player = Player::of_script(&run);
+    let mut vacancy = Vacancy::default();
+    loop {
+        let progress = player.make_move(&mut run);
+        let now = run.position().time;
+        if run.simulation().primaries().next().is_none() {
+            vacancy.open_since.get_or_insert(now);
+        } else if let Some(since) = vacancy.open_since.take() {
+            vacancy.total = vacancy.total + now.since(since);
+        }
+        if matches!(progress, Progress::Ended | Progress::Halted(_)) {
+            return Watched { run, vacancy };
+        }
+    }
+}
+
+fn learnt_from(operation: &RunOperation) -> Learnt {
+    match &operation.answer {
+        None => Learnt::Nothing,
+        Some(OperationOutcome::Found(found)) => {
+            let all = found.versions().iter().map(|version| version.value.clone());
+            let mut values: Vec<Value> = all.filter(|value| !value.is_tombstone()).collect();
+            values.sort();
+            Learnt::Read(values)
+        }
+        Some(outcome) if outcome.is_ok() => Learnt::Written,
+        Some(OperationOutcome::TimedOut { .. }) => Learnt::Timeout,
+        Some(outcome) => Learnt::Error {
+            is_refusal: outcome.last_answer().is_refusal(),
+        },
+    }
+}
+
+/// Returns how the answer to each operation differs in the `changed` run, if it does.
+fn changed_answers(
+    original: &Timeline,
+    changed: &Timeline,
+) -> BTreeMap<OperationOrigin, OperationChange> {
+    let is_success = |it: &Learnt| matches!(it, Learnt::Written | Learnt::Read(_));
+    let change = |operation: &RunOperation| {
+        let before = learnt_from(operation);
+        let after = changed.history().counterpart(operation).map(learnt_from);
+        let change = match after {
+            None => OperationChange::Unsent,
+            Some(after) if after == before => return None,
+            Some(after) => match (is_success(&before), is_success(&after)) {
+                (true, false) => OperationChange::Fails,
+                (false, true) => OperationChange::Succeeds,
+                _ => OperationChange::OtherAnswer,
+            },
+        };
+        Some((operation.origin, change))
+    };
+    original
+        .history()
+        .operations
+        .iter()
+        .filter_map(change)
+        .collect()
+}
+
+/// Returns the number of operations that the result only counts.
+fn check_operations(
+    original: &Watched,
+    changed: &Watched,
+    tested: &TestedFix,
+    text: &str,
+) -> usize {
+    let mut untold = changed_answers(&original.run, &changed.run);
+    for told in tested.rerun.answers() {
+        untold.remove(&told.origin);
+    }
+    let mut expected = BTreeMap::new();
+    for change in untold.values() {
+        *expected.entry(*change).or_insert(0) += 1;
+    }
+    let mut counted = tested.rerun.counted().clone();
+    counted.remove(&OperationChange::Moves);
+    assert_eq!(counted, expected, "{:?}\n{text}", tested.fix.change.set);
+    untold.len()
+}
+
+/// Returns true if the result states a time without a primary.
+fn check_vacancy(original: &Watched, changed: &Watched, tested: &TestedFix, text: &str) -> bool {
+    let settings = original.run.simulation().settings();
+    let has_one_primary =
+        settings.sql().is_some() || (settings.primary().is_some() && settings.regions().is_none());
+    let differs = has_one_primary && changed.vacancy.differs_from(original.vacancy);
+    assert_eq!(
+        tested.rerun.vacancies(),
+        differs.then_some([original.vacancy, changed.vacancy]),
+        "{:?}\n{text}",
+        tested.fix.change.set
+    );
+    differs
+}
+
+#[test]
+fn each_fix_has_options_of_its_own_and_a_result_that_hides_nothing() {
+    let mut counted = 0;
+    let mut vacancies = 0;
+    for seed in seeds(runs(16, 2_000)) {
+        let mut text = random_preset(seed);
+        if seed % 8 == 0 {
+            text += "workload: {rate: 2/s, reads: 70%, stop: 8s}\n";
+        }
+        let preset = scenario(&text);
+        let original = watch(preset.clone());
+        let Some(subject) = DiagnosisSubject::worst(&original.run) else {
+            continue;
+        };
+        let mut asked = original.run.copy(None);
+        if let DiagnosisSubject::Anomaly(anomaly) = &subject {
+            asked.seek(anomaly.position);
+        }
+        let mut search = FixSearch::new(&asked, &subject);
+        // Equal options are most likely among all changes, but trying those takes long.
+        if seed % 4 == 0 {
+            search.try_everything();
+        }
+        let report = search.finish();
+
+        let mut known = BTreeSet::new();
+        for tested in report.named.iter().chain(&report.others) {
+            let options = &tested.fix.change.set;
+            assert!(
+                known.insert(BTreeSet::from_iter(options)),
+                "two fixes have {options:?}\n{text}"
+            );
+            let changed = watch(preset.with_changes(options).expect(&text));
+            counted += check_operations(&original, &changed, tested, &text);
+            vacancies += usize::from(check_vacancy(&original, &changed, tested, &text));
+        }
+    }
+    expect_at_least(counted, 500, "operations that are only counted");
+    expect_at_least(vacancies, 10, "other times without a primary");
+}

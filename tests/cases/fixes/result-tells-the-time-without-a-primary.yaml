@@ -1,0 +1,24 @@
+# No commit waits with the fix. The write survives because nobody is promoted until db2 returns.
+# why:
+# says: There is no primary for
+# says: waits in vain
+# says: still reads "open", at
+title: A fix that works by leaving the cluster without a primary says so
+system: postgres
+cluster:
+  replicas: [db1, db2]
+  replication: {postgres: {failover: patroni, patroni: {use_pg_rewind: true, etcd: everywhere}}}
+network: {latency: 1ms}
+clients: [ann]
+data: {invoice: open}
+script:
+  - {crash: db1, after: 2s}
+  - until: {primary: db2}
+  - {write: {at: db2, key: invoice, value: paid}, after: 4s}
+  - {crash: db2, after: 20s}
+  - {restart: db1, after: 5s}
+  - until: {primary: db1}
+  - {read: {at: db1, key: invoice}, after: 3s}
+  - {restart: db2, after: 10s}
+  - pause: 1min
+expect: [{lost_writes: 1}]
