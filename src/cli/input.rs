@@ -394,7 +394,7 @@ fn apply_with(
 
 /// Parses the value of `option` as a time since the start of the run.
 pub(super) fn parse_time(text: &str, option: &'static str) -> CliResult<SimTime> {
-    let nanos = units::parse_duration(text).map_err(|source| ArgumentError::InvalidTime {
+    let nanos = units::parse_time(text).map_err(|source| ArgumentError::InvalidTime {
         option,
         text: text.to_owned(),
         source,

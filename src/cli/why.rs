@@ -198,10 +198,11 @@ impl WhyArgs {
         let mut timeline = report.timeline;
         if let Some(at) = at {
             let end = timeline.position().time;
-            if at > end {
+            // An explanation may give the time of an arrival that follows the end of the run.
+            if at > end && (is_cut_off || timeline.simulation().settled()) {
                 return Err(WhyError::AfterEnd { at, end }.into());
             }
-            timeline.seek_time(at);
+            timeline.seek_printed_time(at);
         }
         let cut_off = (is_cut_off && at.is_none()).then(|| timeline.position().time);
         Ok((timeline, cut_off))

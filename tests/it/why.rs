@@ -14,6 +14,7 @@ mod retries;
 mod routing;
 mod sql;
 pub(crate) mod support;
+mod times;
 mod whole_run;
 mod writes;
 

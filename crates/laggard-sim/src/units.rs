@@ -15,7 +15,7 @@ mod spelling;
 use decimal::UnitScale;
 pub use duration::{
     parse_duration, parse_duration_or_off, parse_duration_or_unlimited, parse_signed_duration,
-    parse_size, write_duration, write_signed_duration,
+    parse_size, parse_time, write_duration, write_signed_duration,
 };
 use error::QuantityKind;
 pub use error::UnitError;

@@ -165,6 +165,12 @@ impl Timeline {
         let _halt = self.seek_time_within(time, &mut unlimited_steps);
     }
 
+    /// Works like [`Self::seek_time`], but also passes the events whose time is printed as `time`.
+    pub fn seek_printed_time(&mut self, time: SimTime) {
+        self.seek_time(time);
+        while self.step_within(time.last_printed_alike()) == Ok(true) {}
+    }
+
     /// Moves towards `time` and subtracts the steps that this takes from `steps`. Returns true once
     /// it is there.
     ///

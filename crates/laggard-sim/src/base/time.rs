@@ -160,6 +160,23 @@ impl SimTime {
     pub fn since(self, earlier: Self) -> SimDuration {
         SimDuration(self.0.saturating_sub(earlier.0))
     }
+
+    /// Returns the last time that is printed like this one, because printing drops digits. A time
+    /// that has such digits itself is returned unchanged.
+    #[must_use]
+    pub fn last_printed_alike(self) -> Self {
+        let millisecond = SimDuration::millis(1).as_nanos();
+        let unit = if self.0 < millisecond {
+            SimDuration::micros(1).as_nanos()
+        } else {
+            millisecond
+        };
+        if self.0.is_multiple_of(unit) {
+            Self(self.0.saturating_add(unit - 1))
+        } else {
+            self
+        }
+    }
 }
 
 impl ops::Add<SimDuration> for SimTime {

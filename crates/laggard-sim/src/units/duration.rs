@@ -46,6 +46,27 @@ pub fn parse_duration(text: &str) -> Result<u64, UnitError> {
         .to_integer(UNITS, u64::MAX, "213503d", "1ns")
 }
 
+/// As [`parse_duration`], but also accepts several units, as a time is printed: `2 min 19.036 s`.
+///
+/// # Errors
+/// Fails if one of the parts is no valid duration.
+pub fn parse_time(text: &str) -> Result<u64, UnitError> {
+    let mut parts = text
+        .trim()
+        .match_indices(' ')
+        .map(|(index, _)| text.trim().split_at(index));
+    let split = parts.find(|(first, rest)| {
+        first.ends_with(char::is_alphabetic)
+            && rest
+                .trim_start()
+                .starts_with(|next: char| next.is_ascii_digit())
+    });
+    match split {
+        Some((first, rest)) => Ok(parse_duration(first)?.saturating_add(parse_time(rest)?)),
+        None => parse_duration(text),
+    }
+}
+
 /// As [`parse_duration`], but returns `None` for `off`.
 ///
 /// # Errors
