@@ -155,9 +155,12 @@ impl Captions<'_> {
             format!("{whose} read at {replica} missed a version that {client} had {verb}.")
         } else if let Some(text) = self.order_text(anomaly, &replica) {
             text
-        } else {
+        } else if anomaly.dependency.is_some() {
             let whose = mid_sentence(&whose);
             format!("{replica} showed {whose} write without a write that came before it.")
+        } else {
+            let whose = mid_sentence(&whose);
+            format!("{replica} showed {whose} earlier write in place of a later one.")
         };
         let rest = format!("This breaks \"{}\".", guarantee_text(guarantee));
         let witness = anomaly.op.or(self.write_of(anomaly).map(|write| write.op));
