@@ -95,7 +95,7 @@ pub struct Cause {
     pub rule: Option<&'static str>,
     /// The command of the only listed fault, if a rerun without it has the problem too.
     pub incidental_fault: Option<LoggedCommand>,
-    /// True if no line has a decisive step, and not every step was tried.
+    /// True if not every step was tried, so that a decisive one may be missing.
     pub has_untried_steps: bool,
     /// The rows of the table of fixes that are worth a trial. They are guesses, and never printed.
     pub kinds: Vec<CauseKind>,
@@ -244,14 +244,17 @@ impl Cause {
         line::brief_texts(self.key_in_question, &self.lines)
     }
 
-    /// Explains the mark of the decisive steps, which all have the same outcome.
+    /// Explains the mark of the decisive steps. If their reruns differ, it says only what they share.
     pub fn decisive_note(&self) -> Option<String> {
-        let mut steps = self.lines.iter().filter_map(CauseLine::decisive_step);
-        let outcome = steps.next()?.outcome_text();
-        let which = if steps.next().is_some() {
-            "any one of these steps"
-        } else {
-            "this step"
+        let steps = self.lines.iter().filter_map(CauseLine::decisive_step);
+        let outcomes: Vec<&str> = steps.map(DecisiveStep::outcome_text).collect();
+        let (which, outcome) = match outcomes[..] {
+            [] => return None,
+            [only] => ("this step", only),
+            [first, ..] if outcomes.iter().all(|it| *it == first) => {
+                ("any one of these steps", first)
+            }
+            _ => ("any one of these steps", "this would not have happened"),
         };
         Some(format!("* Without {which}, {outcome}."))
     }

@@ -21,8 +21,6 @@ const MAX_STEPS: usize = 150_000;
 const SLICE: usize = 500;
 /// A rerun outlasts the problem by at least this time, because the problem may come later there.
 const MARGIN: SimDuration = SimDuration::secs(60);
-/// A cause names at most this many steps.
-const MAX_NAMED: usize = 3;
 
 /// A command without which a rerun lacked the problem. Only a rerun can create one.
 #[derive(Debug, Clone, PartialEq)]
@@ -35,15 +33,18 @@ pub struct DecisiveStep {
 /// What the reruns have shown.
 #[derive(Debug, Default)]
 pub(super) struct Reruns {
-    /// Some steps that each decide the problem alone.
+    /// The steps that each decide the problem alone.
     pub(super) decisive: Vec<DecisiveStep>,
     /// Commands that bring the problem about together, or that only complete it or reveal it.
     pub(super) contributing: Vec<LoggedCommand>,
     /// The commands without which a rerun had the problem too, if no step and no set of steps decides.
     pub(super) incidental: Vec<LoggedCommand>,
-    /// True if no decisive step was found, and not all steps could be tried.
+    /// True if not all steps could be tried.
     pub(super) is_incomplete: bool,
 }
+
+/// How a rerun avoids the problem, as data and in words.
+type Avoidance = (RerunOutcome, String);
 
 /// A rerun would take too long, or cannot repeat the other commands.
 struct Untried;
@@ -102,16 +103,14 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
             break;
         }
         match experiment.play_without(&[*suspect]) {
-            Ok(Some(outcome)) if !symptom.is_ended_by(outcome) => {
-                if outcome != RerunOutcome::WitnessFails && contributing.is_empty() {
-                    contributing.push(command.clone());
-                }
+            Ok(Some((outcome, outcome_text))) if symptom.is_ended_by(outcome) => {
+                decisive.push(DecisiveStep {
+                    command: command.clone(),
+                    outcome,
+                    outcome_text,
+                });
             }
-            Ok(Some(outcome)) => decisive.push(DecisiveStep {
-                command: command.clone(),
-                outcome,
-                outcome_text: symptom.outcome_text(outcome),
-            }),
+            Ok(Some(_)) => contributing.push(command.clone()),
             Ok(None) => incidental.push(command.clone()),
             Err(Untried) => is_incomplete = true,
         }
@@ -120,41 +119,26 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
     // A repair only brings to light what another step has caused.
     let is_repair = |step: &DecisiveStep| matches!(step.command.command, Command::Repair(_));
     if !decisive.iter().all(is_repair) {
-        let last_repair = decisive.iter().find(|step| is_repair(step));
-        contributing.extend(last_repair.map(|step| step.command.clone()));
-        decisive.retain(|step| !is_repair(step));
+        let repairs = decisive.extract_if(.., |step| is_repair(step));
+        contributing.extend(repairs.map(|step| step.command));
     }
-    keep_most_telling(&mut decisive);
     if !decisive.is_empty() || is_incomplete {
         incidental.clear();
-    } else if all.len() > 1
-        && matches!(
-            experiment.play_without(&all),
-            Ok(Some(RerunOutcome::Prevented))
-        )
-    {
+    } else if all.len() > 1 && matches!(experiment.is_prevented_without(&all), Ok(true)) {
         let needed = experiment.find_joint_cause(all).unwrap_or_default();
-        let named = needed.iter().take(MAX_NAMED);
-        contributing.extend(named.map(|suspect| timeline.log()[suspect.start].clone()));
+        for suspect in needed {
+            let command = &timeline.log()[suspect.start];
+            if !contributing.contains(command) {
+                contributing.push(command.clone());
+            }
+        }
         incidental.clear();
     }
     Reruns {
-        is_incomplete: is_incomplete && decisive.is_empty(),
         decisive,
         contributing,
         incidental,
-    }
-}
-
-/// Reduces `decisive` to the steps that a cause names, which are at most [`MAX_NAMED`].
-fn keep_most_telling(decisive: &mut Vec<DecisiveStep>) {
-    // A step without which an operation fails has only made the problem possible.
-    decisive.sort_by_key(|step| (step.outcome, step.position()));
-    let preventing = decisive.partition_point(|step| step.outcome == RerunOutcome::Prevented);
-    decisive.truncate(preventing.max(1));
-    if preventing > MAX_NAMED {
-        // The first steps prepare the problem, and the last one sets the problem off.
-        decisive.drain(MAX_NAMED - 1..preventing - 1);
+        is_incomplete,
     }
 }
 
@@ -168,16 +152,21 @@ impl Experiment<'_> {
             if fewer.len() <= 1 {
                 continue;
             }
-            if self.play_without(&fewer)? == Some(RerunOutcome::Prevented) {
+            if self.is_prevented_without(&fewer)? {
                 omitted = fewer;
             }
         }
         Ok(omitted)
     }
 
+    fn is_prevented_without(&mut self, omitted: &[Suspect]) -> Result<bool, Untried> {
+        let avoidance = self.play_without(omitted)?;
+        Ok(matches!(avoidance, Some((RerunOutcome::Prevented, _))))
+    }
+
     /// Plays the run without the `omitted` suspects, which are sorted with the latest first.
     /// Returns how that avoids the problem, or `None` if the problem still occurs.
-    fn play_without(&mut self, omitted: &[Suspect]) -> Result<Option<RerunOutcome>, Untried> {
+    fn play_without(&mut self, omitted: &[Suspect]) -> Result<Option<Avoidance>, Untried> {
         let symptom = self.symptom;
         let original = symptom.timeline;
         let first = omitted.last().ok_or(Untried)?.start;
@@ -225,7 +214,7 @@ impl Experiment<'_> {
         &mut self,
         mut run: Timeline,
         end: SimTime,
-    ) -> Result<Option<RerunOutcome>, Untried> {
+    ) -> Result<Option<Avoidance>, Untried> {
         let symptom = self.symptom;
         self.advance(&mut run, end)?;
         if !symptom.is_state() {
@@ -239,7 +228,8 @@ impl Experiment<'_> {
         if !symptom.can_judge(&run) {
             return Err(Untried);
         }
-        Ok(symptom.outcome_in(&run))
+        let outcome = symptom.outcome_in(&run);
+        Ok(outcome.map(|outcome| (outcome, symptom.outcome_text(outcome))))
     }
 
     fn fork_before(&mut self, logged: &LoggedCommand) -> Result<Timeline, Untried> {

@@ -153,7 +153,7 @@ impl<'a> Symptom<'a> {
         let witness = self.name(self.witness);
         match (outcome, self.subject) {
             (RerunOutcome::Partial, _) => {
-                format!("{witness} would have survived, though not at every replica")
+                format!("{witness} would have survived at some replicas")
             }
             (RerunOutcome::WitnessFails, _) => {
                 format!("{witness} would not have been acknowledged")

@@ -6,7 +6,7 @@ mod story;
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::{
-    cause::{Event, LineBasis, Observation},
+    cause::{CauseLine, DecisiveStep, Event, LineBasis, Observation},
     diagnosis::DiagnosisSubject,
 };
 use laggard_run::{
@@ -40,7 +40,7 @@ const LAWS: [(&str, Law); 4] = [
         check_dated_lines,
     ),
     (
-        "a step is shown if and only if the anomaly is gone without one",
+        "the anomaly is gone without each marked step, and each step without which it is gone is shown",
         check_decisive_steps,
     ),
     (
@@ -154,7 +154,7 @@ fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
         );
     }
     seen.with_step += u32::from(has_step);
-    if has_step || cause.has_untried_steps {
+    if cause.has_untried_steps {
         return Ok(());
     }
     let earlier = run
@@ -162,6 +162,13 @@ fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
         .iter()
         .filter(|logged| logged.position.step < anomaly.position.step);
     for logged in earlier.filter(|logged| is_fault_or_order(run, logged)) {
+        if cause
+            .lines
+            .iter()
+            .any(|line| shows_step(line, logged, has_step))
+        {
+            continue;
+        }
         prop_assert!(
             recurs_without(run, anomaly, logged),
             "{logged:?} {:#?}",
@@ -170,6 +177,21 @@ fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
         seen.without_step += 1;
     }
     Ok(())
+}
+
+/// Returns true if `line` marks `logged`, or an equal command of the same instant. A repair needs no
+/// mark if the cause `has_step` with one.
+fn shows_step(line: &CauseLine, logged: &LoggedCommand, has_step: bool) -> bool {
+    match line.decisive_step().map(DecisiveStep::command) {
+        Some(marked) => {
+            (&marked.command, marked.position.time) == (&logged.command, logged.position.time)
+        }
+        None => {
+            has_step
+                && matches!(logged.command, Command::Repair(_))
+                && line.position().time == logged.position.time
+        }
+    }
 }
 
 /// Returns the first anomaly of each kind, and the worst problem.
