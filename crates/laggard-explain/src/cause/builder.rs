@@ -417,6 +417,15 @@ impl<'a> CauseBuilder<'a> {
         if selected.is_none() || replies.len() != usize::from(operation.required) {
             replies.clear();
         }
+        if selected.is_some()
+            && let Some(primary) = node_of(&accepted.kind)
+        {
+            let confirming = self.observe(answer.position, |then| {
+                then.settings().sql()?;
+                Some(then.acknowledgements(primary, version.id))
+            });
+            replies.extend(confirming.into_iter().flatten());
+        }
         Some((answer, Observation::Acknowledged(wait, replies)))
     }
 }

@@ -290,8 +290,22 @@ fn is_acknowledged(run: &Timeline, event: &Event, wait: SimDuration, nodes: &[No
     find_operation(run, time, |write| write.op == *op).is_some_and(|write| {
         write.answer == Some(OperationOutcome::Written(version.id))
             && write.returned.is_some_and(|end| end.time() == time)
-            && nodes.iter().all(|node| write.answered.contains(node))
+            && nodes
+                .iter()
+                .all(|node| write.answered.contains(node) || has_confirmed(run, &write, *node))
     })
+}
+
+/// Returns true if the primary had a confirmation of `write` from `standby` when it answered.
+fn has_confirmed(run: &Timeline, write: &RunOperation, standby: NodeId) -> bool {
+    let mut then = run.copy(None);
+    then.seek(write.returned.expect("an answer").position);
+    let (Some(primary), Some(id)) = (write.coordinator, write.write()) else {
+        return false;
+    };
+    then.simulation()
+        .acknowledgements(primary, id)
+        .contains(&standby)
 }
 
 /// Returns true if the fault of `event` first ceased to hold after `duration`.
