@@ -188,10 +188,7 @@ impl Cause {
             return None;
         }
         let mut cause = Self::find(timeline, subject, depth)?;
-        // The question about a violation has the name of the guarantee.
-        if let Some(question) = read.and_then(|read| read_question(timeline, read))
-            && !matches!(subject, DiagnosisSubject::Violation(_))
-        {
+        if let Some(question) = read.and_then(|read| read_question(timeline, read)) {
             cause.question = question.text;
             cause.key_in_question = question.key;
         }

@@ -3,7 +3,10 @@
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{
     Timeline,
-    check::{AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject},
+    check::{
+        AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject,
+        run_history::RunOperation,
+    },
 };
 use laggard_sim::{KeyId, OperationId, RunPosition, action::HistoryModel};
 use laggard_support::{distinct, text::pluralize};
@@ -37,9 +40,15 @@ impl PartialEq for Violation {
 impl Violation {
     /// Returns the weakest guarantee that is broken without an anomaly.
     pub(crate) fn weakest(run: &Timeline) -> Option<Self> {
+        // A key that is not atomic is not linearizable either, and the summary of a run says that.
         let verdict = verdicts(run)
             .into_iter()
-            .find(|verdict| is_violated(verdict) && verdict.first_anomaly.is_none())?;
+            .filter(|verdict| is_violated(verdict) && verdict.first_anomaly.is_none())
+            .min_by_key(|verdict| match verdict.subject {
+                VerdictSubject::Convergence => 2,
+                VerdictSubject::Atomicity(_) => 1,
+                _ => 0,
+            })?;
         Some(Self::new(run, verdict))
     }
 
@@ -76,6 +85,15 @@ impl Violation {
             return None;
         }
         Self::weakest(run).filter(|violation| !violation.is_divergence())
+    }
+
+    /// Returns the read of the proof that got its value last.
+    pub(crate) fn last_read<'a>(&self, run: &'a Timeline) -> Option<&'a RunOperation> {
+        let operations = self.operations.iter();
+        operations
+            .filter_map(|op| run.history().operation(*op))
+            .filter(|operation| operation.found().is_some())
+            .max_by_key(|read| read.returned.map(|end| end.position))
     }
 
     /// Returns true if the replicas never converge.

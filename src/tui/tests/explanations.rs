@@ -214,9 +214,9 @@ fn a_lost_write_is_explained_however_fast_the_keys_come() {
 
 #[test]
 fn without_an_anomaly_the_selected_replica_is_explained() {
-    favorite_color("w| 3e").assert_shows(&["Why is tokyo behind?", "tokyo will store  green v2"]);
+    favorite_color("w| 3e").assert_shows(&["Why does tokyo lack", "tokyo will store  green v2"]);
     favorite_color("2pw|3w e").assert_shows(&[
-        "Why do the replicas disagree?",
+        "Why do the replicas disagree about",
         "Last-write-wins keeps the later timestamp.",
     ]);
     favorite_color(" 2e").assert_shows(&["Details of lima", "fresh"]);
@@ -238,11 +238,7 @@ fn a_broken_guarantee_is_explained_although_no_read_is_stale() {
     let mut driver = Driver::played(scenario(preset), "n");
     driver.wait_for_script();
     driver.keys("e");
-    driver.assert_shows(&[
-        "Why was linearizability violated?",
-        "Ben read  new v2",
-        "Cy read  old v1",
-    ]);
+    driver.assert_shows(&["Why did Cy read", "Ben read  new v2", "Cy read  old v1"]);
 }
 
 #[test]

@@ -64,7 +64,7 @@ fn a_read_that_goes_back_stops_the_clock_and_is_named() {
         assert_tells(&driver, &format!("{reads} This breaks \"{name}\"."));
         driver.keys("e");
         let lines = driver.snapshot().diagnosis.explanation.lines.join("\n");
-        assert!(lines.contains(name), "{lines}");
+        assert!(lines.to_lowercase().contains(name), "{lines}");
     }
 }
 

@@ -1,5 +1,5 @@
 # all changes: 1
-# says: Why was "writes follow reads" violated?
+# says: without an earlier write?
 # says: although it did not have photo = "cat" (v1).
 # says: c is STALE
 # says: This history is still linearizable, because

@@ -1,5 +1,5 @@
 # why: v1
-# says: why v1, at 1.00s Why is replica c behind?
+# says: why v1, at 1.00s Why does replica c lack
 title: The explanation of a write names the replica that still misses it
 script:
   - isolate: c

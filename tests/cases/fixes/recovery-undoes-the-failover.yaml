@@ -1,7 +1,6 @@
 # A way to recover says what it undoes.
 # why:
 # says: The failover to db2 is undone
-# never says: Why is db2 behind
 title: The old primary returns
 system: postgres
 network: {latency: 1ms}

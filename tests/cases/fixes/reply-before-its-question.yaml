@@ -1,4 +1,4 @@
-# says: Why was "monotonic writes" violated?
+# says: without an earlier write?
 # says: At 600 ms: Replica c stored question
 # says: c is STALE
 # says: --set 'every_client.guarantees=[monotonic_writes]'

@@ -10,11 +10,7 @@ use super::{
     absence::Absence, builder::CauseBuilder, kind::CauseKind, line::Role, observation::Observation,
     rule, words::Write,
 };
-use crate::{
-    answers::has_succeeded,
-    lagging_replica::lagging_replica,
-    sentences::{WriteKind, guarantee_text},
-};
+use crate::{answers::has_succeeded, lagging_replica::lagging_replica, sentences::in_prose};
 
 impl<'a> CauseBuilder<'a> {
     /// Selects the events of `anomaly`, as far as the run remembers them.
@@ -226,9 +222,16 @@ impl<'a> CauseBuilder<'a> {
         shown: &Write<'_>,
     ) {
         let words = self.words;
+        let replica = in_prose(&words.replica(anomaly.node));
         let Some((key, earlier)) = anomaly.dependency else {
+            self.question = words.write_question(shown, |noun| {
+                format!("Why did {replica} show {noun} in place of a later write?")
+            });
             return self.show_reversed_writes(anomaly, shown);
         };
+        self.question = words.write_question(shown, |noun| {
+            format!("Why did {replica} show {noun} without an earlier write?")
+        });
         let Some(write) = words.write(key, earlier) else {
             return self.show_detection(anomaly);
         };
@@ -256,16 +259,9 @@ impl<'a> CauseBuilder<'a> {
     }
 
     fn show_lost_write(&mut self, anomaly: &Anomaly, write: Write<'a>) {
-        let owner = self.words.owner(write.operation);
-        let question = match write.words.kind {
-            _ if write.coordinator.is_none() => {
-                format!("Why was the initial value {} lost?", write.words.in_full())
-            }
-            WriteKind::Value => format!("Why was {owner} write of {} lost?", write.words.in_full()),
-            WriteKind::Deletion => format!("Why was {owner} deletion lost?"),
-            WriteKind::Update => format!("Why was {owner} update lost?"),
-        };
-        self.question = self.words.write_question(question, &write);
+        self.question = self
+            .words
+            .write_question(&write, |noun| format!("Why was {noun} lost?"));
         self.show_loss(&write, anomaly.position, Role::Trouble);
         self.write = Some(write);
     }
@@ -339,8 +335,12 @@ impl<'a> CauseBuilder<'a> {
         let (Some(one), Some(other)) = (first.coordinator, second.coordinator) else {
             return self.show_detection(anomaly);
         };
-        let names = self.words.replicas(&[one, other]);
-        self.question = format!("Why did both {names} accept writes?").into();
+        let words = self.words;
+        let [one, other] = [one, other].map(|node| in_prose(&words.replica(node)));
+        let role = words.leader_role();
+        self.question = words.write_question(second, |noun| {
+            format!("Why did {other} accept {noun} while {one} was {role} too?")
+        });
     }
 
     fn show_double_count(&mut self, anomaly: &Anomaly, operation: &RunOperation) {
@@ -383,8 +383,11 @@ impl<'a> CauseBuilder<'a> {
 fn general_question_and_kind(kind: AnomalyKind) -> (String, CauseKind) {
     match kind {
         AnomalyKind::StaleRead => ("Why was the read stale?".into(), CauseKind::Lag),
-        AnomalyKind::Broken(guarantee) => (
-            format!("Why was \"{}\" violated?", guarantee_text(guarantee)),
+        AnomalyKind::Broken(guarantee) if guarantee.is_read_guarantee() => {
+            ("Why did the read miss a write?".into(), CauseKind::Lag)
+        }
+        AnomalyKind::Broken(_) => (
+            "Why was the write shown out of order?".into(),
             CauseKind::Lag,
         ),
         AnomalyKind::LostWrite => (
@@ -396,7 +399,7 @@ fn general_question_and_kind(kind: AnomalyKind) -> (String, CauseKind) {
             CauseKind::ReadModifyWrite,
         ),
         AnomalyKind::SplitBrain => (
-            "Why did a split brain occur?".into(),
+            "Why did two replicas accept writes?".into(),
             CauseKind::TwoPrimaries,
         ),
         AnomalyKind::CountedTwice => (

@@ -229,7 +229,7 @@ impl Experiment<'_> {
             return Err(Untried);
         }
         let outcome = symptom.outcome_in(&run);
-        Ok(outcome.map(|outcome| (outcome, symptom.outcome_text(outcome))))
+        Ok(outcome.map(|outcome| (outcome, symptom.outcome_text(outcome, &run))))
     }
 
     fn fork_before(&mut self, logged: &LoggedCommand) -> Result<Timeline, Untried> {

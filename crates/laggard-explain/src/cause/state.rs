@@ -85,12 +85,12 @@ impl<'a> CauseBuilder<'a> {
         };
         self.write = self.show_parting(node, words.timeline.position());
         self.replica = Some(node);
-        self.question = format!(
-            "Why does {} differ from {}?",
-            in_prose(&words.replica(node)),
-            in_prose(&words.replica(primary))
-        )
-        .into();
+        if let Some(write) = &self.write {
+            let pair = words.replicas_in_prose(&[node, primary]);
+            self.question = words.write_question(write, |noun| {
+                format!("Why do {pair} disagree about {noun}?")
+            });
+        }
         self.write.is_some()
     }
 
@@ -99,19 +99,15 @@ impl<'a> CauseBuilder<'a> {
         self.replica = Some(node);
         match problem {
             ReplicaProblem::Conflict(conflict) => {
-                self.question = "Why do the replicas disagree?".to_owned().into();
+                self.question = words.write_question(&conflict.loser, |noun| {
+                    format!("Why do the replicas disagree about {noun}?")
+                });
                 self.show_conflict(&conflict.winner, &conflict.loser);
             }
             ReplicaProblem::Behind(write) => {
                 let name = in_prose(&words.replica(node));
-                // A primary follows nobody, so it cannot be behind.
                 self.question =
-                    if words.simulation().is_primary(node) && !words.has_several_regions() {
-                        let text = format!("Why does {name} lack {}?", write.words.in_full());
-                        words.write_question(text, &write)
-                    } else {
-                        format!("Why is {name} behind?").into()
-                    };
+                    words.write_question(&write, |noun| format!("Why does {name} lack {noun}?"));
                 let absence = Absence {
                     write: &write,
                     node,
@@ -149,7 +145,7 @@ impl<'a> CauseBuilder<'a> {
     /// Shows the operations with which the checker has proved a violation.
     pub(super) fn show_violation(&mut self, violation: &Violation) {
         let words = self.words;
-        self.question = format!("Why was {} violated?", violation.name).into();
+        self.question = violation_question(words, violation);
         let history = words.timeline.history();
         for operation in violation
             .operations
@@ -217,5 +213,24 @@ impl<'a> CauseBuilder<'a> {
             self.show(Role::Context, rival);
             self.cite(rule::REVISIONS);
         }
+    }
+}
+
+/// Asks about the read that completes `violation`, or else about the last write of its proof.
+fn violation_question(words: RunWords<'_>, violation: &Violation) -> Question {
+    let read = violation.last_read(words.timeline);
+    if let Some(question) = read.and_then(|read| words.read_question(read)) {
+        return question;
+    }
+    let write = violation.operations.iter().rev().find_map(|op| {
+        let operation = words.timeline.history().operation(*op)?;
+        words.write(operation.key, operation.write()?)
+    });
+    match write {
+        Some(write) if violation.is_divergence() => words.write_question(&write, |noun| {
+            format!("Why do the replicas disagree about {noun}?")
+        }),
+        Some(write) => words.write_question(&write, |noun| format!("What happened to {noun}?")),
+        None => format!("What happened to {}?", words.key_name(violation.key)).into(),
     }
 }

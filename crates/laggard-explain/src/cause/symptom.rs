@@ -17,7 +17,7 @@ use crate::{answers::has_succeeded, sentences::guarantee_text, subject::Diagnosi
 pub(super) struct Symptom<'a> {
     pub(super) timeline: &'a Timeline,
     pub(super) subject: &'a DiagnosisSubject,
-    /// The operation that revealed the anomaly.
+    /// The operation that revealed the anomaly or the violation.
     witness: Option<&'a RunOperation>,
     /// The write that is missed or lost.
     write: Option<&'a RunOperation>,
@@ -48,6 +48,7 @@ impl<'a> Symptom<'a> {
     ) -> Self {
         let witness = match subject {
             DiagnosisSubject::Anomaly(anomaly) => witness_of(timeline, anomaly),
+            DiagnosisSubject::Violation(violation) => violation.last_read(timeline),
             _ => None,
         };
         Self {
@@ -92,7 +93,9 @@ impl<'a> Symptom<'a> {
     /// other requests.
     pub(super) fn can_judge(&self, other: &Timeline) -> bool {
         let has_forgotten = other.history().operations.forgotten() > 0;
-        if has_forgotten && !self.is_state() && self.witness.is_none() {
+        let needs_history =
+            matches!(self.subject, DiagnosisSubject::Violation(_)) || self.witness.is_none();
+        if has_forgotten && !self.is_state() && needs_history {
             return false;
         }
         let mut operations = [self.witness, self.write].into_iter().flatten();
@@ -148,8 +151,8 @@ impl<'a> Symptom<'a> {
         }
     }
 
-    /// Returns the clause that says how a run with this `outcome` ends the problem.
-    pub(super) fn outcome_text(&self, outcome: RerunOutcome) -> String {
+    /// Returns the clause that says how the run `other`, which has this `outcome`, ends the problem.
+    pub(super) fn outcome_text(&self, outcome: RerunOutcome, other: &Timeline) -> String {
         let witness = self.name(self.witness);
         match (outcome, self.subject) {
             (RerunOutcome::Partial, _) => {
@@ -168,7 +171,9 @@ impl<'a> Symptom<'a> {
             _ if self.parted_primary().is_some() => "the two servers would agree".into(),
             (_, DiagnosisSubject::Replica(..)) => "the replica would not be behind".into(),
             (_, DiagnosisSubject::CacheEntry(..)) => "the cache would not be outdated".into(),
-            (_, DiagnosisSubject::Violation(_)) => "the guarantee would have held".into(),
+            (_, DiagnosisSubject::Violation(violation)) => self
+                .changed_answer_text(other)
+                .unwrap_or_else(|| format!("{} would have held", violation.name)),
             (_, DiagnosisSubject::Anomaly(anomaly)) => match anomaly.kind {
                 AnomalyKind::StaleRead => format!("{witness} would not have been stale"),
                 AnomalyKind::Broken(guarantee) => format!(
@@ -182,6 +187,16 @@ impl<'a> Symptom<'a> {
                 AnomalyKind::Unavailable => format!("{witness} would have succeeded"),
             },
         }
+    }
+
+    /// Says what the witness reads in `other`, unless that is the same as in the original.
+    fn changed_answer_text(&self, other: &Timeline) -> Option<String> {
+        let read = self.witness?;
+        let same = other.history().counterpart(read)?;
+        let words = RunWords::new(self.timeline, read.key);
+        let before = words.quoted_values(read.key, read.found()?);
+        let after = words.quoted_values(read.key, same.found()?);
+        (before != after).then(|| format!("{} would have read {after}", words.actor(read)))
     }
 
     /// Returns `Ann's read`. Only an initial value has no operation.

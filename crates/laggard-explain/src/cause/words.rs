@@ -13,7 +13,7 @@ use laggard_support::text::{clip, compact_value};
 
 use crate::sentences::{
     ConflictRule, RequestRouter, WriteKind, WriteWords, client_name, is_second_person, literal,
-    mid_sentence, name_list, possessive, replicas_in_prose, values_text,
+    mid_sentence, possessive, replicas_in_prose, values_text,
 };
 
 /// The maximum width of a value in a sentence, in columns.
@@ -207,11 +207,6 @@ impl<'a> RunWords<'a> {
         short_name(&self.simulation().replicas()[node.index()].name)
     }
 
-    /// Returns `a, b and c`, or the number of the replicas if there are more.
-    pub(super) fn replicas(self, nodes: &[NodeId]) -> String {
-        name_list(&self.replica_names(nodes))
-    }
-
     /// Returns `oslo and lima` or `replicas a and b`, with the whole names.
     pub(super) fn replicas_in_prose(self, nodes: &[NodeId]) -> String {
         let names = self.simulation().names();
@@ -225,10 +220,6 @@ impl<'a> RunWords<'a> {
             .map(|node| names.node(*node).to_owned())
             .collect();
         replicas_in_prose(&all)
-    }
-
-    fn replica_names(self, nodes: &[NodeId]) -> Vec<String> {
-        nodes.iter().map(|node| self.replica(*node)).collect()
     }
 
     /// Works like [`Self::held_text`], but quotes the values that are text.
@@ -348,8 +339,27 @@ impl<'a> RunWords<'a> {
         })
     }
 
-    /// Returns the question `text`, which names `write` [in full](WriteWords::in_full).
-    pub(super) fn write_question(self, text: String, write: &Write<'_>) -> Question {
+    /// Returns `Ann's write of color = "green"`, for the middle of a question.
+    fn full_noun(self, write: &Write<'_>) -> String {
+        let owner = self.owner(write.operation);
+        let WriteWords { kind, key, .. } = &write.words;
+        match kind {
+            _ if write.coordinator.is_none() => {
+                format!("the initial value {}", write.words.in_full())
+            }
+            WriteKind::Value => format!("{owner} write of {}", write.words.in_full()),
+            WriteKind::Deletion => format!("{owner} deletion of {key}"),
+            WriteKind::Update => format!("{owner} update of {key}"),
+        }
+    }
+
+    /// Returns the question that `ask` makes of the full noun for `write`.
+    pub(super) fn write_question(
+        self,
+        write: &Write<'_>,
+        ask: impl FnOnce(String) -> String,
+    ) -> Question {
+        let text = ask(self.full_noun(write));
         let key = if write.words.kind == WriteKind::Value {
             self.whole_key(write.version.key)
         } else {
@@ -371,7 +381,8 @@ impl<'a> RunWords<'a> {
         )
     }
 
-    fn actor(self, operation: &RunOperation) -> String {
+    /// Returns the client of `operation` for the middle of a sentence.
+    pub(super) fn actor(self, operation: &RunOperation) -> String {
         mid_sentence(&self.author(operation)).to_owned()
     }
 

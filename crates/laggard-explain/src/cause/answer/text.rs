@@ -284,7 +284,9 @@ impl Story<'_> {
             "had"
         };
         Some(match obstacle {
-            Obstacle::Lag if self.builder.replica.is_some() => format!("does not have {noun} yet"),
+            Obstacle::Lag if self.builder.replica.is_some() => {
+                "lags, and has not received that write yet".to_owned()
+            }
             Obstacle::Lag => format!("did not have {noun} yet"),
             Obstacle::RepliedEarlier => format!("answered before {noun} had arrived"),
             Obstacle::Withheld => {
