@@ -172,7 +172,7 @@ impl Cause {
                 })
             }
         };
-        Some(Self::new(builder, Some(subject), reruns))
+        Some(Self::new(builder, reruns))
     }
 
     /// Works like [`Self::find`], but if there is a `read`, asks about its answer and makes sure
@@ -217,7 +217,7 @@ impl Cause {
         builder.show_read_of_siblings([one, other]);
         builder.question =
             format!("Which writes of {} were concurrent?", words.key_name(key)).into();
-        Some(Self::new(builder, None, Reruns::default()))
+        Some(Self::new(builder, Reruns::default()))
     }
 
     /// Returns a cause without lines, whose answer only states `finding`.
@@ -291,12 +291,7 @@ impl Cause {
         sentences
     }
 
-    /// Without a `subject`, the cause is about concurrent writes that were all kept.
-    fn new(
-        mut builder: CauseBuilder<'_>,
-        subject: Option<&DiagnosisSubject>,
-        mut reruns: Reruns,
-    ) -> Self {
+    fn new(mut builder: CauseBuilder<'_>, mut reruns: Reruns) -> Self {
         let has_untried_steps = reruns.is_incomplete;
         let mut incidental = std::mem::take(&mut reruns.incidental);
         // Without the fault, an operation may fail or a model be violated for quite another reason.
@@ -304,7 +299,7 @@ impl Cause {
             incidental.clear();
         }
         let mut lines = builder.take_lines(reruns);
-        let answer = Answer::find(&builder, &lines, subject);
+        let answer = Answer::find(&builder, &lines);
         builder.rule.take_if(|cited| answer.covers_rule(cited));
         for line in &mut lines {
             line.shorten(builder.words.timeline, |fact, remark| {

@@ -150,7 +150,9 @@ impl<'a> ExplanationPanel<'a> {
         let cause = explanation.cause.as_ref();
         let paragraph = |text: &str| flow(&[self.styles.span(text, ColourRole::Text)], width);
         let mut lines = Vec::new();
-        if let Some(answer) = cause.map(|cause| &cause.answer) {
+        if let Some(answer) = cause.map(|cause| &cause.answer)
+            && !answer.sentences().is_empty()
+        {
             // Each sentence begins a row, unless that takes more rows.
             let mut sentences = answer.sentences();
             if omission == Omission::Settings {

@@ -1,9 +1,8 @@
 //! The short answer with which a cause begins. It is chosen after the lines, and refers only to
-//! their events and to settings. If no other form fits, it only states what has happened.
+//! their events and to settings. If no form fits, it is empty.
 
 mod form;
 mod obstacle;
-mod plain;
 mod precaution;
 mod select;
 mod setting;
@@ -16,14 +15,13 @@ pub use setting::CitedSetting;
 use laggard_run::check::CacheRace;
 
 use super::{CauseKind, Observation, builder::CauseBuilder, line::CauseLine, rule};
-use crate::subject::DiagnosisSubject;
 use select::Story;
 
 /// An answer of this many characters fills three lines of 80 columns.
 const MAX_LENGTH: usize = 210;
 
 /// Why the problem arose, in at most three lines.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Answer {
     write: Option<Fact>,
     form: AnswerForm,
@@ -49,6 +47,7 @@ impl Answer {
     }
 
     /// Returns the words for the form, then those for a precaution that did not help, and for each setting.
+    /// There are none if no form fits.
     pub fn sentences(&self) -> &[String] {
         &self.sentences
     }
@@ -96,20 +95,14 @@ impl Answer {
 
     pub(super) fn stating(finding: String) -> Self {
         Self {
-            write: None,
-            form: AnswerForm::Plain,
-            settings: Vec::new(),
             sentences: vec![finding],
+            ..Self::default()
         }
     }
 
-    pub(super) fn find(
-        builder: &CauseBuilder<'_>,
-        lines: &[CauseLine],
-        subject: Option<&DiagnosisSubject>,
-    ) -> Self {
+    pub(super) fn find(builder: &CauseBuilder<'_>, lines: &[CauseLine]) -> Self {
         let story = Story { builder, lines };
-        Self::explaining(story).unwrap_or_else(|| Self::stating(story.plain_text(subject)))
+        Self::explaining(story).unwrap_or_default()
     }
 
     /// Returns `None` if no form explains the events.

@@ -6,9 +6,10 @@ use laggard_sim::{CacheId, Fact, NodeId};
 use crate::cause::kind::Parting;
 
 /// How the listed events explain the problem. "The write" is [`Answer::write`](super::Answer::write).
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub enum AnswerForm {
-    /// No other form fits, so the answer says only what has happened, and not why.
+    /// No other form fits, so the events must speak for themselves.
+    #[default]
     Plain,
     /// Some replicas did not show the write.
     Missed {

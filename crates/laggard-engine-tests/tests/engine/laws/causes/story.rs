@@ -30,10 +30,11 @@ use super::Seen;
 pub(super) fn check_answer(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
     let answer = &story.cause.answer;
     let text = story.cause.sentences();
-    let first = answer.sentences().first();
-    prop_assert!(
-        first.is_some_and(|it| !it.is_empty()),
-        "no answer: {text:#?}"
+    prop_assert_eq!(
+        answer.sentences().is_empty(),
+        *answer.form() == AnswerForm::Plain,
+        "{:#?}",
+        text
     );
     prop_assert!(
         references(answer).into_iter().all(|fact| story.lists(fact)),
