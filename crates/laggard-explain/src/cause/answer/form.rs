@@ -1,7 +1,7 @@
 //! The forms that an answer can take, each with the events to which it refers.
 
 use laggard_run::check::CacheRace;
-use laggard_sim::{CacheId, Fact, NodeId};
+use laggard_sim::{CacheId, Fact, NodeId, RunPosition};
 
 use crate::cause::kind::Parting;
 
@@ -49,6 +49,15 @@ pub enum AnswerForm {
     },
     /// In this event, a replica became the leader without the write.
     Failover(Fact),
+    /// An operator told a replica with the write to follow a server that lacked it.
+    Repointed {
+        /// The position of the marked line with that order.
+        order: RunPosition,
+        /// The replica that got the order.
+        replica: NodeId,
+        /// The server that it was to follow.
+        source: NodeId,
+    },
     /// A replica accepted a write although another one had become the leader.
     TwoLeaders {
         /// The other replica became the leader.

@@ -2,7 +2,8 @@
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
-    EventKind, Fact, OperationOutcome,
+    EventKind, Fact, OperationOutcome, Simulation,
+    action::{AdminTask, Command},
     cache::{CacheEventKind, CacheMessageKind},
     data::CausalOrder,
 };
@@ -15,6 +16,7 @@ use crate::{
         builder::{CauseBuilder, OldEntry},
         cache::filler_of,
         loss::{erases, loss_of, removes},
+        observation::has_write,
         promotion::is_promotion,
         words::Write,
     },
@@ -73,6 +75,7 @@ impl<'a> Story<'a> {
             .or_else(|| self.failover(write))
             .or_else(|| self.two_leaders(accepted))
             .or_else(|| self.erased(write))
+            .or_else(|| self.repointed(write))
     }
 
     pub(super) fn acceptance(self, write: &Write<'_>) -> Option<&'a Event> {
@@ -385,6 +388,25 @@ impl<'a> Story<'a> {
             .fact(|fact| erases(&fact.kind, write.version.key) && node_of(&fact.kind) == successor);
         (successor != write.coordinator && erasure.is_none())
             .then_some(AnswerForm::Failover(promotion))
+    }
+
+    /// Only an order that the reruns have marked is blamed.
+    fn repointed(self, write: &Write<'_>) -> Option<AnswerForm> {
+        self.lines.iter().rev().find_map(|line| {
+            let Command::Admin(replica, order) = line.decisive_step()?.command().command else {
+                return None;
+            };
+            let (at, source) = (line.position(), order.primary?);
+            self.builder.observe_lack(at, source, write.version)?;
+            let has_it = |then: &Simulation| Some(has_write(then, replica, write.version));
+            (order.task == AdminTask::Follow && self.builder.observe(at, has_it)?).then_some(
+                AnswerForm::Repointed {
+                    order: at,
+                    replica,
+                    source,
+                },
+            )
+        })
     }
 
     fn two_leaders(self, accepted: &Fact) -> Option<AnswerForm> {

@@ -242,6 +242,7 @@ impl Story<'_> {
             AnswerForm::Overruled(rival) => self.conflict_settings(rival).unwrap_or_default(),
             AnswerForm::Plain
             | AnswerForm::Parted(_)
+            | AnswerForm::Repointed { .. }
             | AnswerForm::WrongServer(..)
             | AnswerForm::Purged(..)
             | AnswerForm::Expired(_)

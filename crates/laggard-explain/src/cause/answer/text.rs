@@ -52,6 +52,9 @@ impl Story<'_> {
                 self.kept_both_text(writes, deletion.as_ref())?
             }
             AnswerForm::Failover(promotion) => self.failover_text(write?, promotion)?,
+            AnswerForm::Repointed {
+                replica, source, ..
+            } => self.repointed_text(write?, *replica, *source),
             AnswerForm::TwoLeaders {
                 promotion,
                 accepted,
@@ -111,6 +114,16 @@ impl Story<'_> {
                 format!("The request needed a {role}, and none was running.")
             }
         })
+    }
+
+    fn repointed_text(self, write: &Write<'_>, replica: NodeId, source: NodeId) -> String {
+        let names = self.builder.words.simulation().names();
+        format!(
+            "An operator told {} to follow {}, which lacked {}.",
+            names.replica(replica),
+            names.replica(source),
+            self.noun(write)
+        )
     }
 
     fn parted_text(self, parting: &Parting) -> Option<String> {

@@ -265,6 +265,15 @@ impl<'a> Story<'a> {
                     && lacks_in(discard)
             }
             AnswerForm::Overtaken(fact) => lacks_in(fact),
+            AnswerForm::Repointed { order, source, .. } => {
+                let mut marked = self
+                    .cause
+                    .lines
+                    .iter()
+                    .filter(|it| it.decisive_step().is_some());
+                marked.any(|line| line.position() == *order)
+                    && self.lacks(*source, version(), *order)
+            }
             AnswerForm::Parted(parting) => self.has_parted(parting),
             AnswerForm::Purged(purge, keeper) => {
                 matches!(purge.kind, EventKind::Purged { write, .. } if write == version().id)
@@ -539,7 +548,7 @@ impl<'a> Story<'a> {
 fn references(answer: &Answer) -> Vec<&Fact> {
     let mut facts = Vec::from_iter(answer.write());
     match answer.form() {
-        AnswerForm::Plain => {}
+        AnswerForm::Plain | AnswerForm::Repointed { .. } => {}
         AnswerForm::Missed { read, replicas } => {
             facts.extend(read);
             for (_, obstacle) in replicas {
