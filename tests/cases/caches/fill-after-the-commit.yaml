@@ -1,4 +1,5 @@
-# says: After a delete before the commit
+# says: The delete came before the commit
+# never says: but cached it afterwards
 title: A value that was loaded before the commit is cached after it
 system: postgres
 cluster: {replicas: [db1]}

@@ -87,6 +87,9 @@ impl Answer {
                 race: CacheRace::OtherCache,
                 ..
             } => true,
+            AnswerForm::EarlyDelete { .. } => {
+                cited == rule::define_race(CacheRace::DeleteBeforeCommit)
+            }
             AnswerForm::Purged(..) => cited == rule::TOMBSTONE,
             AnswerForm::Expired(_) => cited == rule::EXPIRED_TOMBSTONE,
             _ => false,

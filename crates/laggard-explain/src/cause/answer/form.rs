@@ -89,7 +89,7 @@ pub enum AnswerForm {
         /// The cache stored it.
         fill: Fact,
     },
-    /// The writer invalidated the cache before its write, and a reader refilled it in between.
+    /// The writer invalidated the cache before its write, and a reader then refilled it.
     EarlyDelete {
         /// The invalidation reached the cache.
         delete: Fact,

@@ -318,11 +318,7 @@ impl<'a> Story<'a> {
             _ => false,
         })?;
         (fill.position > write.accepted
-            && self.suggests(&[
-                CauseKind::SlowFill,
-                CauseKind::StaleRefill,
-                CauseKind::DeleteBeforeCommit,
-            ]))
+            && self.suggests(&[CauseKind::SlowFill, CauseKind::StaleRefill]))
         .then_some(AnswerForm::OldFill { load, fill })
     }
 
@@ -343,7 +339,8 @@ impl<'a> Story<'a> {
             _ => false,
         });
         if let Some(delete) = delete
-            && (delete.position..write.accepted).contains(&stored.position)
+            && delete.position < write.accepted.min(stored.position)
+            && (stored.position < write.accepted || self.suggests(&[CauseKind::DeleteBeforeCommit]))
         {
             return Some(AnswerForm::EarlyDelete {
                 delete,

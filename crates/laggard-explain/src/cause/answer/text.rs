@@ -91,7 +91,7 @@ impl Story<'_> {
             AnswerForm::Overtaken(stored) => self.overtaken_text(write?, stored)?,
             AnswerForm::OldFill { load, .. } => self.old_fill_text(write?, load)?,
             AnswerForm::EarlyDelete { .. } => format!(
-                "The invalidation came before {}, and the old value was cached in between.",
+                "The delete came before the commit of {}, so it could not remove the old value that was cached later.",
                 noun?
             ),
             AnswerForm::OldEntry(_) => format!(

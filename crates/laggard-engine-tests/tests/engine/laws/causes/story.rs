@@ -296,7 +296,7 @@ impl<'a> Story<'a> {
                 load.position <= fill.position && write().position < fill.position
             }
             AnswerForm::EarlyDelete { delete, fill } => {
-                (delete.position..write().position).contains(&fill.position)
+                delete.position < write().position.min(fill.position)
             }
             AnswerForm::OldEntry(stored) => {
                 stored.position < write().position && !self.has_deleted_since(stored)
