@@ -4,7 +4,7 @@ use laggard_preset::settings::requests::{COPIES, READ_LEVEL, WRITE_LEVEL};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, EventKind, Fact, NodeId, OperationOutcome, SimDuration, Simulation,
-    action::{ConsistencyLevel, FailoverMode, SemiSyncMode, SynchronousCommit},
+    action::{Command, ConsistencyLevel, FailoverMode, SemiSyncMode, SynchronousCommit},
     protocol::primary::{PromotionCause, ReplicationEvent},
 };
 use laggard_support::text::{join, pluralize};
@@ -17,6 +17,7 @@ use crate::{
     cause::{
         CauseLine, Observation, RunWords, Voters,
         observation::clock_text,
+        promotions,
         tiebreak::{Tiebreak, WritePair},
     },
     sentences::{ConflictRule, short_duration},
@@ -257,7 +258,7 @@ impl Story<'_> {
             | AnswerForm::Repeated(_) => Vec::new(),
             AnswerForm::Failover(promotion) => {
                 let mut settings = self.replication(write, None);
-                if is_automatic(promotion) {
+                if is_automatic(promotion) && !self.is_ordered(promotion) {
                     settings.extend(builder.observe(promotion.position, failover_limit));
                 }
                 settings
@@ -278,6 +279,17 @@ impl Story<'_> {
                 write => self.replication(write, None),
             },
         }
+    }
+
+    /// Returns true if an operator has asked for a promotion since the one before `promotion`.
+    fn is_ordered(self, promotion: &Fact) -> bool {
+        let timeline = self.builder.words.timeline;
+        let previous = promotions(timeline).rfind(|it| it.position < promotion.position);
+        let period = previous.map(|it| it.position).unwrap_or_default()..promotion.position;
+        let mut log = timeline.log().iter();
+        log.any(|logged| {
+            matches!(logged.command, Command::Promote(..)) && period.contains(&logged.position)
+        })
     }
 
     fn obstacle_to_failover(self) -> Option<CitedSetting> {

@@ -2,7 +2,9 @@
 
 use laggard_run::check::CacheRace;
 use laggard_sim::{
-    CacheId, EventKind, Fact, NodeId, OperationOutcome, action::NodeFault, cache::CacheEventKind,
+    CacheId, EventKind, Fact, NodeId, OperationOutcome,
+    action::{Command, NodeFault},
+    cache::CacheEventKind,
 };
 use laggard_support::text::{capitalize, join};
 
@@ -12,7 +14,8 @@ use super::{
 };
 use crate::{
     cause::{
-        Observation, Parting, PartingKind, faults::sources_of, tiebreak::WritePair, words::Write,
+        CauseLine, Observation, Parting, PartingKind, faults::sources_of, tiebreak::WritePair,
+        words::Write,
     },
     narrate::node_of,
     sentences::{WriteKind, mid_sentence, short_duration},
@@ -411,10 +414,20 @@ impl Story<'_> {
         } else {
             format!("accepted {noun}")
         };
+        let successor = self.replica_of(promotion)?;
+        let is_order = |line: &CauseLine| {
+            let command = line.decisive_step().map(|step| &step.command().command);
+            matches!(command, Some(Command::Promote(..)))
+                && line.event().is_some_and(|event| event.fact == *promotion)
+        };
+        let change = if self.lines.iter().any(is_order) {
+            format!("an operator made {successor}")
+        } else {
+            format!("{successor} became")
+        };
         Some(format!(
-            "Replica {} {action}. Then {} became the {} without it.",
+            "Replica {} {action}. Then {change} the {} without it.",
             words.simulation().names().node(old),
-            self.replica_of(promotion)?,
             words.leader_role()
         ))
     }
