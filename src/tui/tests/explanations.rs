@@ -203,7 +203,6 @@ fn a_lost_write_is_explained_however_fast_the_keys_come() {
         );
 
         driver.assert_shows(&[
-            "so Ann's write was lost.",
             "Ann wrote  green v2  at lima with timestamp",
             "Ben wrote  red v3  at tokyo with timestamp",
             "Last-write-wins chose",

@@ -1,4 +1,4 @@
-# says: Replica c was set to follow replica a.
+# says: replica c, which was set to follow replica a
 title: A read is stale because its standby still follows the old primary
 cluster: {replication: {postgres: {}}}
 script:

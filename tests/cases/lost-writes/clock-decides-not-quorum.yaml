@@ -7,7 +7,7 @@ script:
   - until: converged
   - write: {by: q, key: x, value: 2}
   - pause: 1s
-# says: x = 2 (v3), so Q's write was lost.
+# says: x = 2 (v3).
 # says: --set clocks=right
 # says: Hybrid logical clocks
 # never says: --set levels=

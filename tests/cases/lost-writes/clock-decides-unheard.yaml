@@ -18,7 +18,7 @@ script:
   - until: converged
   - read: {by: three, key: x}
     claim: {all: [{read: last, returns: first}, {read: last, stale: false}]}
-# says: so Two's write was lost.
+# says: Why was Two's write of
 # says: --set clocks=right
 # never says: cluster.clocks=hlc
 # never says: --set levels=

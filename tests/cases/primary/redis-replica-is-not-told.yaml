@@ -1,5 +1,5 @@
 # why: last-read
-# says: Replica c was set to follow replica a.
+# says: replica c, which was set to follow replica a
 # says: c to follow replica b (REPLICAOF)
 # says: do: follow, primary: b
 title: Without Sentinel, a Redis replica stays with its dead primary

@@ -1,4 +1,4 @@
-# says: were acting as primary at the same time
+# says: after replica b had become the primary
 title: REPLICAOF ends a split brain, and drops the writes of the old primary
 system: redis
 cluster: {replication: {primary: {failover: off}}}

@@ -525,7 +525,7 @@ impl CauseBuilder<'_> {
 
     /// Cites the rule that lets a read miss a write although nothing has failed.
     fn cite_replication_rule(&mut self, absence: Absence<'_>) {
-        let Absence { write, node, .. } = absence;
+        let write = absence.write;
         let simulation = self.words.simulation();
         if simulation.settings().leaderless().is_some() {
             let copies = simulation.owners(write.version.key).count();
@@ -542,8 +542,6 @@ impl CauseBuilder<'_> {
                     rule::NO_OVERLAP
                 });
             }
-        } else if write.coordinator != Some(node) && !simulation.is_primary(node) {
-            self.cite(rule::LAG);
         }
     }
 

@@ -68,6 +68,12 @@ impl Answer {
                 Observation::Primaries(_),
                 AnswerForm::NoLeader(end) | AnswerForm::WrongServer(end, _),
             ) => end == fact,
+            (Observation::Primaries(leaders), AnswerForm::TwoLeaders { accepted, .. }) => {
+                accepted == fact && leaders.len() == 2
+            }
+            (Observation::Follows(node, source), AnswerForm::Missed { replicas, .. }) => {
+                replicas[..] == [(*node, Obstacle::Follows(*source))]
+            }
             (Observation::Lacks(..), AnswerForm::Overruled(rival)) => rival == fact,
             _ => false,
         }
@@ -79,9 +85,15 @@ impl Answer {
             AnswerForm::Missed { ref replicas, .. } if cited == rule::BOOTSTRAP => replicas
                 .iter()
                 .all(|(_, it)| matches!(it, Obstacle::JoinedEmpty(_))),
-            AnswerForm::Missed { .. } => [rule::LAG, rule::NOT_COMMITTED].contains(&cited),
+            AnswerForm::Missed { ref replicas, .. } if cited == rule::NOT_FOLLOWING => replicas
+                .iter()
+                .all(|(_, it)| matches!(it, Obstacle::Follows(_))),
+            AnswerForm::Missed { .. } if cited == rule::HINT_WINDOW => {
+                let mut settings = self.settings.iter();
+                settings.any(|it| matches!(it, CitedSetting::HintWindow(_)))
+            }
+            AnswerForm::Missed { .. } => cited == rule::NOT_COMMITTED,
             AnswerForm::Overruled(_) => [rule::LAST_WRITE_WINS, rule::WRONG_CLOCK].contains(&cited),
-            AnswerForm::Failover(_) | AnswerForm::ErasedLeader { .. } => cited == rule::ROLLBACK,
             AnswerForm::Overwritten { .. } => cited == rule::LOST_UPDATE,
             AnswerForm::UntoldCache {
                 race: CacheRace::OtherCache,

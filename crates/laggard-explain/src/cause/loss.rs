@@ -7,9 +7,7 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, DiscardKind, LossReason},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId,
-    action::{LeaderRole, NodeFault},
-    data::Version,
+    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId, action::NodeFault, data::Version,
     protocol::primary::DiscardReason,
 };
 
@@ -126,11 +124,14 @@ impl CauseBuilder<'_> {
             });
             self.show(role, stored.or_else(|| self.in_step(lost, |_| true)));
         }
-        let is_in_step = ending.as_ref().is_some_and(|fact| fact.position == lost);
+        // The question says that the write was lost, and so does an event that gives it up.
+        let needs_remark = ending.as_ref().is_some_and(|fact| {
+            fact.position == lost && !(role == Role::Trouble && removes(&fact.kind, version))
+        });
         self.show_with(
             role,
             ending,
-            is_in_step.then_some(Observation::Lost(version.id)),
+            needs_remark.then_some(Observation::Lost(version.id)),
         );
     }
 
@@ -382,7 +383,6 @@ impl CauseBuilder<'_> {
             }
             self.suggest(CauseKind::Failover);
         }
-        // The rule speaks of a "primary", which is the wrong word for other kinds of leader.
         if self.words.simulation().settings().has_binlog() {
             // Only a new copy makes a replica of MariaDB or MySQL give way to its primary's log.
             let replacement =
@@ -390,8 +390,6 @@ impl CauseBuilder<'_> {
             if replacement.is_some_and(|fact| matches!(fact.kind, EventKind::Stored { .. })) {
                 self.cite(rule::LAST_COMMIT);
             }
-        } else if self.words.leader_role() == LeaderRole::Primary {
-            self.cite(rule::ROLLBACK);
         }
     }
 

@@ -8,9 +8,8 @@ use laggard_sim::action::SessionGuarantee;
 pub(super) const NO_OVERLAP: &str = "Any R replicas overlap with any W replicas only if R + W > N.";
 pub(super) const LOCAL_LEVEL: &str =
     "A local level counts only the replicas in the data centre of the request.";
-pub(super) const LAG: &str = "A replica shows a write only after it has received and applied it.";
 pub(super) const INDEX: &str =
-    "A global secondary index follows its table asynchronously, and allows no strong reads.";
+    "A global secondary index is updated asynchronously, and allows no strong reads.";
 pub(super) const SLOPPY_QUORUM: &str =
     "In a sloppy quorum, stand-ins count, so two quorums need not overlap.";
 pub(super) const HINT_WINDOW: &str =
@@ -22,7 +21,7 @@ pub(super) const NEW_OWNER: &str =
 pub(super) const NOT_COMMITTED: &str =
     "At this level, a replica returns only writes that it knows to be committed.";
 pub(super) const STANDBY_AHEAD: &str =
-    "A standby can show a commit while the primary is still waiting for its confirmation.";
+    "A standby can show a commit while the primary still awaits its confirmation.";
 pub(super) const RESTARTED_COMMIT: &str =
     "A primary shows an unconfirmed commit once it stops waiting, as after a restart.";
 pub(super) const ETCD: &str = "Patroni learns only from etcd which primary to follow.";
@@ -31,8 +30,7 @@ pub(super) const BOOTSTRAP: &str =
 pub(super) const AFTER_COMMIT: &str =
     "With AFTER_COMMIT, a commit is visible while it is still waiting for a replica.";
 pub(super) const NOT_FOLLOWING: &str =
-    "A replica receives the writes of a new primary only once it follows that primary.";
-pub(super) const ROLLBACK: &str = "When two logs differ, the current primary's log wins.";
+    "A replica receives a new primary's writes only once it follows that primary.";
 pub(super) const LAST_COMMIT: &str =
     "At each server, the commit that is applied last decides the row.";
 pub(super) const EXTRA_COMMIT: &str = "A replica keeps the commits that its primary lacks.";
@@ -124,9 +122,9 @@ pub(super) fn define_race(race: CacheRace) -> &'static str {
 /// Returns the definition of a guarantee on the order of writes (Terry et al. 1994).
 pub(super) fn define_order(guarantee: SessionGuarantee) -> &'static str {
     if guarantee == SessionGuarantee::WritesFollowReads {
-        "With \"writes follow reads\", a write may appear only after the writes that its client has read."
+        "With \"writes follow reads\", a write appears only after what its client has read."
     } else {
-        "With \"monotonic writes\", the writes of one client must appear in the order in which it made them."
+        "With \"monotonic writes\", a client's writes appear in the order it made them."
     }
 }
 
