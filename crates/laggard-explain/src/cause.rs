@@ -58,6 +58,7 @@ pub use line::{CauseLine, Event, LineBasis, Role};
 pub(crate) use loss::loss_of;
 pub use loss::loss_summary;
 pub use observation::Observation;
+pub(crate) use observation::has_write;
 pub use parting::silent_difference_text;
 pub(crate) use past::{is_long, run_at};
 pub use promotion::{Promotion, promotions};

@@ -17,6 +17,7 @@ pub(crate) mod delivery;
 mod recovery_trial;
 mod repair_attempt;
 mod repair_options;
+mod sacrifice;
 mod second_attempt;
 
 use std::{
@@ -32,6 +33,7 @@ use recovery_trial::{Recovery, RecoveryTrial};
 use repair_attempt::{
     AttemptOutcome, LONG_WAIT, LOOK_AHEAD, MissingWrites, RepairAttempt, RepairGoal, SimulationFork,
 };
+pub use sacrifice::Sacrifice;
 
 use crate::{
     cached_read::{cached_read, last_load_sources},
@@ -53,6 +55,8 @@ pub struct DiagnosisResult {
     pub repair: Option<RepairPlan>,
     /// What the repair does to the run, if it changes a count such as that of lost writes.
     pub repair_effect: Option<Rerun>,
+    /// The acknowledged writes that the repair gives up.
+    pub sacrifice: Sacrifice,
     /// How the repair has gone wrong at a later moment. It is the plan only if none is safer.
     pub repair_risk: Option<RecoveryRisk>,
     /// A replica that still has the missing write, if no repair was found.
@@ -96,13 +100,18 @@ impl DiagnosisResult {
             return Some("The search for a way to recover reached the limit on work.".to_owned());
         }
         let plan = self.repair.as_ref()?;
-        let advice = repair_text(plan, self.provider, names);
+        let mut sentences = vec![repair_text(plan, self.provider, names)];
+        sentences.extend(self.sacrifice.sentences(names));
+        let advice = sentences.join(" ");
         let mut text = match &self.repair_effect {
             // A user's program has no built-in repairs, so the text lists what was tried.
             _ if self.uses_program && *plan == RepairPlan::Nothing => {
                 "Waiting, healing and restarting all fail to deliver the write.".to_owned()
             }
-            Some(effect) if effect.adds_anomaly() || effect.result_text().is_some() => {
+            Some(effect)
+                if (effect.adds_anomaly() && !self.sacrifice.covers(effect))
+                    || effect.result_text().is_some() =>
+            {
                 format!("{advice} Result: {effect}")
             }
             _ => advice,
@@ -312,6 +321,7 @@ impl Diagnosis {
                     let effect = attempt.settle_and_compare(&self.start, goal);
                     if self.is_for_script() || attempt.has_reached(goal) {
                         self.add_success(Recovery {
+                            sacrifice: attempt.sacrifice(&self.start),
                             commands: attempt.commands,
                             time,
                             effect,
@@ -403,12 +413,14 @@ impl Diagnosis {
             commands,
             time,
             effect,
+            sacrifice,
             risk,
         } = recovery;
         let platform = Platform::of(self.start.simulation.scenario());
         let provider = |command| FIX_TABLE.recovery(command)?.managed.get(&platform);
         self.findings.provider = commands.iter().find_map(provider).map(|it| &*it.words);
         self.findings.repair_effect = (!effect.is_empty()).then_some(effect);
+        self.findings.sacrifice = sacrifice;
         self.findings.repair_risk = risk;
         self.repairs.clear();
         self.findings.repair = Some(match &self.goal {

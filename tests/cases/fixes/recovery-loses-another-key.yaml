@@ -1,5 +1,5 @@
 # why:
-# says: s. Result: Lost writes 0 → 1
+# says: That discards other = "local", although a client got OK.
 title: A recovery counts the acknowledged write that it discards
 system: postgres
 network: {latency: 1ms}

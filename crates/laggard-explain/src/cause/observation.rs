@@ -240,7 +240,7 @@ fn primaries_text(simulation: &Simulation, nodes: &[NodeId]) -> String {
 }
 
 /// Returns true if `node` has `write` or a write on top of it, whether it shows that or not.
-pub(super) fn has_write(simulation: &Simulation, node: NodeId, write: &Version) -> bool {
+pub(crate) fn has_write(simulation: &Simulation, node: NodeId, write: &Version) -> bool {
     // `simulation` may be an earlier state, from before the replica joined.
     if node.index() >= simulation.replicas().len() {
         return false;

@@ -5,8 +5,9 @@ use std::task::Poll;
 
 use laggard_sim::{Seed, SimDuration, action::Command};
 
-use super::repair_attempt::{
-    AttemptOutcome, LOOK_AHEAD, RepairAttempt, RepairGoal, SimulationFork,
+use super::{
+    repair_attempt::{AttemptOutcome, LOOK_AHEAD, RepairAttempt, RepairGoal, SimulationFork},
+    sacrifice::Sacrifice,
 };
 use crate::{rerun::Rerun, sentences::short_duration};
 
@@ -24,6 +25,7 @@ pub(super) struct Recovery {
     /// The longest time that they have needed.
     pub(super) time: SimDuration,
     pub(super) effect: Rerun,
+    pub(super) sacrifice: Sacrifice,
     pub(super) risk: Option<RecoveryRisk>,
 }
 

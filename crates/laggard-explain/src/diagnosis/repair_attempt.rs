@@ -8,14 +8,17 @@ use laggard_run::{
     check::{AnomalyKind, Ledger},
 };
 use laggard_sim::{
-    EventKind, Fact, Halt, KeyId, NodeId, Seed, SimDuration, SimTime, Simulation, WriteId,
+    EventKind, Fact, Halt, KeyId, NodeId, NodeStatus, Seed, SimDuration, SimTime, Simulation,
+    WriteId,
     action::{Command, WorkloadSwitch},
     cache::CacheCommand,
-    data::KeyState,
-    protocol::sql::ProcessState,
+    data::{KeyState, Version},
+    protocol::sql::{ProcessState, SqlRole},
 };
 
+use super::sacrifice::Sacrifice;
 use crate::{
+    cause::has_write,
     conflicts::conflicts_in,
     rerun::{Rerun, RunEnd},
     statistics::Slowest,
@@ -87,7 +90,7 @@ impl SimulationFork {
         copy
     }
 
-    /// Returns true if `node` has received every acknowledged write that is not lost.
+    /// Returns true if `node` has received every acknowledged write that a running replica has.
     pub(super) fn has_all_writes(&self, node: NodeId) -> bool {
         let simulation = &self.simulation;
         simulation.key_ids().all(|key| {
@@ -95,7 +98,14 @@ impl SimulationFork {
                 .ledger
                 .staleness(key, simulation.held(node, key), simulation);
             let mut missing = staleness.into_iter().flat_map(|stale| stale.missing);
-            missing.all(|write| is_hidden(simulation, node, key, write))
+            missing.all(|write| {
+                let has_it = |other| {
+                    simulation.status(other) == NodeStatus::Up
+                        && (simulation.held(other, key).contains_id(write)
+                            || is_hidden(simulation, other, key, write))
+                };
+                is_hidden(simulation, node, key, write) || !simulation.node_ids().any(has_it)
+            })
         })
     }
 
@@ -284,7 +294,8 @@ impl MissingWrites {
         })
     }
 
-    /// Returns the other replicas that have received the newest of these writes.
+    /// Returns the other replicas that have received the newest of these writes, the running ones
+    /// first.
     pub(super) fn holders(&self, simulation: &Simulation) -> Vec<NodeId> {
         let has_write = |node: &NodeId| {
             self.writes.last().is_some_and(|write| {
@@ -294,7 +305,9 @@ impl MissingWrites {
             })
         };
         let others = simulation.node_ids().filter(|node| *node != self.node);
-        others.filter(has_write).collect()
+        let mut holders: Vec<NodeId> = others.filter(has_write).collect();
+        holders.sort_by_key(|node| simulation.status(*node) != NodeStatus::Up);
+        holders
     }
 
     /// Returns true if the replica shows all of these writes, or later ones.
@@ -434,8 +447,9 @@ impl RepairAttempt {
         if !self.commands.is_empty() {
             let limit = copy.simulation.position().time + LONG_WAIT;
             for step in 0..MAX_AFTERMATH_STEPS {
-                let is_at_rest =
-                    step.is_multiple_of(REACHABILITY_INTERVAL) && copy.simulation.settled();
+                let is_at_rest = step.is_multiple_of(REACHABILITY_INTERVAL)
+                    && copy.simulation.settled()
+                    && !is_promoting(&copy.simulation);
                 if is_at_rest {
                     break;
                 }
@@ -454,6 +468,32 @@ impl RepairAttempt {
             }
         }
         effect
+    }
+
+    /// Returns what the commands have cost in acknowledged writes since `start`.
+    pub(super) fn sacrifice(&self, start: &SimulationFork) -> Sacrifice {
+        let (before, after) = (&start.simulation, &self.copy.simulation);
+        // Without a leader, a write gives way only to a rival, and then counts as lost.
+        if self.commands.is_empty() || before.settings().protocol.has_no_leader() {
+            return Sacrifice::default();
+        }
+        let is_discarded = |version: &&Version| {
+            let mut nodes = before.node_ids();
+            nodes.any(|node| {
+                before.held(node, version.key).contains(version) && !has_write(after, node, version)
+            })
+        };
+        let records = before.key_ids().flat_map(|key| start.ledger.records(key));
+        let acknowledged = records.filter(|record| record.acknowledgement.is_some());
+        let versions = acknowledged.map(|record| &*record.version);
+        let discarded: Vec<&Version> = versions.filter(is_discarded).collect();
+        let mut stranded = self.copy.ledger.stranded_writes(after);
+        stranded.retain(|version| discarded.iter().all(|other| other.id != version.id));
+        let contents = |version: &Version| (version.key, version.value.clone());
+        Sacrifice {
+            discarded: discarded.into_iter().map(contents).collect(),
+            stranded: stranded.into_iter().map(contents).collect(),
+        }
     }
 
     /// Returns true if `goal` holds now. A replica can catch up and then lose the write again.
@@ -502,4 +542,12 @@ fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
     simulation
         .sql_view(node)
         .is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
+}
+
+/// Returns true while the promotion of a SQL server is in progress.
+fn is_promoting(simulation: &Simulation) -> bool {
+    let mut views = simulation
+        .node_ids()
+        .filter_map(|node| simulation.sql_view(node));
+    views.any(|view| matches!(view.role, SqlRole::Promoting(_)))
 }

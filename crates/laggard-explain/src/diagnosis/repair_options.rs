@@ -73,7 +73,7 @@ fn replica_repairs(
         );
     }
 
-    // A takeover discards what only the other servers have, so the new primary needs every write.
+    // A takeover discards what only the other servers have, so the new primary needs their writes.
     let mut holders = goal.holders(simulation).into_iter();
     if let Some(holder) = holders.find(|holder| {
         simulation.status(*holder) == NodeStatus::Up && start.has_all_writes(*holder)
