@@ -69,6 +69,17 @@ pub(crate) fn conflicts_in(
     conflicts
 }
 
+/// Returns true if `node` lacks a write of `key`, and an error has stopped its replication. That
+/// error says more than the conflict which the replica may also be in.
+pub(crate) fn has_stopped_behind(timeline: &Timeline, node: NodeId, key: KeyId) -> bool {
+    let simulation = timeline.simulation();
+    let held = simulation.held(node, key);
+    simulation
+        .sql_view(node)
+        .is_some_and(|view| view.fault.is_some())
+        && timeline.ledger().staleness(key, held, simulation).is_some()
+}
+
 /// Returns the first of `owners` for each distinct state of `key`.
 fn one_replica_per_state(simulation: &Simulation, owners: &[NodeId], key: KeyId) -> Vec<NodeId> {
     let mut chosen: Vec<NodeId> = Vec::new();

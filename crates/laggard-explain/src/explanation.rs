@@ -5,7 +5,9 @@ use std::sync::Arc;
 use laggard_run::check::{Staleness, StalenessExplanation, explain, run_history::RunOperation};
 use laggard_sim::{
     DisplayNames, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome,
-    SimDuration, action::Membership, data::KeyState,
+    SimDuration,
+    action::Membership,
+    data::{KeyState, Version},
 };
 
 use laggard_support::text::capitalize;
@@ -13,22 +15,27 @@ use laggard_support::text::capitalize;
 use crate::{
     cached_read::cached_read,
     calls::NotableCall,
-    cause::{Cause, CauseDepth, read_question, short_name, silent_difference_text},
-    conflicts::{find_conflicts, undecided_by_program},
+    cause::{
+        Cause, CauseDepth, RunWords, read_question, short_name, silent_difference_text, version_of,
+    },
+    conflicts::{find_conflicts, has_stopped_behind, undecided_by_program},
     diagnosis::{DiagnosisResult, RepairPlan},
     fixes::{FixReport, SearchState},
     lagging_replica::lagging_replica,
     narrate::{EventCategory, Narrator},
+    replication_state::ReplicationState,
     sentences::{
-        FRESH_READ, OutlivedBy, ReplicaFinding, fault_text, monitoring_text, outlived_text,
-        read_text, standby_lines, stranded_text,
+        FRESH_READ, OutlivedBy, ReplicaFinding, monitoring_text, outlived_text, prose_list,
+        read_text, replication_lines, stranded_text,
     },
     short_timers::ShortTimer,
     subject::{DiagnosisSubject, troubled_keys},
 };
 
 /// Without a cause, [`Explanation::remarks`] returns this many sentences about the replica.
-const MAX_SHOWN_FACTS: usize = 3;
+const MAX_SHOWN_FACTS: usize = 4;
+/// A sentence names at most this many of the writes that a replica lacks.
+const MAX_NAMED_WRITES: usize = 3;
 
 /// Why something went wrong, what will repair it, and what would have prevented it.
 #[derive(Debug, Clone, Default)]
@@ -168,10 +175,7 @@ impl Narrator<'_> {
             DiagnosisSubject::Replica(node, key) => {
                 let report = report(*node, *key);
                 lines.extend(self.replica_lines(&report));
-                // The sentence about a lost disk already names the status.
-                if report.lost_disk.is_none() {
-                    lines.extend(status_line(simulation.status(*node)));
-                }
+                lines.extend(status_line(simulation.status(*node)));
                 if report.staleness.is_some() {
                     lines.extend(ShortTimer::find(simulation).map(|timer| timer.text(simulation)));
                 }
@@ -233,39 +237,75 @@ impl Narrator<'_> {
         ))
     }
 
-    /// Describes the state of a key at a replica. The replica is called stale or fresh only if it
-    /// owns the key and is neither in conflict with another replica nor parted from its primary.
+    /// Says what a replica holds and lacks of a key, whom it follows, and whether it replicates.
     fn replica_lines(self, report: &StalenessExplanation) -> Vec<String> {
-        if let Some(finding) = self.non_owner_finding(report.node, report.key) {
-            return vec![self.finding_line(report, &finding)];
+        let simulation = self.timeline.simulation();
+        let node = report.node;
+        let mut lines = self.data_lines(report);
+        if let Some(state) = ReplicationState::of(simulation, node) {
+            lines.extend(replication_lines(simulation, node, state));
         }
-        if let Some(lines) = self.silent_difference_lines(report) {
-            return lines;
+        // Monitoring is worth a sentence where it can hide a problem.
+        let is_wrong =
+            report.staleness.is_some() || simulation.silent_difference(node, report.key).is_some();
+        if is_wrong
+            && simulation.status(node) == NodeStatus::Up
+            && let Some(view) = simulation.sql_view(node)
+        {
+            lines.extend(monitoring_text(node, &view, &simulation.names()));
         }
-        if let Some(line) = self.conflict_line(report) {
-            return [line]
-                .into_iter()
-                .chain(self.fault_line(report.node))
-                .collect();
-        }
-        if let Some(staleness) = &report.staleness {
-            return self.stale_replica_lines(report, staleness);
-        }
-        let mut lines = self.fresh_replica_lines(report);
-        lines.extend(self.fault_line(report.node));
         lines
     }
 
-    /// Returns a sentence if an error has stopped the replication of a SQL server.
-    fn fault_line(self, node: NodeId) -> Option<String> {
+    /// Describes the state of a key at a replica. The replica is called stale only if it owns the
+    /// key and is neither in conflict with another replica nor parted from its primary.
+    fn data_lines(self, report: &StalenessExplanation) -> Vec<String> {
+        if let Some(finding) = self.non_owner_finding(report.node, report.key) {
+            return vec![self.finding_line(report, &finding)];
+        }
+        if let Some(difference) = silent_difference_text(self.timeline, report.node, report.key) {
+            return vec![format!("{}.", capitalize(&difference))];
+        }
+        if let Some(line) = self.conflict_line(report) {
+            return vec![line];
+        }
+        match &report.staleness {
+            Some(staleness) => self.stale_replica_lines(report, staleness),
+            None => self.complete_replica_lines(report),
+        }
+    }
+
+    /// Says what a replica shows, and which acknowledged writes it does not.
+    fn contents_line(self, report: &StalenessExplanation) -> String {
         let simulation = self.timeline.simulation();
-        let fault = simulation.sql_view(node)?.fault?;
         let names = simulation.names();
-        Some(format!(
-            "Replica {} {}.",
-            names.node(node),
-            fault_text(fault, &names)
-        ))
+        let held = simulation.held(report.node, report.key);
+        let shown = if held.shows_nothing() {
+            format!("no value for {}", names.key(report.key))
+        } else {
+            RunWords::new(self.timeline, report.key).quoted_values(report.key, held)
+        };
+        let missing = report
+            .staleness
+            .iter()
+            .flat_map(|it| it.missing.iter().rev());
+        let (logged, absent): (Vec<_>, Vec<_>) = missing
+            .filter_map(|write| version_of(self.timeline, report.key, *write))
+            .partition(|version| simulation.hiding(version).any(|node| node == report.node));
+        let list = |versions: &[&Version]| {
+            prose_list(
+                versions.iter().map(|it| names.write(it).text),
+                MAX_NAMED_WRITES,
+            )
+        };
+        let mut clauses = vec![format!("It holds {shown}")];
+        if !logged.is_empty() {
+            clauses.push(format!("has {} only in its log", list(&logged)));
+        }
+        if !absent.is_empty() {
+            clauses.push(format!("lacks {}", list(&absent)));
+        }
+        clauses.join(", and ") + "."
     }
 
     fn finding_line(self, report: &StalenessExplanation, finding: &ReplicaFinding<'_>) -> String {
@@ -287,23 +327,10 @@ impl Narrator<'_> {
         }
     }
 
-    fn silent_difference_lines(self, report: &StalenessExplanation) -> Option<Vec<String>> {
-        let simulation = self.timeline.simulation();
-        let difference = silent_difference_text(self.timeline, report.node, report.key)?;
-        let view = simulation.sql_view(report.node)?;
-        let names = simulation.names();
-        let mut lines = vec![format!("{}.", capitalize(&difference))];
-        lines.extend(standby_lines(
-            report.node,
-            &view,
-            simulation.newest_primary(),
-            &names,
-        ));
-        lines.extend(monitoring_text(report.node, &view, &names));
-        Some(lines)
-    }
-
     fn conflict_line(self, report: &StalenessExplanation) -> Option<String> {
+        if has_stopped_behind(self.timeline, report.node, report.key) {
+            return None;
+        }
         let conflicts = find_conflicts(self.timeline, report.key);
         let conflict = conflicts.get(report.node.index())?.as_ref()?;
         let finding = ReplicaFinding::Conflict {
@@ -314,55 +341,37 @@ impl Narrator<'_> {
         Some(self.finding_line(report, &finding))
     }
 
-    /// Describes a replica that misses no write which the ledger remembers, and says whether it is
-    /// the leader. It is not called fresh if it has lost its disk, or if a user's program shows a
-    /// concurrent write at another replica.
-    fn fresh_replica_lines(self, report: &StalenessExplanation) -> Vec<String> {
+    /// Describes a replica that misses no write which the ledger remembers. That is not said if it
+    /// has lost its disk, or if a user's program shows a concurrent write at another replica.
+    fn complete_replica_lines(self, report: &StalenessExplanation) -> Vec<String> {
         let simulation = self.timeline.simulation();
         if let Some(conflict) = undecided_by_program(simulation, report.node, report.key) {
             return vec![self.finding_line(report, &ReplicaFinding::Undecided(&conflict))];
         }
-        if let Some(status) = report.lost_disk {
-            return vec![self.finding_line(report, &ReplicaFinding::LostDisk(status))];
+        if report.lost_disk.is_some() {
+            return vec![self.finding_line(report, &ReplicaFinding::LostDisk)];
         }
         let finding = match troubled_keys(self.timeline, report.node).next() {
-            Some(_) => ReplicaFinding::FreshKey,
-            None => ReplicaFinding::Fresh,
+            Some(_) => ReplicaFinding::CompleteKey,
+            None => ReplicaFinding::Complete,
         };
-        let mut lines = vec![self.finding_line(report, &finding)];
-        let is_leader = simulation.primaries().any(|primary| primary == report.node);
-        if is_leader && let Some(role) = simulation.settings().protocol.leader_role() {
-            let later = simulation.promoted_after(report.node);
-            lines.push(self.finding_line(
-                report,
-                &ReplicaFinding::Leader {
-                    role: role.name(),
-                    later,
-                },
-            ));
-        }
-        lines
+        vec![
+            self.finding_line(report, &finding),
+            self.contents_line(report),
+        ]
     }
 
-    /// Says how far a replica is behind, and what keeps it there: a lost disk, stranded writes, or
-    /// the state of a SQL standby.
+    /// Says how far a replica is behind, what it lacks, and which of those writes are stranded.
     fn stale_replica_lines(
         self,
         report: &StalenessExplanation,
         staleness: &Staleness,
     ) -> Vec<String> {
-        let simulation = self.timeline.simulation();
-        let mut lines = vec![self.lag_line(report, staleness)];
-        if let Some(status) = report.lost_disk {
-            lines.push(self.finding_line(report, &ReplicaFinding::LostDisk(status)));
+        let mut lines = vec![self.lag_line(report, staleness), self.contents_line(report)];
+        if report.lost_disk.is_some() {
+            lines.push(self.finding_line(report, &ReplicaFinding::LostDisk));
         }
         lines.extend(self.stranded_write_lines(report));
-        if let Some(view) = simulation.sql_view(report.node) {
-            let names = simulation.names();
-            let newest_primary = simulation.newest_primary();
-            lines.extend(standby_lines(report.node, &view, newest_primary, &names));
-            lines.extend(monitoring_text(report.node, &view, &names));
-        }
         lines
     }
 
@@ -510,7 +519,8 @@ script:
         let lost = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - pause: 1s\n  - destroy: a\n  - heal: all\n";
         let report = explained(1, lost);
         assert!(
-            report.contains("b is fresh") && !report.contains("nothing repairs"),
+            report.contains("b has every acknowledged write")
+                && !report.contains("nothing repairs"),
             "{report}"
         );
     }

@@ -64,6 +64,7 @@ mod message_label;
 mod narrate;
 mod quiescence;
 pub mod replay;
+pub mod replication_state;
 mod reported_read;
 pub mod rerun;
 pub mod sentences;

@@ -19,6 +19,7 @@
 //! | `operations` | who requested an operation, and who answered |
 //! | `outcomes`, `outcome_parts` | how an operation ended, and what its client can do |
 //! | `partitions` | a partition and its sides |
+//! | `replication` | whom a replica follows, and whether it still replicates |
 //! | `routing` | who takes a request to the replica that serves it |
 //! | `sql` | the events and faults of SQL databases |
 //! | `text`, `write_order`, `write_words` | words that several sentences share |
@@ -38,6 +39,7 @@ mod operations;
 mod outcome_parts;
 mod outcomes;
 mod partitions;
+mod replication;
 mod routing;
 mod sql;
 mod text;
@@ -69,9 +71,10 @@ pub(crate) use outcomes::past_outcome_text;
 pub use outcomes::{outcome_name, outcome_text, write_outcome_text};
 pub use partitions::{client_cut_clause, partition_name, partition_text};
 pub(crate) use partitions::{client_list, whole_zone};
+pub(crate) use replication::replication_lines;
 pub use routing::RequestRouter;
 pub use sql::{fault_text, stranded_text};
-pub(crate) use sql::{monitoring_text, sql_event_text, standby_lines};
+pub(crate) use sql::{monitoring_text, sql_event_text};
 pub use text::{
     Detail, VERSION_NUMBERS_NOTE, guarantee_text, list_text, short_duration, short_duration_range,
     split_version_name, values_text,

@@ -1,8 +1,8 @@
 # why: b
 # why: b:first
 # says: is STALE for second
-# says: is fresh for first
-# never says: b is fresh:
+# says: b has every acknowledged write of first
+# never says: b has every acknowledged write that
 title: A question about a replica is about all its keys
 system: cassandra
 cluster: {replicas: 2, replication: {leaderless: {n: 2, hints: off}}}

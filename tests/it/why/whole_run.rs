@@ -18,7 +18,7 @@ fn play(text: &str) -> Timeline {
 }
 
 #[test]
-fn a_fresh_replica_is_fresh_for_each_of_its_keys() {
+fn a_replica_that_is_said_to_have_every_write_has_those_of_each_key() {
     let mut fresh = 0;
     let mut mixed = 0;
     for text in seeds(runs(40, 2_000)).map(random_preset) {
@@ -40,7 +40,9 @@ fn a_fresh_replica_is_fresh_for_each_of_its_keys() {
                 // Only the first sentences matter, so the search for fixes gets no work.
                 let answer =
                     work::limited(0, || why_text(&mut run, &what).map_err(|it| it.to_string()));
-                let is_fresh = answer.expect(&text).contains(" is fresh: ");
+                let is_fresh = answer
+                    .expect(&text)
+                    .contains(" has every acknowledged write that ");
                 assert!(!is_fresh || stale == 0, "{what} is called fresh\n{text}");
                 fresh += usize::from(is_fresh);
             }

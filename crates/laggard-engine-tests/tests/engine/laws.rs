@@ -189,6 +189,7 @@ mod randomness;
 mod regions;
 mod replay;
 mod replication;
+mod replication_state;
 mod reruns;
 mod retries;
 mod revisions;

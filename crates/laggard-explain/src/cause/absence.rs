@@ -240,7 +240,8 @@ impl CauseBuilder<'_> {
             }
             GapKind::DiskLost | GapKind::MemoryLost | GapKind::CleanedUp => {}
             GapKind::JoinedEmpty => self.cite(rule::BOOTSTRAP),
-            _ => self.cite(rule::NEW_OWNER),
+            _ if simulation.settings().protocol.has_no_leader() => self.cite(rule::NEW_OWNER),
+            _ => {}
         }
         self.suggest(CauseKind::EmptyReplica);
         true

@@ -13,7 +13,7 @@ use super::{
     words::{Question, RunWords, Write},
 };
 use crate::{
-    conflicts::find_conflicts,
+    conflicts::{find_conflicts, has_stopped_behind},
     sentences::{ConflictRule, in_prose},
     violation::Violation,
 };
@@ -39,7 +39,9 @@ impl<'a> ReplicaProblem<'a> {
         if !simulation.is_owner(node, key) {
             return None;
         }
-        if let Some(conflict) = find_conflicts(words.timeline, key).swap_remove(node.index()) {
+        if let Some(conflict) = find_conflicts(words.timeline, key).swap_remove(node.index())
+            && !has_stopped_behind(words.timeline, node, key)
+        {
             let mut winner = words.write(key, conflict.here.id)?;
             let mut loser = words.write(key, conflict.there.id)?;
             let resolution = simulation.settings().conflict_resolution(key);

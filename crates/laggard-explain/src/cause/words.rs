@@ -223,7 +223,7 @@ impl<'a> RunWords<'a> {
     }
 
     /// Works like [`Self::held_text`], but quotes the values that are text.
-    pub(super) fn quoted_values(self, key: KeyId, held: &KeyState) -> String {
+    pub(crate) fn quoted_values(self, key: KeyId, held: &KeyState) -> String {
         if held.shows_nothing() {
             return "nothing".to_owned();
         }

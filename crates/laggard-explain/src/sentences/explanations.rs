@@ -4,7 +4,7 @@
 
 use laggard_sim::{
     DisplayNames, KeyId, NodeId, SimDuration, SimTime,
-    action::{Command, MemberChange, MessageFault, NodeStatus},
+    action::{Command, MemberChange, MessageFault},
     cache::CacheCommand,
     data::Version,
 };
@@ -44,8 +44,8 @@ pub enum ReplicaFinding<'a> {
     },
     /// The program shows concurrent writes at the replica and at another one.
     Undecided(&'a VersionConflict),
-    /// The replica lost its disk, and now has this status.
-    LostDisk(NodeStatus),
+    /// The replica lost its disk.
+    LostDisk,
     /// The replica lacks acknowledged writes.
     Stale {
         /// The number of writes that it lacks.
@@ -61,16 +61,9 @@ pub enum ReplicaFinding<'a> {
         age: SimDuration,
     },
     /// The replica has every acknowledged write that is not lost.
-    Fresh,
+    Complete,
     /// The same holds for this key, but not for another one.
-    FreshKey,
-    /// The replica acts as the leader.
-    Leader {
-        /// The protocol's word for its leader, such as `primary`.
-        role: &'static str,
-        /// A replica that was promoted after this one.
-        later: Option<NodeId>,
-    },
+    CompleteKey,
 }
 
 impl ReplicaFinding<'_> {
@@ -84,7 +77,13 @@ impl ReplicaFinding<'_> {
         } else {
             String::new()
         };
-        let quoted = |version: &Version| literal(&version.value, &version.value.to_string());
+        let quoted = |version: &Version| {
+            if version.value.is_tombstone() {
+                "a deletion".to_owned()
+            } else {
+                literal(&version.value, &version.value.to_string())
+            }
+        };
         match self {
             Self::NoCopy { owners } => {
                 format!(
@@ -115,11 +114,8 @@ impl ReplicaFinding<'_> {
                 names.node(*with),
                 quoted(there)
             ),
-            Self::LostDisk(status) => {
-                format!(
-                    "Replica {node} has no data for {key}, because it lost its disk. It is currently {}.",
-                    status.name()
-                )
+            Self::LostDisk => {
+                format!("Replica {node} has no data for {key}, because it lost its disk.")
             }
             Self::Stale {
                 versions,
@@ -144,23 +140,11 @@ impl ReplicaFinding<'_> {
                     pluralize(*versions, "version")
                 )
             }
-            Self::FreshKey => format!(
-                "{title} {node} is fresh for {key}: it has every acknowledged write of that key that has not been lost."
+            Self::CompleteKey => format!(
+                "{title} {node} has every acknowledged write of {key} that has not been lost."
             ),
-            Self::Fresh => {
-                format!(
-                    "{title} {node} is fresh: it has every acknowledged write that has not been lost."
-                )
-            }
-            Self::Leader { role, later: None } => format!("Replica {node} is the {role}."),
-            Self::Leader {
-                role,
-                later: Some(later),
-            } => {
-                format!(
-                    "Replica {node} believes it is the {role}, but {} was promoted after it.",
-                    names.node(*later)
-                )
+            Self::Complete => {
+                format!("{title} {node} has every acknowledged write that has not been lost.")
             }
         }
     }

@@ -3,8 +3,7 @@
 use laggard_sim::{
     DisplayNames, MonitoredLag, NodeId, Phrase, SqlServerView, WriteId, phrase,
     protocol::sql::{
-        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool,
-        SqlEvent, SqlRole,
+        DemotionCause, ProcessState, ReplicationFault, ServerPool, SqlEvent,
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
 };
@@ -345,48 +344,6 @@ pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
         "the newest primary, {}, {state}, and {repair} would discard it",
         names.node(newest)
     )
-}
-
-/// Explains what keeps a stale standby behind. `newest` is the running primary that was promoted
-/// last.
-pub(crate) fn standby_lines(
-    node: NodeId,
-    view: &SqlServerView,
-    newest: Option<NodeId>,
-    names: &DisplayNames,
-) -> Vec<String> {
-    let own = names.node(node);
-    let name = |node| names.replica(node);
-    let source = match (view.role, view.follows, newest) {
-        (SqlRole::Primary, _, Some(newest)) if newest != node => Some(format!(
-            "Replica {own} is still configured as a primary, but {} was promoted after it.",
-            name(newest)
-        )),
-        (SqlRole::Standby, None, _) => Some(format!("Replica {own} follows no primary.")),
-        (SqlRole::Standby, Some(old), Some(newest)) if view.fed_by != Some(newest) => {
-            Some(format!(
-                "Replica {own} follows {}, but the newest primary is {}.",
-                name(old),
-                name(newest)
-            ))
-        }
-        _ => None,
-    };
-    let obstacle = match (view.fault, view.apply, view.receiver) {
-        (Some(fault), ..) => Some(format!("Replica {own} {}.", fault_text(fault, names))),
-        (_, ApplyState::Paused, _) => Some(format!(
-            "An operator has paused applying the log on replica {own}."
-        )),
-        (_, ApplyState::BlockedByQuery, _) => Some(format!(
-            "A long query keeps replica {own} from applying its log."
-        )),
-        (.., ReceiverState::Paused) => Some(format!(
-            "An operator has paused the receiver on replica {own}."
-        )),
-        _ => None,
-    };
-
-    source.into_iter().chain(obstacle).collect()
 }
 
 /// Says what the monitoring of a running standby shows.

@@ -9,11 +9,7 @@ pub(super) fn findings() -> Vec<String> {
         ReplicaFinding::NoCopy {
             owners: vec![AMS, LON],
         },
-        ReplicaFinding::Fresh,
-        ReplicaFinding::Leader {
-            role: "primary",
-            later: Some(AMS),
-        },
+        ReplicaFinding::Complete,
     ];
     findings
         .iter()

@@ -133,7 +133,8 @@ pub(crate) fn brings_new_data(
 }
 
 impl Simulation {
-    pub(crate) fn member_view(&self, node: NodeId) -> Option<MemberView> {
+    /// Returns the state of `node` in its replica set, or `None` under another protocol.
+    pub fn member_view(&self, node: NodeId) -> Option<MemberView> {
         let member = self.member(node)?;
         let primary = self.follows(node);
         let follower = primary.and_then(|primary| self.follower(primary, node));

@@ -32,6 +32,8 @@ pub struct SqlServerView {
     pub fed_by: Option<NodeId>,
     /// The state of its connection to the primary.
     pub receiver: ReceiverState,
+    /// True if it cannot replicate until it has got the data of another server, by a copy or a rewind.
+    pub needs_copy: bool,
     /// Whether it applies its log.
     pub apply: ApplyState,
     /// The reason why it has stopped replicating.
@@ -407,6 +409,7 @@ impl Simulation {
             follows: server.upstream.primary,
             fed_by: self.start_of_chain(server),
             receiver: server.upstream.state,
+            needs_copy: server.upstream.needs.is_some(),
             apply: server.replay.state,
             fault: apply_fault.or(server.upstream.fault),
             received,
