@@ -211,7 +211,7 @@ impl Problem {
                 .rev()
                 .filter_map(|op| timeline.history().operation(*op))
         };
-        let read = newest_first().find(|operation| operation.act.is_read());
+        let read = violation.last_read(timeline);
         let target = FixTarget::Verdict(read.and_then(|read| command_origin(timeline, read.op)));
         let node = read
             .and_then(|read| read.source)
