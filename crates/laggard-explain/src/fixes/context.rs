@@ -1,6 +1,6 @@
 //! What the fixes take from a run: the lengths of their timers, and the replicas that they name.
 
-use std::sync::Arc;
+use std::{cmp::Reverse, sync::Arc};
 
 use laggard_run::{
     LoggedCommand, Timeline,
@@ -8,7 +8,10 @@ use laggard_run::{
 };
 use laggard_sim::{
     CacheId, DisplayNames, KeyId, NodeId, OperationOutcome, SimDuration, SimTime,
-    action::{ClientSpec, ClusterSettings, Command, NodeFault, NodeStatus, SessionGuarantee},
+    action::{
+        ClientOperation, ClientSpec, ClusterSettings, Command, KeyOperation, NodeFault, NodeStatus,
+        SessionGuarantee,
+    },
     cache::CacheEventKind,
     net::PartitionShape,
     protocol::sql::SqlRole,
@@ -87,7 +90,8 @@ pub(super) struct Handover {
     pub(super) crashed_primary: Option<String>,
     /// The former primary, if it was frozen.
     pub(super) frozen_primary: Option<String>,
-    /// Another running replica that had received the write, even if it had not applied it.
+    /// Another running replica that had received the write, even if it had not applied it. Of
+    /// several, it is the one with the longest log.
     pub(super) holder: Option<String>,
     /// The running servers that were no primaries, with the successor.
     pub(super) standbys: Vec<String>,
@@ -154,6 +158,16 @@ impl FixContext {
             failure: Failure::of(problem, at_problem, ended),
             names,
         }
+    }
+
+    /// Returns the writes and updates of the problem's key that commands submit.
+    pub(super) fn writes_of_key(&self) -> impl Iterator<Item = &ClientOperation> {
+        self.commands.iter().filter_map(|command| match command {
+            Command::Submit(it) if it.key == self.key && it.action != KeyOperation::Read => {
+                Some(it)
+            }
+            _ => None,
+        })
     }
 }
 
@@ -276,7 +290,8 @@ fn handover(
     let holder = simulation
         .node_ids()
         .filter(is_other_and_up)
-        .find(has_write);
+        .filter(has_write)
+        .min_by_key(|node| Reverse(simulation.log_view(*node).map(|log| log.length)));
     let is_up = |node: &NodeId| simulation.status(*node) == NodeStatus::Up;
     let has_primary_role = |node: &NodeId| {
         let view = simulation.sql_view(*node);

@@ -9,7 +9,6 @@ use laggard_sim::{
     action::SessionGuarantee,
     protocol::program::NotForPrograms,
     scenario::{PresetChange, Scenario},
-    units::write_duration,
 };
 use laggard_support::{
     distinct,
@@ -177,11 +176,6 @@ impl Fix {
         let entry = &FIX_TABLE.fixes[rank];
         let wording = entry.wording(Platform::of(&context.scenario))?;
         let written = entry.change.written_for(context, choice)?;
-        let time = written.time.map(|time| write_duration(time.as_nanos()));
-        let filled = |text: &str| {
-            text.replace("{time}", time.as_deref().unwrap_or_default())
-                .replace("{replica}", written.replica.as_deref().unwrap_or_default())
-        };
         let change = PresetChange {
             set: written.set.options().to_vec(),
             description: written.fill_prose(&entry.name),
@@ -193,7 +187,7 @@ impl Fix {
                 *assignment = short.to_owned();
             }
         }
-        let words = filled(written.words.unwrap_or(&wording.words));
+        let words = written.fill_words(&wording.words, context);
         let extras = written
             .set
             .phrases_beyond(&format!("{} ({words})", change.description));

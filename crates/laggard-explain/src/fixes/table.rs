@@ -3,9 +3,10 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use laggard_sim::{
-    action::{Command, NodeFault, Protocol, SqlDialect},
+    action::{AdminTask, Command, KeyOperation, NodeFault, Protocol, SqlDialect},
     scenario::{DatabaseSystem, Scenario},
 };
+use laggard_support::distinct;
 use serde::Deserialize;
 use strum::{EnumIter, IntoStaticStr};
 
@@ -120,6 +121,11 @@ pub enum RecoveryAction {
 pub(super) enum Circumstance {
     Regions,
     Restart,
+    KilledPatroni,
+    /// A client deletes the key of the problem.
+    Deletion,
+    /// Only one client writes the key of the problem.
+    OneWriter,
     #[serde(untagged)]
     Cause(CauseKind),
 }
@@ -256,6 +262,16 @@ impl Circumstance {
             Self::Restart => {
                 let mut commands = context.commands.iter();
                 commands.any(|command| matches!(command, Command::Fault(NodeFault::Restart, _)))
+            }
+            Self::KilledPatroni => context.commands.iter().any(|command| {
+                matches!(command, Command::Admin(_, order) if order.task == AdminTask::KillPatroni)
+            }),
+            Self::Deletion => context.writes_of_key().any(|write| {
+                matches!(&write.action, KeyOperation::Write { value, .. } if value.is_tombstone())
+            }),
+            Self::OneWriter => {
+                let writers = distinct(context.writes_of_key().map(|write| write.client));
+                writers.len() == 1 && !context.has_workload()
             }
             Self::Cause(cause) => causes.contains(&cause),
         }

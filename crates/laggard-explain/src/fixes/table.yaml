@@ -17,6 +17,10 @@
 # `must_succeed` marks a fix that has helped only by accident if the operation fails with it.
 # `may_lose_writes` marks a fix that keeps its rank even if it gives up acknowledged writes.
 # `{time}` and `{replica}` are taken from the run.
+#
+# Applied literally, a system's words must do what the options of the change do, so they give each
+# value that was tested. `{seconds}` and `{millis}` are `{time}` as a bare number, `{timeout}` is the
+# timeout of a write in milliseconds, and the change fills in `{number}` and `{standbys}`.
 
 fixes:
   # Undo what is plainly at fault.
@@ -113,16 +117,8 @@ fixes:
       leaderless: *ntp
       regions: *ntp
 
-  - change: increasing_timestamps
-    causes: [equal_timestamps, client_timestamp, wrong_clock]
-    name: increasing timestamps from one clock
-    cost: Every statement must use that clock.
-    limits: Conflicts with a second writer whose clock differs.
-    systems:
-      cassandra: ["the driver's monotonic generator", "DataStax Java driver, Query timestamps"]
-
   - change: server_timestamps
-    causes: [client_timestamp, wrong_clock]
+    causes: [client_timestamp, equal_timestamps, wrong_clock]
     name: timestamps from one source
     cost: Clients cannot set the order of their writes.
     limits: Lost writes when the servers' clocks disagree.
@@ -152,7 +148,7 @@ fixes:
     cost: If a standby dies, the log can fill the disk.
     limits: Stale reads at a standby that is cut off.
     systems:
-      postgres: ["a replication slot", "PostgreSQL manual, Replication Slots"]
+      postgres: ["a slot in each primary_slot_name", "PostgreSQL manual, Replication Slots"]
 
   - change: keep_connecting
     causes: [gave_up]
@@ -186,9 +182,9 @@ fixes:
     cost: Clients must find the new primary.
     limits: The loss of writes that only the old primary had.
     systems:
-      postgres: ["standby.signal", *failover]
-      mariadb: ["read_only and CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: ["read_only and a new source", "MySQL manual, Switching Sources During Failover"]
+      postgres: ["standby.signal and primary_conninfo", *failover]
+      mariadb: ["start with read_only = ON, then CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: ["start with read_only = ON, then CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
 
   - change: replica_of
     causes: [not_following, two_primaries]
@@ -212,8 +208,8 @@ fixes:
     cost: A failover must make the new primary writable.
     limits: Writes by users whose privileges override read_only.
     systems:
-      mariadb: ["read_only = ON", "MariaDB documentation, Read-Only Replicas"]
-      mysql: ["read_only = ON", "MySQL manual, Server System Variables"]
+      mariadb: ["read_only = ON on each replica", "MariaDB documentation, Read-Only Replicas"]
+      mysql: ["read_only = ON on each replica", "MySQL manual, Server System Variables"]
 
   # Keep acknowledged writes.
 
@@ -234,8 +230,8 @@ fixes:
     cost: Commits hang if no replica is available.
     limits: The promotion of a replica that did not receive the write.
     systems:
-      mariadb: ["semi-sync, with a long timeout", *semi_sync]
-      mysql: ["semi-sync, with a long timeout", *mysql_semi_sync]
+      mariadb: ["rpl_semi_sync_slave_enabled = ON, and on the primary rpl_semi_sync_master_enabled = ON, rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync]
+      mysql: ["rpl_semi_sync_replica_enabled = ON, and on the source rpl_semi_sync_source_enabled = ON, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync]
 
   - change: after_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary]
@@ -244,8 +240,8 @@ fixes:
     cost: Commits hang if no replica is available.
     limits: The promotion of a replica that did not receive the write.
     systems:
-      mariadb: ["AFTER_SYNC, with a long timeout", *semi_sync]
-      mysql: ["AFTER_SYNC, with a long timeout", *mysql_semi_sync]
+      mariadb: ["rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync]
+      mysql: ["rpl_semi_sync_source_wait_point = AFTER_SYNC, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync]
 
   - change: patroni_synchronous
     causes: [failover, two_primaries, storage_lost]
@@ -284,7 +280,7 @@ fixes:
       redis: ["appendonly yes, appendfsync always", &persistence "Redis documentation, Replication, Safety of replication when master has persistence turned off"]
       mongodb: ["j: true", "MongoDB manual, Write Concern"]
       cassandra: ["commitlog_sync: batch", "Cassandra, cassandra.yaml"]
-      riak: [sync_on_write, "Riak manual, Replication Properties"]
+      riak: ["sync_on_write = all", "Riak manual, Replication Properties"]
       leaderless: &journal [a journal, "Kleppmann, Designing Data-Intensive Applications, chapter 7"]
       primary: *journal
 
@@ -295,7 +291,7 @@ fixes:
     cost: Commits hang if no standby is available.
     limits: The promotion of a standby that did not receive the write.
     systems:
-      postgres: ["synchronous_standby_names = 'ANY 1 (*)'", &synchronous "PostgreSQL manual, Synchronous Replication"]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", &synchronous "PostgreSQL manual, Synchronous Replication"]
 
   - change: all_standbys_synchronous
     causes: [failover, two_primaries]
@@ -304,7 +300,7 @@ fixes:
     cost: Commits hang while any standby is down.
     limits: The loss of a commit whose client cancels the wait.
     systems:
-      postgres: [synchronous_standby_names, *synchronous]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous]
 
   - change: majority_writes
     causes: [failover, two_primaries, storage_lost, restarted_primary, not_committed, unreachable]
@@ -322,7 +318,7 @@ fixes:
     cost: Writes fail without a majority.
     limits: A loss if a replica outside that majority is promoted.
     systems:
-      redis: ["WAIT, with a check of its count", &wait "Redis documentation, WAIT"]
+      redis: ["WAIT {number} {timeout}, and check its count", &wait "Redis documentation, WAIT"]
       primary: ["acks: majority", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: min_replicas
@@ -331,8 +327,8 @@ fixes:
     cost: Writes fail while no replica is connected.
     limits: Lost writes in the {time} after the last replica is gone.
     systems:
-      redis: ["min-replicas-to-write, min-replicas-max-lag", "Redis documentation, Replication, Allow writes only with N attached replicas"]
-      primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+      redis: ["min-replicas-to-write {number}, min-replicas-max-lag {seconds}", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+      primary: ["min_replicas: {number}, max_lag: {time}", "Redis documentation, Replication, Allow writes only with N attached replicas"]
 
   - change: fail_over_before_restart
     causes: [restarted_primary]
@@ -350,8 +346,17 @@ fixes:
     cost: Writes wait until the handover is complete.
     limits: Lost writes when the primary is down or cut off.
     systems:
-      redis: ["CLIENT PAUSE … WRITE until the old primary is demoted", "Redis documentation, CLIENT PAUSE"]
-      primary: [a switchover, "Redis documentation, FAILOVER"]
+      redis: ["FAILOVER TO {replica}", "Redis documentation, FAILOVER"]
+      primary: &switchover [a switchover, "Redis documentation, FAILOVER"]
+
+  - change: coordinated_handover
+    causes: [two_primaries, failover]
+    name: a coordinated handover
+    cost: Writes wait until the handover is complete.
+    limits: Lost writes when the primary is down or cut off.
+    systems:
+      redis: ["Valkey 9: SENTINEL FAILOVER name COORDINATED", "Valkey documentation, SENTINEL FAILOVER"]
+      primary: *switchover
 
   - change: fence_old_primary
     causes: [two_primaries]
@@ -370,9 +375,9 @@ fixes:
     cost: The promotion is delayed.
     limits: Lost writes when the old primary is gone for good.
     systems:
-      postgres: ["compare the LSNs", *failover]
-      mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: [WAIT_FOR_EXECUTED_GTID_SET, &gtid_functions "MySQL manual, Functions Used with Global Transaction Identifiers"]
+      postgres: ["until pg_last_wal_replay_lsn() reaches the primary's pg_current_wal_lsn()", *failover]
+      mariadb: ["MASTER_GTID_WAIT for the primary's @@gtid_binlog_pos", "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: ["WAIT_FOR_EXECUTED_GTID_SET for the source's @@gtid_executed", &gtid_functions "MySQL manual, Functions Used with Global Transaction Identifiers"]
 
   - change: promote_most_advanced
     causes: [failover, restarted_primary]
@@ -447,8 +452,8 @@ fixes:
     cost: Tombstones take up space and slow down reads.
     limits: The same problem if no repair runs within the grace period.
     systems:
-      cassandra: ["a larger gc_grace_seconds", &repair "Cassandra manual, Repair"]
-      riak: [delete_mode, "Riak manual, Object Deletion Reference"]
+      cassandra: ["gc_grace_seconds = {seconds}", &repair "Cassandra manual, Repair"]
+      riak: ["delete_mode = {millis}", "Riak manual, Object Deletion Reference"]
       leaderless: [gc_grace, *repair]
 
   - change: repair_within_grace
@@ -457,7 +462,7 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: The same problem if an outage outlasts the grace period.
     systems:
-      cassandra: ["nodetool repair within gc_grace_seconds", *repair]
+      cassandra: ["nodetool repair on each node", *repair]
       leaderless: ["anti-entropy within gc_grace", *repair]
 
   - change: replace_instead_of_restart
@@ -475,7 +480,7 @@ fixes:
     cost: Hints fill the coordinators' disks.
     limits: Stale reads before hints arrive, or after a longer outage.
     systems:
-      cassandra: [max_hint_window, "Cassandra manual, Hints"]
+      cassandra: ["max_hint_window: {seconds}s", "Cassandra manual, Hints"]
       leaderless: ["", "Cassandra manual, Hints"]
 
   # Keep old values out of a cache.
@@ -630,7 +635,7 @@ fixes:
     cost: The store serves more reads.
     limits: Stale reads for up to {time}.
     systems:
-      application: ["each entry expires", "Azure Architecture Center, Cache-Aside pattern"]
+      application: ["", "Azure Architecture Center, Cache-Aside pattern"]
 
   # Read what was written.
 
@@ -689,9 +694,9 @@ fixes:
     limits: Stale reads if none of the current replicas has the write.
     systems:
       cassandra: ["", *levels]
-      riak: ["r=all", "Riak manual, Replication Properties"]
-      dynamo: ["R = N", "Dynamo paper, 4.5"]
-      leaderless: ["R = N", "Dynamo paper, 4.5"]
+      riak: ["r=all and w=quorum", "Riak manual, Replication Properties"]
+      dynamo: ["", "Dynamo paper, 4.5"]
+      leaderless: ["", "Dynamo paper, 4.5"]
 
   - change: read_all_write_one
     causes: [lag, missed_write]
@@ -700,7 +705,7 @@ fixes:
     cost: Every replica must answer each read.
     limits: The loss of a write before gossip has spread it.
     systems:
-      leaderless: ["R = N", "Dynamo paper, 4.5"]
+      leaderless: ["", "Dynamo paper, 4.5"]
 
   - change: write_all
     popularity: rare
@@ -711,9 +716,9 @@ fixes:
     limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["", *levels]
-      riak: ["w=all", "Riak manual, Replication Properties"]
-      dynamo: ["W = N", "Dynamo paper, 4.5"]
-      leaderless: ["W = N", "Dynamo paper, 4.5"]
+      riak: ["w=all and r=1", "Riak manual, Replication Properties"]
+      dynamo: ["", "Dynamo paper, 4.5"]
+      leaderless: ["", "Dynamo paper, 4.5"]
 
   - change: blocking_read_repair
     popularity: rare
@@ -733,9 +738,9 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: Stale reads before the repair has finished.
     systems:
-      cassandra: ["nodetool repair", *repair]
-      riak: ["a partition repair", "Riak manual, Repairing Partitions"]
-      couchdb: ["start a replication at once", "CouchDB manual, Replication"]
+      cassandra: ["nodetool repair on each node", *repair]
+      riak: ["a repair of each partition", "Riak manual, Repairing Partitions"]
+      couchdb: ["a replication in each direction", "CouchDB manual, Replication"]
       dynamo: &anti_entropy_round ["a round of anti-entropy", "Dynamo paper, 4.7"]
       leaderless: *anti_entropy_round
 
@@ -747,8 +752,8 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: Stale reads before the repair has finished.
     systems:
-      cassandra: ["nodetool repair --full", *topology]
-      riak: ["a partition repair", "Riak manual, Repairing Partitions"]
+      cassandra: ["nodetool repair --full on each node", *topology]
+      riak: ["a repair of each partition", "Riak manual, Repairing Partitions"]
       dynamo: *anti_entropy_round
       leaderless: *anti_entropy_round
 
@@ -760,7 +765,7 @@ fixes:
     cost: A read costs twice as much, and needs the key of the item.
     limits: Stale queries that only the global index can answer.
     systems:
-      dynamodb: ["GetItem with ConsistentRead, or a local secondary index", "DynamoDB Developer Guide, Improving data access with secondary indexes in DynamoDB"]
+      dynamodb: ["GetItem with ConsistentRead", "DynamoDB Developer Guide, Improving data access with secondary indexes in DynamoDB"]
 
   - change: strong_reads
     causes: [lag, missed_write, not_committed, two_primaries]
@@ -791,7 +796,6 @@ fixes:
     limits: Overwrites of a value that the writer has not read.
     systems:
       cosmos: ["the account's level Strong", "Cosmos DB documentation, Consistency levels"]
-      dynamodb-global: ["MRSC, in three Regions", "DynamoDB Developer Guide, How DynamoDB global tables work"]
       regions: ["one log at the level strong", "Cosmos DB documentation, Consistency levels"]
 
   - change: read_from_primary
@@ -802,7 +806,7 @@ fixes:
     cost: The replicas no longer share the load.
     limits: Stale reads at a primary that has just been replaced.
     systems:
-      postgres: ["target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
+      postgres: ["all hosts, with target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
       mysql: ["send these reads to the source", "MySQL manual, Using Replication for Scale-Out"]
       mongodb: ["readPreference=primary, with a replica set URI", "MongoDB manual, Read Preference"]
@@ -825,7 +829,7 @@ fixes:
     limits: Stale reads by other clients.
     systems:
       postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions"]
-      mariadb: ["MASTER_GTID_WAIT, or causal_reads", "MaxScale documentation, Readwritesplit"]
+      mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, MASTER_GTID_WAIT"]
       mysql: [WAIT_FOR_EXECUTED_GTID_SET, *gtid_functions]
 
   - change: remote_apply
@@ -857,8 +861,8 @@ fixes:
     cost: Writes fail while any replica is down.
     limits: Reads of a write that was reported as failed.
     systems:
-      mongodb: ["a write concern w of all members", "MongoDB manual, Write Concern"]
-      redis: ["WAIT for all, and check its count", *wait]
+      mongodb: ["w: {number}", "MongoDB manual, Write Concern"]
+      redis: ["WAIT {number} {timeout}, and check its count", *wait]
       primary: ["synchronous replication", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: refuse_when_cut_off
@@ -933,9 +937,9 @@ fixes:
     cost: The remaining servers must serve more reads.
     limits: Stale reads if the lag is below {time} or goes undetected.
     systems:
-      postgres: ["a health check on replay_lag", "PostgreSQL manual, The Cumulative Statistics System"]
+      postgres: ["replay_lag over {time}, or not connected", "PostgreSQL manual, The Cumulative Statistics System"]
       mariadb: ["max_replication_lag={time}", "MaxScale documentation, Readwritesplit"]
-      mysql: ["a health check on Seconds_Behind_Source", "MySQL manual, SHOW REPLICA STATUS Statement"]
+      mysql: ["Seconds_Behind_Source over {seconds}, or NULL", "MySQL manual, SHOW REPLICA STATUS Statement"]
 
   - change: hints
     causes: [missed_write]
@@ -943,7 +947,7 @@ fixes:
     cost: Hints take up disk space.
     limits: Stale reads before the hints arrive, or if they are lost.
     systems:
-      cassandra: [hinted_handoff_enabled, "Cassandra manual, Hints"]
+      cassandra: ["hinted_handoff_enabled: true", "Cassandra manual, Hints"]
       leaderless: ["", "Dynamo paper, 4.6"]
 
   - change: anti_entropy
@@ -953,8 +957,8 @@ fixes:
     cost: The replicas exchange messages all the time.
     limits: Stale reads before the next exchange.
     systems:
-      riak: ["active anti-entropy", "Riak manual, Active Anti-Entropy"]
-      couchdb: ["a continuous replication", "CouchDB manual, Replication"]
+      riak: ["anti_entropy = active, anti_entropy.tick = {seconds}s", "Riak manual, Active Anti-Entropy"]
+      couchdb: ["a replication on a timer", "CouchDB manual, Replication"]
       dynamo: &anti_entropy ["", "Dynamo paper, 4.7"]
       leaderless: *anti_entropy
 
@@ -977,7 +981,7 @@ fixes:
     cost: Clients need a proxy or a list of servers.
     limits: Errors while no suitable server is available.
     systems:
-      postgres: ["several hosts, with target_session_attrs", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
+      postgres: ["all hosts, with target_session_attrs=primary for writes", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
       redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
       mongodb: ["a replica set URI, without directConnection", "MongoDB manual, Connection Strings"]
       cassandra: ["the driver's load balancing policy", &balancing "DataStax Java driver, Load balancing"]
@@ -1001,7 +1005,7 @@ fixes:
     cost: A failover must find the standby that has the write.
     limits: Hanging commits when no standby is available.
     systems:
-      postgres: [synchronous_standby_names, *synchronous]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous]
 
   - change: more_voters
     causes: [no_primary]
@@ -1009,9 +1013,9 @@ fixes:
     cost: The new members need their own machines.
     limits: &new_primary Errors until clients have found the new primary.
     systems:
-      mongodb: ["an odd number, if need be with an arbiter", "MongoDB manual, Replica Set Deployment Architectures"]
-      redis: ["at least three Sentinels", "Redis documentation, Sentinel, Example Sentinel deployments"]
-      primary: ["an odd number", "MongoDB manual, Replica Set Deployment Architectures"]
+      mongodb: ["{number} in all", "MongoDB manual, Replica Set Deployment Architectures"]
+      redis: ["{number} servers, each with a Sentinel", "Redis documentation, Sentinel, Example Sentinel deployments"]
+      primary: ["{number} in all", "MongoDB manual, Replica Set Deployment Architectures"]
 
   - change: majority_quorum
     causes: [no_primary]
@@ -1019,8 +1023,8 @@ fixes:
     cost: Fewer monitors have to agree that the primary has failed.
     limits: *new_primary
     systems:
-      redis: ["a lower quorum in Sentinel", "Redis documentation, Sentinel, Configuring Sentinel"]
-      primary: ["a lower quorum", "Redis documentation, Sentinel, Configuring Sentinel"]
+      redis: ["SENTINEL SET name quorum {number}", "Redis documentation, Sentinel, Configuring Sentinel"]
+      primary: ["quorum: {number}", "Redis documentation, Sentinel, Configuring Sentinel"]
 
   - change: eligible_replicas
     causes: [no_primary]
@@ -1028,9 +1032,9 @@ fixes:
     cost: Each replica must be able to serve as the primary.
     limits: *new_primary
     systems:
-      redis: ["a replica-priority above 0", *selection]
-      mongodb: ["a priority above 0", "MongoDB manual, Priority 0 Replica Set Members"]
-      primary: ["a priority above 0", *selection]
+      redis: ["replica-priority 100 everywhere", *selection]
+      mongodb: ["priority: 1 for all members with data", "MongoDB manual, Priority 0 Replica Set Members"]
+      primary: ["equal priorities", *selection]
 
   - change: replace_arbiter
     causes: [unreachable]
@@ -1114,7 +1118,7 @@ fixes:
     cost: Reads can be stale.
     limits: Failed writes while there is no primary.
     systems:
-      mongodb: ["a readPreference that allows secondaries", "MongoDB manual, Read Preference"]
+      mongodb: ["readPreference=nearest", "MongoDB manual, Read Preference"]
       redis: ["a connection to a replica", *replication]
       other: ["", common practice]
     lacking:
@@ -1168,8 +1172,8 @@ fixes:
     cost: A failover can lose writes that no replica has received.
     limits: *new_primary
     systems:
-      postgres: ["a manager such as Patroni", *failover]
-      redis: ["at least three Sentinels", "Redis documentation, Sentinel"]
+      postgres: ["Patroni", *failover]
+      redis: ["a Sentinel beside each server, down-after-milliseconds 5000", "Redis documentation, Sentinel"]
       primary: [monitors, "Redis documentation, Sentinel"]
 
   - change: shorter_lock
@@ -1178,7 +1182,7 @@ fixes:
     cost: Even a brief interruption can cause a failover.
     limits: *new_primary
     systems:
-      patroni: ["ttl, loop_wait and retry_timeout", "Patroni documentation, Dynamic Configuration Settings"]
+      patroni: ["ttl: {seconds}, loop_wait: 2, retry_timeout: 5", "Patroni documentation, Dynamic Configuration Settings"]
 
   - change: faster_failover
     races_outage: true
@@ -1187,8 +1191,8 @@ fixes:
     cost: Even a brief interruption can cause a failover.
     limits: Errors until the failover is complete.
     systems:
-      redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
-      mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
+      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel"]
+      mongodb: ["electionTimeoutMillis: {millis}", "MongoDB manual, Replica Set Elections"]
       primary: ["a shorter timeout", "Redis documentation, Sentinel"]
 
   - change: slower_failover
@@ -1198,9 +1202,9 @@ fixes:
     cost: A real failure takes longer to detect.
     limits: A failover during a longer outage.
     systems:
-      redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
-      mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
-      patroni: ["retry_timeout and ttl", "Patroni documentation, Dynamic Configuration Settings"]
+      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel"]
+      mongodb: ["electionTimeoutMillis: {millis}", "MongoDB manual, Replica Set Elections"]
+      patroni: ["retry_timeout: {seconds}, ttl: {number}", "Patroni documentation, Dynamic Configuration Settings"]
       primary: ["a longer timeout", "Redis documentation, Sentinel"]
 
   - change: patroni_failsafe
@@ -1218,7 +1222,7 @@ fixes:
     cost: Any writes that this replica lacks are lost.
     limits: Two primaries if the old one returns, or errors until clients find the new one.
     systems:
-      patroni: ["patronictl failover", "Patroni documentation, patronictl"]
+      patroni: ["patronictl failover --candidate {replica}", "Patroni documentation, patronictl"]
       postgres: ["pg_ctl promote", *failover]
       redis: ["REPLICAOF NO ONE", "Redis documentation, REPLICAOF"]
       other: ["", common practice]
@@ -1234,7 +1238,7 @@ fixes:
     cost: Any writes that the standby lacks are lost.
     limits: Errors when the standby lags by more than the new limit.
     systems:
-      patroni: ["a higher maximum_lag_on_failover", *modes]
+      patroni: ["maximum_lag_on_failover: 1073741824", *modes]
 
   - change: short_semi_sync_timeout
     causes: &too_few [unreachable, unanswered, unlisted_standby, failure]
@@ -1329,6 +1333,16 @@ not_simulated:
     system: postgres
     words: keeping readers off a restarted primary until its standby has caught up
     source: PostgreSQL manual, Synchronous Replication, Planning for High Availability
+  - causes: [two_primaries, failover]
+    needs: killed_patroni
+    system: patroni
+    words: a watchdog, which resets the server when its Patroni dies
+    source: Patroni documentation, Watchdog support
+  - causes: [wrong_clock, client_timestamp, equal_timestamps]
+    needs: one_writer
+    system: cassandra
+    words: timestamps from the one writer's driver, with its monotonic generator
+    source: DataStax Java driver, Query timestamps
   - causes: [wrong_clock, client_timestamp, equal_timestamps]
     system: cassandra
     words: a lightweight transaction (UPDATE … IF) for every write of the key, because a plain write can still win by its timestamp
@@ -1347,6 +1361,15 @@ not_simulated:
     system: mongodb
     words: the read concern "linearizable"
     source: MongoDB manual, Read Concern "linearizable"
+  - causes: [lag, missed_write, concurrent_writes]
+    system: dynamodb-global
+    words: multi-Region strong consistency (MRSC), which needs three Regions
+    source: DynamoDB Developer Guide, How DynamoDB global tables work
+  - causes: [concurrent_writes]
+    needs: deletion
+    system: couchdb
+    words: resolving the revisions under open_revs=all, because _conflicts omits a deletion
+    source: CouchDB manual, HTTP API, GET /db/doc
   - causes: [concurrent_writes]
     system: couchdb
     words: merging the revisions under _conflicts

@@ -22,7 +22,7 @@ use serde::Deserialize;
 use super::{
     failover::{follow_step, needs_repointing},
     primary::detection_time,
-    sql::{semi_sync_timeout_key, standby_names},
+    sql::{any_standbys, semi_sync_timeout_key, with_any_standbys},
     written::WrittenChange,
 };
 use crate::fixes::{context::FixContext, failure::Failure, timers::outlasting};
@@ -97,8 +97,11 @@ impl AvailabilityChange {
             Self::MajorityQuorum => {
                 let monitors = policy?.monitors()?;
                 let majority = monitors.nodes.len() / 2 + 1;
-                (usize::from(monitors.quorum) > majority)
-                    .then(|| context.set(keys::FAILOVER_QUORUM, majority))
+                (usize::from(monitors.quorum) > majority).then(|| {
+                    context
+                        .set(keys::FAILOVER_QUORUM, majority)
+                        .with_number(majority)
+                })
             }
             Self::EligibleReplicas => policy?
                 .priorities
@@ -147,7 +150,7 @@ impl AvailabilityChange {
                     .postgres
                     .standby_names;
                 let count = failure.standbys.len().min(names.count.into());
-                (count > 0).then(|| WrittenChange::of(standby_names(context, count)))
+                (count > 0).then(|| any_standbys(context, count))
             }
             Self::ReplaceArbiter if !policy?.arbiters().is_empty() => {
                 Some(context.set(keys::ARBITERS, "~"))
@@ -276,9 +279,13 @@ fn more_voters(context: &FixContext, failure: &Failure) -> Option<WrittenChange>
     let change = change.and_if(
         lacks_monitors,
         context.assignment(keys::FAILOVER_MONITORS, "~"),
-        "a monitor on every machine",
+        if context.settings.primary().is_some_and(|it| it.is_redis) {
+            "a Sentinel"
+        } else {
+            "a monitor on every machine"
+        },
     );
-    (!change.set.options().is_empty()).then_some(change)
+    (!change.set.options().is_empty()).then(|| change.with_number(machines + count))
 }
 
 fn spare_replica(context: &FixContext) -> Option<WrittenChange> {
@@ -292,11 +299,11 @@ fn spare_replica(context: &FixContext) -> Option<WrittenChange> {
         return None;
     }
     let change = with_more_replicas(context, 1)?;
-    Some(change.and_if(
-        has_list,
-        standby_names(context, count.into()),
-        "any standby allowed to confirm",
-    ))
+    if !has_list {
+        return Some(change);
+    }
+    let added = new_names(&context.scenario, 1)?;
+    Some(with_any_standbys(change, context, count.into(), &added))
 }
 
 fn more_copies(context: &FixContext) -> Option<WrittenChange> {
@@ -326,17 +333,7 @@ fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChang
     if !are_plain || changes_members || count > MAX_ADDED {
         return None;
     }
-    // New names continue the numbering, so `db3` follows `db2`. Otherwise they are like `node3`.
-    let last = &*replicas.last()?.name;
-    let stem = match last.trim_end_matches(|letter: char| letter.is_ascii_digit()) {
-        stem if stem == last => "node",
-        stem => stem,
-    };
-    let added: Vec<String> = (replicas.len() + 1..=2 * replicas.len() + count)
-        .map(|number| format!("{stem}{number}"))
-        .filter(|name| context.scenario.node_named(name).is_none())
-        .take(count)
-        .collect();
+    let added = new_names(&context.scenario, count)?;
     let existing = replicas.iter().map(|replica| &*replica.name);
     let names = yaml_list(existing.chain(added.iter().map(String::as_str)));
     let change = context.set(&cluster::REPLICAS, names);
@@ -345,6 +342,21 @@ fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChang
         added.join(" and ")
     );
     Some(change.and_all(joining_first_groups(&context.scenario, &added), &placement))
+}
+
+/// Returns names for `count` more replicas. They continue the numbering, so `db3` follows `db2`.
+/// Otherwise they are like `node3`.
+fn new_names(scenario: &Scenario, count: usize) -> Option<Vec<String>> {
+    let replicas = &scenario.replicas;
+    let last = &*replicas.last()?.name;
+    let stem = match last.trim_end_matches(|letter: char| letter.is_ascii_digit()) {
+        stem if stem == last => "node",
+        stem => stem,
+    };
+    let names = (replicas.len() + 1..=2 * replicas.len() + count)
+        .map(|number| format!("{stem}{number}"))
+        .filter(|name| scenario.node_named(name).is_none());
+    Some(names.take(count).collect())
 }
 
 /// Returns the assignments that put the `added` replicas into the first group of each partition
@@ -401,10 +413,15 @@ fn promote_by_hand(context: &FixContext, failure: &Failure) -> Option<WrittenCha
     let wait = wait.or((fault == NodeFault::Restart).then_some(USUAL_RETRY_TIME));
     steps.extend(wait.map(|wait| format!("{{pause: {}}}", write_duration(wait.as_nanos()))));
     steps.push("{promote: {replica}}".to_owned());
-    if needs_repointing(context) {
+    let repoints = needs_repointing(context) && !others.is_empty();
+    if repoints {
         steps.extend(others.iter().map(|other| follow_step(other, successor)));
     }
     let steps = format!("[{}]", join(steps, ", "));
     let assignment = ShortForm::After.assignment_for(fault.info().name, steps);
-    Some(WrittenChange::naming(&assignment, successor))
+    let change = WrittenChange::naming(&assignment, successor);
+    if repoints {
+        return Some(change.with_detail("the other servers repointed"));
+    }
+    Some(change)
 }

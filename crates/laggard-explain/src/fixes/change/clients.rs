@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::{leaderless::correct_clocks, written::WrittenChange};
+use super::written::WrittenChange;
 use crate::{
     fixes::{context::FixContext, timers::outlasting},
     sentences::{guarantee_text, prose_list},
@@ -29,7 +29,6 @@ pub(crate) enum ClientChange {
     RetryWithoutKey,
     ConditionalWrites,
     ServerTimestamps,
-    IncreasingTimestamps,
     OneWriteLocation,
     ConditionalWritesInOneLocation,
     SessionToken,
@@ -77,7 +76,6 @@ impl ClientChange {
             Self::ServerTimestamps => context
                 .has_command(has_client_timestamp)
                 .then(|| WrittenChange::short(ShortForm::Stamps, "server")),
-            Self::IncreasingTimestamps => increasing_timestamps(context),
             Self::SessionToken => session_token(context),
             Self::AskPrimaryAfterMiss
                 if context.is_miss
@@ -149,26 +147,6 @@ fn has_client_timestamp(command: &Command) -> bool {
         return false;
     };
     matches!(operation.action, KeyOperation::Write { stamp: Some(_), .. })
-}
-
-/// Clients have no clocks in the simulation. If a key has only one writer, correct clocks at the
-/// servers give its writes the same order as that writer's clock would.
-fn increasing_timestamps(context: &FixContext) -> Option<WrittenChange> {
-    let writers = context.commands.iter().filter_map(|command| match command {
-        Command::Submit(it) if it.key == context.key && it.action != KeyOperation::Read => {
-            Some(it.client)
-        }
-        _ => None,
-    });
-    let has_one_writer = laggard_support::distinct(writers).len() == 1 && !context.has_workload();
-    let change = correct_clocks(context).unwrap_or_default();
-    has_one_writer.then(|| {
-        change.and_if(
-            context.has_command(has_client_timestamp),
-            ShortForm::Stamps.assignment("server"),
-            "no explicit timestamps",
-        )
-    })
 }
 
 /// Doubles the attempts of a write that has used up all of them, and adds an idempotency key.

@@ -165,7 +165,7 @@ fn with_counts(
 }
 
 /// Removes all skew and drift. Returns `None` if the clocks are already correct.
-pub(super) fn correct_clocks(context: &FixContext) -> Option<WrittenChange> {
+fn correct_clocks(context: &FixContext) -> Option<WrittenChange> {
     let is_wrong = context
         .scenario
         .replicas

@@ -16,12 +16,9 @@ use super::{
     failover::{fence_old_primary, follow_new_primary, promote_holder},
     written::WrittenChange,
 };
-use crate::{
-    fixes::{
-        context::FixContext,
-        timers::{outlasting, well_within},
-    },
-    sentences::short_duration,
+use crate::fixes::{
+    context::{FixContext, Handover},
+    timers::{outlasting, well_within},
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -33,6 +30,7 @@ pub(crate) enum PrimaryChange {
     ReplicaOf,
     CatchUpBeforePromotion,
     PlannedHandover,
+    CoordinatedHandover,
     PromoteMostAdvanced,
     MajorityWrites,
     AllReplicasAcknowledge,
@@ -68,10 +66,10 @@ impl PrimaryChange {
             Self::CatchUpBeforePromotion => promotion.is_some().then(|| {
                 WrittenChange::of(ShortForm::Before.assignment_for("promote", "{until: settled}"))
             }),
-            // Without the old primary, such a handover would merely never happen.
-            Self::PlannedHandover => promotion?
-                .is_connected
-                .then(|| WrittenChange::short(ShortForm::PromoteBy, "failover")),
+            // Real monitors must lead a handover themselves, so it is another command under them.
+            Self::PlannedHandover if policy?.monitors().is_none() => hand_over(promotion?),
+            Self::CoordinatedHandover if policy?.monitors().is_some() => hand_over(promotion?),
+            Self::PlannedHandover | Self::CoordinatedHandover => None,
             Self::PromoteMostAdvanced => {
                 // Monitors would undo a promotion by hand, and choose a successor themselves.
                 let is_manual = policy.and_then(detection_time).is_none();
@@ -81,10 +79,16 @@ impl PrimaryChange {
                     .filter(|handover| handover.is_promotion || is_manual)?;
                 promote_holder(context, handover)
             }
-            Self::MajorityWrites => Some(acknowledgements(context, WriteWait::Majority)),
+            Self::MajorityWrites => {
+                let others = context.scenario.replicas.len() / 2;
+                Some(acknowledgements(context, WriteWait::Majority).with_number(others))
+            }
             Self::AllReplicasAcknowledge => {
                 let others = context.scenario.replicas.len() - policy?.arbiters().len() - 1;
-                let change = acknowledgements(context, WriteWait::All { others });
+                // MongoDB's `w` counts the primary, and Redis's `WAIT` does not.
+                let count = others + usize::from(context.settings.is_mongodb());
+                let change =
+                    acknowledgements(context, WriteWait::All { others }).with_number(count);
                 (others > 0).then(|| change.waiting_for_lag(context))
             }
             Self::MajorityReads => Some(WrittenChange::short(ShortForm::Levels, "majority")),
@@ -119,6 +123,14 @@ impl PrimaryChange {
             Self::StrongRegions => strong_regions(context, regions?),
         }
     }
+}
+
+/// Lets the old primary hand its role over. If it were down or cut off, that would never happen.
+fn hand_over(promotion: &Handover) -> Option<WrittenChange> {
+    promotion.is_connected.then(|| WrittenChange {
+        replica: Some(promotion.successor.clone()),
+        ..WrittenChange::short(ShortForm::PromoteBy, "failover")
+    })
 }
 
 /// Sends each read to the replica of its client, which passes a strong read on to the leader.
@@ -267,13 +279,12 @@ fn min_replicas(context: &FixContext, policy: &PrimaryPolicy) -> WrittenChange {
     let wanted = well_within(context.written_after_fault)
         .map_or(two_heartbeats, |lag| lag.max(two_heartbeats));
     let mut change = if wanted < policy.max_lag {
-        context
-            .set_duration(&primary::MAX_LAG, wanted)
-            .with_detail(&format!("a lag of at most {}", short_duration(wanted)))
+        context.set_duration(&primary::MAX_LAG, wanted)
     } else {
         WrittenChange::default()
     };
     change.time = Some(wanted.min(policy.max_lag));
+    change.number = Some(policy.min_replicas.max(1).into());
     change.and_if(
         policy.min_replicas == 0,
         context.assignment(&primary::MIN_REPLICAS, 1),
@@ -325,8 +336,11 @@ fn slower_failover(context: &FixContext) -> Option<WrittenChange> {
         let rules = sql.patroni.filter(|rules| is_wanted(rules.retry_timeout))?;
         // Patroni requires that loop_wait + 2 * retry_timeout <= ttl.
         let ttl = time.scaled(200).as_nanos() + rules.loop_wait.as_nanos();
+        let change = WrittenChange {
+            number: Some(ttl.div_ceil(SimDuration::secs(1).as_nanos())),
+            ..context.set_duration(keys::PATRONI_RETRY_TIMEOUT, time)
+        };
         let ttl = context.assignment(keys::PATRONI_TTL, write_duration(ttl));
-        let change = context.set_duration(keys::PATRONI_RETRY_TIMEOUT, time);
         return Some(change.and(ttl, "ttl"));
     }
     let policy = context.settings.primary()?;

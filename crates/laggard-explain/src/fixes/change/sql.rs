@@ -6,6 +6,7 @@ use laggard_sim::{
     action::{ReadPreference, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit},
     protocol::sql::policy::{PatroniRules, PatroniSyncMode},
 };
+use laggard_support::text::join;
 use serde::Deserialize;
 
 use super::{
@@ -135,7 +136,7 @@ impl SqlChange {
 fn after_sync(context: &FixContext, policy: &SqlPolicy) -> WrittenChange {
     context
         .set(&sql::SEMI_SYNC, "after_sync")
-        .and(no_semi_sync_timeout(context, policy), "a long timeout")
+        .and(no_semi_sync_timeout(context, policy), "timeout = 86400000")
 }
 
 /// Returns a timeout of a day, so that in practice commits never stop waiting for a replica.
@@ -151,8 +152,51 @@ pub(super) fn semi_sync_timeout_key(policy: &SqlPolicy) -> PresetKey {
     }
 }
 
-pub(super) fn standby_names(context: &FixContext, count: usize) -> String {
-    context.assignment(&sql::STANDBY_NAMES, format!("ANY {count} (*)"))
+/// Returns a value of `synchronous_standby_names` that lets any `count` of the preset's servers and
+/// the `added` ones confirm a commit. It names them, because `*` also matches a logical subscriber.
+/// It includes the primary, so that the same value is still right after a promotion.
+fn standby_list(context: &FixContext, count: usize, added: &[String]) -> String {
+    let declared = context
+        .scenario
+        .replicas
+        .iter()
+        .map(|replica| &*replica.name);
+    let names = declared.chain(added.iter().map(String::as_str));
+    format!("ANY {count} ({})", join(names.map(quote_standby), ", "))
+}
+
+/// Puts `name` in double quotes, unless PostgreSQL reads it as an identifier.
+fn quote_standby(name: &str) -> String {
+    let is_identifier = name.starts_with(char::is_alphabetic)
+        && name.chars().all(|it| it.is_alphanumeric() || it == '_')
+        && !["any", "first"].contains(&&*name.to_lowercase());
+    if is_identifier {
+        name.to_owned()
+    } else {
+        format!("\"{name}\"")
+    }
+}
+
+/// Returns a change that lets any `count` standbys confirm a commit.
+pub(super) fn any_standbys(context: &FixContext, count: usize) -> WrittenChange {
+    let list = standby_list(context, count, &[]);
+    let change = context.set(&sql::STANDBY_NAMES, &list);
+    WrittenChange {
+        standbys: Some(list),
+        ..change
+    }
+}
+
+/// Adds to `change` that any `count` standbys can confirm a commit, including the `added` ones.
+pub(super) fn with_any_standbys(
+    change: WrittenChange,
+    context: &FixContext,
+    count: usize,
+    added: &[String],
+) -> WrittenChange {
+    let list = standby_list(context, count, added);
+    let words = format!("synchronous_standby_names = '{list}'");
+    change.and(context.assignment(&sql::STANDBY_NAMES, list), &words)
 }
 
 /// Makes commits wait for `count` standbys. Patroni chooses the standbys itself.
@@ -161,7 +205,7 @@ fn synchronous(context: &FixContext, policy: &SqlPolicy, count: usize) -> Option
         policy.synchronous_commit,
         SynchronousCommit::Off | SynchronousCommit::Local
     );
-    let change = WrittenChange::of(standby_names(context, count)).and_if(
+    let change = any_standbys(context, count).and_if(
         ignores_standbys,
         context.assignment(&sql::SYNCHRONOUS_COMMIT, "on"),
         "synchronous_commit = on",
@@ -173,11 +217,10 @@ fn remote_apply(context: &FixContext, policy: &SqlPolicy, standbys: usize) -> Wr
     let change = context.set(&sql::SYNCHRONOUS_COMMIT, "remote_apply");
     let change = match policy.patroni {
         Some(rules) => with_synchronous_mode(change, context, rules),
-        None => change.and_if(
-            usize::from(policy.synchronous_standbys()) < standbys,
-            standby_names(context, standbys),
-            "every standby synchronous",
-        ),
+        None if usize::from(policy.synchronous_standbys()) < standbys => {
+            with_any_standbys(change, context, standbys, &[])
+        }
+        None => change,
     };
     change.waiting_for_lag(context)
 }

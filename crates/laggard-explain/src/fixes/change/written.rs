@@ -22,8 +22,14 @@ pub(in crate::fixes) struct WrittenChange {
     pub(in crate::fixes) time: Option<SimDuration>,
     /// The replica or region, for `{replica}` in the table.
     pub(in crate::fixes) replica: Option<String>,
+    /// A count or another value of a setting, for `{number}` in the table.
+    pub(super) number: Option<u64>,
+    /// The value of `synchronous_standby_names`, for `{standbys}` in the table.
+    pub(super) standbys: Option<String>,
+    /// The timeout of a write, if the change raises it.
+    pub(super) timeout: Option<SimDuration>,
     /// What replaces the system's words in the table, if those would mislead in this run.
-    pub(in crate::fixes) words: Option<&'static str>,
+    pub(super) words: Option<&'static str>,
     /// True if the settings of this run make it the textbook's remedy.
     pub(in crate::fixes) is_textbook: bool,
 }
@@ -38,6 +44,30 @@ impl WrittenChange {
             "{replica}",
             &in_prose(self.replica.as_deref().unwrap_or_default()),
         )
+    }
+
+    /// Fills the tested values into a system's `words`, in the units that its server takes.
+    pub(in crate::fixes) fn fill_words(&self, words: &str, context: &FixContext) -> String {
+        let time = self.time.unwrap_or(SimDuration::ZERO);
+        let millis =
+            |span: SimDuration| span.as_nanos().div_ceil(SimDuration::millis(1).as_nanos());
+        let timeout = self.timeout.unwrap_or(context.settings.timeout);
+        self.words
+            .unwrap_or(words)
+            .replace("{time}", &write_duration(time.as_nanos()))
+            .replace("{seconds}", &time.as_secs_f64().to_string())
+            .replace("{millis}", &millis(time).to_string())
+            .replace("{timeout}", &millis(timeout).to_string())
+            .replace("{number}", &self.number.unwrap_or_default().to_string())
+            .replace("{standbys}", self.standbys.as_deref().unwrap_or_default())
+            .replace("{replica}", self.replica.as_deref().unwrap_or_default())
+    }
+
+    pub(super) fn with_number(self, number: usize) -> Self {
+        Self {
+            number: Some(number as u64),
+            ..self
+        }
     }
 
     pub(super) fn of(assignment: impl Into<String>) -> Self {
@@ -126,7 +156,10 @@ impl WrittenChange {
         let key = timeout_key(&context.settings.protocol);
         let assignment = context.assignment(key, write_duration(timeout.as_nanos()));
         let words = format!("a timeout of {}", short_duration(timeout));
-        let change = self.and_if(is_needed, assignment, &words);
+        let change = Self {
+            timeout: is_needed.then_some(timeout),
+            ..self.and_if(is_needed, assignment, &words)
+        };
         let Some(present) = context.settings.read_timeout else {
             return change;
         };
@@ -169,7 +202,7 @@ impl FixContext {
         }
     }
 
-    pub(super) fn has_workload(&self) -> bool {
+    pub(in crate::fixes) fn has_workload(&self) -> bool {
         self.scenario.workload.is_some()
             || self.has_command(|command| matches!(command, Command::Traffic(_)))
     }
