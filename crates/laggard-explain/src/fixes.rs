@@ -36,5 +36,6 @@ pub use luck::{BadLuck, SeedTally};
 pub use report::{Fix, FixFigures, FixGroup, FixOutcome, FixReport, SearchState, TestedFix};
 pub use search::{FixSearch, possible_changes};
 pub use table::{
-    FIX_TABLE, FixEntry, FixTable, Platform, RecoveryAction, RecoveryEntry, UnsimulatedFix, Wording,
+    Evidence, FIX_TABLE, FixEntry, FixTable, Platform, RecoveryAction, RecoveryEntry,
+    UnsimulatedFix, Wording,
 };

@@ -27,6 +27,10 @@ use crate::answers::gave_up_at_once;
 const UNKNOWN_LAG: SimDuration = SimDuration::secs(1);
 
 #[derive(Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent facts about the problem"
+)]
 pub(super) struct FixContext {
     /// The preset. It lacks the replicas, keys and clients that the run has added.
     pub(super) scenario: Arc<Scenario>,
@@ -38,6 +42,8 @@ pub(super) struct FixContext {
     pub(super) settings: ClusterSettings,
     /// The commands of the whole run.
     pub(super) commands: Vec<Command>,
+    /// The number of members at the time of the problem.
+    pub(super) members: usize,
     pub(super) key: KeyId,
     /// The time that the missed write took to reach every replica.
     pub(super) lag: SimDuration,
@@ -61,6 +67,8 @@ pub(super) struct FixContext {
     pub(super) writer: Option<String>,
     /// The names of the replicas that accepted writes of the key, and could take them all.
     pub(super) writers: Vec<String>,
+    /// True if the problem is a lost write.
+    pub(super) is_lost_write: bool,
     /// True if the problem is a read that found no value.
     pub(super) is_miss: bool,
     /// True if the problem is a retry that was refused because of its own earlier attempt.
@@ -132,6 +140,7 @@ impl FixContext {
                 .iter()
                 .map(|logged| logged.command.clone())
                 .collect(),
+            members: simulation.member_ids().count(),
             key: problem.key,
             lag: lag(problem, record, ended),
             age: problem_time.since(written),
@@ -149,6 +158,7 @@ impl FixContext {
                 .into_iter()
                 .map(name)
                 .collect(),
+            is_lost_write: problem.anomaly_kind() == Some(AnomalyKind::LostWrite),
             is_miss: operation.is_some_and(is_miss),
             is_self_conflicting_retry: problem.is_self_conflicting_retry,
             spent_attempts: operation.and_then(spent_attempts),

@@ -16,9 +16,7 @@ use laggard_support::{
 };
 use strum::{EnumIter, IntoEnumIterator as _};
 
-use super::{
-    BadLuck, Crossing, FIX_TABLE, FixEntry, Platform, UnsimulatedFix, context::FixContext,
-};
+use super::{BadLuck, Crossing, FIX_TABLE, FixEntry, UnsimulatedFix, context::FixContext};
 use crate::{
     cause::CauseKind,
     rerun::{CountScope, Rerun, anomaly_count},
@@ -174,7 +172,7 @@ impl Fix {
         causes: &[CauseKind],
     ) -> Option<Self> {
         let entry = &FIX_TABLE.fixes[rank];
-        let wording = entry.wording(Platform::of(&context.scenario))?;
+        let wording = entry.wording_for(context)?;
         let written = entry.change.written_for(context, choice)?;
         let change = PresetChange {
             set: written.set.options().to_vec(),

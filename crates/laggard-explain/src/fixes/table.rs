@@ -78,6 +78,9 @@ pub struct FixEntry {
     /// True if it ends an outage even at the cost of acknowledged writes. Its rerun counts them.
     #[serde(default)]
     pub(super) may_lose_writes: bool,
+    /// The systems in which it is a procedure of several steps.
+    #[serde(default)]
+    pub procedure_in: Vec<Platform>,
     /// The systems that have it.
     pub systems: BTreeMap<Platform, Wording>,
     /// The systems that are known to lack it, each with what it has instead.
@@ -143,12 +146,40 @@ pub(super) enum Popularity {
 
 /// A fix in the words of one system.
 #[derive(Debug, PartialEq, Deserialize)]
-#[serde(from = "(String, String)")]
+#[serde(from = "WrittenWording")]
 pub struct Wording {
     /// The system's own setting, command or term.
     pub words: String,
     /// The document that describes it, or `common practice`.
     pub source: String,
+    /// How far the words were checked on the real system.
+    pub evidence: Evidence,
+}
+
+/// A [`Wording`] as the table has it.
+#[derive(Deserialize)]
+struct WrittenWording(String, String, #[serde(default)] Evidence);
+
+/// How far a wording was checked on the real system. The tests of `laggard-real` keep this true.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Evidence {
+    /// The words are taken from their source, and no server has seen them.
+    #[default]
+    Documented,
+    /// A server accepts the settings and statements in the words.
+    Accepted,
+    /// Real servers have the problem without the words, and the simulated result with them.
+    Played,
+    /// Like `Played`, but CI does not repeat it.
+    PlayedByHand,
+}
+
+impl Evidence {
+    /// Returns true if the effect of the words was seen on real servers.
+    pub fn is_played(self) -> bool {
+        matches!(self, Self::Played | Self::PlayedByHand)
+    }
 }
 
 /// A fix of one system that the simulation has no model of.
@@ -214,9 +245,13 @@ pub enum Platform {
     Regions,
 }
 
-impl From<(String, String)> for Wording {
-    fn from((words, source): (String, String)) -> Self {
-        Self { words, source }
+impl From<WrittenWording> for Wording {
+    fn from(WrittenWording(words, source, evidence): WrittenWording) -> Self {
+        Self {
+            words,
+            source,
+            evidence,
+        }
     }
 }
 
@@ -225,6 +260,15 @@ impl FixEntry {
     pub fn wording(&self, platform: Platform) -> Option<&Wording> {
         std::iter::successors(Some(platform), |platform| platform.parent())
             .find_map(|platform| self.systems.get(&platform))
+    }
+
+    /// Returns the words that may be printed for the problem of `context`. A procedure can fail
+    /// between its steps, so it is offered against a lost write only if it was played.
+    pub(super) fn wording_for(&self, context: &FixContext) -> Option<&Wording> {
+        let platform = Platform::of(&context.scenario);
+        let wording = self.wording(platform)?;
+        let needs_play = context.is_lost_write && self.procedure_in.contains(&platform);
+        (!needs_play || wording.evidence.is_played()).then_some(wording)
     }
 
     /// Returns what the fix does not prevent in a problem with these causes.
@@ -311,6 +355,19 @@ impl Platform {
         self.into()
     }
 
+    /// Returns true for a real system, and false for a protocol or a group of systems.
+    pub fn is_real_system(self) -> bool {
+        !matches!(
+            self,
+            Self::Application
+                | Self::Other
+                | Self::Generic
+                | Self::Leaderless
+                | Self::Primary
+                | Self::Regions
+        )
+    }
+
     fn of_system(system: DatabaseSystem) -> Self {
         match system {
             DatabaseSystem::Dynamo => Self::Dynamo,
@@ -344,6 +401,18 @@ impl Platform {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn words_with_several_steps_are_marked_as_a_procedure() {
+        for fix in &FIX_TABLE.fixes {
+            for (platform, wording) in &fix.systems {
+                let mut words = wording.words.split(' ');
+                let has_steps = words.any(|word| ["then", "until"].contains(&word));
+                let is_marked = fix.procedure_in.contains(platform);
+                assert!(is_marked || !has_steps, "{}", wording.words);
+            }
+        }
+    }
 
     #[test]
     fn each_general_fix_and_each_recovery_has_one_answer_for_each_system_that_was_looked_up() {

@@ -3,6 +3,10 @@
 # `change` names a variant of `Change`, and `causes` names variants of `CauseKind`. Of the entries
 # with the same `family`, only the first that works is named. `systems` lists the systems that have
 # the fix, each with its own words (empty if the name has them) and their source.
+# A third item says that the words are `accepted` by a server, `played` on real servers, or
+# `played_by_hand`. The tests of laggard-real fail unless they do just that.
+# `procedure_in` lists the systems in which the fix takes several steps. Against a lost write, such a
+# fix is offered only if it was played.
 # The key `application` stands for all systems, because such a fix asks nothing of the database.
 # `other` stands for the systems whose answer nobody has looked up. It never covers Redis, Cassandra
 # or DynamoDB, which must each be in `systems`, or in `lacking` with what they have instead.
@@ -33,8 +37,8 @@ fixes:
     systems: &idempotency_keys
       generic: ["an idempotency key", "Helland, Idempotence Is Not a Medical Condition, ACM Queue 2012"]
       mongodb: ["a request id in the update's filter", common practice]
-      redis: ["SET of a request id with NX, in one script", common practice]
-      postgres: ["a unique id with ON CONFLICT DO NOTHING", common practice]
+      redis: ["SET of a request id with NX, in one script", common practice, accepted]
+      postgres: ["a unique id with ON CONFLICT DO NOTHING", common practice, accepted]
       mariadb: ["a unique request id in the transaction", common practice]
       mysql: ["a unique request id in the transaction", common practice]
 
@@ -81,8 +85,8 @@ fixes:
       cosmos: ["If-Match with the item's _etag", "Cosmos DB documentation, Transactions and optimistic concurrency control"]
       couchdb: ["send the _rev that was read", "CouchDB manual, Replication and conflict model"]
       mongodb: ["the old value in the update's filter", "MongoDB manual, Atomicity and Transactions"]
-      redis: ["WATCH, MULTI and EXEC", "Redis documentation, Transactions"]
-      postgres: &where_version ["UPDATE … WHERE version = the one read", "Fowler, Patterns of Enterprise Application Architecture, Optimistic Offline Lock"]
+      redis: ["WATCH, MULTI and EXEC", "Redis documentation, Transactions", accepted]
+      postgres: &where_version ["UPDATE … WHERE version = the one read", "Fowler, Patterns of Enterprise Application Architecture, Optimistic Offline Lock", accepted]
       mariadb: *where_version
       mysql: *where_version
 
@@ -132,7 +136,7 @@ fixes:
     cost: Long queries may be cancelled.
     limits: Stale reads during the {time} that the standby waits.
     systems:
-      postgres: ["max_standby_streaming_delay = {time}", &conflicts "PostgreSQL manual, Hot Standby, Handling Query Conflicts"]
+      postgres: ["max_standby_streaming_delay = {time}", &conflicts "PostgreSQL manual, Hot Standby, Handling Query Conflicts", accepted]
 
   - change: standby_feedback
     causes: [long_query]
@@ -140,7 +144,7 @@ fixes:
     cost: Dead rows pile up on the primary.
     limits: Lock conflicts, for example when a table is truncated.
     systems:
-      postgres: ["hot_standby_feedback = on", *conflicts]
+      postgres: ["hot_standby_feedback = on", *conflicts, accepted]
 
   - change: slots
     causes: [log_removed]
@@ -148,7 +152,7 @@ fixes:
     cost: If a standby dies, the log can fill the disk.
     limits: Stale reads at a standby that is cut off.
     systems:
-      postgres: ["a slot in each primary_slot_name", "PostgreSQL manual, Replication Slots"]
+      postgres: ["a slot in each primary_slot_name", "PostgreSQL manual, Replication Slots", accepted]
 
   - change: keep_connecting
     causes: [gave_up]
@@ -156,7 +160,7 @@ fixes:
     cost: MySQL never switches to another source automatically.
     limits: Stale reads until the next connection attempt.
     systems:
-      mysql: ["SOURCE_RETRY_COUNT = 0", "MySQL manual, CHANGE REPLICATION SOURCE TO Statement"]
+      mysql: ["SOURCE_RETRY_COUNT = 0", "MySQL manual, CHANGE REPLICATION SOURCE TO Statement", accepted]
 
   - change: follow_new_primary
     causes: [not_following]
@@ -164,9 +168,9 @@ fixes:
     cost: Every failover needs one more step.
     limits: Divergence of a standby that is ahead of the new primary.
     systems:
-      postgres: ["a new primary_conninfo", &failover "PostgreSQL manual, Failover"]
-      mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: ["CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
+      postgres: ["a new primary_conninfo", &failover "PostgreSQL manual, Failover", accepted]
+      mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary", accepted]
+      mysql: ["CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover", accepted]
 
   - change: log_slave_updates
     causes: [not_following, silent_difference]
@@ -174,17 +178,18 @@ fixes:
     cost: Every replica writes a binary log.
     limits: A replica that is ahead of its new primary.
     systems:
-      mariadb: ["log_slave_updates = ON", "MariaDB documentation, Replication and Binary Log System Variables"]
+      mariadb: ["log_slave_updates = ON", "MariaDB documentation, Replication and Binary Log System Variables", accepted]
 
   - change: demote_old_primary
+    procedure_in: [mariadb, mysql]
     causes: [two_primaries, not_following]
     name: making {replica} a standby before it returns
     cost: Clients must find the new primary.
     limits: The loss of writes that only the old primary had.
     systems:
-      postgres: ["standby.signal and primary_conninfo", *failover]
-      mariadb: ["start with read_only = ON, then CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: ["start with read_only = ON, then CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
+      postgres: ["standby.signal and primary_conninfo", *failover, accepted]
+      mariadb: ["start with read_only = ON, then CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary", accepted]
+      mysql: ["start with read_only = ON, then CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover", accepted]
 
   - change: replica_of
     causes: [not_following, two_primaries]
@@ -192,7 +197,7 @@ fixes:
     cost: The server discards any writes that the new primary lacks.
     limits: Stale data on a server that the operator cannot reach.
     systems:
-      redis: [REPLICAOF, "Redis documentation, REPLICAOF"]
+      redis: [REPLICAOF, "Redis documentation, REPLICAOF", accepted]
 
   - change: patroni_rewind
     causes: [not_following]
@@ -208,8 +213,8 @@ fixes:
     cost: A failover must make the new primary writable.
     limits: Writes by users whose privileges override read_only.
     systems:
-      mariadb: ["read_only = ON on each replica", "MariaDB documentation, Read-Only Replicas"]
-      mysql: ["read_only = ON on each replica", "MySQL manual, Server System Variables"]
+      mariadb: ["read_only = ON on each replica", "MariaDB documentation, Read-Only Replicas", accepted]
+      mysql: ["read_only = ON on each replica", "MySQL manual, Server System Variables", accepted]
 
   # Keep acknowledged writes.
 
@@ -220,8 +225,8 @@ fixes:
     cost: Commits hang if no replica is available.
     limits: The promotion of a replica that did not receive the write.
     systems:
-      mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
-      mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
+      mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication", played]
+      mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication", accepted]
 
   - change: semi_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary, early_read]
@@ -230,8 +235,8 @@ fixes:
     cost: Commits hang if no replica is available.
     limits: The promotion of a replica that did not receive the write.
     systems:
-      mariadb: ["rpl_semi_sync_slave_enabled = ON, and on the primary rpl_semi_sync_master_enabled = ON, rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync]
-      mysql: ["rpl_semi_sync_replica_enabled = ON, and on the source rpl_semi_sync_source_enabled = ON, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync]
+      mariadb: ["rpl_semi_sync_slave_enabled = ON, and on the primary rpl_semi_sync_master_enabled = ON, rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync, played]
+      mysql: ["rpl_semi_sync_replica_enabled = ON, and on the source rpl_semi_sync_source_enabled = ON, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync, accepted]
 
   - change: after_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary]
@@ -240,8 +245,8 @@ fixes:
     cost: Commits hang if no replica is available.
     limits: The promotion of a replica that did not receive the write.
     systems:
-      mariadb: ["rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync]
-      mysql: ["rpl_semi_sync_source_wait_point = AFTER_SYNC, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync]
+      mariadb: ["rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync, played]
+      mysql: ["rpl_semi_sync_source_wait_point = AFTER_SYNC, rpl_semi_sync_source_timeout = 86400000", *mysql_semi_sync, accepted]
 
   - change: patroni_synchronous
     causes: [failover, two_primaries, storage_lost]
@@ -250,7 +255,7 @@ fixes:
     cost: Commits hang when that standby fails.
     limits: Unreplicated commits when no standby is left.
     systems:
-      patroni: ["synchronous_mode: true", &modes "Patroni documentation, Replication modes"]
+      patroni: ["synchronous_mode: true", &modes "Patroni documentation, Replication modes", played_by_hand]
 
   - change: patroni_without_quorum
     causes: [failover, two_primaries]
@@ -259,7 +264,7 @@ fixes:
     cost: Commits hang when that standby fails.
     limits: Unreplicated commits when no standby is left.
     systems:
-      patroni: ["synchronous_mode: true in place of quorum", *modes]
+      patroni: ["synchronous_mode: true in place of quorum", *modes, played_by_hand]
 
   - change: patroni_strict
     causes: [stopped_waiting, failover, two_primaries, storage_lost]
@@ -276,8 +281,8 @@ fixes:
     cost: Every write is slower.
     limits: Data loss from a failed disk or a failover.
     systems:
-      postgres: ["synchronous_commit = on", "PostgreSQL manual, Asynchronous Commit"]
-      redis: ["appendonly yes, appendfsync always", &persistence "Redis documentation, Replication, Safety of replication when master has persistence turned off"]
+      postgres: ["synchronous_commit = on", "PostgreSQL manual, Asynchronous Commit", accepted]
+      redis: ["appendonly yes, appendfsync always", &persistence "Redis documentation, Replication, Safety of replication when master has persistence turned off", accepted]
       mongodb: ["j: true", "MongoDB manual, Write Concern"]
       cassandra: ["commitlog_sync: batch", "Cassandra, cassandra.yaml"]
       riak: ["sync_on_write = all", "Riak manual, Replication Properties"]
@@ -291,7 +296,7 @@ fixes:
     cost: Commits hang if no standby is available.
     limits: The promotion of a standby that did not receive the write.
     systems:
-      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", &synchronous "PostgreSQL manual, Synchronous Replication"]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", &synchronous "PostgreSQL manual, Synchronous Replication", played]
 
   - change: all_standbys_synchronous
     causes: [failover, two_primaries]
@@ -300,7 +305,7 @@ fixes:
     cost: Commits hang while any standby is down.
     limits: The loss of a commit whose client cancels the wait.
     systems:
-      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous, played]
 
   - change: majority_writes
     causes: [failover, two_primaries, storage_lost, restarted_primary, not_committed, unreachable]
@@ -318,7 +323,7 @@ fixes:
     cost: Writes fail without a majority.
     limits: A loss if a replica outside that majority is promoted.
     systems:
-      redis: ["WAIT {number} {timeout}, and check its count", &wait "Redis documentation, WAIT"]
+      redis: ["WAIT {number} {timeout}, and check its count", &wait "Redis documentation, WAIT", played]
       primary: ["acks: majority", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: min_replicas
@@ -327,7 +332,7 @@ fixes:
     cost: Writes fail while no replica is connected.
     limits: Lost writes in the {time} after the last replica is gone.
     systems:
-      redis: ["min-replicas-to-write {number}, min-replicas-max-lag {seconds}", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+      redis: ["min-replicas-to-write {number}, min-replicas-max-lag {seconds}", "Redis documentation, Replication, Allow writes only with N attached replicas", played]
       primary: ["min_replicas: {number}, max_lag: {time}", "Redis documentation, Replication, Allow writes only with N attached replicas"]
 
   - change: fail_over_before_restart
@@ -346,16 +351,16 @@ fixes:
     cost: Writes wait until the handover is complete.
     limits: Lost writes when the primary is down or cut off.
     systems:
-      redis: ["FAILOVER TO {replica}", "Redis documentation, FAILOVER"]
+      redis: ["FAILOVER TO {replica} port TIMEOUT 60000", "Redis documentation, FAILOVER", played]
       primary: &switchover [a switchover, "Redis documentation, FAILOVER"]
 
   - change: coordinated_handover
     causes: [two_primaries, failover]
-    name: a coordinated handover
+    name: a handover that pauses writes
     cost: Writes wait until the handover is complete.
     limits: Lost writes when the primary is down or cut off.
     systems:
-      redis: ["Valkey 9: SENTINEL FAILOVER name COORDINATED", "Valkey documentation, SENTINEL FAILOVER"]
+      redis: ["Valkey 9: SENTINEL FAILOVER name COORDINATED", "Valkey documentation, SENTINEL FAILOVER", played_by_hand]
       primary: *switchover
 
   - change: fence_old_primary
@@ -370,14 +375,15 @@ fixes:
       primary: *stonith
 
   - change: catch_up_before_promotion
+    procedure_in: [postgres, mariadb, mysql]
     causes: [failover]
     name: a successor that catches up first
     cost: The promotion is delayed.
     limits: Lost writes when the old primary is gone for good.
     systems:
-      postgres: ["until pg_last_wal_replay_lsn() reaches the primary's pg_current_wal_lsn()", *failover]
-      mariadb: ["MASTER_GTID_WAIT for the primary's @@gtid_binlog_pos", "MariaDB documentation, Changing a Replica to Become the Primary"]
-      mysql: ["WAIT_FOR_EXECUTED_GTID_SET for the source's @@gtid_executed", &gtid_functions "MySQL manual, Functions Used with Global Transaction Identifiers"]
+      postgres: ["until pg_last_wal_replay_lsn() reaches the primary's pg_current_wal_lsn()", *failover, played]
+      mariadb: ["MASTER_GTID_WAIT for the primary's @@gtid_binlog_pos", "MariaDB documentation, Changing a Replica to Become the Primary", played]
+      mysql: ["WAIT_FOR_EXECUTED_GTID_SET for the source's @@gtid_executed", &gtid_functions "MySQL manual, Functions Used with Global Transaction Identifiers", accepted]
 
   - change: promote_most_advanced
     causes: [failover, restarted_primary]
@@ -398,7 +404,7 @@ fixes:
     cost: You cannot choose the successor.
     limits: The loss of writes that no replica had received.
     systems:
-      redis: ["the same replica-priority everywhere", *selection]
+      redis: ["the same replica-priority everywhere", *selection, accepted]
       primary: ["equal priorities", *selection]
 
   # Order concurrent writes.
@@ -462,7 +468,7 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: The same problem if an outage outlasts the grace period.
     systems:
-      cassandra: ["nodetool repair on each node", *repair]
+      cassandra: ["nodetool repair everywhere", *repair]
       leaderless: ["anti-entropy within gc_grace", *repair]
 
   - change: replace_instead_of_restart
@@ -738,7 +744,7 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: Stale reads before the repair has finished.
     systems:
-      cassandra: ["nodetool repair on each node", *repair]
+      cassandra: ["nodetool repair everywhere", *repair]
       riak: ["a repair of each partition", "Riak manual, Repairing Partitions"]
       couchdb: ["a replication in each direction", "CouchDB manual, Replication"]
       dynamo: &anti_entropy_round ["a round of anti-entropy", "Dynamo paper, 4.7"]
@@ -752,7 +758,7 @@ fixes:
     cost: A repair puts load on the disks and the network.
     limits: Stale reads before the repair has finished.
     systems:
-      cassandra: ["nodetool repair --full on each node", *topology]
+      cassandra: ["nodetool repair --full everywhere", *topology]
       riak: ["a repair of each partition", "Riak manual, Repairing Partitions"]
       dynamo: *anti_entropy_round
       leaderless: *anti_entropy_round
@@ -806,7 +812,7 @@ fixes:
     cost: The replicas no longer share the load.
     limits: Stale reads at a primary that has just been replaced.
     systems:
-      postgres: ["all hosts, with target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
+      postgres: ["all hosts, with target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words", accepted]
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
       mysql: ["send these reads to the source", "MySQL manual, Using Replication for Scale-Out"]
       mongodb: ["readPreference=primary, with a replica set URI", "MongoDB manual, Read Preference"]
@@ -828,9 +834,9 @@ fixes:
     cost: The client must track a log position.
     limits: Stale reads by other clients.
     systems:
-      postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions"]
-      mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, MASTER_GTID_WAIT"]
-      mysql: [WAIT_FOR_EXECUTED_GTID_SET, *gtid_functions]
+      postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions", accepted]
+      mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, MASTER_GTID_WAIT", accepted]
+      mysql: [WAIT_FOR_EXECUTED_GTID_SET, *gtid_functions, accepted]
 
   - change: remote_apply
     popularity: rare
@@ -839,7 +845,7 @@ fixes:
     cost: Commits hang while a synchronous standby is down.
     limits: Stale reads at a standby that is not listed as synchronous.
     systems:
-      postgres: ["synchronous_commit = remote_apply", *synchronous]
+      postgres: ["synchronous_commit = remote_apply", *synchronous, accepted]
 
   - change: session_token
     causes: [lag, missed_write, reordering, two_primaries, not_committed]
@@ -862,7 +868,7 @@ fixes:
     limits: Reads of a write that was reported as failed.
     systems:
       mongodb: ["w: {number}", "MongoDB manual, Write Concern"]
-      redis: ["WAIT {number} {timeout}, and check its count", *wait]
+      redis: ["WAIT {number} {timeout}, and check its count", *wait, accepted]
       primary: ["synchronous replication", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: refuse_when_cut_off
@@ -871,7 +877,7 @@ fixes:
     cost: Reads fail while their replica is cut off.
     limits: Stale reads due to lag, or before a partition is detected.
     systems:
-      redis: ["replica-serve-stale-data no", "Redis, redis.conf"]
+      redis: ["replica-serve-stale-data no", "Redis, redis.conf", accepted]
       primary: ["cut_off: refuse", "Redis, redis.conf"]
 
   - change: primary_after_write
@@ -937,9 +943,9 @@ fixes:
     cost: The remaining servers must serve more reads.
     limits: Stale reads if the lag is below {time} or goes undetected.
     systems:
-      postgres: ["replay_lag over {time}, or not connected", "PostgreSQL manual, The Cumulative Statistics System"]
+      postgres: ["replay_lag over {time}, or not connected", "PostgreSQL manual, The Cumulative Statistics System", accepted]
       mariadb: ["max_replication_lag={time}", "MaxScale documentation, Readwritesplit"]
-      mysql: ["Seconds_Behind_Source over {seconds}, or NULL", "MySQL manual, SHOW REPLICA STATUS Statement"]
+      mysql: ["Seconds_Behind_Source over {seconds}, or NULL", "MySQL manual, SHOW REPLICA STATUS Statement", accepted]
 
   - change: hints
     causes: [missed_write]
@@ -981,7 +987,7 @@ fixes:
     cost: Clients need a proxy or a list of servers.
     limits: Errors while no suitable server is available.
     systems:
-      postgres: ["all hosts, with target_session_attrs=primary for writes", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
+      postgres: ["all hosts, with target_session_attrs=primary for writes", "PostgreSQL manual, libpq, Specifying Multiple Hosts", accepted]
       redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
       mongodb: ["a replica set URI, without directConnection", "MongoDB manual, Connection Strings"]
       cassandra: ["the driver's load balancing policy", &balancing "DataStax Java driver, Load balancing"]
@@ -1005,7 +1011,7 @@ fixes:
     cost: A failover must find the standby that has the write.
     limits: Hanging commits when no standby is available.
     systems:
-      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous]
+      postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous, accepted]
 
   - change: more_voters
     causes: [no_primary]
@@ -1023,7 +1029,7 @@ fixes:
     cost: Fewer monitors have to agree that the primary has failed.
     limits: *new_primary
     systems:
-      redis: ["SENTINEL SET name quorum {number}", "Redis documentation, Sentinel, Configuring Sentinel"]
+      redis: ["SENTINEL SET name quorum {number}", "Redis documentation, Sentinel, Configuring Sentinel", accepted]
       primary: ["quorum: {number}", "Redis documentation, Sentinel, Configuring Sentinel"]
 
   - change: eligible_replicas
@@ -1032,7 +1038,7 @@ fixes:
     cost: Each replica must be able to serve as the primary.
     limits: *new_primary
     systems:
-      redis: ["replica-priority 100 everywhere", *selection]
+      redis: ["replica-priority 100 everywhere", *selection, accepted]
       mongodb: ["priority: 1 for all members with data", "MongoDB manual, Priority 0 Replica Set Members"]
       primary: ["equal priorities", *selection]
 
@@ -1050,7 +1056,7 @@ fixes:
     cost: The new replica needs its own machine.
     limits: Errors when the primary is cut off from all replicas.
     systems:
-      redis: [REPLICAOF, *replication]
+      redis: [REPLICAOF, *replication, accepted]
       other: ["", "PostgreSQL manual, Synchronous Replication, Planning for High Availability"]
     lacking:
       cassandra: ["a replication factor", "Cassandra manual, Dynamo, Replication Strategy"]
@@ -1162,7 +1168,7 @@ fixes:
     cost: An acknowledged write may be on fewer replicas.
     limits: Failed writes while no replica is connected.
     systems:
-      redis: ["min-replicas-to-write 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+      redis: ["min-replicas-to-write 1", "Redis documentation, Replication, Allow writes only with N attached replicas", accepted]
       primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
 
   - change: automatic_failover
@@ -1173,7 +1179,7 @@ fixes:
     limits: *new_primary
     systems:
       postgres: ["Patroni", *failover]
-      redis: ["a Sentinel beside each server, down-after-milliseconds 5000", "Redis documentation, Sentinel"]
+      redis: ["a Sentinel beside each server, down-after-milliseconds 5000", "Redis documentation, Sentinel", accepted]
       primary: [monitors, "Redis documentation, Sentinel"]
 
   - change: shorter_lock
@@ -1191,7 +1197,7 @@ fixes:
     cost: Even a brief interruption can cause a failover.
     limits: Errors until the failover is complete.
     systems:
-      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel"]
+      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel", accepted]
       mongodb: ["electionTimeoutMillis: {millis}", "MongoDB manual, Replica Set Elections"]
       primary: ["a shorter timeout", "Redis documentation, Sentinel"]
 
@@ -1202,7 +1208,7 @@ fixes:
     cost: A real failure takes longer to detect.
     limits: A failover during a longer outage.
     systems:
-      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel"]
+      redis: ["down-after-milliseconds {millis}", "Redis documentation, Sentinel", accepted]
       mongodb: ["electionTimeoutMillis: {millis}", "MongoDB manual, Replica Set Elections"]
       patroni: ["retry_timeout: {seconds}, ttl: {number}", "Patroni documentation, Dynamic Configuration Settings"]
       primary: ["a longer timeout", "Redis documentation, Sentinel"]
@@ -1224,7 +1230,7 @@ fixes:
     systems:
       patroni: ["patronictl failover --candidate {replica}", "Patroni documentation, patronictl"]
       postgres: ["pg_ctl promote", *failover]
-      redis: ["REPLICAOF NO ONE", "Redis documentation, REPLICAOF"]
+      redis: ["REPLICAOF NO ONE", "Redis documentation, REPLICAOF", accepted]
       other: ["", common practice]
     lacking:
       cassandra: *no_primary
@@ -1247,8 +1253,8 @@ fixes:
     cost: A failover can lose acknowledged writes.
     limits: Failed writes while there is no primary.
     systems:
-      mariadb: ["rpl_semi_sync_master_timeout = 1000", *semi_sync]
-      mysql: ["rpl_semi_sync_source_timeout = 1000", *mysql_semi_sync]
+      mariadb: ["rpl_semi_sync_master_timeout = 1000", *semi_sync, accepted]
+      mysql: ["rpl_semi_sync_source_timeout = 1000", *mysql_semi_sync, accepted]
 
   - change: patroni_not_strict
     causes: *too_few
@@ -1276,11 +1282,11 @@ fixes:
     cost: A failover can lose acknowledged writes.
     limits: Failed writes while there is no primary.
     systems:
-      redis: ["no WAIT, and min-replicas-to-write 0", *wait]
+      redis: ["no WAIT, and min-replicas-to-write 0", *wait, accepted]
       mongodb: ["w: 1", "MongoDB manual, Write Concern"]
-      postgres: ["synchronous_commit = local", *synchronous]
-      mariadb: ["rpl_semi_sync_master_enabled = OFF", *semi_sync]
-      mysql: ["rpl_semi_sync_source_enabled = OFF", *mysql_semi_sync]
+      postgres: ["synchronous_commit = local", *synchronous, accepted]
+      mariadb: ["rpl_semi_sync_master_enabled = OFF", *semi_sync, accepted]
+      mysql: ["rpl_semi_sync_source_enabled = OFF", *mysql_semi_sync, accepted]
       primary: ["asynchronous replication", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: level_one
@@ -1338,7 +1344,7 @@ not_simulated:
     system: patroni
     words: a watchdog, which resets the server when its Patroni dies
     source: Patroni documentation, Watchdog support
-  - causes: [wrong_clock, client_timestamp, equal_timestamps]
+  - causes: [wrong_clock, equal_timestamps]
     needs: one_writer
     system: cassandra
     words: timestamps from the one writer's driver, with its monotonic generator

@@ -6,7 +6,7 @@ use std::{
     sync::LazyLock,
 };
 
-use laggard_explain::fixes::{FIX_TABLE, Platform};
+use laggard_explain::fixes::{Evidence, FIX_TABLE, Platform};
 use laggard_sim::{SimDuration, units::write_duration};
 use serde::Deserialize;
 use strum::IntoEnumIterator as _;
@@ -29,8 +29,6 @@ static PLAN: LazyLock<Plan> = LazyLock::new(|| {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Plan {
-    /// The texts that name no statement or setting of a server.
-    not_for_a_server: BTreeSet<String>,
     servers: BTreeMap<String, Checks>,
 }
 
@@ -55,34 +53,13 @@ struct Checks {
     postgresql_conf: BTreeMap<String, String>,
 }
 
-/// Returns the table's texts for the platform with this `title`, except those for any system.
+/// Returns the wordings that the table marks as accepted, for the platform with this `title`.
 fn advice_for(title: &str) -> BTreeSet<&'static str> {
-    let platform = Platform::iter()
-        .find(|platform| platform.title() == title)
-        .unwrap_or_else(|| panic!("the table has no platform {title}"));
-    let mut texts = BTreeSet::new();
-    for entry in &FIX_TABLE.fixes {
-        let Some(wording) = entry.wording(platform) else {
-            continue;
-        };
-        if Some(wording) != entry.wording(Platform::Other) {
-            let has_words = !wording.words.is_empty();
-            texts.insert(if has_words {
-                &wording.words
-            } else {
-                &entry.name
-            });
-        }
-        // These are plain English, unless they have a name such as READ_ONLY.
-        let sentences = [&entry.name, &entry.cost, &entry.limits];
-        texts.extend(sentences.into_iter().filter(|text| text.contains('_')));
-    }
-    for entry in &FIX_TABLE.not_simulated {
-        if entry.system == platform {
-            texts.insert(&entry.words);
-        }
-    }
-    texts.into_iter().map(String::as_str).collect()
+    let wordings = FIX_TABLE.fixes.iter().flat_map(|entry| &entry.systems);
+    wordings
+        .filter(|(platform, it)| platform.title() == title && it.evidence == Evidence::Accepted)
+        .map(|(_, wording)| wording.words.as_str())
+        .collect()
 }
 
 /// Puts the words of `text` into `template`. Returns one result for each time that it may print.
@@ -91,9 +68,17 @@ fn fill(template: &str, text: &str) -> BTreeSet<String> {
     for (number, word) in (1..).zip(text.split(' ')) {
         filled = filled.replace(&format!("{{{number}}}"), word.trim_end_matches([',', '.']));
     }
-    TIMES
-        .map(|time| filled.replace("{time}", &write_duration(time.0)))
-        .into()
+    let filled = filled
+        .replace("{number}", "1")
+        .replace("{timeout}", "1")
+        .replace("{standbys}", "ANY 1 (db1, \"db-2\")");
+    let with_time = |time: SimDuration| {
+        filled
+            .replace("{time}", &write_duration(time.as_nanos()))
+            .replace("{seconds}", &time.as_secs_f64().to_string())
+            .replace("{millis}", &(time.as_nanos() / 1_000_000).to_string())
+    };
+    TIMES.map(with_time).into()
 }
 
 fn has_word(text: &str, word: &str) -> bool {
@@ -132,7 +117,7 @@ fn assert_accepts(name: &str, server: Option<Server>) {
 }
 
 #[test]
-fn all_advice_for_a_real_server_has_a_check() {
+fn the_table_marks_as_accepted_just_what_has_a_check() {
     let mut checked = BTreeMap::<&str, BTreeSet<&str>>::new();
     for checks in PLAN.servers.values() {
         let texts = checks
@@ -144,9 +129,9 @@ fn all_advice_for_a_real_server_has_a_check() {
             .or_default()
             .extend(texts.map(String::as_str));
     }
-    for (platform, texts) in checked {
-        let mut advice = advice_for(platform);
-        advice.retain(|text| !PLAN.not_for_a_server.contains(*text));
+    for platform in Platform::iter().map(Platform::title) {
+        let texts = checked.remove(platform).unwrap_or_default();
+        let advice = advice_for(platform);
         let unmatched: Vec<_> = advice.symmetric_difference(&texts).collect();
         assert!(
             unmatched.is_empty(),

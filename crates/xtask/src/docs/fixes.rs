@@ -1,6 +1,9 @@
 //! The tables of `docs/fixes.md`, from the table of fixes.
 
-use laggard_explain::{cause::CauseKind, fixes::FIX_TABLE};
+use laggard_explain::{
+    cause::CauseKind,
+    fixes::{Evidence, FIX_TABLE, Platform},
+};
 use laggard_support::text::{capitalize, join};
 use strum::IntoEnumIterator as _;
 
@@ -12,6 +15,7 @@ pub(super) fn parts() -> Vec<Part> {
     vec![
         Part::new(PAGE, "causes", causes()),
         Part::new(PAGE, "fixes", fixes()),
+        Part::new(PAGE, "wordings", wordings()),
         Part::new(PAGE, "lacking", lacking()),
         Part::new(PAGE, "not-simulated", not_simulated()),
     ]
@@ -21,6 +25,11 @@ pub(super) fn parts() -> Vec<Part> {
 fn general(text: &str) -> String {
     text.replace('*', "\\*")
         .replace("{time}", "*T*")
+        .replace("{seconds}", "*T*")
+        .replace("{millis}", "*T*")
+        .replace("{timeout}", "*T*")
+        .replace("{number}", "*N*")
+        .replace("{standbys}", "ANY *N* (*all servers*)")
         .replace("{replica}", "*R*")
 }
 
@@ -47,6 +56,38 @@ fn fixes() -> String {
             general(&entry.limits),
             join(systems, ", "),
         ]);
+    }
+    table.finish()
+}
+
+/// Returns a table with the words of each real system, and how far they were checked.
+fn wordings() -> String {
+    let mut table = Table::new(&["system", "fix", "words", "evidence"]);
+    for platform in Platform::iter().filter(|platform| platform.is_real_system()) {
+        for (number, entry) in (1..).zip(&FIX_TABLE.fixes) {
+            let Some(wording) = entry.systems.get(&platform) else {
+                continue;
+            };
+            let has_words = !wording.words.is_empty();
+            let words = if has_words {
+                &wording.words
+            } else {
+                &entry.name
+            };
+            let evidence = match wording.evidence {
+                Evidence::Played => "**played**",
+                Evidence::PlayedByHand => "**played by hand**",
+                Evidence::Accepted => "accepted",
+                Evidence::Documented if wording.source == "common practice" => "common practice",
+                Evidence::Documented => "documentation",
+            };
+            table.add_row(&[
+                platform.title(),
+                &format!("{number}"),
+                &general(words),
+                evidence,
+            ]);
+        }
     }
     table.finish()
 }

@@ -62,14 +62,13 @@ impl PrimaryChange {
             Self::ReadFromPrimary => Some(read_from_primary(context)),
             Self::FenceOldPrimary => fence_old_primary(context, promotion?),
             Self::ReplicaOf if context.settings.needs_replicaof() => follow_new_primary(context),
-            Self::ReplicaOf => None,
             Self::CatchUpBeforePromotion => promotion.is_some().then(|| {
                 WrittenChange::of(ShortForm::Before.assignment_for("promote", "{until: settled}"))
             }),
             // Real monitors must lead a handover themselves, so it is another command under them.
             Self::PlannedHandover if policy?.monitors().is_none() => hand_over(promotion?),
             Self::CoordinatedHandover if policy?.monitors().is_some() => hand_over(promotion?),
-            Self::PlannedHandover | Self::CoordinatedHandover => None,
+            Self::ReplicaOf | Self::PlannedHandover | Self::CoordinatedHandover => None,
             Self::PromoteMostAdvanced => {
                 // Monitors would undo a promotion by hand, and choose a successor themselves.
                 let is_manual = policy.and_then(detection_time).is_none();
@@ -80,7 +79,7 @@ impl PrimaryChange {
                 promote_holder(context, handover)
             }
             Self::MajorityWrites => {
-                let others = context.scenario.replicas.len() / 2;
+                let others = context.members / 2;
                 Some(acknowledgements(context, WriteWait::Majority).with_number(others))
             }
             Self::AllReplicasAcknowledge => {
