@@ -1,4 +1,5 @@
-# says: 1. Increasing timestamps from one clock
+# says: 1. Timestamps from one source
+# says: with its monotonic generator
 title: A write with the timestamp of a delete is lost
 system: cassandra
 cluster: {replicas: 1, replication: {leaderless: {n: 1}}}

@@ -1,5 +1,5 @@
 # A change that only makes a write time out, in a run without faults, is not listed.
-# never says: MRSC
+# never says: Strong consistency (
 title: Two distant regions write one item
 system: dynamodb-global
 cluster: {replicas: [{name: e1, zone: eu}, {name: e2, zone: eu}, {name: e3, zone: eu}, {name: u1, zone: us}, {name: u2, zone: us}, {name: u3, zone: us}]}

@@ -22,7 +22,7 @@ script:
 fn a_commit_that_is_only_slower_does_not_prevent_another_clients_stale_read() {
     for mut timeline in runs(INVOICE) {
         let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
-        assert_eq!(tested(&report, "ANY 1 (*)").outcome, FixOutcome::NoEffect);
+        assert_eq!(tested(&report, "ANY 1 (").outcome, FixOutcome::NoEffect);
         assert_eq!(
             tested(&report, "remote_apply").outcome,
             FixOutcome::Prevents
@@ -123,7 +123,7 @@ workload: {rate: 5/s, stop: 3s}
 ";
     for mut timeline in runs(preset).take(5) {
         let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
-        assert!(!tested(&report, "ANY 1 (*)").outcome.removes_the_problem());
+        assert!(!tested(&report, "ANY 1 (").outcome.removes_the_problem());
     }
 }
 
