@@ -20,13 +20,14 @@ use laggard_support::threads;
 use thiserror::Error;
 
 use crate::{
+    advice::Advice,
     clock::WakeupLatency,
     compare::{ComparisonResult, ComparisonRow, seconds},
     error::{InconclusiveRun, InstallError, StartError},
     model,
     network_proxy::NetworkProxy,
     nondeterminism, play,
-    record::RunRecord,
+    record::{ClientResults, RunRecord, WAITED_IN_VAIN},
     run_environment::RunEnvironment,
     servers::RealCluster,
     shorter, sql,
@@ -226,20 +227,53 @@ fn play(
     check_additions(scenario)?;
     let scenario = &shorter::hours_as_minutes(scenario);
     let model = model::play(scenario, scenario.seed);
+    let real = play_until_conclusive(system, preset, scenario, &model, &Advice::default())?;
+    Ok(nondeterminism::compare_best_seed(scenario, &model, &real))
+}
+
+/// Plays a preset on real servers that also follow the `words` of a fix, which may be empty.
+///
+/// # Errors
+/// Fails with the reason if the preset or one of its steps could not be played.
+pub fn play_with_advice(
+    system: RealSystem,
+    scenario: &Scenario,
+    words: &str,
+) -> Result<ClientResults, String> {
+    let model = model::play(scenario, scenario.seed);
+    let real = play_until_conclusive(system, words, scenario, &model, &Advice::parse(words))
+        .map_err(|error| error.to_string())?;
+    // A write can also survive because the advice has kept a promotion from ever happening.
+    if let Some((line, why)) = real.failures.iter().find(|(_, why)| *why == WAITED_IN_VAIN) {
+        return Err(format!("line {line} {why}"));
+    }
+    match real.skipped.first_key_value() {
+        Some((step, why)) => Err(format!("step {step} was skipped: {why}")),
+        None => Ok(real.into()),
+    }
+}
+
+/// Plays a preset on real servers, which are steered to make the choices of the `model`'s run.
+fn play_until_conclusive(
+    system: RealSystem,
+    preset: &str,
+    scenario: &Scenario,
+    model: &RunRecord,
+    advice: &Advice,
+) -> Result<RunRecord, PlayError> {
     let duration = model.step_ends.last().copied().unwrap_or_default();
     if duration > MAX_DURATION {
         return Err(PlayError::TooLong(duration));
     }
-    check_client_faults(system, scenario, &model)?;
+    check_client_faults(system, scenario, model)?;
 
     let mut steered = scenario.clone();
-    nondeterminism::copy_promotions(&model, &mut steered);
-    nondeterminism::copy_routes(&model, &mut steered);
+    nondeterminism::copy_promotions(model, &mut steered);
+    nondeterminism::copy_routes(model, &mut steered);
     for _ in 0..MAX_ATTEMPTS {
-        match play_once(system, preset, &steered, duration) {
-            Ok(real) => return Ok(nondeterminism::compare_best_seed(scenario, &model, &real)),
+        match play_once(system, preset, &steered, duration, advice) {
             Err(PlayError::Inconclusive(reason)) => log(&format!("{preset}: {reason}; once more")),
-            Err(error) => return Err(error),
+            result => return result,
         }
     }
     Err(PlayError::AlwaysInconclusive)
@@ -287,8 +321,9 @@ fn play_once(
     preset: &str,
     scenario: &Scenario,
     expected_duration: Duration,
+    advice: &Advice,
 ) -> Result<RunRecord, PlayError> {
-    let environment = RunEnvironment::acquire().map_err(PlayError::NoEnvironment)?;
+    let environment = RunEnvironment::acquire(advice.clone()).map_err(PlayError::NoEnvironment)?;
     log(&format!(
         "{preset}: servers start at {}, in {}",
         environment.first_address(),

@@ -11,6 +11,7 @@
 
 #![cfg(target_os = "linux")]
 
+mod advice;
 mod attempts;
 mod cassandra;
 mod cli;
@@ -31,7 +32,8 @@ mod sql;
 mod system;
 mod table;
 
-pub use cli::main;
+pub use cli::{main, play_with_advice};
 pub use error::InstallError;
+pub use record::ClientResults;
 pub use redis::PORT as REDIS_PORT;
 pub use system::RealSystem;

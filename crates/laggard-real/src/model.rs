@@ -20,14 +20,21 @@ use laggard_sim::{
 };
 
 use crate::record::{
-    Answer, RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held,
-    last_action,
+    Answer, ClientResults, RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole,
+    describe_held, last_action,
 };
 
 /// A request of the script that a client has sent.
 struct SentRequest {
     step: usize,
     at: SimTime,
+}
+
+impl ClientResults {
+    /// Returns what the clients of `scenario` get in the simulation.
+    pub fn simulate(scenario: &Scenario) -> Self {
+        play(scenario, scenario.seed).into()
+    }
 }
 
 pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {

@@ -21,7 +21,7 @@ use crate::{
     error::InconclusiveRun,
     model::to_duration,
     network_proxy::NetworkProxy,
-    record::{Answer, RecordedOutcome, RunRecord, last_action},
+    record::{Answer, RecordedOutcome, RunRecord, WAITED_IN_VAIN, last_action},
     servers::{RealCluster, StepError},
 };
 
@@ -114,7 +114,7 @@ impl PresetPlayer<'_> {
             Ok(StepEnd::WaitedInVain) => {
                 self.record
                     .failures
-                    .insert(step.line, "waited in vain".into());
+                    .insert(step.line, WAITED_IN_VAIN.into());
             }
             Err(StepError::Unsupported(why)) => {
                 self.record.skipped.insert(index, why.into());
@@ -181,6 +181,9 @@ impl PresetPlayer<'_> {
                     return Ok(StepEnd::WaitedInVain);
                 }
             }
+        }
+        for client in &step.after_answer_to {
+            self.wait_for_reply(*client, Duration::MAX);
         }
         match &step.action {
             StepAction::Do(Command::Submit(operation)) => {

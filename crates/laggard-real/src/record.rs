@@ -35,6 +35,9 @@ pub(crate) struct Answer {
 /// The reason that is recorded if no server listens at the client's address.
 pub(crate) const NO_SERVER: &str = "nobody there";
 
+/// The failure of a step whose condition never became true.
+pub(crate) const WAITED_IN_VAIN: &str = "waited in vain";
+
 /// The reason that is recorded if a write with `if_absent` finds a value.
 pub(crate) const KEY_EXISTS: &str = "there was one";
 
@@ -90,6 +93,25 @@ pub(crate) struct RunRecord {
     pub(crate) offered_standbys: BTreeMap<usize, Vec<NodeId>>,
     /// The role and the rows of each SQL server at the end of the run.
     pub(crate) last_states: Vec<String>,
+}
+
+/// What the clients of a run got.
+#[derive(Debug, PartialEq, Eq)]
+pub struct ClientResults {
+    /// The answers to the requests of the script, in its order.
+    pub answers: Vec<String>,
+    /// The acknowledged writes that were lost, each as `key = value`.
+    pub lost_writes: Vec<String>,
+}
+
+impl From<RunRecord> for ClientResults {
+    fn from(record: RunRecord) -> Self {
+        let answers = record.answers.values();
+        Self {
+            answers: answers.map(|answer| answer.outcome.to_string()).collect(),
+            lost_writes: record.lost_writes,
+        }
+    }
 }
 
 impl fmt::Display for RecordedOutcome {

@@ -144,6 +144,10 @@ impl<'a> Redis<'a> {
 
         let delay = to_duration(self.policy.sync_delay).as_secs().to_string();
         self.command_all(&["CONFIG", "SET", "repl-diskless-sync-delay", &delay])?;
+        // Any earlier, `min-replicas-to-write` could refuse the preset's data.
+        for setting in &self.environment.advice.settings {
+            self.command_all(&["CONFIG", "SET", &setting.name, &setting.value])?;
+        }
         self.command_all(&["SAVE"])?;
         self.started_at = now();
         Ok(())
@@ -285,6 +289,35 @@ impl<'a> Redis<'a> {
         }
     }
 
+    /// Sends the advised `command` to the primary, or to the Sentinel of `successor`. The name of a
+    /// server becomes its address, and the words `port` and `name` become those of this cluster.
+    fn hand_over(&self, command: &[String], successor: NodeId) -> Result<(), StepError> {
+        let mut words = Vec::new();
+        for word in command {
+            match self.scenario.node_named(word) {
+                Some(node) => {
+                    let address = self.environment.proxy_address(node, PORT);
+                    words.push(address.ip().to_string());
+                }
+                None if word == "port" => words.push(PORT.to_string()),
+                None if word == "name" => words.push("lab".to_owned()),
+                None => words.push(word.clone()),
+            }
+        }
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let receiver = if words.starts_with(&["SENTINEL"]) {
+            self.environment.server_address(successor, SENTINEL_PORT)
+        } else {
+            let mut nodes = (0..self.processes.len()).map(NodeId::at);
+            let primary = nodes.find(|node| self.is_primary(*node));
+            self.address(primary.ok_or(StepError::Unsupported("there is no primary"))?)
+        };
+        match send_command(receiver, &words) {
+            Some(RedisReply::Text(_)) => Ok(()),
+            _ => Err(StepError::Unsupported("the server refuses the handover")),
+        }
+    }
+
     fn signal(&self, node: NodeId, signal: Signal) {
         for process in &self.processes[node.index()] {
             drop(process.signal(signal));
@@ -357,7 +390,7 @@ impl RealCluster for Redis<'_> {
         at: NodeId,
         lost_answers: OrderedLosses,
     ) -> Result<SendRequest, StepError> {
-        let request = RedisRequest::new(operation, self.scenario)?;
+        let request = RedisRequest::new(operation, self.scenario, &self.environment.advice)?;
         let mut addresses = vec![self.address(at)];
         if self.policy.writes_elsewhere == NonPrimaryWrites::Redirect {
             // Redis does not redirect, so the client tries each server until it finds the primary.
@@ -452,6 +485,9 @@ impl RealCluster for Redis<'_> {
     fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
         let (name, value) = match command {
             Command::Promote(node, how) => {
+                if let Some(command) = &self.environment.advice.handover {
+                    return self.hand_over(command, *node);
+                }
                 self.promote(*node, *how);
                 return Ok(());
             }

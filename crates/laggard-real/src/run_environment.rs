@@ -1,4 +1,4 @@
-//! The loopback addresses and the folder of one run.
+//! The loopback addresses and the folder of one run, and the advice that its servers follow.
 //!
 //! Each server listens at its own address, but announces an address at which the proxy listens:
 //!
@@ -21,6 +21,8 @@ use std::{
 use laggard_process::{CleanupProcess, Process};
 use laggard_sim::NodeId;
 
+use crate::advice::Advice;
+
 /// The port that serves as a lock. The process that binds it at 127.X.0.1 owns all of 127.X.0.0/16.
 const LOCK_PORT: u16 = 7_378;
 const PREFIX: &str = "laggard-real-";
@@ -30,6 +32,8 @@ pub(crate) struct RunEnvironment {
     /// The X in the run's addresses 127.X.0.0/16.
     pub(crate) number: u8,
     pub(crate) folder: PathBuf,
+    /// What is done beyond the preset.
+    pub(crate) advice: Advice,
     // `cleanup` must be dropped before `_lock`, so that the folder is gone before another run can
     // take the same number.
     pub(crate) cleanup: CleanupProcess,
@@ -39,7 +43,7 @@ pub(crate) struct RunEnvironment {
 impl RunEnvironment {
     /// Locks the first free range of addresses, creates a folder for this run, and removes the
     /// folders of killed runs.
-    pub(crate) fn acquire() -> io::Result<Self> {
+    pub(crate) fn acquire(advice: Advice) -> io::Result<Self> {
         let free = (1..100).find_map(|number| Some((number, try_lock(number)?)));
         let Some((number, lock)) = free else {
             return Err(io::Error::other(
@@ -54,6 +58,7 @@ impl RunEnvironment {
             number,
             cleanup: Process::spawn_cleanup(&folder)?,
             folder,
+            advice,
             _lock: lock,
         })
     }

@@ -284,6 +284,11 @@ impl<'a> SqlCluster<'a> {
             (AdminTask::StopDatabase, _) => self.perform_fault(NodeFault::Stop, node),
             (AdminTask::KillDatabase, _) => self.perform_fault(NodeFault::Crash, node),
             (AdminTask::StartDatabase, _) => self.perform_fault(NodeFault::Restart, node),
+            (AdminTask::KillPatroni, _) => host.kill_patroni(),
+            (AdminTask::StartPatroni, _) => match &self.patroni {
+                Some(patroni) => patroni.start(host, &self.policy),
+                None => Err(io::ErrorKind::Unsupported.into()),
+            },
             (task, _) => {
                 let statements = self
                     .database
@@ -292,6 +297,22 @@ impl<'a> SqlCluster<'a> {
                 host.query(statements).map(drop)
             }
         }
+    }
+
+    /// Waits until `successor` has reached the position of its primary, if that is the advice.
+    fn catch_up(&self, successor: NodeId) -> io::Result<()> {
+        let host = &self.hosts[successor.index()];
+        let (Some(advice), Some(primary)) = (&host.advice().catch_up, host.follows) else {
+            return Ok(());
+        };
+        let query = format!("SELECT {} AS position", advice.position);
+        let row = self.hosts[primary.index()].query(&query)?;
+        let position = row.get("position").ok_or(io::ErrorKind::InvalidData)?;
+        let condition = advice.condition.replace("{position}", position);
+        let query = format!("SELECT 1 AS reached FROM (SELECT 1) AS one WHERE {condition}");
+        // A condition that the server refuses is an error, and no reason to wait.
+        host.query(&query)?;
+        wait_until(|| host.query(&query).is_ok_and(|row| !row.is_empty()))
     }
 
     fn configure(&self, node: NodeId) -> io::Result<()> {
@@ -407,6 +428,7 @@ impl RealCluster for SqlCluster<'_> {
     fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
         let result = match command {
             Command::Promote(node, _) => {
+                self.catch_up(*node)?;
                 let host = &mut self.hosts[node.index()];
                 host.follows = None;
                 self.database.promote(host, &self.policy)

@@ -10,6 +10,7 @@ use laggard_sim::{
 
 use super::resp::{RedisConnection, RedisReply};
 use crate::{
+    advice::Advice,
     attempts,
     client_proxy::{self, OrderedLosses},
     model::to_duration,
@@ -24,10 +25,16 @@ pub(super) struct RedisRequest {
     timeout: Duration,
     /// The arguments of a `WAIT` that follows the write.
     wait: Option<ReplicaWait>,
+    /// True if the outcome of a write is unknown when `WAIT` returns too few replicas.
+    checks_count: bool,
 }
 
 impl RedisRequest {
-    pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
+    pub(super) fn new(
+        operation: &ClientOperation,
+        scenario: &Scenario,
+        advice: &Advice,
+    ) -> Result<Self, StepError> {
         let key = scenario.keys[operation.key.index()].to_string();
         let words = |words: &[&str]| {
             words
@@ -66,7 +73,8 @@ impl RedisRequest {
             action: operation.action.clone(),
             command,
             timeout: attempts::timeout(operation, scenario),
-            wait: operation.wait,
+            wait: advice.wait.or(operation.wait),
+            checks_count: advice.checks_count,
         })
     }
 
@@ -137,7 +145,16 @@ impl RedisRequest {
             (KeyOperation::Write { .. }, reply) => (None, Some(model_value(reply))),
         };
         let outcome = match self.wait {
-            Some(wait) => wait_for_replicas(&mut connection, wait),
+            Some(wait) => match wait_for_replicas(&mut connection, wait) {
+                RecordedOutcome::Waited(count) if self.checks_count => {
+                    if count < wait.replicas.into() {
+                        RecordedOutcome::Unknown
+                    } else {
+                        RecordedOutcome::Written
+                    }
+                }
+                outcome => outcome,
+            },
             None => RecordedOutcome::Written,
         };
         ServerReply {

@@ -20,7 +20,7 @@ use laggard_sim::NodeId;
 use rustix::process::Signal;
 
 use super::session::{SessionPool, SqlRow};
-use crate::{clock::now, run_environment::RunEnvironment};
+use crate::{advice::Advice, clock::now, run_environment::RunEnvironment};
 
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
 pub(super) const PORT: u16 = 7_432;
@@ -83,6 +83,10 @@ impl<'a> SqlHost<'a> {
             environment,
             process: None,
         })
+    }
+
+    pub(super) fn advice(&self) -> &Advice {
+        &self.environment.advice
     }
 
     pub(super) fn data_folder(&self) -> PathBuf {
@@ -155,6 +159,14 @@ impl<'a> SqlHost<'a> {
         self.process = None;
         self.kill();
         Ok(())
+    }
+
+    /// Kills the Patroni of this host, and leaves its database running.
+    pub(super) fn kill_patroni(&self) -> io::Result<()> {
+        match &self.process {
+            Some(patroni) => patroni.signal(Signal::KILL),
+            None => Ok(()),
+        }
     }
 
     pub(super) fn kill(&mut self) {

@@ -92,7 +92,7 @@ fn command_error(
         },
         _ if has_patroni && is_possible_under_patroni(command) => true,
         _ if has_patroni => {
-            return Some("under Patroni this tool only cuts and heals the link to etcd".to_owned());
+            return Some("under Patroni this tool only kills and starts Patroni, and cuts and heals its link to etcd".to_owned());
         }
         Command::Set(SettingChange::Apply { delay, .. }) if fixed_delay(delay).is_none() => {
             return Some(ONLY_FIXED_DELAYS.to_owned());
@@ -124,7 +124,13 @@ fn command_error(
 
 fn is_possible_under_patroni(command: &Command) -> bool {
     match command {
-        Command::Admin(_, order) => matches!(order.task, AdminTask::CutEtcd | AdminTask::HealEtcd),
+        Command::Admin(_, order) => matches!(
+            order.task,
+            AdminTask::CutEtcd
+                | AdminTask::HealEtcd
+                | AdminTask::KillPatroni
+                | AdminTask::StartPatroni
+        ),
         Command::Join(_) | Command::Leave(_) | Command::SetClient { .. } => true,
         _ => false,
     }

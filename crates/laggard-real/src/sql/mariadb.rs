@@ -255,6 +255,11 @@ impl SqlDatabase for Mariadb {
         if policy.semi_sync != SemiSyncMode::Off {
             begin_acknowledging(host)?;
         }
+        for setting in &host.advice().settings {
+            if !(is_replica && setting.is_for_primary_only) {
+                host.query(&format!("SET GLOBAL {} = {}", setting.name, setting.value))?;
+            }
+        }
 
         let Some(primary) = host
             .upstream_address()

@@ -149,6 +149,8 @@ impl<'a> Patroni<'a> {
             PatroniSyncMode::Quorum => "quorum",
         };
         let is_strict = rules.synchronous_mode_strict;
+        // Patroni's parser of YAML takes the last value of a key.
+        let advice = host.advice().setting_lines(": ").replace('\n', ", ");
         format!(
             "scope: lab
 name: {name}
@@ -160,7 +162,7 @@ bootstrap:
   initdb: [data-checksums, no-locale, no-sync, encoding: UTF8]
   dcs: {{ttl: {ttl}, loop_wait: {loop_wait}, retry_timeout: {retry}, maximum_lag_on_failover: {max_lag},
     synchronous_mode: {mode}, synchronous_mode_strict: {is_strict}, failsafe_mode: {failsafe},
-    postgresql: {{use_pg_rewind: {rewinds}}}}}
+    {advice}postgresql: {{use_pg_rewind: {rewinds}}}}}
 postgresql:
   listen: '{address}'
   connect_address: '{address}'

@@ -101,7 +101,9 @@ pub(super) fn standby_name(node: NodeId) -> String {
 }
 
 fn write_settings(host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
-    host.write_data_file("postgresql.conf", &all_settings(host, policy))
+    // The last line for a setting wins.
+    let settings = all_settings(host, policy) + &host.advice().setting_lines(" = ");
+    host.write_data_file("postgresql.conf", &settings)
 }
 
 pub(super) fn all_settings(host: &SqlHost, policy: &SqlPolicy) -> String {

@@ -5,6 +5,7 @@
 mod advice;
 mod frozen;
 mod lost_answers;
+mod played_advice;
 mod postgres;
 mod redis;
 mod server;

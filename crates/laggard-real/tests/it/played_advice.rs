@@ -1,0 +1,283 @@
+//! Advice against a lost write works on real servers. Each story is played twice: as it is, and
+//! with the words that `laggard why` prints for a fix.
+
+use std::{
+    collections::BTreeSet,
+    env, fs,
+    io::{self, Write as _},
+    path::Path,
+    thread,
+};
+
+use laggard_explain::{
+    diagnosis::DiagnosisSubject,
+    fixes::{Evidence, FIX_TABLE, FixSearch, Platform, TestedFix},
+};
+use laggard_preset::WithChanges as _;
+use laggard_process::set_helper_program;
+use laggard_real::{ClientResults, RealSystem, play_with_advice};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::scenario::Scenario;
+use laggard_testkit::{built_in, missing, play_scenario, preset_names, scenario};
+
+/// Selects the stories that CI does not play, by a part of their preset's name.
+const BY_HAND_VARIABLE: &str = "LAGGARD_TEST_BY_HAND";
+/// A busy machine can reorder the steps of a story, so it may be played this often. A write that is
+/// lost in spite of the advice fails the test at once.
+const ATTEMPTS: usize = 3;
+
+const REDIS: &[Story] = &[
+    Story::new("redis-failover", "acks=majority"),
+    Story::new("redis-after-the-heal", "acks=majority"),
+    Story::new("lesson-redis", "acks=majority"),
+    Story::new("redis-isolated.yaml", "min_replicas=1"),
+    Story::new("redis-handover.yaml", "promote_by=failover"),
+];
+const POSTGRES: &[Story] = &[
+    Story::new("postgres-failover.yaml", "ANY 1"),
+    Story::new("postgres-one-behind.yaml", "ANY 2"),
+    Story::new("postgres-switchover.yaml", "until: settled"),
+];
+const MARIADB: &[Story] = &[
+    Story::new("mariadb-lost-order", "after_sync"),
+    Story::new("mariadb-failover.yaml", "after_sync"),
+    Story {
+        changes: &["mariadb.semi_sync=after_commit"],
+        ..Story::new("mariadb-failover.yaml", "timeout=1d")
+    },
+    Story::new("mariadb-switchover.yaml", "until: settled"),
+];
+const BY_HAND: &[Story] = &[
+    Story::new("sentinel-handover.yaml", "promote_by=failover"),
+    Story::new("sentinel-handover.yaml", "acks=majority"),
+    Story::new("patroni-dies.yaml", "synchronous_mode=on"),
+    Story {
+        changes: &["postgres.patroni.synchronous_mode=off"],
+        ..Story::new("patroni-dies.yaml", "synchronous_mode=on")
+    },
+];
+
+/// A preset in which a write is lost, and one fix for it.
+#[derive(Debug)]
+struct Story {
+    /// The name of a built-in preset, or of a file in `tests/losses`.
+    preset: &'static str,
+    /// Assignments that change the preset before anything is played.
+    changes: &'static [&'static str],
+    /// A part of one of the fix's options.
+    option: &'static str,
+}
+
+impl Story {
+    const fn new(preset: &'static str, option: &'static str) -> Self {
+        Self {
+            preset,
+            changes: &[],
+            option,
+        }
+    }
+
+    fn load(&self) -> Scenario {
+        let file = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("tests/losses")
+            .join(self.preset);
+        let preset = match file.extension() {
+            Some(_) => scenario(&fs::read_to_string(file).expect("a preset")),
+            None => built_in(self.preset),
+        };
+        let changes: Vec<String> = self.changes.iter().map(ToString::to_string).collect();
+        preset.with_changes(&changes).expect("valid changes")
+    }
+
+    fn find_fix(&self) -> TestedFix {
+        let (_, mut search) = start_search(self.load()).expect("the story has a problem");
+        search.try_everything();
+        let report = search.finish();
+        let mut helpful = report.named.into_iter().chain(report.others);
+        let found = helpful.find(|tested| {
+            let mut options = tested.fix.change.set.iter();
+            tested.outcome.helps() && options.any(|option| option.contains(self.option))
+        });
+        found.unwrap_or_else(|| panic!("no such fix helps: {self:?}"))
+    }
+
+    /// Checks that real clients get what the simulation gives them, without the fix and with it.
+    fn check(&self, system: RealSystem) {
+        let preset = self.load();
+        let tested = self.find_fix();
+        let words = &tested.fix.words;
+        assert_eq!(tested.fix.extras_text(), None, "only the words are played");
+
+        // These options are no advice. They keep a step behind the answer that it followed.
+        let mut waits = tested.fix.change.set.clone();
+        waits.retain(|option| option.contains(".after_answer_to="));
+        let waiting = preset.with_changes(&waits).expect("valid changes");
+        thread::scope(|scope| {
+            scope.spawn(|| self.check_run(system, &preset, "", &preset));
+            self.check_run(system, &waiting, words, &tested.scenario);
+        });
+    }
+
+    /// Checks that `preset` with `words` ends on real servers as `simulated` does in the model.
+    fn check_run(&self, system: RealSystem, preset: &Scenario, words: &str, simulated: &Scenario) {
+        let expected = ClientResults::simulate(simulated);
+        for _ in 0..ATTEMPTS {
+            let real = play_with_advice(system, preset, words)
+                .unwrap_or_else(|error| panic!("{self:?} with `{words}`: {error}"));
+            let _ = writeln!(io::stderr(), "{} with `{words}`: {real:?}", self.preset);
+            assert!(
+                words.is_empty() || real.lost_writes.is_empty(),
+                "{self:?} loses a write in spite of `{words}`"
+            );
+            if real == expected {
+                return;
+            }
+        }
+        panic!("{self:?} with `{words}` never gave {expected:?}");
+    }
+}
+
+/// Returns the problem that plain `laggard why` explains, and the search for its fixes.
+fn start_search(preset: Scenario) -> Option<(DiagnosisSubject, FixSearch)> {
+    let mut run = play_scenario(preset).timeline;
+    let subject = DiagnosisSubject::worst(&run)?;
+    if let DiagnosisSubject::Anomaly(anomaly) = &subject {
+        run.seek(anomaly.position);
+    }
+    let search = FixSearch::new(&run, &subject);
+    Some((subject, search))
+}
+
+/// Returns the system whose servers play a preset, if there is one.
+fn real_system(preset: &Scenario) -> Option<RealSystem> {
+    match Platform::of(preset) {
+        Platform::Redis => Some(RealSystem::Redis),
+        Platform::Postgres | Platform::Patroni => Some(RealSystem::Postgres),
+        Platform::Mariadb => Some(RealSystem::Mariadb),
+        _ => None,
+    }
+}
+
+fn check(story: &Story) {
+    let system = real_system(&story.load()).expect("a system with real servers");
+    if let Err(error) = system.version() {
+        missing(&format!("{} ({error})", system.name()));
+        return;
+    }
+    set_helper_program(Path::new(env!("CARGO_BIN_EXE_laggard-real")));
+    story.check(system);
+}
+
+/// Checks the `stories` side by side, because they mostly wait.
+fn check_all(stories: &[Story]) {
+    thread::scope(|scope| {
+        for story in stories {
+            scope.spawn(|| check(story));
+        }
+    });
+}
+
+fn stories_in_ci() -> impl Iterator<Item = &'static Story> {
+    [REDIS, POSTGRES, MARIADB].into_iter().flatten()
+}
+
+/// Returns the platform and the place in the table of the fix that each story plays.
+fn played_by(stories: impl Iterator<Item = &'static Story>) -> BTreeSet<(Platform, usize)> {
+    let place = |story: &Story| {
+        let entry = story.find_fix().fix.entry;
+        let rank = FIX_TABLE.fixes.iter().position(|other| other == entry);
+        (Platform::of(&story.load()), rank.expect("an entry"))
+    };
+    stories.map(place).collect()
+}
+
+fn marked(evidence: Evidence) -> BTreeSet<(Platform, usize)> {
+    let mut places = BTreeSet::new();
+    for (rank, entry) in FIX_TABLE.fixes.iter().enumerate() {
+        let systems = entry.systems.iter();
+        let systems = systems.filter(|(_, wording)| wording.evidence == evidence);
+        places.extend(systems.map(|(platform, _)| (*platform, rank)));
+    }
+    places
+}
+
+#[test]
+fn the_table_marks_as_played_just_what_has_a_story() {
+    let in_ci = played_by(stories_in_ci());
+    assert_eq!(marked(Evidence::Played), in_ci);
+    let by_hand = played_by(BY_HAND.iter());
+    assert_eq!(marked(Evidence::PlayedByHand), &by_hand - &in_ci);
+}
+
+#[test]
+fn each_fix_for_a_lost_write_of_a_built_in_preset_has_a_story() {
+    let mut count = 0;
+    for name in preset_names() {
+        let preset = built_in(name);
+        if real_system(&preset).is_none() {
+            continue;
+        }
+        let Some((DiagnosisSubject::Anomaly(anomaly), search)) = start_search(preset) else {
+            continue;
+        };
+        if anomaly.kind != AnomalyKind::LostWrite {
+            continue;
+        }
+        for listed in search.finish().named {
+            let mut stories = stories_in_ci().filter(|story| story.preset == name);
+            let is_played = stories.any(|story| story.find_fix().fix == listed.fix);
+            assert!(is_played, "{name} lists {}", listed.fix.full_title());
+            count += 1;
+        }
+    }
+    assert!(count >= 3, "only {count} fixes were found");
+}
+
+#[test]
+fn a_procedure_that_was_not_played_is_not_offered_against_a_lost_write() {
+    let offers_wait = |system: &str| {
+        let text = include_str!("../losses/mariadb-switchover.yaml").replace("mariadb", system);
+        let (_, mut search) = start_search(scenario(&text)).expect("a lost write");
+        search.try_everything();
+        let report = search.finish();
+        let mut tested = report.named.iter().chain(&report.others);
+        tested.any(|it| it.fix.change.set[0].starts_with("before.promote={until"))
+    };
+    assert!(offers_wait("mariadb"));
+    assert!(!offers_wait("mysql"));
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn redis_keeps_writes_with_the_advice() {
+    check_all(REDIS);
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn postgres_keeps_writes_with_the_advice() {
+    check_all(POSTGRES);
+}
+
+#[test]
+#[ignore = "needs MariaDB"]
+fn mariadb_keeps_writes_with_the_advice() {
+    check_all(MARIADB);
+}
+
+/// These stories depend on a race, or need Patroni 4 or Valkey 9, which Debian does not have.
+#[test]
+#[ignore = "needs Patroni or Valkey"]
+fn the_advice_that_is_played_by_hand_keeps_writes() {
+    let Ok(wanted) = env::var(BY_HAND_VARIABLE) else {
+        let _ = writeln!(
+            io::stderr(),
+            "skipped, because {BY_HAND_VARIABLE} is not set"
+        );
+        return;
+    };
+    let stories = BY_HAND
+        .iter()
+        .filter(|story| story.preset.contains(&wanted));
+    stories.for_each(check);
+}
