@@ -199,7 +199,7 @@ impl WhyArgs {
         if let Some(at) = at {
             let end = timeline.position().time;
             // An explanation may give the time of an arrival that follows the end of the run.
-            if at > end && (is_cut_off || timeline.simulation().settled()) {
+            if at > end && (is_cut_off || !has_future_event_at(&timeline, at)) {
                 return Err(WhyError::AfterEnd { at, end }.into());
             }
             timeline.seek_printed_time(at);
@@ -207,6 +207,22 @@ impl WhyArgs {
         let cut_off = (is_cut_off && at.is_none()).then(|| timeline.position().time);
         Ok((timeline, cut_off))
     }
+}
+
+/// Returns true if one of the next events after the end of `timeline` is printed with `time`.
+fn has_future_event_at(timeline: &Timeline, time: SimTime) -> bool {
+    /// No explanation looks further ahead.
+    const MAX_STEPS: usize = 4_000;
+    let mut ahead = timeline.fork();
+    for _ in 0..MAX_STEPS {
+        if ahead.step_within(time.last_printed_alike()) != Ok(true) {
+            break;
+        }
+        if ahead.position().time >= time {
+            return true;
+        }
+    }
+    false
 }
 
 pub(super) fn why(args: &WhyArgs) -> CliResult {
@@ -461,6 +477,9 @@ impl WhyAnswer {
             }
             let _ = writeln!(text, "{repair}");
         }
+        if let Some(sentence) = &self.lasting {
+            let _ = writeln!(text, "{}", wrap(sentence, WIDTH).join("\n"));
+        }
         if !self.explanation.calls.is_empty() {
             let _ = writeln!(text, "\n{CALLS_HEADING}:");
         }
@@ -483,9 +502,6 @@ impl WhyAnswer {
 
         for line in &self.explanation.simplifications {
             let _ = writeln!(text, "{}", wrap_indented(line, WIDTH, "  ").join("\n"));
-        }
-        if let Some(sentence) = &self.lasting {
-            let _ = writeln!(text, "{}", wrap(sentence, WIDTH).join("\n"));
         }
         if let Some(paragraph) = &self.fitting_model {
             let _ = writeln!(text, "\n{}", wrap(paragraph, WIDTH).join("\n"));
@@ -767,20 +783,18 @@ fn lasting_text(timeline: &Timeline, others: &[DiagnosisSubject]) -> Option<Stri
     };
     let is_silent = |other: &DiagnosisSubject| matches!(*other, DiagnosisSubject::Replica(node, key) if timeline.simulation().silent_difference(node, key).is_some());
     let state = if others.iter().any(is_silent) {
-        "is different"
+        "different"
     } else {
-        "is stale"
+        "stale"
     };
     let key = names.key(key);
-    let count = match others.len() - 1 {
-        0 => String::new(),
-        1 => ", as is 1 more copy".to_owned(),
-        more => format!(", as are {more} more copies"),
-    };
     let argument = shell_quote(&format!("{name}:{key}"));
-    Some(format!(
-        "In the end, {key} {state} at {place}{count}. For the cause, add {argument}."
-    ))
+    Some(match others.len() {
+        1 => format!("This run leaves {key} {state} at {place}. For the cause, add {argument}."),
+        count => {
+            format!("This run leaves {count} copies {state}. For the cause of one, add {argument}.")
+        }
+    })
 }
 
 /// Mentions the first write whose condition failed. That is no anomaly, but the user may have asked

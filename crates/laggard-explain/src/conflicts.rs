@@ -9,6 +9,7 @@ use laggard_run::{
 use laggard_sim::{
     KeyId, NodeId, Simulation, WriteId,
     data::{CausalOrder, KeyState, Version},
+    scenario::DatabaseSystem,
 };
 
 /// A conflict in which a replica holds the write `here`, and another replica holds the concurrent
@@ -200,12 +201,23 @@ pub(crate) fn kept_conflict(timeline: &Timeline) -> Option<(KeyId, [WriteId; 2])
 /// Returns a sentence about the first key whose concurrent writes were all kept. That is no
 /// anomaly, but it leaves work for the application.
 pub fn kept_conflict_text(timeline: &Timeline) -> Option<String> {
-    let (key, _) = kept_conflict(timeline)?;
-    Some(format!(
+    let (key, writes) = kept_conflict(timeline)?;
+    let simulation = timeline.simulation();
+    let mut text = format!(
         "Some writes of {} were concurrent. The application must read all of them, and then \
          merge or delete each one.",
-        timeline.simulation().names().key(key)
-    ))
+        simulation.names().key(key)
+    );
+    let is_deletion = |write| {
+        let record = timeline.ledger().record(key, write);
+        record.is_some_and(|record| record.version.value.is_tombstone())
+    };
+    if simulation.scenario().system == Some(DatabaseSystem::Couchdb)
+        && writes.into_iter().any(is_deletion)
+    {
+        text += " CouchDB shows a deletion under open_revs=all, and not under _conflicts.";
+    }
+    Some(text)
 }
 
 /// Returns a version of `here` and one of `there` that are in conflict.

@@ -27,7 +27,7 @@ pub use self::{
     primaries::Vacancy,
 };
 use crate::{
-    sentences::{client_name, in_prose, mid_sentence, prose_list, short_duration},
+    sentences::{client_name, count_word, in_prose, mid_sentence, prose_list, short_duration},
     statistics::Slowest,
     violation::Violation,
 };
@@ -61,6 +61,8 @@ pub struct Rerun {
     moves_the_anomaly: bool,
     slowest_before: Slowest,
     slowest_after: Slowest,
+    /// True if `slowest_after` leaves out a slower operation, because that one fails.
+    omits_slow_failure: bool,
 }
 
 /// Which of the counts that differ a text gives.
@@ -269,7 +271,16 @@ impl Rerun {
                 after,
                 ..
             } = change;
-            format!("{plural} take up to {after} instead of {before}.")
+            let plural = if self.omits_slow_failure {
+                format!("Successful {}", plural.to_lowercase())
+            } else {
+                plural.to_owned()
+            };
+            if before == short_duration(SimDuration::ZERO) {
+                format!("{plural} now take up to {after}.")
+            } else {
+                format!("{plural} take up to {after} instead of {before}.")
+            }
         }));
         figures
     }
@@ -315,6 +326,7 @@ impl Rerun {
                 .saturating_sub(before.count(Count::Errors)),
             slowest_before: before.slowest,
             slowest_after: after.slowest,
+            omits_slow_failure: false,
         }
     }
 
@@ -400,6 +412,26 @@ impl Rerun {
         self.answers.push(answer);
     }
 
+    /// Adds to the last answer that it comes from `source`.
+    pub(crate) fn add_source(&mut self, run: &Timeline, source: NodeId) {
+        let name = in_prose(run.simulation().names().node(source));
+        if let Some(sentence) = self.results.last_mut() {
+            *sentence = format!("{sentence} at {name}");
+        }
+    }
+
+    /// Adds that the changed `run` ends with a replica that differs from its primary, if it does.
+    pub(crate) fn add_silent_difference(&mut self, run: &Timeline) {
+        if let Some((node, key)) = run.simulation().silent_differences().next() {
+            let names = run.simulation().names();
+            self.results.push(format!(
+                "Replica {} and its primary end with different values of {}",
+                names.node(node),
+                names.key(key)
+            ));
+        }
+    }
+
     /// Adds the new time to the last answer, whose operation has moved.
     pub(crate) fn add_move(&mut self, before: &RunOperation, after: &RunOperation) {
         // The events give a read the time of its answer, and a write that of its request.
@@ -464,6 +496,17 @@ impl Rerun {
     /// Records that the answers so far show the effect of the change.
     pub(crate) fn mark_effect_shown(&mut self) {
         self.shows_effect = true;
+    }
+
+    /// Adds that the changed `run`, in which the problem's read is correct, has other stale reads.
+    pub(crate) fn add_remaining_stale_reads(&mut self, run: &Timeline) {
+        let stale = RunEnd::from(run).count(Count::StaleReads);
+        let has_risen = |it: &CountChange| it.count == Count::StaleReads && it.rises();
+        if stale > 0 && !self.counts.iter().any(has_risen) {
+            let count = capitalize(&count_word(usize::try_from(stale).unwrap_or(usize::MAX)));
+            let reads = if stale == 1 { "read is" } else { "reads are" };
+            self.results.push(format!("{count} {reads} still stale"));
+        }
     }
 
     /// Adds that the changed `run`, which no longer has the problem's loss, loses other writes.
@@ -534,6 +577,16 @@ impl Rerun {
                 .all(|it| it.origin != pair.before.origin)
             {
                 groups.entry(change).or_default().push(*pair);
+            }
+        }
+        // The result tells of a timeout, so its length would add nothing.
+        for kind in [OperationKind::Read, OperationKind::Write] {
+            let slowest = self.slowest_after.get(kind);
+            if are_complete
+                && let Some(time) = others::slowest_beside_failures(pairs, kind, slowest)
+            {
+                self.slowest_after.set(kind, time);
+                self.omits_slow_failure = true;
             }
         }
         if groups.is_empty() {

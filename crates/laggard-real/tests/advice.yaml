@@ -25,7 +25,7 @@ servers:
       a unique id with ON CONFLICT DO NOTHING: INSERT INTO item VALUES (1, 1), (1, 1) {5} {6} {7} {8}
       poll pg_last_wal_replay_lsn(): SELECT {2}
       all hosts, with target_session_attrs=primary for writes: \connect -reuse-previous=on {4}
-      all hosts, with target_session_attrs=primary: \connect -reuse-previous=on {4}
+      all hosts, target_session_attrs=primary: \connect -reuse-previous=on {3}
 
   mariadb:
     platform: MariaDB

@@ -2,12 +2,14 @@
 
 mod call;
 
+use std::collections::BTreeMap;
+
 use laggard_explain::{
     calls::NotableCall,
     cause::{Cause, CauseLine},
     diagnosis::{DiagnosisResult, RepairPlan},
     fixes::TestedFix,
-    rerun::CountChange,
+    rerun::{CountChange, OperationChange},
 };
 use laggard_run::Timeline;
 use laggard_sim::{
@@ -21,7 +23,7 @@ use call::CallJson;
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
 /// or is removed.
-const SCHEMA: &str = "laggard-why/4";
+const SCHEMA: &str = "laggard-why/5";
 
 #[derive(Serialize)]
 pub(super) struct WhyJson<'a> {
@@ -167,8 +169,10 @@ struct FixJson<'a> {
     name: &'a str,
     /// The fix in the system's own words, or an empty text if the name has them.
     words: &'a str,
-    /// What the fix costs in any run.
-    cost: &'a str,
+    /// What the fix costs in general, or `null` if its rerun contradicts that.
+    cost: Option<&'a str>,
+    /// The first setting that the fix changes, with its present value, as an argument for `--set`.
+    present: Option<String>,
     /// What the fix does not prevent.
     limits: &'a str,
     /// What clients get with the fix, as sentences.
@@ -181,6 +185,8 @@ struct FixJson<'a> {
     simplifications: &'a [String],
     /// Each count that differs between the two runs.
     counts: &'a [CountChange],
+    /// How many operations differ in each way, apart from those that `result` names.
+    other_operations: &'a BTreeMap<OperationChange, usize>,
     /// The number of operations of this run that fail only with the fix.
     failures: u64,
     /// True if the fix works by making the read or the write fail.
@@ -198,13 +204,18 @@ impl<'a> FixJson<'a> {
             set: &fix.change.set,
             name: &fix.change.description,
             words: &fix.words,
-            cost: &fix.entry.cost,
+            cost: tested.cost(),
+            present: tested
+                .present
+                .as_ref()
+                .map(|it| format!("{}={}", it.key, it.value)),
             limits: &fix.limits,
             result: tested.answers_text(),
             extras: &fix.extras,
             returns: tested.bad_luck.as_ref().map(ToString::to_string),
             simplifications: &tested.simplifications,
             counts: rerun.counts(),
+            other_operations: rerun.counted(),
             failures: rerun.new_failures(),
             error_instead: tested.gives_error_instead,
             slowest_write_ns: rerun

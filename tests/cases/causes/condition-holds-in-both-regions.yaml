@@ -1,5 +1,5 @@
 # says: checks a condition only
-# never says: ; now 
+# never says: ; was 
 title: The answer says why a condition did not help
 system: dynamodb-global
 cluster: {replicas: [{name: us, zone: east}, {name: eu, zone: west}]}

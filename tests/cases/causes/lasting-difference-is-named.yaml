@@ -1,5 +1,5 @@
 # why:
-# says: In the end, third is stale at replica b.
+# says: This run leaves third stale at replica b.
 title: A brief anomaly does not hide a difference that lasts
 system: cassandra
 cluster: {replicas: 2, replication: {leaderless: {n: 2, hints: off}}}

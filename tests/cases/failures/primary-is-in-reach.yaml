@@ -1,5 +1,5 @@
 # why:
-# says: 1. Reads from the primary only
+# says: 1. Reads from the primary
 title: The primary serves a client that is cut off from its standby
 system: postgres
 clients: [{name: ann, at: b}]

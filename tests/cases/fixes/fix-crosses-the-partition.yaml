@@ -1,5 +1,5 @@
 # The clerk is at the branch, so a read that a fix sends to the primary does not get there.
-# says: read gets a timeout instead of
+# says: read now gets a timeout
 # never says: would have to reach
 title: An office is cut off with its standby
 system: postgres

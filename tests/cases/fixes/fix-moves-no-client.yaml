@@ -1,5 +1,5 @@
 # The step puts Ann beside b. A fix that routes her read to the primary leaves her there.
-# says: read gets a timeout instead of
+# says: read now gets a timeout
 # never says: would have to reach
 title: A client that a step has moved stays behind the partition
 system: redis

@@ -1,7 +1,7 @@
 # A fix may work by making the read fail.
 # one seed: the fill must meet the restarted replica
 # why: last-read
-# says: gets a timeout instead of returning 0
+# says: now gets a timeout
 title: A fix that only makes the read time out
 seed: 28028
 system: dynamo

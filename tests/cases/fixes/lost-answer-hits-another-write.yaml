@@ -1,5 +1,5 @@
 # With slower writes, the order to drop an answer comes before the answer to the first write.
-# says: Ann's write of "new" gets a timeout instead of OK
+# says: Ann's write of "new" now gets a timeout
 title: A fix under which another answer is lost shows that error
 network: {latency: 100ms}
 clients: [{name: ann, at: a, timeout: 1s}, {name: ben, at: b}]

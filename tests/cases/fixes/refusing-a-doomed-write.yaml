@@ -1,4 +1,4 @@
-# says: instead of OK
+# says: write now gets a
 # says: --set primary.acks=majority
 title: Refusing a write that would be lost is a fix, and the error is its price
 cluster: {replication: {primary: {}}}

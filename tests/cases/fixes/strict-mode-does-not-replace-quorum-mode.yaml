@@ -1,5 +1,5 @@
 # Strict mode leaves quorum mode on, so db3 still confirms the commit of the old primary.
-# says: (synchronous_mode: true in place of quorum)
+# says: (synchronous_mode: true; was quorum)
 # never says: synchronous_mode_strict: true
 title: Only leaving quorum mode saves a write that the old primary acknowledged
 system: postgres

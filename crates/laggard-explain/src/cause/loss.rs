@@ -7,8 +7,10 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, DiscardKind, LossReason},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId, action::NodeFault, data::Version,
-    protocol::primary::DiscardReason,
+    EventKind, Fact, KeyId, NodeId, RunPosition, WriteId,
+    action::NodeFault,
+    data::Version,
+    protocol::primary::{DiscardReason, ReplicationEvent},
 };
 
 use super::{
@@ -381,6 +383,7 @@ impl CauseBuilder<'_> {
             if self.show_promotion_of_coordinator(write).is_some() {
                 self.suggest(CauseKind::TwoPrimaries);
             }
+            self.show_return_of_primary(write, lost);
             self.suggest(CauseKind::Failover);
         }
         if self.words.simulation().settings().has_binlog() {
@@ -391,6 +394,29 @@ impl CauseBuilder<'_> {
                 self.cite(rule::LAST_COMMIT);
             }
         }
+    }
+
+    /// Shows that a former primary resumed its role without `write`, and that the replica which had
+    /// accepted the write began to follow it.
+    fn show_return_of_primary(&mut self, write: &Write<'_>, lost: RunPosition) {
+        let Some(restart) = self.last(write.accepted..=lost, |event| {
+            is_promotion(event) && node_of(event) != write.coordinator
+        }) else {
+            return;
+        };
+        let former = node_of(&restart.kind);
+        let demotion = self.last(restart.position..=lost, |event| {
+            matches!(event, EventKind::Replication { event: ReplicationEvent::BecameReplica { of, .. }, .. } if *of == former)
+                && node_of(event) == write.coordinator
+        });
+        self.show(Role::Essential, Some(restart));
+        // An operator's order has a line of its own.
+        let log = self.words.timeline.log();
+        let is_ordered = |fact: &Fact| {
+            log.iter()
+                .any(|logged| logged.position.step + 1 == fact.position.step)
+        };
+        self.show(Role::Essential, demotion.filter(|fact| !is_ordered(fact)));
     }
 
     /// Returns the event in which the leader, or its `successor`, lost `write` with its memory or disk.

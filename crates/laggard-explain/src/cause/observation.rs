@@ -114,11 +114,9 @@ impl Observation {
                 " still had ",
                 narrator.write(*write)
             ],
-            Self::GracePeriod(grace) => format!(
-                ". The grace period of its tombstone was {}",
-                short_duration(*grace)
-            )
-            .into(),
+            Self::GracePeriod(grace) => {
+                format!(". The grace period was {}", short_duration(*grace)).into()
+            }
             Self::HintWindow(window) => {
                 format!(". The hint window was {}", short_duration(*window)).into()
             }

@@ -11,7 +11,10 @@ use laggard_sim::{
 };
 
 use super::{observation::has_write, words::RunWords};
-use crate::{answers::has_succeeded, sentences::guarantee_text, subject::DiagnosisSubject};
+use crate::{
+    answers::has_succeeded, rerun::ClientAnswer, sentences::guarantee_text,
+    subject::DiagnosisSubject,
+};
 
 /// A problem, with the operations by which it is recognised.
 pub(super) struct Symptom<'a> {
@@ -32,6 +35,8 @@ pub enum RerunOutcome {
     Partial,
     /// The lost write is acknowledged and survives, but the newest primary lacks it.
     Stranded,
+    /// The operation that failed still fails, but with another error or without any answer.
+    OtherFailure,
     /// The operation that revealed the problem fails.
     WitnessFails,
     /// The write that was missed is still waiting for its answer when the read ends.
@@ -108,6 +113,11 @@ impl<'a> Symptom<'a> {
     /// Returns how `other` avoids the problem, or `None` if it has the problem too.
     pub(super) fn outcome_in(&self, other: &Timeline) -> Option<RerunOutcome> {
         if self.recurs_in(other) {
+            return self
+                .fails_otherwise_in(other)
+                .then_some(RerunOutcome::OtherFailure);
+        }
+        if self.misses_lost_write_in(other) {
             return None;
         }
         for original in [self.witness, self.write].into_iter().flatten() {
@@ -145,7 +155,7 @@ impl<'a> Symptom<'a> {
     pub(super) fn is_ended_by(&self, outcome: RerunOutcome) -> bool {
         match outcome {
             RerunOutcome::Prevented | RerunOutcome::Partial => true,
-            RerunOutcome::Stranded => false,
+            RerunOutcome::Stranded | RerunOutcome::OtherFailure => false,
             RerunOutcome::WitnessFails => self.witness.is_some_and(|it| !it.act.is_read()),
             RerunOutcome::WritePending | RerunOutcome::WriteFails => !self.is_state(),
         }
@@ -259,6 +269,41 @@ impl<'a> Symptom<'a> {
                 !simulation.converged() || entries.iter().any(|entry| entry.key == *key)
             }
         }
+    }
+
+    fn fails_otherwise_in(&self, other: &Timeline) -> bool {
+        let failed = self.witness.filter(|witness| !has_succeeded(witness));
+        failed.is_some_and(|witness| {
+            let same = other.history().counterpart(witness);
+            same.is_some_and(|same| ClientAnswer::of(same) != ClientAnswer::of(witness))
+        })
+    }
+
+    /// Returns true if the read or the replica misses the write in `other` too, and is no longer
+    /// called stale only because that write is lost there.
+    fn misses_lost_write_in(&self, other: &Timeline) -> bool {
+        let same = |operation| other.history().counterpart(operation);
+        let Some(accepted) = self
+            .write
+            .and_then(same)
+            .and_then(|it| it.accepted.as_ref())
+        else {
+            return false;
+        };
+        let still_misses = match *self.subject {
+            DiagnosisSubject::Replica(node, _) => {
+                !has_write(other.simulation(), node, &accepted.version)
+            }
+            _ => self.witness.is_some_and(|read| {
+                read.act.is_read()
+                    && same(read).map(ClientAnswer::of) == Some(ClientAnswer::of(read))
+            }),
+        };
+        let losses = || other.ledger().losses(other.simulation());
+        still_misses
+            && losses()
+                .iter()
+                .any(|loss| loss.write == accepted.version.id)
     }
 
     /// Returns the answer that the witness gets in `other`.

@@ -73,16 +73,21 @@ impl Baseline {
         let has_own_levels = self.context.commands.iter().any(
             |command| matches!(command, Command::Submit(operation) if operation.level.is_some()),
         );
+        let failure = self.context.failure.as_ref();
+        let has_own_timeout = failure.is_some_and(|it| it.client_timeout.is_some());
         let applies = |entry: &Entry| match &*entry.key {
             // In regions, only reads have a level to choose.
             "levels" => {
                 !self.cites_levels && !has_own_levels && (has_read || settings.regions().is_none())
             }
+            // A client's own limit is the one that has decided.
+            key if has_own_timeout && key.ends_with("timeout") => key.starts_with("every_client."),
             key => !(hides_regions && key.starts_with("multi_region.")),
         };
         let values = fix.change.set.iter().filter_map(|option| {
             let (_, value) = option.split_once('=')?;
-            present_value(option, context).filter(|entry| entry.value != value)
+            // An option such as `cache=off` removes a whole section, which has no single value.
+            present_value(option, context).filter(|entry| entry.value != value && value != "off")
         });
         // Some defaults have no spelling, or are valid only beside another setting.
         let can_be_set = |entry: &Entry| {

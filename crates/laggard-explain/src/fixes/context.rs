@@ -21,7 +21,11 @@ use laggard_sim::{
 use super::{
     failure::Failure, problem::Problem, readers::can_receive_reads, schedule::is_recovery,
 };
-use crate::answers::gave_up_at_once;
+use crate::{
+    answers::gave_up_at_once,
+    cause::{Cause, CauseDepth, CauseLine, run_at},
+    simplifications::ProblemKind,
+};
 
 /// The lag of a run in which no write has reached all replicas.
 const UNKNOWN_LAG: SimDuration = SimDuration::secs(1);
@@ -67,7 +71,7 @@ pub(super) struct FixContext {
     pub(super) writer: Option<String>,
     /// The names of the replicas that accepted writes of the key, and could take them all.
     pub(super) writers: Vec<String>,
-    /// True if the problem is a lost write.
+    /// True if the problem is a write that is lost or stranded.
     pub(super) is_lost_write: bool,
     /// True if the problem is a read that found no value.
     pub(super) is_miss: bool,
@@ -80,6 +84,8 @@ pub(super) struct FixContext {
     /// The session guarantees that the problem's operation broke.
     pub(super) broken: Vec<SessionGuarantee>,
     pub(super) handover: Option<Handover>,
+    /// An operator's order that tells a primary to follow another server, and without which the problem is gone.
+    pub(super) mistaken_order: Option<LoggedCommand>,
     /// The details of the problem, if it is a failed operation.
     pub(super) failure: Option<Failure>,
 }
@@ -158,13 +164,14 @@ impl FixContext {
                 .into_iter()
                 .map(name)
                 .collect(),
-            is_lost_write: problem.anomaly_kind() == Some(AnomalyKind::LostWrite),
+            is_lost_write: problem.kind() == ProblemKind::LostWrite,
             is_miss: operation.is_some_and(is_miss),
             is_self_conflicting_retry: problem.is_self_conflicting_retry,
             spent_attempts: operation.and_then(spent_attempts),
             has_given_up: operation.is_some_and(|it| !it.act.is_read() && gave_up_at_once(it)),
             broken: broken_guarantees(problem, at_problem),
             handover: handover(problem, record, at_problem, ended),
+            mistaken_order: mistaken_order(problem, at_problem),
             failure: Failure::of(problem, at_problem, ended),
             names,
         }
@@ -203,6 +210,24 @@ fn earlier_commands<'a>(at_problem: &'a Timeline, problem: &Problem) -> &'a [Log
         .log()
         .partition_point(|logged| logged.position < problem.position);
     &at_problem.log()[..count]
+}
+
+/// Returns the last order that tells a primary to follow another server, if the explanation marks
+/// it as decisive.
+fn mistaken_order(problem: &Problem, at_problem: &Timeline) -> Option<LoggedCommand> {
+    let demotes = |logged: &&LoggedCommand| {
+        matches!(logged.command, Command::Admin(node, order) if order.primary.is_some()
+            && run_at(at_problem, logged.position).is_some_and(|then| then.simulation().is_primary(node)))
+    };
+    // The reruns of the cause take long, and few runs have such an order.
+    let logged = earlier_commands(at_problem, problem)
+        .iter()
+        .rfind(demotes)?;
+    let cause = Cause::find(at_problem, &problem.subject, CauseDepth::NearbyReruns)?;
+    let mut steps = cause.lines.iter().filter_map(CauseLine::decisive_step);
+    steps
+        .any(|step| step.command() == logged)
+        .then(|| logged.clone())
 }
 
 fn first_outage(ended: &Timeline) -> Option<SimDuration> {

@@ -6,7 +6,7 @@ use laggard_preset::settings::Entry;
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
     SimDuration, SimTime,
-    action::SessionGuarantee,
+    action::{OperationKind, SessionGuarantee},
     protocol::program::NotForPrograms,
     scenario::{PresetChange, Scenario},
 };
@@ -44,6 +44,8 @@ pub struct Fix {
     pub addresses_cause: bool,
     /// True if it is the textbook's remedy for the main cause, so that it is listed first.
     pub(super) is_textbook: bool,
+    /// True if its general cost says that the clients of this run wait longer, or get errors.
+    predicts_harm: bool,
     /// The place of the fix in the table.
     pub(super) rank: usize,
     pub(super) timer: Option<SimDuration>,
@@ -202,6 +204,7 @@ impl Fix {
                     .is_some_and(|cause| entry.textbook_for.contains(cause)),
             extras,
             waits: None,
+            predicts_harm: entry.predicts_harm(context),
             choice,
             rank,
             timer: written.time,
@@ -219,18 +222,6 @@ impl Fix {
         capitalize(&self.change.description)
     }
 
-    /// Returns [`Self::title`], followed by the system's own words and by all else that the fix changes.
-    fn title_with_details(&self) -> String {
-        let mut title = self.title();
-        if !self.words.is_empty() {
-            title = format!("{title} ({})", self.words);
-        }
-        match self.extras_text() {
-            Some(extras) => format!("{title}, {extras}"),
-            None => title,
-        }
-    }
-
     /// Returns words such as `with a timeout of 6 s`, if the fix changes more than its name says.
     pub fn extras_text(&self) -> Option<String> {
         (!self.extras.is_empty())
@@ -239,29 +230,41 @@ impl Fix {
 }
 
 impl TestedFix {
-    /// Returns the name of the fix with the system's own words, all else that it changes, and the
-    /// value that it replaces.
+    /// Returns the name of the fix with the system's own words, the value that it replaces, and all
+    /// else that it changes.
     pub fn full_title(&self) -> String {
-        let title = self.fix.title_with_details();
-        match self.present_text() {
-            Some(present) => format!("{title}; {present}"),
+        let words = (!self.fix.words.is_empty()).then(|| self.fix.words.clone());
+        let details = join(words.into_iter().chain(self.present_text()), "; ");
+        let mut title = self.fix.title();
+        if !details.is_empty() {
+            title = format!("{title} ({details})");
+        }
+        match self.fix.extras_text() {
+            Some(extras) => format!("{title}, {extras}"),
             None => title,
         }
     }
 
-    /// Returns words such as `now acks=0`. They name the setting unless the title leaves no doubt.
+    /// Returns words such as `was acks=0`. They name the setting unless the title leaves no doubt.
     pub fn present_text(&self) -> Option<String> {
         /// The ways to write that a feature is not used.
         const OFF: [&str; 5] = ["off", "false", "[]", "\"\"", "0s"];
         let Entry { key, value, .. } = self.present.as_ref()?;
         let name = key.rsplit('.').next()?;
         let is_main = self.fix.change.set.first()?.starts_with(key);
+        let is_named = self.fix.words.starts_with(name)
+            || (name.contains('_')
+                && self
+                    .fix
+                    .change
+                    .description
+                    .contains(&name.replace('_', " ")));
         Some(if is_main && OFF.contains(&&**value) {
-            "now off".to_owned()
-        } else if is_main && self.fix.words.starts_with(name) {
-            format!("now {value}")
+            "was off".to_owned()
+        } else if is_main && is_named {
+            format!("was {value}")
         } else {
-            format!("now {name}={value}")
+            format!("was {name}={value}")
         })
     }
 
@@ -365,9 +368,19 @@ impl TestedFix {
         )
     }
 
-    /// Returns the general cost of the fix.
+    /// Returns the general cost of the fix, unless the rerun contradicts it.
+    pub fn cost(&self) -> Option<&'static str> {
+        let is_slower = |kind| self.rerun.slower(kind).is_some();
+        let shows_harm = self.rerun.new_failures() > 0
+            || [OperationKind::Read, OperationKind::Write]
+                .into_iter()
+                .any(is_slower);
+        (shows_harm || !self.fix.predicts_harm).then_some(&self.fix.entry.cost)
+    }
+
+    /// Returns [`Self::cost`] with its label.
     pub fn cost_text(&self) -> Option<String> {
-        Some(format!("Cost: {}", self.fix.entry.cost))
+        Some(format!("Cost: {}", self.cost()?))
     }
 
     /// Returns the key of the order in which fixes are listed. The table decides between equals.
@@ -543,7 +556,8 @@ impl FixReport {
                 tested.fix.change.description
             ));
         }
-        (self.not_simulated.is_none() && self.too_long.is_empty())
+        let has_other_help = self.others.iter().any(|it| it.outcome.helps());
+        (self.not_simulated.is_none() && self.too_long.is_empty() && !has_other_help)
             .then(|| "No fix was found for this run.".to_owned())
     }
 

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use laggard_sim::{
-    action::{AdminTask, Command, KeyOperation, NodeFault, Protocol, SqlDialect},
+    action::{AdminTask, Command, NodeFault, Protocol, SqlDialect},
     scenario::{DatabaseSystem, Scenario},
 };
 use laggard_support::distinct;
@@ -58,6 +58,9 @@ pub struct FixEntry {
     pub name: String,
     /// What it costs in any run, as a sentence.
     pub cost: String,
+    /// When a rerun must show that cost, if it is one that clients notice.
+    #[serde(default)]
+    pub(super) cost_shows: Option<CostOccasion>,
     /// What it does not prevent.
     pub limits: String,
     /// What takes the place of `limits` in a certain circumstance.
@@ -125,12 +128,20 @@ pub(super) enum Circumstance {
     Regions,
     Restart,
     KilledPatroni,
-    /// A client deletes the key of the problem.
-    Deletion,
+
     /// Only one client writes the key of the problem.
     OneWriter,
     #[serde(untagged)]
     Cause(CauseKind),
+}
+
+/// When the cost of a fix makes clients wait longer, or get errors.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum CostOccasion {
+    Always,
+    /// While a replica is down or cut off.
+    InFault,
 }
 
 /// How often practitioners choose a fix. Where many fixes work, this decides which are named.
@@ -271,6 +282,20 @@ impl FixEntry {
         (!needs_play || wording.evidence.is_played()).then_some(wording)
     }
 
+    /// Returns true if the cost says that the clients of this run wait longer, or get errors.
+    pub(super) fn predicts_harm(&self, context: &FixContext) -> bool {
+        match self.cost_shows {
+            None => false,
+            Some(CostOccasion::Always) => true,
+            Some(CostOccasion::InFault) => context.commands.iter().any(|command| {
+                matches!(
+                    command,
+                    Command::Fault(..) | Command::Partition { .. } | Command::Admin(..)
+                )
+            }),
+        }
+    }
+
     /// Returns what the fix does not prevent in a problem with these causes.
     pub(super) fn limits_for(&self, context: &FixContext, causes: &[CauseKind]) -> &str {
         let mut special = self.limits_with.iter();
@@ -309,9 +334,6 @@ impl Circumstance {
             }
             Self::KilledPatroni => context.commands.iter().any(|command| {
                 matches!(command, Command::Admin(_, order) if order.task == AdminTask::KillPatroni)
-            }),
-            Self::Deletion => context.writes_of_key().any(|write| {
-                matches!(&write.action, KeyOperation::Write { value, .. } if value.is_tombstone())
             }),
             Self::OneWriter => {
                 let writers = distinct(context.writes_of_key().map(|write| write.client));

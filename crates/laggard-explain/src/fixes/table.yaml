@@ -11,6 +11,8 @@
 # `other` stands for the systems whose answer nobody has looked up. It never covers Redis, Cassandra
 # or DynamoDB, which must each be in `systems`, or in `lacking` with what they have instead.
 # `cost` is a sentence that follows "Cost:", and `limits` completes "Does not prevent:".
+# `cost_shows` marks a cost that a rerun can contradict, so that it is printed only if clients wait
+# longer or get errors: `always`, or `in_fault` if the run has a fault.
 # `popularity` says which entries are tried first (`usual`) and last (`rare`).
 # `textbook_for` lists the main causes for which this fix is listed first, unless it needs luck.
 # `for_sessions` marks a fix whose purpose is a session guarantee, although reads may stay stale.
@@ -20,7 +22,7 @@
 # `for_any_failure` marks a fix that is tried for every failed operation, whatever its cause.
 # `must_succeed` marks a fix that has helped only by accident if the operation fails with it.
 # `may_lose_writes` marks a fix that keeps its rank even if it gives up acknowledged writes.
-# `{time}` and `{replica}` are taken from the run.
+# `{time}`, `{replica}` and `{source}` are taken from the run.
 #
 # Applied literally, a system's words must do what the options of the change do, so they give each
 # value that was tested. `{seconds}` and `{millis}` are `{time}` as a bare number, `{timeout}` is the
@@ -28,6 +30,17 @@
 
 fixes:
   # Undo what is plainly at fault.
+
+  - change: reverse_order
+    causes: [failover, two_primaries, restarted_primary, storage_lost, not_following, silent_difference]
+    name: telling {replica} to follow {source} instead
+    cost: The servers must be compared before the order.
+    limits: The loss of writes that only {replica} had.
+    systems:
+      redis: ["", "Redis documentation, REPLICAOF"]
+      postgres: ["", "PostgreSQL manual, Failover"]
+      mariadb: ["", "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: ["", "MySQL manual, Switching Sources During Failover"]
 
   - change: idempotency_key
     causes: [retry]
@@ -223,6 +236,7 @@ fixes:
     family: semi_sync
     name: commits that keep waiting
     cost: Commits hang if no replica is available.
+    cost_shows: in_fault
     limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication", played]
@@ -233,6 +247,7 @@ fixes:
     family: semi_sync
     name: commits that wait for a replica
     cost: Commits hang if no replica is available.
+    cost_shows: in_fault
     limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["rpl_semi_sync_slave_enabled = ON, and on the primary rpl_semi_sync_master_enabled = ON, rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync, played]
@@ -243,6 +258,7 @@ fixes:
     family: semi_sync
     name: commits that are hidden until confirmed
     cost: Commits hang if no replica is available.
+    cost_shows: in_fault
     limits: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["rpl_semi_sync_master_wait_point = AFTER_SYNC, rpl_semi_sync_master_timeout = 86400000", *semi_sync, played]
@@ -253,6 +269,7 @@ fixes:
     family: patroni
     name: commits that wait for a standby
     cost: Commits hang when that standby fails.
+    cost_shows: in_fault
     limits: Unreplicated commits when no standby is left.
     systems:
       patroni: ["synchronous_mode: true", &modes "Patroni documentation, Replication modes", played_by_hand]
@@ -262,15 +279,17 @@ fixes:
     family: patroni
     name: one fixed synchronous standby
     cost: Commits hang when that standby fails.
+    cost_shows: in_fault
     limits: Unreplicated commits when no standby is left.
     systems:
-      patroni: ["synchronous_mode: true in place of quorum", *modes, played_by_hand]
+      patroni: ["synchronous_mode: true", *modes, played_by_hand]
 
   - change: patroni_strict
     causes: [stopped_waiting, failover, two_primaries, storage_lost]
     family: patroni
     name: commits that always wait for a standby
     cost: Commits hang if no standby is available.
+    cost_shows: in_fault
     limits: The loss of a commit whose client cancels the wait.
     systems:
       patroni: ["synchronous_mode_strict: true", *modes]
@@ -279,6 +298,7 @@ fixes:
     causes: [storage_lost, restarted_primary]
     name: writes that wait for the disk
     cost: Every write is slower.
+    cost_shows: always
     limits: Data loss from a failed disk or a failover.
     systems:
       postgres: ["synchronous_commit = on", "PostgreSQL manual, Asynchronous Commit", accepted]
@@ -294,6 +314,7 @@ fixes:
     family: synchronous_standbys
     name: commits that wait for a standby
     cost: Commits hang if no standby is available.
+    cost_shows: in_fault
     limits: The promotion of a standby that did not receive the write.
     systems:
       postgres: ["synchronous_standby_names = '{standbys}', as in application_name", &synchronous "PostgreSQL manual, Synchronous Replication", played]
@@ -303,6 +324,7 @@ fixes:
     family: synchronous_standbys
     name: commits that wait for all standbys
     cost: Commits hang while any standby is down.
+    cost_shows: in_fault
     limits: The loss of a commit whose client cancels the wait.
     systems:
       postgres: ["synchronous_standby_names = '{standbys}', as in application_name", *synchronous, played]
@@ -312,6 +334,7 @@ fixes:
     family: acknowledgements
     name: writes acknowledged by a majority
     cost: Writes fail without a majority.
+    cost_shows: in_fault
     limits: Reads of a failed write that later disappears.
     systems:
       mongodb: ['w: "majority"', "MongoDB manual, Rollbacks During Replica Set Failover"]
@@ -321,6 +344,7 @@ fixes:
     family: acknowledgements
     name: writes that wait for a majority
     cost: Writes fail without a majority.
+    cost_shows: in_fault
     limits: A loss if a replica outside that majority is promoted.
     systems:
       redis: ["WAIT {number} {timeout}, and check its count", &wait "Redis documentation, WAIT", played]
@@ -330,6 +354,7 @@ fixes:
     causes: [two_primaries, failover]
     name: no writes without a replica
     cost: Writes fail while no replica is connected.
+    cost_shows: in_fault
     limits: Lost writes in the {time} after the last replica is gone.
     systems:
       redis: ["min-replicas-to-write {number}, min-replicas-max-lag {seconds}", "Redis documentation, Replication, Allow writes only with N attached replicas", played]
@@ -340,6 +365,7 @@ fixes:
     is_fixed_wait: true
     name: a failover before any restart
     cost: Writes fail until the failover.
+    cost_shows: in_fault
     limits: The loss of writes that no replica had received.
     systems:
       redis: ["no automatic restart for {time}", *persistence]
@@ -349,6 +375,7 @@ fixes:
     causes: [two_primaries, failover]
     name: a handover that pauses writes
     cost: Writes wait until the handover is complete.
+    cost_shows: always
     limits: Lost writes when the primary is down or cut off.
     systems:
       redis: ["FAILOVER TO {replica} port TIMEOUT 60000", "Redis documentation, FAILOVER", played]
@@ -358,6 +385,7 @@ fixes:
     causes: [two_primaries, failover]
     name: a handover that pauses writes
     cost: Writes wait until the handover is complete.
+    cost_shows: always
     limits: Lost writes when the primary is down or cut off.
     systems:
       redis: ["Valkey 9: SENTINEL FAILOVER name COORDINATED", "Valkey documentation, SENTINEL FAILOVER", played_by_hand]
@@ -620,11 +648,11 @@ fixes:
 
   - change: versioned_set
     causes: [two_writers, slow_fill]
-    name: versions in the cache
+    name: a cache that keeps the newer version
     cost: The cache must compare versions.
     limits: A slow fill after the newer entry is evicted.
     systems:
-      application: ["an old value never replaces a newer one", "Meta, Cache made consistent, 2022"]
+      application: ["", "Meta, Cache made consistent, 2022"]
 
   - change: second_delete
     causes: [slow_fill, stale_refill, delete_before_commit, missing_invalidation]
@@ -651,6 +679,7 @@ fixes:
     textbook_for: &wrong_level [lag, missed_write, unreachable, unanswered]
     name: reads and writes at LOCAL_QUORUM
     cost: Operations fail without a local majority.
+    cost_shows: in_fault
     limits: Stale reads in other data centres.
     systems:
       cassandra: ["", &levels "Cassandra manual, Dynamo, Tunable Consistency"]
@@ -661,6 +690,7 @@ fixes:
     textbook_for: [lag, missed_write]
     name: writes at EACH_QUORUM
     cost: Writes fail if a data centre is cut off.
+    cost_shows: in_fault
     limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: &each_quorum ["with reads at LOCAL_QUORUM", *levels]
@@ -672,6 +702,7 @@ fixes:
     textbook_for: [sloppy_quorum, missed_write]
     name: strict quorums
     cost: Operations fail without a majority of the key's owners.
+    cost_shows: in_fault
     limits: Write conflicts, or failed writes that still take effect.
     systems:
       riak: ["pr=quorum and pw=quorum", "Riak manual, Replication Properties"]
@@ -684,6 +715,7 @@ fixes:
     textbook_for: *wrong_level
     name: reads and writes at QUORUM
     cost: Operations fail without a majority.
+    cost_shows: in_fault
     limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["R + W > RF", *levels]
@@ -697,6 +729,7 @@ fixes:
     family: levels
     name: reads at ALL, writes at QUORUM
     cost: Every replica must answer each read.
+    cost_shows: in_fault
     limits: Stale reads if none of the current replicas has the write.
     systems:
       cassandra: ["", *levels]
@@ -709,6 +742,7 @@ fixes:
     family: levels
     name: reads at ALL, writes at ONE
     cost: Every replica must answer each read.
+    cost_shows: in_fault
     limits: The loss of a write before gossip has spread it.
     systems:
       leaderless: ["", "Dynamo paper, 4.5"]
@@ -719,6 +753,7 @@ fixes:
     textbook_for: [unreachable, unanswered]
     name: writes at ALL, reads at ONE
     cost: Every replica must confirm each write.
+    cost_shows: in_fault
     limits: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["", *levels]
@@ -799,6 +834,7 @@ fixes:
     causes: [lag, missed_write, not_committed, concurrent_writes, failover]
     name: strong consistency
     cost: Writes must wait for other regions, if there are any.
+    cost_shows: always
     limits: Overwrites of a value that the writer has not read.
     systems:
       cosmos: ["the account's level Strong", "Cosmos DB documentation, Consistency levels"]
@@ -808,13 +844,13 @@ fixes:
     popularity: usual
     causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, silent_difference, not_committed, early_read, client_cut_off]
     family: server
-    name: reads from the primary only
+    name: reads from the primary
     cost: The replicas no longer share the load.
     limits: Stale reads at a primary that has just been replaced.
     systems:
-      postgres: ["all hosts, with target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words", accepted]
-      mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
-      mysql: ["send these reads to the source", "MySQL manual, Using Replication for Scale-Out"]
+      postgres: ["all hosts, target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words", accepted]
+      mariadb: ["", "MaxScale documentation, Readwritesplit"]
+      mysql: ["", "MySQL manual, Using Replication for Scale-Out"]
       mongodb: ["readPreference=primary, with a replica set URI", "MongoDB manual, Read Preference"]
       redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
       primary: ["", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
@@ -843,6 +879,7 @@ fixes:
     causes: [lag, missed_write]
     name: commits that wait for the replay
     cost: Commits hang while a synchronous standby is down.
+    cost_shows: in_fault
     limits: Stale reads at a standby that is not listed as synchronous.
     systems:
       postgres: ["synchronous_commit = remote_apply", *synchronous, accepted]
@@ -853,11 +890,12 @@ fixes:
     for_sessions: true
     name: a session token
     cost: A lagging replica makes clients wait.
+    cost_shows: always
     limits: Stale reads by other clients.
     systems:
       mongodb: ["a causal session, with majority concerns", "MongoDB manual, Causal Consistency and Read and Write Concerns"]
       cosmos: ["Session level, with the SessionToken", "Cosmos DB documentation, Manage consistency levels"]
-      generic: ["session guarantees", "Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994"]
+      generic: ["", "Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994"]
 
   - change: all_replicas_acknowledge
     popularity: rare
@@ -865,6 +903,7 @@ fixes:
     family: acknowledgements
     name: writes acknowledged by every replica
     cost: Writes fail while any replica is down.
+    cost_shows: in_fault
     limits: Reads of a write that was reported as failed.
     systems:
       mongodb: ["w: {number}", "MongoDB manual, Write Concern"]
@@ -875,6 +914,7 @@ fixes:
     causes: [missed_write, empty_replica]
     name: no reads at a replica that is cut off
     cost: Reads fail while their replica is cut off.
+    cost_shows: in_fault
     limits: Stale reads due to lag, or before a partition is detected.
     systems:
       redis: ["replica-serve-stale-data no", "Redis, redis.conf", accepted]
@@ -974,6 +1014,7 @@ fixes:
     is_fixed_wait: true
     name: a wait of {time} before each read
     cost: Every read is delayed.
+    cost_shows: always
     limits: Stale reads whenever the lag exceeds {time}.
     systems:
       application: ["a delay in the application", common practice]
@@ -1001,6 +1042,7 @@ fixes:
     for_any_failure: true
     name: retries for up to {time}
     cost: The client waits longer. Only its last attempt is simulated.
+    cost_shows: always
     limits: Errors in a longer outage, or writes with unknown outcomes.
     systems:
       application: ["a backoff in the application", "Amazon Builders' Library, Timeouts, retries, and backoff with jitter"]
@@ -1079,6 +1121,7 @@ fixes:
     for_any_failure: true
     name: a timeout of {time}
     cost: Clients wait longer for an error.
+    cost_shows: always
     limits: Timeouts when replicas answer even later, or not at all.
     systems:
       redis: ["in the client library, and in any WAIT", *wait]
@@ -1351,7 +1394,7 @@ not_simulated:
     source: DataStax Java driver, Query timestamps
   - causes: [wrong_clock, client_timestamp, equal_timestamps]
     system: cassandra
-    words: a lightweight transaction (UPDATE … IF) for every write of the key, because a plain write can still win by its timestamp
+    words: a lightweight transaction (UPDATE … IF) for every write of the key
     source: DataStax, How do I accomplish lightweight transactions with linearizable consistency?
   - causes: [read_modify_write, concurrent_writes]
     system: cassandra
@@ -1372,13 +1415,8 @@ not_simulated:
     words: multi-Region strong consistency (MRSC), which needs three Regions
     source: DynamoDB Developer Guide, How DynamoDB global tables work
   - causes: [concurrent_writes]
-    needs: deletion
     system: couchdb
-    words: resolving the revisions under open_revs=all, because _conflicts omits a deletion
-    source: CouchDB manual, HTTP API, GET /db/doc
-  - causes: [concurrent_writes]
-    system: couchdb
-    words: merging the revisions under _conflicts
+    words: resolving every conflicting revision, as open_revs=all lists them
     source: CouchDB manual, Replication and conflict model
   - causes: [concurrent_writes]
     system: riak

@@ -5,6 +5,9 @@ use laggard_sim::{OperationOutcome, data::Value};
 
 use crate::sentences::{Failure, is_second_person, possessive, prose_list};
 
+/// A sentence repeats the original answer only if that has at most this many characters.
+const MAX_REPEATED_WIDTH: usize = 24;
+
 /// An answer as its client sees it, so that the answers of two runs can be compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClientAnswer {
@@ -50,6 +53,14 @@ impl ClientAnswer {
         }
     }
 
+    fn has_values(&self) -> bool {
+        matches!(self, Self::Values(_))
+    }
+
+    fn is_success(&self) -> bool {
+        matches!(self, Self::Ok | Self::Values(_))
+    }
+
     /// Returns the answer as a noun phrase. Values are given with their `key`, if there is one.
     pub(super) fn text(&self, key: Option<&str>) -> String {
         match self {
@@ -65,7 +76,7 @@ impl ClientAnswer {
             }
             Self::Timeout => Failure::Timeout.noun().to_owned(),
             Self::Refusal => Failure::Refused.noun().to_owned(),
-            Self::Error => Failure::Interrupted.noun().to_owned(),
+            Self::Error => "an error that leaves the outcome unknown".to_owned(),
             Self::Pending => "no answer".to_owned(),
         }
     }
@@ -78,25 +89,28 @@ impl ReportedAnswer {
 
     /// Returns the sentence without its full stop. `operation` is a noun, such as `write of 175`.
     pub(super) fn sentence(&self, client: &str, operation: &str, key: Option<&str>) -> String {
-        let (still, instead) = match &self.before {
-            _ if self.is_unchanged() => (" still", String::new()),
-            Some(before) => {
-                let verb =
-                    match [before, &self.after].map(|it| matches!(it, ClientAnswer::Values(_))) {
-                        [true, false] => "returning ",
-                        [false, true] => "getting ",
-                        _ => "",
-                    };
-                ("", format!(" instead of {verb}{}", before.text(None)))
-            }
+        let before = self.before.as_ref().map(|it| (it, it.text(None)));
+        let (adverb, instead) = match before {
             None => ("", String::new()),
+            Some(_) if self.is_unchanged() => (" still", String::new()),
+            // An error takes the place of a success, and the events above show a long value.
+            Some((before, text))
+                if (before.is_success() && !self.after.is_success())
+                    || text.chars().count() > MAX_REPEATED_WIDTH =>
+            {
+                (" now", String::new())
+            }
+            Some((before, text)) if self.after.has_values() && !before.has_values() => {
+                ("", format!(" instead of getting {text}"))
+            }
+            Some((_, text)) => ("", format!(" instead of {text}")),
         };
         let answer = self.after.text(key);
-        if matches!(self.after, ClientAnswer::Values(_)) {
-            format!("{client}{still} {} {answer}{instead}", read_verb(client))
+        if self.after.has_values() {
+            format!("{client}{adverb} {} {answer}{instead}", read_verb(client))
         } else {
             let owner = possessive(client);
-            format!("{owner} {operation}{still} gets {answer}{instead}")
+            format!("{owner} {operation}{adverb} gets {answer}{instead}")
         }
     }
 }

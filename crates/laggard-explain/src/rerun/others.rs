@@ -95,6 +95,22 @@ impl<'a> OperationPair<'a> {
     }
 }
 
+/// Returns the time of the slowest operation of this `kind` that does not newly fail, if one that
+/// does has taken the time `slowest`.
+pub(super) fn slowest_beside_failures(
+    pairs: &[OperationPair<'_>],
+    kind: OperationKind,
+    slowest: SimDuration,
+) -> Option<SimDuration> {
+    let (failed, others): (Vec<&OperationPair<'_>>, Vec<_>) = pairs
+        .iter()
+        .filter(|pair| pair.before.act.kind() == kind)
+        .partition(|pair| pair.change() == Some(OperationChange::Fails));
+    let longest =
+        |pairs: Vec<&OperationPair<'_>>| pairs.iter().filter_map(|pair| latency(pair.after?)).max();
+    (longest(failed)? == slowest).then(|| longest(others).unwrap_or_default())
+}
+
 fn latency(operation: &RunOperation) -> Option<SimDuration> {
     Some(operation.returned?.time().since(operation.invoked.time()))
 }

@@ -67,7 +67,7 @@ pub(super) fn promotion_text(original: &Timeline, changed: &Timeline) -> Option<
                 )
             }
             (None, Some((new, time))) => format!("Replica {new} is promoted at {time}"),
-            (Some(old), None) => format!("The promotion of {} does not happen", in_prose(old)),
+            (Some(old), None) => format!("The run ends without the promotion of {}", in_prose(old)),
         });
     }
 }

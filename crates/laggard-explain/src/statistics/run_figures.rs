@@ -117,11 +117,15 @@ impl Slowest {
         }
     }
 
-    pub(crate) fn add(&mut self, kind: OperationKind, took: SimDuration) {
+    pub(crate) fn set(&mut self, kind: OperationKind, took: SimDuration) {
         match kind {
-            OperationKind::Read => self.read = self.read.max(took),
-            OperationKind::Write => self.write = self.write.max(took),
+            OperationKind::Read => self.read = took,
+            OperationKind::Write => self.write = took,
         }
+    }
+
+    pub(crate) fn add(&mut self, kind: OperationKind, took: SimDuration) {
+        self.set(kind, self.get(kind).max(took));
     }
 }
 

@@ -226,7 +226,7 @@ fn each_fix_for_a_lost_write_of_a_built_in_preset_has_a_story() {
         for listed in search.finish().named {
             let mut stories = stories_in_ci().filter(|story| story.preset == name);
             let is_played = stories.any(|story| story.find_fix().fix == listed.fix);
-            assert!(is_played, "{name} lists {}", listed.fix.full_title());
+            assert!(is_played, "{name} lists {}", listed.full_title());
             count += 1;
         }
     }

@@ -30,6 +30,7 @@ fn general(text: &str) -> String {
         .replace("{timeout}", "*T*")
         .replace("{number}", "*N*")
         .replace("{standbys}", "ANY *N* (*all servers*)")
+        .replace("{source}", "*S*")
         .replace("{replica}", "*R*")
 }
 

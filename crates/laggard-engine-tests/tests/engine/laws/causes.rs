@@ -3,7 +3,10 @@
 
 mod story;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use laggard_explain::{
     cause::{CauseLine, DecisiveStep, Event, LineBasis, Observation},
@@ -487,6 +490,9 @@ fn has_same_harm(
         if is_failure || fails {
             return fails;
         }
+        if misses_lost_write(run, anomaly, other, answer.as_ref()) {
+            return true;
+        }
     }
     if anomaly.kind == AnomalyKind::LostWrite
         && let Some(same) = find_operation(other, anomaly.position.time, is_same)
@@ -511,6 +517,32 @@ fn has_same_harm(
         earlier.seek_time(anomaly.position.time + SimDuration::secs(1));
         has_it(&earlier)
     }
+}
+
+/// Returns true if the read of `anomaly` finds the same values in `other`, where it gets `answer`,
+/// and the write that it missed is lost there.
+fn misses_lost_write(
+    run: &Timeline,
+    anomaly: &Anomaly,
+    other: &Timeline,
+    answer: Option<&OperationOutcome>,
+) -> bool {
+    let values = |answer: Option<&OperationOutcome>| match answer {
+        Some(OperationOutcome::Found(found)) => {
+            let all = found.versions().iter().map(|version| version.value.clone());
+            all.filter(|value| !value.is_tombstone()).collect()
+        }
+        _ => BTreeSet::new(),
+    };
+    let own = operation_of(run, anomaly).and_then(|read| read.answer);
+    let missed = run
+        .history()
+        .operations
+        .iter()
+        .find(|it| it.write().is_some() && it.write() == anomaly.write);
+    let same = missed.and_then(|write| other.history().counterpart(write)?.write());
+    let losses = other.ledger().losses(other.simulation());
+    values(own.as_ref()) == values(answer) && losses.iter().any(|loss| Some(loss.write) == same)
 }
 
 fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {

@@ -150,7 +150,7 @@ impl AvailabilityChange {
                     .postgres
                     .standby_names;
                 let count = failure.standbys.len().min(names.count.into());
-                (count > 0).then(|| any_standbys(context, count))
+                (count > 0 && !context.changes_members()).then(|| any_standbys(context, count))
             }
             Self::ReplaceArbiter if !policy?.arbiters().is_empty() => {
                 Some(context.set(keys::ARBITERS, "~"))
@@ -329,8 +329,8 @@ fn with_more_replicas(context: &FixContext, count: usize) -> Option<WrittenChang
     let are_plain = replicas
         .iter()
         .all(|replica| replica.zone.is_none() && replica.skew == 0 && replica.drift == 0);
-    let changes_members = context.has_command(|command| matches!(command, Command::Members(_)));
-    if !are_plain || changes_members || count > MAX_ADDED {
+
+    if !are_plain || context.changes_members() || count > MAX_ADDED {
         return None;
     }
     let added = new_names(&context.scenario, count)?;

@@ -66,7 +66,7 @@ impl CacheChange {
             Self::VersionedSet => Some(context.set(keys::CACHE_FILL, "if_newer").and_if(
                 policy.on_write != WriteRule::Set,
                 context.assignment(&cache::STRATEGY, "set"),
-                "writers that store the new value",
+                "write-through",
             )),
             Self::SecondDelete if policy.on_write == WriteRule::Nothing => None,
             Self::SecondDelete => {

@@ -5,7 +5,7 @@ use laggard_preset::{
     settings::{ShortForm, keys},
     written_entries,
 };
-use laggard_run::script::step_command;
+use laggard_run::script::{has_given, step_command};
 use laggard_sim::{
     ClientId, DisplayNames, NodeId,
     action::{AdminTask, Command, Condition, NodeFault, RoutingPolicy},
@@ -14,7 +14,10 @@ use laggard_sim::{
 use laggard_support::{distinct, text::join};
 
 use super::written::WrittenChange;
-use crate::fixes::context::{FixContext, Handover};
+use crate::{
+    fixes::context::{FixContext, Handover},
+    sentences::in_prose,
+};
 
 /// Promotes the replica that has the write in place of the script's successor. The other servers
 /// follow it, and so do the later steps.
@@ -22,8 +25,17 @@ pub(super) fn promote_holder(context: &FixContext, handover: &Handover) -> Optio
     let holder = handover.holder.as_deref()?;
     let assignment = ShortForm::PromoteInsteadOf.assignment_for(&handover.successor, "{replica}");
     let mut change = WrittenChange::naming(&assignment, holder);
+    // The promotion takes the place of a restart, and no steps are inserted after it.
+    if !handover.is_promotion {
+        change = change.with_detail(&format!("{} left down", in_prose(&handover.successor)));
+        let has_others = handover.standbys.iter().any(|name| name != holder);
+        if has_others && needs_repointing(context) {
+            change = change.with_detail("no other server repointed");
+        }
+        return Some(change);
+    }
     // The later steps can be adapted only if they follow a single promotion.
-    if !handover.is_promotion || !has_one_promotion(context) {
+    if !has_one_promotion(context) {
         return Some(change);
     }
 
@@ -80,6 +92,33 @@ pub(super) fn follow_new_primary(context: &FixContext) -> Option<WrittenChange> 
         replica: Some(names),
         ..WrittenChange::of(repointing(&servers, &promotion.successor))
     })
+}
+
+/// Reverses a mistaken order, so that the server which was to be followed gets it instead.
+pub(super) fn reverse_order(context: &FixContext) -> Option<WrittenChange> {
+    let logged = context.mistaken_order.as_ref()?;
+    let Command::Admin(node, order) = logged.command else {
+        return None;
+    };
+    let [source, follower] = [node, order.primary?].map(|node| context.names.node(node));
+    let mut steps = context.scenario.script.iter();
+    let step = steps.find(|step| has_given(step, logged))?;
+    let number = written_entries(&context.scenario)
+        .binary_search(&step.entry)
+        .ok()?;
+    let assignment =
+        |field, name| format!("script.{number}.admin.{field}={}", to_inline_yaml(&name));
+    let change = WrittenChange {
+        replica: Some(follower.to_owned()),
+        source: Some(source.to_owned()),
+        ..WrittenChange::of(assignment("at", follower))
+    };
+    let means = match order.task {
+        AdminTask::Copy => "a new copy",
+        AdminTask::Rewind => "pg_rewind",
+        _ => "instead",
+    };
+    Some(change.and(assignment("primary", source), means))
 }
 
 /// Makes a standby of the old primary while it is down. A standby of MariaDB or MySQL would still

@@ -70,6 +70,16 @@ impl LeaderlessChange {
         let is_sloppy = policy.quorum == Quorum::Sloppy;
         let levels = |levels: &str| WrittenChange::short(ShortForm::Levels, levels);
         let counted = |wanted: &str, write, read| {
+            let required = |level: ConsistencyLevel| level.required(settings.copies);
+            let present = [settings.write_level, settings.read_level];
+            let has_own_level =
+                |command: &Command| matches!(command, Command::Submit(it) if it.level.is_some());
+            // With the same levels, a longer timeout would be the whole change, under a wrong name.
+            if present.map(required) == [write, read].map(required)
+                && !context.has_command(has_own_level)
+            {
+                return levels(wanted);
+            }
             with_counts(levels(wanted), context, write, read).waiting_for_lag(context)
         };
         let one = ConsistencyLevel::One;

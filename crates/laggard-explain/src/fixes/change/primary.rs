@@ -13,7 +13,7 @@ use laggard_sim::{
 use serde::Deserialize;
 
 use super::{
-    failover::{fence_old_primary, follow_new_primary, promote_holder},
+    failover::{fence_old_primary, follow_new_primary, promote_holder, reverse_order},
     written::WrittenChange,
 };
 use crate::fixes::{
@@ -28,6 +28,7 @@ pub(crate) enum PrimaryChange {
     ReadFromPrimary,
     FenceOldPrimary,
     ReplicaOf,
+    ReverseOrder,
     CatchUpBeforePromotion,
     PlannedHandover,
     CoordinatedHandover,
@@ -60,6 +61,7 @@ impl PrimaryChange {
         match self {
             Self::FlushCommits => flush_commits(context),
             Self::ReadFromPrimary => Some(read_from_primary(context)),
+            Self::ReverseOrder => reverse_order(context),
             Self::FenceOldPrimary => fence_old_primary(context, promotion?),
             Self::ReplicaOf if context.settings.needs_replicaof() => follow_new_primary(context),
             Self::CatchUpBeforePromotion => promotion.is_some().then(|| {
@@ -80,7 +82,8 @@ impl PrimaryChange {
             }
             Self::MajorityWrites => {
                 let others = context.members / 2;
-                Some(acknowledgements(context, WriteWait::Majority).with_number(others))
+                (others > 0)
+                    .then(|| acknowledgements(context, WriteWait::Majority).with_number(others))
             }
             Self::AllReplicasAcknowledge => {
                 let others = context.scenario.replicas.len() - policy?.arbiters().len() - 1;
@@ -88,7 +91,7 @@ impl PrimaryChange {
                 let count = others + usize::from(context.settings.is_mongodb());
                 let change =
                     acknowledgements(context, WriteWait::All { others }).with_number(count);
-                (others > 0).then(|| change.waiting_for_lag(context))
+                (others > 0 && !context.changes_members()).then(|| change.waiting_for_lag(context))
             }
             Self::MajorityReads => Some(WrittenChange::short(ShortForm::Levels, "majority")),
             Self::MinReplicas => Some(min_replicas(context, policy?)),

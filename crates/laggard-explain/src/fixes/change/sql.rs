@@ -63,6 +63,11 @@ impl SqlChange {
         let reads_at_standbys = policy.reads_from != ReadPreference::Primary;
         let has_semi_sync = policy.semi_sync != SemiSyncMode::Off;
         match self {
+            Self::OneSynchronousStandby | Self::AllStandbysSynchronous | Self::RemoteApply
+                if context.changes_members() =>
+            {
+                None
+            }
             Self::OneSynchronousStandby => synchronous(context, policy, 1),
             Self::AllStandbysSynchronous if standbys > 1 => synchronous(context, policy, standbys),
             Self::RemoteApply => Some(remote_apply(context, policy, standbys)),

@@ -22,6 +22,8 @@ pub(in crate::fixes) struct WrittenChange {
     pub(in crate::fixes) time: Option<SimDuration>,
     /// The replica or region, for `{replica}` in the table.
     pub(in crate::fixes) replica: Option<String>,
+    /// The server that `replica` is to follow, for `{source}` in the table.
+    pub(super) source: Option<String>,
     /// A count or another value of a setting, for `{number}` in the table.
     pub(super) number: Option<u64>,
     /// The value of `synchronous_standby_names`, for `{standbys}` in the table.
@@ -35,15 +37,15 @@ pub(in crate::fixes) struct WrittenChange {
 }
 
 impl WrittenChange {
-    /// Fills in the `{time}` and the `{replica}` of a sentence of the table.
+    /// Fills in the time and the replicas of a sentence of the table.
     pub(in crate::fixes) fn fill_prose(&self, text: &str) -> String {
         let time = self
             .time
             .map(|time| spaced_duration(write_duration(time.as_nanos())));
-        text.replace("{time}", &time.unwrap_or_default()).replace(
-            "{replica}",
-            &in_prose(self.replica.as_deref().unwrap_or_default()),
-        )
+        let name = |name: &Option<String>| in_prose(name.as_deref().unwrap_or_default());
+        text.replace("{time}", &time.unwrap_or_default())
+            .replace("{replica}", &name(&self.replica))
+            .replace("{source}", &name(&self.source))
     }
 
     /// Fills the tested values into a system's `words`, in the units that its server takes.
@@ -205,6 +207,11 @@ impl FixContext {
     pub(in crate::fixes) fn has_workload(&self) -> bool {
         self.scenario.workload.is_some()
             || self.has_command(|command| matches!(command, Command::Traffic(_)))
+    }
+
+    /// Returns true if replicas join or leave, so that no fixed count or list covers them all.
+    pub(super) fn changes_members(&self) -> bool {
+        self.has_command(|command| matches!(command, Command::Members(_)))
     }
 
     pub(super) fn reads_index(&self) -> bool {

@@ -27,9 +27,13 @@ impl Judge<'_> {
             let source = self.source_of(&answer);
             rerun.add_final_value(answer, source);
         }
+        rerun.add_silent_difference(run);
         match self.problem.target {
             FixTarget::Write(kind, _) if is_loss(kind) && outcome.removes_the_problem() => {
                 rerun.add_remaining_losses(run);
+            }
+            FixTarget::Read(AnomalyKind::StaleRead, _) if outcome.removes_the_problem() => {
+                rerun.add_remaining_stale_reads(run);
             }
             FixTarget::Write(AnomalyKind::Broken(_), _) if outcome.removes_the_problem() => {
                 if let Some(write) = self.target_operation()
@@ -114,6 +118,11 @@ impl Judge<'_> {
             let before = original.counterpart(operation);
             let role = self.role_of(operation, outcome);
             rerun.add_answer(&self.played.run, operation, before, role);
+            if role == AnswerRole::SameKey
+                && let Some(source) = self.ambiguous_source(operation)
+            {
+                rerun.add_source(&self.played.run, source);
+            }
             if let Some(before) = before
                 && is_among(&moved, operation)
             {
@@ -158,6 +167,19 @@ impl Judge<'_> {
             shown.push(read);
         }
         shown
+    }
+
+    /// Returns the replica that answered `read`, if its client reads the key elsewhere too.
+    fn ambiguous_source(&self, read: &RunOperation) -> Option<NodeId> {
+        let mut operations = self.played.operations.values();
+        let reads_elsewhere = operations.any(|other| {
+            other.act.is_read() && other.is_same_request(read) && other.contacts != read.contacts
+        });
+        if reads_elsewhere && read.cached.is_none() {
+            read.source
+        } else {
+            None
+        }
     }
 
     fn role_of(&self, operation: &RunOperation, outcome: FixOutcome) -> AnswerRole {
@@ -287,9 +309,9 @@ fn is_earlier_read(read: &RunOperation, target: &RunOperation) -> bool {
         && (read.client, read.key) == (target.client, target.key)
 }
 
-/// Returns true if `operation` is a write of one of the values in `answer`.
+/// Returns true if `operation` is a write whose value, or deletion, `answer` shows.
 fn is_value_of(answer: Option<&ClientAnswer>, operation: &RunOperation) -> bool {
-    matches!((answer, &*operation.act), (Some(ClientAnswer::Values(values)), KeyOperation::Write { value, .. }) if values.contains(value))
+    matches!((answer, &*operation.act), (Some(ClientAnswer::Values(values)), KeyOperation::Write { value, .. }) if values.contains(value) || (value.is_tombstone() && values.is_empty()))
 }
 
 fn is_among(operations: &[&RunOperation], wanted: &RunOperation) -> bool {
