@@ -50,7 +50,8 @@ impl CacheChange {
             Self::NoCachedNotFound => Some(context.set(keys::CACHE_KEEP_NOT_FOUND, false)),
             Self::FlushOnRestart => Some(context.set(keys::CACHE_FLUSH_ON_RESTART, true)),
             Self::DeleteAfterCommit => Some(context.set(&cache::STRATEGY, "delete")),
-            Self::Lease => Some(with_lease(WrittenChange::default(), context, policy)),
+            Self::Lease => (policy.fill != FillRule::Lease || policy.single_flight)
+                .then(|| with_lease(WrittenChange::default(), context, policy)),
             Self::LoadFromPrimary => {
                 can_ask_primary.then(|| context.set(keys::CACHE_LOAD_FROM, "primary"))
             }

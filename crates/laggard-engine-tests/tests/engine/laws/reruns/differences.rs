@@ -139,7 +139,7 @@ fn check_vacancy(original: &Watched, changed: &Watched, tested: &TestedFix, text
 fn each_fix_has_options_of_its_own_and_a_result_that_hides_nothing() {
     let mut counted = 0;
     let mut vacancies = 0;
-    for seed in seeds(runs(16, 2_000)) {
+    for seed in seeds(runs(32, 2_000)) {
         let mut text = random_preset(seed);
         if seed % 8 == 0 {
             text += "workload: {rate: 2/s, reads: 70%, stop: 8s}\n";
