@@ -313,11 +313,16 @@ impl Narrator<'_> {
                 kind, to, carries, ..
             } => {
                 // Hide dropped gossip that carried nothing new. If the ledger has forgotten a
-                // write, all replicas have it.
+                // write, all replicas have it. A replica that keeps no copy of the key has no use for it.
                 let record = carries.and_then(|write| ledger.find(write));
                 let is_earlier = |since| since <= fact.position.time;
-                let is_redundant =
-                    || record.is_none_or(|record| record.reflected(*to).is_some_and(is_earlier));
+                let is_redundant = || {
+                    record.is_none_or(|record| {
+                        let simulation = self.timeline.simulation();
+                        record.reflected(*to).is_some_and(is_earlier)
+                            || !simulation.is_owner(*to, record.version.key)
+                    })
+                };
                 if kind.is_gossip() && is_redundant() {
                     return None;
                 }
