@@ -1,6 +1,7 @@
 //! The arguments that both the installed program and the web page accept.
 
 mod appearance;
+mod figure;
 mod output;
 mod play;
 
@@ -13,6 +14,7 @@ use strum::VariantArray;
 pub(super) use self::output::OutputFileArg;
 pub(super) use self::{
     appearance::{AppearanceArgs, ColorArg, ThemeArg},
+    figure::FigureArgs,
     output::{OutputArgs, ReportFormat},
     play::PlayArgs,
 };
@@ -282,17 +284,12 @@ pub(super) struct PictureArgs {
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
 
-    /// svg, cast: columns and rows of the screen [default: 120x36, and a still timeline is as tall as its story]
-    #[arg(long, value_name = "WxH")]
-    pub(super) size: Option<String>,
-
     /// svg, cast: the view [default: replicas]
     #[arg(long, value_enum)]
     pub(super) view: Option<View>,
 
-    /// Colours of the screen [default: auto]
-    #[arg(long, value_enum)]
-    pub(super) theme: Option<ThemeArg>,
+    #[command(flatten)]
+    pub(super) figure: FigureArgs,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]

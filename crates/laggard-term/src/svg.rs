@@ -9,5 +9,5 @@ mod frame_sequence;
 mod visible_elements;
 
 pub use animated_svg::AnimatedSvg;
-pub use elements::svg;
+pub use elements::{SvgHeader, figure_svg, svg};
 pub use frame_sequence::{FrameSequence, ThemedFrame, light_still};

@@ -2,21 +2,20 @@
 //! a recording.
 
 use laggard_export::find_key;
-use laggard_preset::problem::quoted;
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use laggard_term::{
     cast::AsciicastWriter,
     screen::Screen,
     svg::{AnimatedSvg, svg},
-    theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+    theme::{ColourDepth, Theme, UNICODE},
 };
 use ratatui::layout::Size;
 
 use super::export_error;
 use crate::{
     cli::{
-        args::{ExportArgs, PictureArgs, ThemeArg},
+        args::{ExportArgs, PictureArgs},
         error::CliResult,
         input::parse_time,
         long_run::with_progress_message,
@@ -30,11 +29,6 @@ use crate::{
 const DEFAULT_SIZE: Size = Size {
     width: 120,
     height: 36,
-};
-/// The largest picture.
-const MAX_SIZE: Size = Size {
-    width: 500,
-    height: 200,
 };
 /// The longest part of a run that is recorded.
 const MAX_DURATION: SimDuration = SimDuration::secs(600);
@@ -58,11 +52,6 @@ enum PictureError {
 MAX_BYTES / 1_000
 )]
     TooLarge,
-    #[error(
-"--size {}: expected columns and rows\nhelp: write a size such as 80x24, up to {}x{}",
-quoted(.0), MAX_SIZE.width, MAX_SIZE.height
-)]
-    InvalidSize(String),
 }
 
 /// A run, and the part of it to draw.
@@ -87,7 +76,7 @@ impl PictureExport {
         };
         let from = time(&args.picture.from, "--from")?;
         let at = time(&args.picture.at, "--at")?;
-        let options = render_options(&args.picture)?;
+        let options = render_options(&args.picture);
 
         let (scenario, seed) = super::changed_preset(args)?;
         let report = with_progress_message(&args.preset, &scenario, || {
@@ -108,7 +97,7 @@ impl PictureExport {
         Ok(Self {
             report,
             options,
-            has_size: args.picture.size.is_some(),
+            has_size: args.picture.figure.size.is_some(),
             focus,
             from,
             at,
@@ -190,33 +179,16 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     moving.render(length, &format!("laggard: {}, in motion", export.title()))
 }
 
-fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
-    let size = match &args.size {
-        Some(text) => parse_size(text).ok_or_else(|| PictureError::InvalidSize(text.clone()))?,
-        None => DEFAULT_SIZE,
-    };
-    let kind = args
-        .theme
-        .and_then(ThemeArg::kind)
-        .unwrap_or(ThemeKind::Dark);
-    Ok(RenderOptions {
+fn render_options(args: &PictureArgs) -> RenderOptions {
+    let size = args.figure.size.map_or(DEFAULT_SIZE, |size| {
+        Size::new(size.width, size.height.unwrap_or(DEFAULT_SIZE.height))
+    });
+    RenderOptions {
         size,
-        theme: Theme::new(kind, ColourDepth::True),
+        theme: Theme::new(args.figure.theme_kind(), ColourDepth::True),
         glyphs: &UNICODE,
         view: args.view.unwrap_or(View::Replicas),
-    })
-}
-
-/// Parses a size such as `80x24`. Returns `None` if it is malformed, empty or too large.
-fn parse_size(text: &str) -> Option<Size> {
-    let (width, height) = text.split_once(['x', '×'])?;
-    let size = Size {
-        width: width.trim().parse().ok()?,
-        height: height.trim().parse().ok()?,
-    };
-    let fits =
-        (1..=MAX_SIZE.width).contains(&size.width) && (1..=MAX_SIZE.height).contains(&size.height);
-    fits.then_some(size)
+    }
 }
 
 /// Records the run for terminal players, at ten frames per virtual second and with time to read

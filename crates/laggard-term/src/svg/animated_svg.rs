@@ -7,7 +7,7 @@ use std::{collections::BTreeSet, fmt::Write, time::Duration};
 use ratatui::{buffer::Buffer, layout::Size};
 
 use super::{
-    elements::{ZOrder, document, svg_elements},
+    elements::{SvgHeader, ZOrder, document, svg_elements},
     visible_elements::VisibleElements,
 };
 use crate::theme::ThemeKind;
@@ -86,7 +86,7 @@ impl AnimatedSvg {
                 "<g class=\"m{class}\" style=\"animation-delay:-{delay}ms\"{hidden}>\n{groups}</g>"
             );
         }
-        document(self.size, self.kind, title, &drawn)
+        document(self.size, self.kind, SvgHeader::new(title), &drawn)
     }
 }
 

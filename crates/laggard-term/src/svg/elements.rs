@@ -22,9 +22,36 @@ pub(super) const MARGIN: u32 = 12;
 /// Pixels from the top of a cell to the baseline of its letter.
 const BASELINE: u32 = 14;
 
+/// What stands around the cells of a picture.
+#[derive(Debug, Clone, Copy)]
+pub struct SvgHeader<'a> {
+    /// The name of the picture, which screen readers read out.
+    pub title: &'a str,
+    /// The content of the picture in sentences, for use as its alternative text.
+    pub description: Option<&'a str>,
+    /// False if the picture has no outline.
+    pub has_outline: bool,
+}
+
+impl<'a> SvgHeader<'a> {
+    /// Returns the header of a picture of a screen, which has an outline and no description.
+    pub fn new(title: &'a str) -> Self {
+        Self {
+            title,
+            description: None,
+            has_outline: true,
+        }
+    }
+}
+
 /// Returns a frame as an SVG file. Screen readers read out `title`.
 pub fn svg(buffer: &Buffer, kind: ThemeKind, title: &str) -> String {
-    document(buffer.area.as_size(), kind, title, &svg_body(buffer, kind))
+    figure_svg(buffer, kind, SvgHeader::new(title))
+}
+
+/// Works like [`svg`], for a figure that has a description or no outline.
+pub fn figure_svg(buffer: &Buffer, kind: ThemeKind, header: SvgHeader<'_>) -> String {
+    document(buffer.area.as_size(), kind, header, &svg_body(buffer, kind))
 }
 
 /// Returns all elements of a frame, without a document around them.
@@ -37,22 +64,32 @@ pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
 }
 
 /// Wraps the `drawn` elements in an SVG document for `size` cells.
-pub(super) fn document(size: Size, kind: ThemeKind, title: &str, drawn: &str) -> String {
+pub(super) fn document(size: Size, kind: ThemeKind, header: SvgHeader<'_>, drawn: &str) -> String {
     let width = u32::from(size.width) * CELL_WIDTH + 2 * MARGIN;
     let height = u32::from(size.height) * CELL_HEIGHT + 2 * MARGIN;
     let DefaultColours {
         foreground,
         background,
     } = DefaultColours::of(kind);
+    let description = header
+        .description
+        .map(|text| format!("<desc>{}</desc>\n", escape_xml(text)))
+        .unwrap_or_default();
+    let ground = if header.has_outline {
+        format!(
+            "<rect x=\".5\" y=\".5\" width=\"{}\" height=\"{}\" rx=\"8\" fill=\"{background}\" stroke=\"#7f858f\"/>",
+            width - 1,
+            height - 1,
+        )
+    } else {
+        format!("<rect width=\"{width}\" height=\"{height}\" fill=\"{background}\"/>")
+    };
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
-         height=\"{height}\" role=\"img\">\n<title>{title}</title>\n\
-         <rect x=\".5\" y=\".5\" width=\"{}\" height=\"{}\" rx=\"8\" fill=\"{background}\" stroke=\"#7f858f\"/>\n\
+         height=\"{height}\" role=\"img\">\n<title>{title}</title>\n{description}{ground}\n\
          <g font-family=\"ui-monospace, Menlo, 'DejaVu Sans Mono', 'Cascadia Mono', Consolas, monospace\" \
          font-size=\"15\" fill=\"{foreground}\">\n{drawn}</g>\n</svg>\n",
-        width - 1,
-        height - 1,
-        title = escape_xml(title),
+        title = escape_xml(header.title),
     )
 }
 
