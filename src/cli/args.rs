@@ -5,7 +5,7 @@ mod figure;
 mod output;
 mod play;
 
-use std::{net::SocketAddr, path::PathBuf};
+use std::{net::SocketAddr, num::NonZeroUsize, path::PathBuf};
 
 use clap::{ValueEnum, builder::PossibleValue};
 use strum::VariantArray;
@@ -276,13 +276,17 @@ pub(super) struct ExportArgs {
 /// What a picture or a recording shows.
 #[derive(Debug, Default, PartialEq, Eq, clap::Args)]
 pub(super) struct PictureArgs {
-    /// cast and animated svg: the start time [default: 0s]
+    /// Where a timeline, an animation or a cast begins [default: 0s]
     #[arg(long, value_name = "TIME")]
     pub(super) from: Option<String>,
 
     /// The moment of the run, such as 2.5s [default: its end]
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
+
+    /// Show only this act, counted from 1; a change of settings between requests begins a new one
+    #[arg(long, value_name = "N", conflicts_with_all = ["from", "at"])]
+    pub(super) act: Option<NonZeroUsize>,
 
     /// svg, cast: the view [default: replicas]
     #[arg(long, value_enum)]

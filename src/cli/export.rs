@@ -1,5 +1,6 @@
 //! `laggard export`: writes a run for other programs, to standard output or a file.
 
+mod figure;
 mod link;
 mod pictures;
 
@@ -22,8 +23,8 @@ use super::{
 #[derive(Debug, thiserror::Error)]
 enum ExportRefusal {
     #[error(
-        "--at, --from, --animate, --size, --view and --theme apply only to pictures\nhelp: use \
-         --format svg or cast, or leave these options out"
+        "--at, --from, --act, --animate, --size, --view, --theme and --bare apply only to pictures\n\
+         help: use --format svg or cast, or leave these options out"
     )]
     PictureOptions,
     #[error("this format contains the whole run, so --key does not apply\nhelp: leave --key out")]

@@ -25,8 +25,8 @@ use crate::tui::{
 };
 
 const DIAGRAM_WIDTH: u16 = 78;
-/// A longer story gets the brief form.
-const MAX_DIAGRAM_HEIGHT: u16 = 24;
+/// A longer story gets the brief form. A page cannot scroll, so what must stay may take more rows.
+const DIAGRAM_HEIGHT: u16 = 24;
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 
 /// Draws the illustrations of one handout. Each value has the same colour in all of them.
@@ -60,12 +60,12 @@ impl Illustrator {
         let styles = self.ui.styles();
         if snapshot.drawing().is_diagram() && Timeline::has_diagram(snapshot, DIAGRAM_WIDTH) {
             let room = DiagramRoom {
-                size: Size::new(DIAGRAM_WIDTH, MAX_DIAGRAM_HEIGHT),
+                size: Size::new(DIAGRAM_WIDTH, DIAGRAM_HEIGHT),
                 spare_rows: 0,
             };
             let picture = Timeline::default().picture(snapshot, styles, Vec::new(), room);
             let [height, _] = picture.heights();
-            let mut buffer = empty_buffer(Size::new(DIAGRAM_WIDTH, height.min(MAX_DIAGRAM_HEIGHT)));
+            let mut buffer = empty_buffer(Size::new(DIAGRAM_WIDTH, height));
             picture.draw(buffer.area, &mut buffer);
             return self.finish(buffer);
         }

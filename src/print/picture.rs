@@ -5,14 +5,15 @@
 
 use std::time::Duration;
 
-use laggard_live::{Snapshot, paused_snapshot};
-use laggard_run::{RunReport, Timeline, script::LessonPrompt};
+use laggard_live::{Snapshot, diagram::DiagramPart, paused_snapshot};
+use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use laggard_term::theme::{Glyphs, Theme};
+use laggard_widgets::diagram::{Figure, FigureRoom, TooNarrow};
 use ratatui::{buffer::Buffer, layout::Size};
 
 use crate::tui::{
-    frame::export::{figure_height, render_for_export},
+    frame::{export::render_for_export, figure::draw_titled_figure},
     state::{Ui, View},
 };
 
@@ -32,7 +33,7 @@ impl RenderOptions {
     }
 
     /// Returns the tab to draw. As on the screen, a script may ask for the diagram.
-    fn view_of(self, snapshot: &Snapshot) -> View {
+    pub(crate) fn view_of(self, snapshot: &Snapshot) -> View {
         if self.view == View::Replicas && snapshot.drawing().is_diagram() {
             View::Timeline
         } else {
@@ -41,38 +42,35 @@ impl RenderOptions {
     }
 }
 
-/// Draws the present moment of a timeline, with `prompt` as its caption.
-pub(crate) fn render_frame(
-    timeline: &Timeline,
-    focus: KeyId,
-    options: RenderOptions,
-    prompt: Option<&LessonPrompt>,
-) -> Buffer {
-    let snapshot = paused_snapshot(timeline, focus, prompt.cloned());
+/// Draws the screen at the moment of `snapshot`.
+pub(crate) fn render_frame(snapshot: &Snapshot, options: RenderOptions) -> Buffer {
     let mut ui = options.ui();
-    ui.view = options.view_of(&snapshot);
-    render_for_export(&mut ui, &snapshot, options.size)
+    ui.view = options.view_of(snapshot);
+    render_for_export(&mut ui, snapshot, options.size)
 }
 
-/// Works like [`render_frame`], but a message diagram gets the height that its story needs.
+/// Draws `part` of the run of `snapshot` as a figure. A bare one has no title and no caption.
+///
+/// # Errors
+///
+/// Fails like [`Figure::draw`].
 pub(crate) fn render_figure(
-    timeline: &Timeline,
-    focus: KeyId,
+    snapshot: &Snapshot,
+    part: &DiagramPart,
     options: RenderOptions,
-    prompt: Option<&LessonPrompt>,
-) -> Buffer {
-    let snapshot = paused_snapshot(timeline, focus, prompt.cloned());
+    room: FigureRoom,
+    is_bare: bool,
+) -> Result<Figure, TooNarrow> {
     let mut ui = options.ui();
-    ui.view = options.view_of(&snapshot);
-    let height = figure_height(&mut ui, &snapshot, options.size).unwrap_or(options.size.height);
-    render_for_export(
-        &mut ui,
-        &snapshot,
-        Size {
-            height,
-            ..options.size
-        },
-    )
+    ui.is_export = true;
+    ui.assign_colours(snapshot);
+    let mut figure = if is_bare {
+        Figure::draw(part, snapshot, ui.styles(), room)?
+    } else {
+        draw_titled_figure(&ui, snapshot, part, room)?
+    };
+    ui.styles().finish_frame(&mut figure.buffer);
+    Ok(figure)
 }
 
 /// An animation pauses at a caption for this long, plus [`PAUSE_PER_LETTER`] for each letter.
@@ -203,7 +201,7 @@ mod tests {
                     glyphs: &UNICODE,
                     view,
                 };
-                let frame = render_frame(&then, scenario.focus, options, None);
+                let frame = render_frame(&paused_snapshot(&then, scenario.focus, None), options);
                 let text = buffer_text(&frame);
                 for key in [
                     "PAST", "PAUSED", "Tab", "Esc", "Enter", "heals", "next: ", "›",

@@ -8,13 +8,15 @@
 //! key_line   the keys that are useful now, which the coach chooses too
 //! ```
 //!
-//! `export` draws the same frame without keys and tips, for a file or the clipboard.
+//! `export` draws the same frame without keys and tips, for a file or the clipboard. `figure` puts
+//! a title and a caption around a message diagram.
 
 pub(super) mod caption;
 pub(super) mod coach;
 mod drag;
 pub mod draw;
 pub(crate) mod export;
+pub(crate) mod figure;
 mod footer;
 pub(super) mod header;
 pub(super) mod key_line;

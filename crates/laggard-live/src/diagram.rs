@@ -55,3 +55,13 @@ pub struct RunDiagram {
     /// The number of requests on keys that are not shown.
     pub other_requests: u64,
 }
+
+/// The rows of a diagram from some moment on.
+#[derive(Debug, Clone)]
+pub struct DiagramPart {
+    /// The whole diagram, because messages and requests may have begun before the part. Its counts
+    /// are those of the part.
+    pub run: RunDiagram,
+    /// The index of the first row of the part. It is the number of rows if the part has none.
+    pub first_row: usize,
+}

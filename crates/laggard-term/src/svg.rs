@@ -9,5 +9,5 @@ mod frame_sequence;
 mod visible_elements;
 
 pub use animated_svg::AnimatedSvg;
-pub use elements::{SvgHeader, figure_svg, svg};
+pub use elements::{SvgHeader, figure_svg, points_on_slide, svg};
 pub use frame_sequence::{FrameSequence, ThemedFrame, light_still};

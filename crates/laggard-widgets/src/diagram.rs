@@ -19,6 +19,7 @@ mod arrows;
 mod brief;
 mod canvas;
 mod columns;
+mod figure;
 mod lifelines;
 mod signs;
 mod timeline;
@@ -36,6 +37,7 @@ use brief::BriefForm;
 pub use brief::BriefLayout;
 use canvas::Canvas;
 use columns::Columns;
+pub use figure::{Figure, FigureRoom, TooNarrow};
 use laggard_explain::sentences::short_duration;
 use laggard_live::diagram::{Actor, Arrow, CausalPast, Diagram, Lifeline, RunDiagram, Sign};
 use laggard_sim::SimTime;
@@ -61,8 +63,6 @@ use crate::spacing::split_top;
 const TIME_WIDTH: u16 = 6;
 /// The columns between the last lifeline and the margin.
 const MARGIN_GAP: u16 = 2;
-/// A taller figure has no blank row between its events.
-const MAX_SPACED_HEIGHT: u16 = 32;
 /// The columns of a diagram on a screen of 80.
 const USUAL_WIDTH: u16 = 78;
 /// The time of the row in which the messages in flight end.
@@ -77,6 +77,8 @@ pub struct DiagramPicture<'a> {
     chosen: Option<usize>,
     /// The first row that the user has scrolled to.
     top: Option<usize>,
+    /// The first row of a figure. It is `None` on a screen, which has all rows.
+    first_row: Option<usize>,
     emphasis: Emphasis,
     /// The actors whose names are marked.
     marked: Vec<Actor>,
@@ -164,6 +166,7 @@ impl<'a> DiagramPicture<'a> {
             words: Words::default(),
             chosen,
             top: None,
+            first_row: None,
             marked: Vec::new(),
             hidden: None,
             margin,
@@ -171,6 +174,15 @@ impl<'a> DiagramPicture<'a> {
             has_times: false,
             brief: None,
         }
+    }
+
+    fn first_row(&self) -> usize {
+        self.first_row.unwrap_or(0)
+    }
+
+    /// Returns the number of the diagram's rows that the picture has, in view or not.
+    fn row_count(&self) -> usize {
+        self.diagram.height() - self.first_row()
     }
 
     /// Returns the rows of the names and of the first values.
@@ -184,7 +196,7 @@ impl<'a> DiagramPicture<'a> {
         if let Some(brief) = &self.brief {
             return brief.heights();
         }
-        let rows = self.diagram.height();
+        let rows = self.row_count();
         [rows, 2 * rows].map(|rows| cells(rows).saturating_add(self.head_height() + 1))
     }
 
@@ -198,16 +210,6 @@ impl<'a> DiagramPicture<'a> {
         self.brief.as_ref().is_some_and(|brief| !brief.is_whole())
     }
 
-    /// Returns the rows of a figure that shows the whole diagram. A short story gets blank rows.
-    pub fn figure_height(&self) -> u16 {
-        let [compact, spaced] = self.heights();
-        if spaced <= MAX_SPACED_HEIGHT {
-            spaced
-        } else {
-            compact
-        }
-    }
-
     /// Draws the diagram. Returns `None` if `area` is too small for its lifelines and one row.
     pub fn draw(&self, area: Rect, buffer: &mut Buffer) -> Option<DiagramLayout> {
         let area = area.intersection(buffer.area);
@@ -215,9 +217,9 @@ impl<'a> DiagramPicture<'a> {
             return self.draw_brief(brief, area, buffer);
         }
         let [head, rest] = split_top(area, self.head_height());
-        let needs_footer = !self.footer.is_empty() || self.diagram.height() > rest.height.into();
+        let needs_footer = !self.footer.is_empty() || self.row_count() > rest.height.into();
         let [plot, footer] = split_top(rest, rest.height.checked_sub(needs_footer.into())?);
-        let window = Window::new(&self.diagram, plot, self.chosen, self.top)?;
+        let window = Window::new(&self.diagram, self.first_row(), plot, self.chosen, self.top)?;
         let mut times = self.times(&window);
         // The rows of the first values have no time, which leaves room for the names of their keys.
         let keys = self
@@ -269,7 +271,10 @@ impl<'a> DiagramPicture<'a> {
             Position::new(scene.columns.right() + MARGIN_GAP, area.y),
             buffer,
         );
-        let hidden = [scene.window.rows_above(), scene.window.rows_below()];
+        let hidden = [
+            scene.window.rows_above() - self.first_row(),
+            scene.window.rows_below(),
+        ];
         // The line follows the last row, so that it is read as a part of the picture.
         let footer = Rect {
             y: scene.window.bottom().min(footer.y),

@@ -12,7 +12,7 @@ const MAX_HEIGHT: u16 = 200;
 /// What a picture looks like.
 #[derive(Debug, Default, PartialEq, Eq, clap::Args)]
 pub(crate) struct FigureArgs {
-    /// The most columns of a diagram, such as 60; or the columns and rows of the picture, such as 80x24
+    /// The most columns of the picture, such as 60, or its most columns and rows, such as 80x24
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
     pub(crate) size: Option<FigureSize>,
 

@@ -2,17 +2,20 @@
 //! a recording.
 
 use laggard_export::find_key;
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
+use laggard_support::text::pluralize;
 use laggard_term::{
     cast::AsciicastWriter,
     screen::Screen,
-    svg::{AnimatedSvg, svg},
+    svg::{AnimatedSvg, SvgHeader, figure_svg},
     theme::{ColourDepth, Theme, UNICODE},
 };
+use laggard_widgets::diagram::Timeline;
 use ratatui::layout::Size;
 
-use super::export_error;
+use super::{export_error, figure};
 use crate::{
     cli::{
         args::{ExportArgs, PictureArgs},
@@ -21,8 +24,14 @@ use crate::{
         long_run::with_progress_message,
         output::print_result,
     },
-    print::picture::{Animation, RenderOptions, render_figure, render_frame},
-    tui::state::View,
+    print::{
+        illustration::cluster_paragraph,
+        picture::{Animation, RenderOptions, render_frame},
+    },
+    tui::{
+        frame::draw::{inner_width, is_large_enough},
+        state::View,
+    },
 };
 
 /// The size of a picture if the user gives none.
@@ -47,23 +56,46 @@ enum PictureError {
     )]
     BeginsAfterEnd { from: SimTime, end: SimTime },
     #[error(
-"an animation of this part of the run would exceed {} kB\n\
+        "an animation of this part of the run would exceed {} kB\n\
          help: choose a shorter part (--from, --at), a smaller --size, or --format cast",
-MAX_BYTES / 1_000
-)]
+        MAX_BYTES / 1_000
+    )]
     TooLarge,
+    #[error("--act {act}: this run has {}\nhelp: {}", pluralize(*.count as u64, "act"), act_help(*.count))]
+    NoSuchAct { act: usize, count: usize },
+    #[error(
+        "{0} needs a message diagram, and this run has too much traffic or too many replicas for one\n\
+         help: leave {0} out"
+    )]
+    NoDiagram(&'static str),
+    #[error(
+        "{0} applies to the figure of a message diagram, and this is a picture of the screen\n\
+         help: {1}, or leave {0} out"
+    )]
+    NoFigure(&'static str, &'static str),
+    #[error(
+        "--animate applies only to svg, because a cast always moves\nhelp: leave --animate out"
+    )]
+    AnimatedCast,
+    #[error("the screen does not fit {0}\nhelp: use --size 60x18 or more")]
+    SmallScreen(Size),
+}
+
+fn act_help(count: usize) -> String {
+    match count {
+        1 => "choose a part of it with --from and --at".to_owned(),
+        _ => format!("write a number from 1 to {count}"),
+    }
 }
 
 /// A run, and the part of it to draw.
 struct PictureExport {
     report: RunReport,
     options: RenderOptions,
-    /// True if the user has chosen the size.
-    has_size: bool,
     focus: KeyId,
-    from: SimTime,
-    /// The instant to draw, or the end of the recording.
-    at: SimTime,
+    from: RunPosition,
+    /// The position to draw, or the end of the recording.
+    at: RunPosition,
 }
 
 impl PictureExport {
@@ -76,7 +108,6 @@ impl PictureExport {
         };
         let from = time(&args.picture.from, "--from")?;
         let at = time(&args.picture.at, "--at")?;
-        let options = render_options(&args.picture);
 
         let (scenario, seed) = super::changed_preset(args)?;
         let report = with_progress_message(&args.preset, &scenario, || {
@@ -90,18 +121,74 @@ impl PictureExport {
         };
 
         let from = from.unwrap_or_default();
-        let at = at.unwrap_or(report.timeline.end().time);
-        if from > at {
-            return Err(PictureError::BeginsAfterEnd { from, end: at }.into());
+        let end = at.unwrap_or(report.timeline.end().time);
+        if from > end {
+            return Err(PictureError::BeginsAfterEnd { from, end }.into());
         }
-        Ok(Self {
+        let mut export = Self {
             report,
-            options,
-            has_size: args.picture.figure.size.is_some(),
+            options: render_options(&args.picture),
             focus,
-            from,
-            at,
-        })
+            from: RunPosition {
+                step: 0,
+                time: from,
+            },
+            at: RunPosition::end_of_instant(end),
+        };
+        if let Some(act) = args.picture.act {
+            export.keep_act(act.get())?;
+        }
+        Ok(export)
+    }
+
+    /// Narrows the whole run to the act with this number, which is at least 1.
+    fn keep_act(&mut self, act: usize) -> Result<(), PictureError> {
+        let snapshot = self.snapshot();
+        if !has_diagram(&snapshot) {
+            return Err(PictureError::NoDiagram("--act"));
+        }
+        let headings = snapshot.later_acts();
+        let count = headings.len() + 1;
+        if act > count {
+            return Err(PictureError::NoSuchAct { act, count });
+        }
+        if act > 1 {
+            self.from = headings[act - 2].position;
+        }
+        if let Some(next) = headings.get(act - 1) {
+            self.at = next.position_before();
+        }
+        Ok(())
+    }
+
+    /// Returns the end of the selected part, with what the script says there. The sentence between
+    /// two acts belongs to neither.
+    fn snapshot(&self) -> Snapshot {
+        let mut timeline = self.report.timeline.restarted();
+        timeline.replay_to(&self.report.timeline, self.at);
+        let here = timeline.position();
+        let mut prompt = None;
+        if self.at == RunPosition::end_of_instant(self.at.time) {
+            let mut said = self.report.said.iter();
+            prompt = said.rfind(|(at, _)| *at == here).map(|(_, it)| it.clone());
+        }
+        paused_snapshot(&timeline, self.focus, prompt)
+    }
+
+    /// Refuses a size at which the screen would only ask for a larger window.
+    fn check_screen_size(&self) -> Result<(), PictureError> {
+        if !is_large_enough(self.options.size) {
+            return Err(PictureError::SmallScreen(self.options.size));
+        }
+        Ok(())
+    }
+
+    /// Refuses what an animation or a recording cannot do.
+    fn check_motion(&self, args: &PictureArgs) -> Result<(), PictureError> {
+        if args.figure.bare {
+            return Err(PictureError::NoFigure("--bare", "export a still svg"));
+        }
+        self.check_screen_size()
     }
 
     /// Returns the selected part of the run as an animation.
@@ -110,8 +197,8 @@ impl PictureExport {
             report: &self.report,
             focus: self.focus,
             options: self.options,
-            start: self.from,
-            end: self.at.min(self.from + MAX_DURATION),
+            start: self.from.time,
+            end: self.at.time.min(self.from.time + MAX_DURATION),
             frame_interval,
         }
     }
@@ -121,11 +208,16 @@ impl PictureExport {
     }
 }
 
+fn has_diagram(snapshot: &Snapshot) -> bool {
+    Timeline::has_diagram(snapshot, inner_width(DEFAULT_SIZE.width))
+}
+
 pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     let export = PictureExport::of(args)?;
     if !args.animate {
-        return print_result(&still_svg(&export));
+        return print_result(&still_svg(&export, args)?);
     }
+    export.check_motion(&args.picture)?;
     for millis in FRAME_INTERVALS {
         let text = animated_svg(&export, SimDuration::millis(millis));
         if text.len() <= MAX_BYTES {
@@ -135,34 +227,38 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     Err(PictureError::TooLarge.into())
 }
 
-fn still_svg(export: &PictureExport) -> String {
-    let PictureExport {
-        report,
-        options,
-        focus,
-        at,
-        ..
-    } = export;
-    let mut timeline = report.timeline.restarted();
-    timeline.replay_to(&report.timeline, RunPosition::end_of_instant(*at));
-    let here = timeline.position();
-    let prompt = report
-        .said
-        .iter()
-        .rfind(|(at, _)| *at == here)
-        .map(|(_, prompt)| prompt);
-    let buffer = if export.has_size {
-        render_frame(&timeline, *focus, *options, prompt)
-    } else {
-        render_figure(&timeline, *focus, *options, prompt)
+/// Returns the figure of a message diagram, or else a picture of the screen.
+fn still_svg(export: &PictureExport, args: &ExportArgs) -> CliResult<String> {
+    let options = export.options;
+    let snapshot = export.snapshot();
+    let view = options.view_of(&snapshot);
+    if view == View::Timeline && has_diagram(&snapshot) {
+        let only_key = args.key.is_some().then_some(export.focus);
+        let part = snapshot.diagram_since(export.from, only_key);
+        return figure::svg(&snapshot, &part, options, &args.picture);
+    }
+
+    let picture = &args.picture;
+    let for_figures = [
+        ("--from", picture.from.is_some()),
+        ("--bare", picture.figure.bare),
+    ];
+    if let Some(&(option, _)) = for_figures.iter().find(|(_, is_given)| *is_given) {
+        return Err(if has_diagram(&snapshot) {
+            PictureError::NoFigure(option, "add --view timeline").into()
+        } else {
+            PictureError::NoDiagram(option).into()
+        });
+    }
+    export.check_screen_size()?;
+    let time = snapshot.run.position().time;
+    let header = SvgHeader {
+        title: &format!("laggard: {}, {} at {time}", export.title(), view.name()),
+        description: Some(&cluster_paragraph(&snapshot)),
+        has_outline: true,
     };
-    let title = format!(
-        "laggard: {}, {} at {}",
-        export.title(),
-        options.view.name(),
-        here.time
-    );
-    svg(&buffer, options.theme.kind, &title)
+    let buffer = render_frame(&snapshot, options);
+    Ok(figure_svg(&buffer, options.theme.kind, header))
 }
 
 /// Draws the run in motion. A viewer that cannot animate shows the last moment at which the
@@ -194,7 +290,11 @@ fn render_options(args: &PictureArgs) -> RenderOptions {
 /// Records the run for terminal players, at ten frames per virtual second and with time to read
 /// each sentence. Frames without changes are left out.
 pub(super) fn export_cast(args: &ExportArgs) -> CliResult {
+    if args.animate {
+        return Err(PictureError::AnimatedCast.into());
+    }
     let export = PictureExport::of(args)?;
+    export.check_motion(&args.picture)?;
     let size = export.options.size;
     let mut screen = Screen::new(size);
     let mut cast = AsciicastWriter::default();

@@ -343,7 +343,7 @@ impl<'a> Header<'a> {
         ]
     }
 
-    fn render_rules_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+    pub(super) fn render_rules_row(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         // A problem states its own settings, and may ask for one of them.
         if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
             self.render_present_rules(area, false, buffer, frame);
@@ -458,7 +458,7 @@ pub(crate) fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
 
 /// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump
 /// while it runs.
-fn clock_text(now: SimDuration) -> String {
+pub(super) fn clock_text(now: SimDuration) -> String {
     if now < SimDuration::secs(1) {
         return short_duration(now);
     }

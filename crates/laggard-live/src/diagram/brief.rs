@@ -209,11 +209,44 @@ impl Brief {
         brief
     }
 
+    /// Returns every line from the row `first_row` on, without any fold. Each has a height of 1.
+    pub fn unfolded(diagram: &Diagram, first_row: usize) -> Self {
+        let mut lines = lines::lines_of(diagram);
+        lines.retain(|line| line.kind != LineKind::Repeat);
+        let mut brief = ladder::fit(lines, diagram, &Pins::default(), usize::MAX, &|_| 1);
+        let earlier = brief
+            .lines
+            .partition_point(|line| line.begins_before(first_row));
+        if let Some(last) = brief.lines.drain(..earlier).next_back() {
+            brief.start = last.state;
+        }
+        brief.rows.start = first_row;
+        brief.messages = count_messages(diagram, first_row);
+        routes::find_departures(&mut brief, diagram);
+        brief
+    }
+
     /// Returns the state just above the line with this index.
     pub fn state_before(&self, line: usize) -> &State {
         line.checked_sub(1)
             .map_or(&self.start, |above| &self.lines[above].state)
     }
+}
+
+/// Returns the first row of each act but the first.
+pub(crate) fn later_acts(diagram: &Diagram) -> Vec<usize> {
+    let lines = lines::lines_of(diagram);
+    let acts = ladder::find_acts(&lines).into_iter().skip(1);
+    acts.filter_map(|act| lines[act.start].rows.first().copied())
+        .collect()
+}
+
+/// Returns the number of arrows between two replicas that end in `first_row` or later.
+fn count_messages(diagram: &Diagram, first_row: usize) -> usize {
+    let arrows = diagram.arrows.iter().filter(|it| it.enters >= first_row);
+    arrows
+        .filter(|it| matches!((it.from, it.to), (Actor::Replica(_), Actor::Replica(_))))
+        .count()
 }
 
 impl Line {

@@ -300,6 +300,16 @@ impl Content {
     }
 }
 
+impl Row {
+    /// Returns the position just before the step of this row.
+    pub fn position_before(&self) -> RunPosition {
+        RunPosition {
+            step: self.position.step.saturating_sub(1),
+            ..self.position
+        }
+    }
+}
+
 impl Label {
     /// The kind of an answer that is an error without a word of its own.
     pub(super) const OTHER_ERROR: &str = "error";

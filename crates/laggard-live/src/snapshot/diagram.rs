@@ -1,6 +1,6 @@
 //! Chooses what the message diagram of a snapshot covers, and keeps its recorder for the next one.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_explain::cause::{Cause, CauseDepth};
 use laggard_sim::{EventKind, KeyId, RunPosition, action::Command};
@@ -12,14 +12,17 @@ use super::{
     highlight::Highlight,
 };
 use crate::diagram::{
-    ClockedEvent, CommandWords, Diagram, Recorder, Row, RunDiagram, Selection,
-    brief::{Brief, Line, Pins, Room},
+    ClockedEvent, CommandWords, Diagram, DiagramPart, Recorder, Row, RunDiagram, Selection, Sign,
+    brief::{Brief, Line, Pins, Room, later_acts},
 };
+use crate::replayer::Detail;
 
 /// A lifeline has a stripe for at most this many keys.
 const MAX_KEYS: usize = 3;
 /// The number of recent requests whose keys are shown.
 const RECENT_REQUESTS: usize = 8;
+/// A figure has at most this many keys. It counts the requests on the others.
+const MAX_FIGURE_KEYS: usize = 32;
 
 impl Snapshot {
     /// Returns the brief form of `diagram`, which must be that of this snapshot, with the row that the
@@ -104,10 +107,7 @@ impl Snapshot {
     /// Returns the run as it was before the step of `row`, and caches it.
     #[must_use]
     pub fn before_row(&self, row: &Row) -> Self {
-        let position = RunPosition {
-            step: row.position.step.saturating_sub(1),
-            ..row.position
-        };
+        let position = row.position_before();
         let mut answers = self.lock_answers();
         answers.earlier.take_if(|known| {
             !Arc::ptr_eq(&self.scenario, &known.scenario)
@@ -156,12 +156,84 @@ impl Snapshot {
         } else {
             Some(self.detail())
         };
+        self.record_until(end, detail, recorder)
+    }
+
+    /// Returns the diagram from the position `from` to the playhead. It has every key that is used or
+    /// that changes in this time, unless the caller names the `only_key`.
+    pub fn diagram_since(&self, from: RunPosition, only_key: Option<KeyId>) -> DiagramPart {
+        let first_row = |diagram: &Diagram| {
+            let rows = &diagram.rows;
+            rows.partition_point(|row| row.position.by_time() < from.by_time())
+        };
+        let all = self.diagram_of_all_keys().diagram;
+        let rows = &all.rows[first_row(&all)..];
+        let (mut keys, selection) = match only_key {
+            _ if self.drawing().has_clocks() => (vec![self.focus.key], Selection::Copies),
+            Some(key) => (vec![key], Selection::Relevant),
+            None => (keys_in(rows, &all), Selection::Relevant),
+        };
+        if keys.is_empty() {
+            keys.push(self.focus.key);
+        }
+
+        let end = self.run.position();
+        let before = rows.first().map_or(end, |row| row.position_before());
+        let mut recorder = Recorder::new(&self.run, keys, selection);
+        let earlier = self.record_until(before, None, &mut recorder);
+        let mut run = self.record_until(end, None, &mut recorder);
+        run.chatter = run.chatter.since(earlier.chatter);
+        run.other_requests -= earlier.other_requests;
+        let first_row = first_row(&run.diagram);
+        if first_row > 0 {
+            run.begins = None;
+        }
+        DiagramPart { run, first_row }
+    }
+
+    /// Returns the heading of each act but the first, up to the playhead.
+    pub fn later_acts(&self) -> Vec<Row> {
+        let diagram = self.diagram_of_all_keys().diagram;
+        let headings = later_acts(&diagram).into_iter();
+        headings.map(|row| diagram.rows[row].clone()).collect()
+    }
+
+    /// Returns the diagram up to the playhead, with the keys of the latest requests.
+    fn diagram_of_all_keys(&self) -> RunDiagram {
+        let end = self.run.position();
+        let mut keys = vec![self.focus.key];
+        for key in self.requested_keys(end) {
+            if keys.len() < MAX_FIGURE_KEYS && !keys.contains(&key) {
+                keys.push(key);
+            }
+        }
+        keys.sort();
+        let mut recorder = Recorder::new(&self.run, keys, Selection::Relevant);
+        self.record_until(end, None, &mut recorder)
+    }
+
+    fn record_until(
+        &self,
+        end: RunPosition,
+        detail: Option<Detail>,
+        recorder: &mut Recorder,
+    ) -> RunDiagram {
         let commands = CommandWords {
             label: &|logged| self.command_label(logged).to_string(),
             replaces: replaces_label,
         };
         recorder.catch_up(&self.run, &self.view, commands, end, detail);
         recorder.diagram()
+    }
+
+    /// Returns the key of each request before `end`, the latest first.
+    fn requested_keys(&self, end: RunPosition) -> impl Iterator<Item = KeyId> {
+        let log = self.run.log().iter().rev();
+        log.skip_while(move |logged| logged.position.step >= end.step)
+            .filter_map(|logged| match &logged.command {
+                Command::Submit(request) => Some(request.key),
+                _ => None,
+            })
     }
 
     /// Returns the events of the focused key up to the playhead with their logical clocks, or `None`
@@ -176,21 +248,14 @@ impl Snapshot {
     }
 
     /// Returns the focused key, that of the latest anomaly and those of the latest requests before
-    /// `end`, sorted by id. A lesson
-    /// shows one example after the other, so it has only the keys of its cards.
+    /// `end`, sorted by id. A lesson shows one example after the other, so it has only the keys of
+    /// its cards.
     fn keys_of_story(&self, end: RunPosition) -> Vec<KeyId> {
         let mut keys = vec![self.focus.key];
         let others = if self.scenario.lesson.is_some() {
             self.shown_keys()
         } else {
-            let log = self.run.log().iter().rev();
-            log.skip_while(|logged| logged.position.step >= end.step)
-                .filter_map(|logged| match &logged.command {
-                    Command::Submit(request) => Some(request.key),
-                    _ => None,
-                })
-                .take(RECENT_REQUESTS)
-                .collect()
+            self.requested_keys(end).take(RECENT_REQUESTS).collect()
         };
         // The cause of the latest anomaly may lie before those requests.
         let anomalies = self.run.ledger().anomalies().iter();
@@ -208,4 +273,18 @@ impl Snapshot {
         keys.sort();
         keys
     }
+}
+
+/// Returns the keys that are read or written, or that change, in some `rows` of `diagram`.
+fn keys_in(rows: &[Row], diagram: &Diagram) -> Vec<KeyId> {
+    let mut keys = BTreeSet::new();
+    for row in rows {
+        let operations = row.request.iter().chain(&row.outcome_of);
+        keys.extend(operations.filter_map(|op| Some(diagram.operations.get(op)?.key)));
+        keys.extend(row.signs.iter().filter_map(|(_, sign)| match sign {
+            Sign::Value(content) => Some(content.key),
+            _ => None,
+        }));
+    }
+    keys.into_iter().collect()
 }

@@ -12,6 +12,7 @@
 //!   10 s … red spreads               red      red      ░░░
 //! ```
 
+mod description;
 mod lanes;
 mod phrases;
 
@@ -119,12 +120,26 @@ impl Widths {
     /// Returns `None` if `width` columns are too few for the brief form.
     pub(super) fn new(diagram: &Diagram, width: u16) -> Option<Self> {
         let spare = width.checked_sub(USUAL_WIDTH)?;
-        let holders = holders(diagram);
-        let has_cache = holders
-            .iter()
-            .any(|line| matches!(line.actor, Actor::Cache(_)));
-        let client_lanes = if has_cache { CLIENT_LANES } else { 0 };
-        let count = cells(holders.len());
+        let empty = Self::of(diagram, 0, 0);
+        let count = cells(holders(diagram).len());
+        let room = width - empty.total(diagram);
+        let least_words = WORDS_WIDTHS.end.min(WORDS_WIDTHS.start + spare / 3);
+        let gap = (room - least_words)
+            .checked_div(count)?
+            .min(GAPS.end + spare / 6);
+        let words = WORDS_WIDTHS.end.min(room - gap * count);
+        (gap >= GAPS.start).then_some(Self {
+            margin: (room - gap * count - words) / 2,
+            words,
+            gap,
+            ..empty
+        })
+    }
+
+    /// Returns the widths without a margin, for so many columns of `words` and of each `gap`.
+    pub(super) fn of(diagram: &Diagram, words: u16, gap: u16) -> Self {
+        let mut actors = diagram.lifelines.iter().map(|line| line.actor);
+        let has_cache = actors.any(|actor| matches!(actor, Actor::Cache(_)));
         let last = diagram
             .rows
             .last()
@@ -140,19 +155,19 @@ impl Widths {
         } else {
             LONG_TIME_WIDTH
         };
-        let room = width - times - 2 - client_lanes;
-        let least_words = WORDS_WIDTHS.end.min(WORDS_WIDTHS.start + spare / 3);
-        let gap = (room - least_words)
-            .checked_div(count)?
-            .min(GAPS.end + spare / 6);
-        let words = WORDS_WIDTHS.end.min(room - gap * count);
-        (gap >= GAPS.start).then_some(Self {
-            margin: (room - gap * count - words) / 2,
+        Self {
+            margin: 0,
             times,
             words,
-            client_lanes,
+            client_lanes: if has_cache { CLIENT_LANES } else { 0 },
             gap,
-        })
+        }
+    }
+
+    /// Returns the columns of all parts, without the margin.
+    pub(super) fn total(self, diagram: &Diagram) -> u16 {
+        let lifelines = self.gap * cells(holders(diagram).len());
+        self.times + 2 + self.words + self.client_lanes + lifelines
     }
 
     /// Returns the most columns of a chip.
@@ -174,17 +189,26 @@ impl BriefForm {
             rows: height.saturating_sub(HEAD_HEIGHT).into(),
             columns: usize::from(widths.words) + widths.chip(),
         };
-        let height_of = |line: &BriefLine| {
-            let names_keys = line.names_keys;
-            Phrases {
-                picture,
-                widths,
-                names_keys,
-            }
-            .height_of(&line.words)
-        };
+        let height_of = |line: &BriefLine| height_of(line, picture, widths);
         Self {
             brief: snapshot.brief(&run.diagram, picture.chosen, room, &height_of),
+            widths,
+            run,
+        }
+    }
+
+    /// Wraps the words of `brief`, which has no folds, for `widths`.
+    pub(super) fn unfolded(
+        picture: &DiagramPicture<'_>,
+        run: RunDiagram,
+        mut brief: Brief,
+        widths: Widths,
+    ) -> Self {
+        for line in &mut brief.lines {
+            line.height = height_of(line, picture, widths);
+        }
+        Self {
+            brief: Arc::new(brief),
             widths,
             run,
         }
@@ -203,6 +227,15 @@ impl BriefForm {
             compact + cells(lines.iter().filter(|line| is_turn(line)).count()) + 1,
         ]
     }
+}
+
+fn height_of(line: &BriefLine, picture: &DiagramPicture<'_>, widths: Widths) -> usize {
+    let phrases = Phrases {
+        picture,
+        widths,
+        names_keys: line.names_keys,
+    };
+    phrases.height_of(&line.words)
 }
 
 /// Returns true for a line that gets a blank row above it, if there is room.
@@ -341,7 +374,7 @@ impl DiagramPicture<'_> {
         self.draw_times(scene.times(chosen), chosen, times.clone(), buffer);
         if brief.before.requests() > 0 {
             let text = self.styles.span(
-                other_acts("↑ before", &brief.before, (left - times.start - 1).into()),
+                other_acts("earlier", &brief.before, (left - times.start - 1).into()),
                 ColourRole::Accent,
             );
             buffer.set_span(times.start, area.y, &text, left - times.start);
@@ -417,7 +450,7 @@ impl DiagramPicture<'_> {
         let brief = page.brief;
         let mut marks = scroll_marks([page.lines.start, brief.lines.len() - page.lines.end]);
         if marks.is_empty() && brief.after.requests() > 0 {
-            marks = other_acts("↓ after", &brief.after, usize::from(width / 2));
+            marks = other_acts("later", &brief.after, usize::from(width / 2));
         }
         if matches!(self.emphasis, Emphasis::Causes(_)) {
             return self.footer_line(&marks, &self.footer, width);
@@ -441,7 +474,7 @@ impl DiagramPicture<'_> {
     }
 }
 
-/// Returns words such as `↑ before: 3 requests, 1 LOST`, with as many verdicts as fit `width`.
+/// Returns words such as `earlier: 3 requests, 1 LOST`, with as many verdicts as fit `width`.
 fn other_acts(lead: &str, tally: &Tally, width: usize) -> String {
     let mut text = format!("{lead}: {}", pluralize(tally.requests(), "request"));
     for verdict in tally.verdict_texts() {

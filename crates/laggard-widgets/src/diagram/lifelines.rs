@@ -35,6 +35,7 @@ impl<W> Scene<'_, W> {
             let mut name = clip(&lifeline.name, room, "…");
             if let Actor::Replica(node) = lifeline.actor
                 && node.index() < DIGITS
+                && self.picture.first_row.is_none()
                 && self.columns.has_text()
                 && name.width() + 2 <= room
             {

@@ -91,11 +91,30 @@ impl Timeline {
         marked: Vec<Actor>,
         room: DiagramRoom,
     ) -> DiagramPicture<'a> {
-        let drawing = snapshot.drawing();
         let run = snapshot.diagram(self.selection(snapshot));
+        let mut picture = self.full_picture(&run, snapshot, styles);
+        picture.marked = marked;
+        let rows = room.size.height.saturating_sub(picture.head_height() + 1);
+        if self.wants_brief_form(&run, snapshot, rows)
+            && let Some(widths) = Widths::new(&run.diagram, room.size.width)
+        {
+            let height = (room.size.height + room.spare_rows).saturating_sub(1);
+            picture.brief = Some(BriefForm::new(&picture, run, snapshot, widths, height));
+        }
+        picture
+    }
+
+    /// Returns the full form of `run`, which is a diagram of `snapshot`.
+    pub(super) fn full_picture<'a>(
+        &self,
+        run: &RunDiagram,
+        snapshot: &Snapshot,
+        styles: Styles<'a>,
+    ) -> DiagramPicture<'a> {
+        let drawing = snapshot.drawing();
         let diagram = &run.diagram;
         let past = diagram.rows_until(snapshot.run.position());
-        let events = clocked_events(&run, snapshot);
+        let events = clocked_events(run, snapshot);
         let is_asking = snapshot.script.has_question();
         let shows_causes = self.shows_causes && !is_asking;
         let chosen = self.chosen_row(diagram, &events, snapshot);
@@ -112,7 +131,7 @@ impl Timeline {
             .filter(|(key, _)| key.index() < snapshot.view.keys.len());
         let hidden_cache = snapshot.hidden_cache().map(Actor::Cache);
         let compared_row = if is_asking { None } else { chosen };
-        let mut picture = DiagramPicture {
+        DiagramPicture {
             styles,
             words: Words {
                 keys: known_keys.map(labels).collect(),
@@ -121,25 +140,16 @@ impl Timeline {
             top: self
                 .top
                 .map(|id| diagram.rows.partition_point(|row| row.id < id)),
+            first_row: None,
             emphasis,
-            marked,
+            marked: Vec::new(),
             hidden: hidden_cache.or(snapshot.hidden_replica().map(Actor::Replica)),
             margin: clocks(&events, compared_row, snapshot, styles),
-            footer: footer(&run, snapshot, shows_causes),
+            footer: footer(run, snapshot, shows_causes),
             has_times: true,
             diagram: Arc::clone(diagram),
             brief: None,
-        };
-        if self.wants_brief_form(
-            &run,
-            snapshot,
-            room.size.height.saturating_sub(picture.head_height() + 1),
-        ) && let Some(widths) = Widths::new(diagram, room.size.width)
-        {
-            let height = (room.size.height + room.spare_rows).saturating_sub(1);
-            picture.brief = Some(BriefForm::new(&picture, run, snapshot, widths, height));
         }
-        picture
     }
 
     /// Returns true if the brief form is asked for, or if the full one has ever had more than `rows`.

@@ -48,8 +48,10 @@ impl Place {
 
 impl Window {
     /// Returns the newest rows that fit `area`, or those around `chosen`, or those from `top` on.
+    /// The rows before `first` are never in view.
     pub(super) fn new(
         diagram: &Diagram,
+        first: usize,
         area: Rect,
         chosen: Option<usize>,
         top: Option<usize>,
@@ -59,15 +61,15 @@ impl Window {
         let mut window = Self {
             top: area.y,
             slots: Vec::new(),
-            recent: 0..count,
+            recent: first..count,
             events: diagram.rows.len(),
         };
-        if count > height {
+        if count > first + height {
             let ahead = ROWS_AHEAD.min(height / 2);
             let wanted_end = top
                 .map(|top| top + height)
                 .or(chosen.map(|row| row + 1 + ahead));
-            let end = wanted_end.unwrap_or(count).clamp(height, count);
+            let end = wanted_end.unwrap_or(count).clamp(first + height, count);
             window.recent = end - height..end;
         }
         window.fill(diagram, height);

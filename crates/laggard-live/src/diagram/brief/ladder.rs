@@ -11,7 +11,7 @@ use laggard_support::{
     text::{join, pluralize},
 };
 
-use super::{Brief, Line, LineKind, Pins, Tally, Word, pins::with_related};
+use super::{Brief, Line, LineKind, Pins, Tally, Word, count_messages, pins::with_related};
 use crate::diagram::{Actor, Banner, Diagram, Fate, Sign, State};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -156,7 +156,6 @@ pub(super) fn fit(
     }
 
     let span = span(&shown);
-    let arrows = diagram.arrows.iter();
     Brief {
         is_whole: ladder.lines.len() == lines.len(),
         lines: ladder.lines,
@@ -167,9 +166,7 @@ pub(super) fn fit(
         rows: rows_of(span),
         present_act,
         stops: stops_of(&lines),
-        messages: arrows
-            .filter(|it| matches!((it.from, it.to), (Actor::Replica(_), Actor::Replica(_))))
-            .count(),
+        messages: count_messages(diagram, 0),
     }
 }
 
@@ -183,7 +180,7 @@ fn stops_of(lines: &[Line]) -> Vec<usize> {
 }
 
 /// Returns the lines of each act. A heading begins one if there are requests before and after it.
-fn find_acts(lines: &[Line]) -> Vec<Range<usize>> {
+pub(super) fn find_acts(lines: &[Line]) -> Vec<Range<usize>> {
     let mut starts = vec![0];
     let mut has_request = false;
     let mut heading = None;

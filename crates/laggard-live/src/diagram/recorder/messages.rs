@@ -80,6 +80,13 @@ impl ChatterCounts {
         self.0.iter().sum()
     }
 
+    /// Returns the counts without those of an `earlier` moment.
+    pub(crate) fn since(self, earlier: Self) -> Self {
+        Self(std::array::from_fn(|reason| {
+            self.0[reason].saturating_sub(earlier.0[reason])
+        }))
+    }
+
     /// Returns words such as `44 heartbeats` for each reason that has occurred.
     pub fn parts(&self) -> Vec<String> {
         let counts = Chatter::ALL

@@ -1,0 +1,96 @@
+//! Tells the lines of the brief form in sentences, for those who cannot see a figure.
+
+use laggard_live::diagram::{
+    Content,
+    brief::{Brief, Line, LineKind, Word},
+};
+use laggard_support::text::join;
+
+use super::shown_content;
+use crate::{
+    diagram::{DiagramPicture, words::MAX_VALUE_WIDTH},
+    role_label::RoleLabel,
+};
+
+impl DiagramPicture<'_> {
+    /// Returns the lifelines, their first values, and a sentence for each line that is no noise.
+    pub(in crate::diagram) fn describe(&self, brief: &Brief) -> String {
+        let holders = super::holders(&self.diagram);
+        let names = join(holders.iter().map(|line| &line.name), ", ");
+        let mut sentences = vec![format!(
+            "A message diagram of {names}, in which time runs downward."
+        )];
+        for (key, name) in &self.diagram.keys {
+            let shown = holders.iter().filter(|it| self.hidden != Some(it.actor));
+            let contents = shown.filter_map(|it| shown_content(&brief.start, it.actor, *key));
+            let stored = contents.filter(|content| !content.held().is_empty());
+            let values = laggard_support::distinct(stored.map(|it| self.spoken_values(it, false)));
+            if !values.is_empty() {
+                sentences.push(format!("At first, {name} is {}.", values.join(" or ")));
+            }
+        }
+        let lines = brief.lines.iter();
+        sentences.extend(
+            lines
+                .filter(|line| line.kind > LineKind::Noise)
+                .map(|line| self.sentence(line)),
+        );
+        sentences.join(" ")
+    }
+
+    fn sentence(&self, line: &Line) -> String {
+        let lead = match line.rows.first() {
+            Some(row) => format!("At {}", self.time_of(*row)),
+            None => "At the end".to_owned(),
+        };
+        let words = line.words.iter();
+        let text: String = words
+            .map(|word| self.spoken_word(word, line.names_keys))
+            .collect();
+        format!("{lead}:{}.", text.trim_end_matches('.'))
+    }
+
+    /// Returns `word`, after the blank or the comma that separates it from the previous one.
+    fn spoken_word(&self, word: &Word, names_keys: bool) -> String {
+        let values = |content: Option<&Content>, names_keys| {
+            let values = content.map(|it| format!(" {}", self.spoken_values(it, names_keys)));
+            values.unwrap_or_default()
+        };
+        match word {
+            Word::Plain(text) if text == "…" => String::new(),
+            Word::Plain(text) | Word::Strong(text) | Word::Trouble(text) | Word::Heading(text) => {
+                format!(" {text}")
+            }
+            Word::Values(_, Some(holder)) | Word::Held(_, holder)
+                if self.hidden == Some(*holder) =>
+            {
+                " a hidden value".to_owned()
+            }
+            Word::Values(content, _) => values(Some(content), names_keys),
+            Word::Bare(content) => values(Some(content), false),
+            Word::Held(content, holder) => {
+                let name = self.diagram.name(*holder);
+                format!(", and {name} has{}", values(Some(content), false))
+            }
+            Word::Role(role) => format!(" {}", RoleLabel::of(*role).name.to_lowercase()),
+            Word::Reason(text, content) => format!(" ({text}{})", values(content.as_ref(), false)),
+            Word::Badge(Some(content), word) => {
+                format!(" {} {word}", self.spoken_values(content, names_keys))
+            }
+            Word::Badge(None, word) => format!(", {word}"),
+            Word::Aside(text, content) => {
+                format!(" {text}{}", values(content.as_ref(), names_keys))
+            }
+            Word::Sender(sender) => format!(" from {}", self.diagram.name(*sender)),
+        }
+    }
+
+    fn spoken_values(&self, content: &Content, names_key: bool) -> String {
+        let values = self.words.values(content, MAX_VALUE_WIDTH, "nothing");
+        if names_key {
+            format!("{}={values}", self.words.full_key_name(content.key))
+        } else {
+            values
+        }
+    }
+}

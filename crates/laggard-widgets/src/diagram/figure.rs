@@ -1,0 +1,229 @@
+//! Draws a part of a run as a figure, which neither scrolls nor folds, and is no larger than it must
+//! be.
+//!
+//! The least width is found by experiment: the figure shrinks for as long as it keeps every word and
+//! every arrow that it has in unlimited room.
+
+use laggard_live::{
+    Snapshot,
+    diagram::{DiagramPart, brief::Brief},
+};
+use laggard_sim::scenario::Drawing;
+use laggard_term::{paint::cells, theme::Styles};
+use ratatui::{
+    buffer::{Buffer, Cell},
+    layout::{Position, Rect, Size},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    DiagramLayout, DiagramPicture, Timeline,
+    brief::{BriefForm, Widths},
+};
+
+/// In this many columns, the full form has all the words that it can have.
+const AMPLE_WIDTH: u16 = 240;
+/// A lifeline of the full form has a stripe for at most this many keys.
+const MAX_FULL_KEYS: usize = 3;
+/// The least and the most columns of the words of the brief form. Longer phrases wrap.
+const WORDS_WIDTHS: [u16; 2] = [20, 56];
+/// The words give up further columns only after the lifelines have.
+const USUAL_WORDS_WIDTH: u16 = 40;
+/// The least, the usual and the most columns between two lifelines of the brief form.
+const GAPS: [u16; 3] = [3, 8, 24];
+
+/// The largest size that a figure should have.
+#[derive(Debug, Clone, Copy)]
+pub struct FigureRoom {
+    /// The columns and rows. A figure takes more rows if even its brief form needs them.
+    pub size: Size,
+    /// True if a figure that needs more columns is an error.
+    pub is_width_strict: bool,
+}
+
+/// A message diagram for a slide or a page.
+#[derive(Debug)]
+pub struct Figure {
+    /// Its cells, without blank rows or columns around them.
+    pub buffer: Buffer,
+    /// What it shows. The positions are those from before the blank cells were removed.
+    pub layout: DiagramLayout,
+    /// Its story in sentences.
+    pub description: String,
+}
+
+/// The room has too few columns for a figure.
+#[derive(Debug, Clone, Copy)]
+pub struct TooNarrow {
+    /// The columns that the figure needs.
+    pub needed: u16,
+}
+
+/// One attempt to draw a figure.
+struct Draft {
+    buffer: Buffer,
+    layout: DiagramLayout,
+}
+
+struct Drafter<'a> {
+    picture: DiagramPicture<'a>,
+    part: &'a DiagramPart,
+    brief: Brief,
+}
+
+impl Figure {
+    /// Draws `part`, which is a diagram of `snapshot`. It has the full form if that fits `room`, or
+    /// if the script asks for it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the width is strict, and a name or a word would be cut off in it.
+    pub fn draw(
+        part: &DiagramPart,
+        snapshot: &Snapshot,
+        styles: Styles<'_>,
+        room: FigureRoom,
+    ) -> Result<Self, TooNarrow> {
+        let mut picture = Timeline::default().full_picture(&part.run, snapshot, styles);
+        picture.first_row = Some(part.first_row);
+        let brief = Brief::unfolded(&part.run.diagram, part.first_row);
+        let description = picture.describe(&brief);
+        let mut drafter = Drafter {
+            picture,
+            part,
+            brief,
+        };
+
+        let drawing = snapshot.drawing();
+        let needs_full = drawing.has_clocks() || drawing == Drawing::FullMessages;
+        let mut draft = None;
+        if drawing != Drawing::BriefMessages && part.run.diagram.keys.len() <= MAX_FULL_KEYS {
+            draft = drafter.least_full_form(room.size, needs_full);
+        }
+        let draft = draft.or_else(|| drafter.least_brief_form(room.size.width));
+        let draft = draft.ok_or(TooNarrow {
+            needed: AMPLE_WIDTH,
+        })?;
+        let needed = draft.buffer.area.width;
+        if room.is_width_strict && needed > room.size.width {
+            return Err(TooNarrow { needed });
+        }
+        Ok(Self {
+            buffer: draft.buffer,
+            layout: draft.layout,
+            description,
+        })
+    }
+}
+
+impl Drafter<'_> {
+    /// Returns the narrowest full form that lacks nothing. Returns `None` if that is larger than
+    /// `room`, unless it `is_needed`.
+    fn least_full_form(&self, room: Size, is_needed: bool) -> Option<Draft> {
+        // The last row of the compact height is only for a footer.
+        if !is_needed && self.picture.heights()[0] > room.height + 1 {
+            return None;
+        }
+        let ample = self.draw(AMPLE_WIDTH)?;
+        let whole = |width| self.draw(width).filter(|draft| draft.has_all_of(&ample));
+        // Some widths happen to leave no room for a label, so a failure does not end the search.
+        let most = if is_needed { AMPLE_WIDTH } else { room.width };
+        let draft = (1..=most.min(AMPLE_WIDTH)).find_map(whole)?;
+        (is_needed || draft.buffer.area.height <= room.height).then_some(draft)
+    }
+
+    /// Returns the narrowest brief form that lacks nothing. To fit `width`, its words wrap, and its
+    /// lifelines leave long values to the words. It is wider only if a name would be cut off.
+    fn least_brief_form(&mut self, width: u16) -> Option<Draft> {
+        let diagram = &self.part.run.diagram;
+        let total = |words, gap| Widths::of(diagram, words, gap).total(diagram);
+        let [least_words, most_words] = WORDS_WIDTHS;
+        let [least_gap, usual_gap, most_gap] = GAPS;
+
+        let holders = diagram
+            .lifelines
+            .iter()
+            .filter(|it| it.actor.holds_values());
+        let longest_name = holders.map(|it| cells(it.name.width())).max()?;
+        let least_gap = least_gap.max(longest_name + 2);
+        let usual_gap = usual_gap.max(least_gap);
+        let most_gap = most_gap.max(least_gap);
+        let ample = self.draw_brief(most_words, most_gap)?;
+        let mut is_whole = |words, gap| {
+            let draft = self.draw_brief(words, gap);
+            draft.is_some_and(|draft| draft.has_all_of(&ample))
+        };
+        let gap = (usual_gap..most_gap).find(|gap| is_whole(most_words, *gap));
+        let mut gap = gap.unwrap_or(most_gap);
+        let words = (least_words..most_words).find(|words| is_whole(*words, gap));
+        let mut words = words.unwrap_or(most_words);
+
+        while total(words, gap) > width {
+            if words > USUAL_WORDS_WIDTH {
+                words -= 1;
+            } else if gap > least_gap {
+                gap -= 1;
+            } else if words > least_words {
+                words -= 1;
+            } else {
+                break;
+            }
+        }
+        self.draw_brief(words, gap)
+    }
+
+    fn draw_brief(&mut self, words: u16, gap: u16) -> Option<Draft> {
+        let run = &self.part.run;
+        let widths = Widths::of(&run.diagram, words, gap);
+        let form = BriefForm::unfolded(&self.picture, run.clone(), self.brief.clone(), widths);
+        self.picture.brief = Some(form);
+        self.draw(widths.total(&run.diagram))
+    }
+
+    /// Draws the picture in `width` columns, and in the rows that it needs.
+    fn draw(&self, width: u16) -> Option<Draft> {
+        let [height, _] = self.picture.heights();
+        let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
+        let layout = self.picture.draw(buffer.area, &mut buffer)?;
+        Some(Draft {
+            buffer: trimmed(&buffer),
+            layout,
+        })
+    }
+}
+
+impl Draft {
+    /// Returns true if this draft has the words and the arrows of `other`, in as few rows.
+    fn has_all_of(&self, other: &Self) -> bool {
+        self.words() == other.words()
+            && self.layout.arrows.len() >= other.layout.arrows.len()
+            && self.buffer.area.height == other.buffer.area.height
+    }
+
+    /// Returns the names and all other words, sorted.
+    fn words(&self) -> Vec<&str> {
+        let texts = self.layout.texts.iter();
+        let mut words: Vec<&str> = texts
+            .flat_map(|(_, text)| text.split_whitespace())
+            .collect();
+        words.sort();
+        words
+    }
+}
+
+/// Returns `buffer` without the blank rows and columns around its content.
+fn trimmed(buffer: &Buffer) -> Buffer {
+    let is_drawn = |at: &Position| {
+        let cell = &buffer[*at];
+        cell.symbol() != " " || (cell.bg, cell.modifier) != (Cell::EMPTY.bg, Cell::EMPTY.modifier)
+    };
+    let drawn = buffer.area.positions().filter(is_drawn);
+    let content = drawn
+        .map(|at| Rect::new(at.x, at.y, 1, 1))
+        .reduce(Rect::union)
+        .unwrap_or_default();
+    Buffer {
+        area: Rect::from((Position::ORIGIN, content.as_size())),
+        content: content.positions().map(|at| buffer[at].clone()).collect(),
+    }
+}
