@@ -463,13 +463,18 @@ impl DefaultColours {
 
     pub(super) fn of(kind: ThemeKind) -> Self {
         match kind {
-            ThemeKind::Dark | ThemeKind::HighContrast | ThemeKind::Mono => Self {
+            ThemeKind::Dark | ThemeKind::HighContrast => Self {
                 foreground: "#e0e4ec",
                 background: "#111319",
             },
             ThemeKind::Light => Self {
                 foreground: "#1c2028",
                 background: "#fbfaf7",
+            },
+            // A picture without colours is meant for paper.
+            ThemeKind::Mono => Self {
+                foreground: "#000000",
+                background: "#ffffff",
             },
         }
     }
