@@ -150,6 +150,16 @@ impl Rgb {
         0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue)
     }
 
+    /// Returns the perceived lightness, from 0 to 100 (CIE L*). It is what remains in grey.
+    pub(super) fn lightness(self) -> f64 {
+        let luminance = self.luminance();
+        if luminance > 0.008_856 {
+            116.0 * libm::cbrt(luminance) - 16.0
+        } else {
+            903.3 * luminance
+        }
+    }
+
     /// Returns the contrast ratio, from 1 to 21 (WCAG 2.2).
     pub(super) fn contrast(self, other: Self) -> f64 {
         let one = self.luminance();
@@ -170,6 +180,22 @@ impl Rgb {
             mix(green, other_green),
             mix(blue, other_blue),
         )
+    }
+
+    /// Returns the mixture with `ground` that keeps `share` of this colour's distance from it in
+    /// lightness. A fixed mixture would fade some hues more than others, and so give them one grey.
+    pub(super) fn faded_on(self, ground: Self, share: f64) -> Self {
+        let base = ground.lightness();
+        let distance = |colour: Self| (colour.lightness() - base).abs();
+        let wanted = distance(self) * share;
+        let mut percent = 0;
+        for step in [64, 32, 16, 8, 4, 2, 1] {
+            if percent + step <= 100 && distance(self.mixed_with(ground, percent + step)) >= wanted
+            {
+                percent += step;
+            }
+        }
+        self.mixed_with(ground, percent)
     }
 
     /// Returns this colour, and then its mixtures with ever more white or black, whichever stands out

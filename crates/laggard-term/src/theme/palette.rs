@@ -26,23 +26,24 @@ pub(super) struct Swatch {
     pub(super) light: Fill,
 }
 
-/// The fills in the order in which values get them. Any two differ also under protanopia and
-/// deuteranopia, as simulated after Machado, Oliveira and Fernandes (2009).
+/// The fills in the order in which values get them. Any two differ in lightness, so that they can be
+/// printed in grey. They differ also under protanopia and deuteranopia, as simulated after Machado,
+/// Oliveira and Fernandes (2009).
 pub(super) static PALETTE: [Swatch; 6] = [
     swatch("blue", fill(0x2C_5EE0, 26)),
-    swatch("green", fill(0x3A_BA7A, 35)),
-    swatch("lilac", fill(0xB8_9CFF, 141)),
+    swatch("green", fill(0x3A_BE84, 36)),
+    swatch("lilac", fill(0xD0_BAFF, 183)),
     Swatch {
         name: "ice",
-        dark: fill(0xCD_ECF5, 195),
+        dark: fill(0xD8_F4FA, 195),
         light: fill(0x0A_3838, 23),
     },
     Swatch {
         name: "plum",
-        dark: fill(0x7A_3096, 90),
-        light: fill(0x68_2480, 90),
+        dark: fill(0x76_2C90, 90),
+        light: fill(0x76_2C90, 53),
     },
-    swatch("red", fill(0xC2_2C3E, 124)),
+    swatch("red", fill(0xF4_301C, 196)),
 ];
 
 /// The fill of an absent value, and of values for which no colour is left.

@@ -115,7 +115,7 @@ impl Styles<'_> {
         let shade = self
             .fill_of(value)
             .rgb
-            .mixed_with(ground, if is_bright { 54 } else { 84 });
+            .faded_on(ground, if is_bright { 0.58 } else { 0.17 });
         let text =
             Rgb(!ground.0, !ground.1, !ground.2).mixed_with(shade, if is_bright { 0 } else { 50 });
         (
