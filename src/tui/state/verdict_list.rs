@@ -87,7 +87,7 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
 
 /// Returns how often a guarantee held or was broken, such as `✓ held 4 times`.
 pub(crate) fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
-    let Glyphs { held, broken } = glyphs;
+    let Glyphs { held, broken, .. } = glyphs;
     let times = |count| match count {
         1 => "once".to_owned(),
         _ => format!("{count} times"),

@@ -67,7 +67,9 @@ fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
                         shown[usize::from(area.y)].clear();
                     }
                 }
-                let text = texts.entry(has_fills).or_insert_with(|| shown.clone());
+                // In 16 colours, lifelines have patterns.
+                let look = (has_fills, has_fills && depth == ColourDepth::Sixteen);
+                let text = texts.entry(look).or_insert_with(|| shown.clone());
                 assert_eq!(shown, *text, "{place} in {kind:?} at {depth:?}");
                 if depth == ColourDepth::None || kind == ThemeKind::Mono {
                     assert!(

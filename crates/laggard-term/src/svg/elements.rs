@@ -528,7 +528,10 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "▅" => Bars(&[(67, 113)]),
         "▆" => Bars(&[(45, 135)]),
         "▇" => Bars(&[(22, 158)]),
-        "▒" | "░" => Bars(&[(0, 30), (60, 30), (120, 30)]),
+        // No pattern has horizontal stripes, which would hide an arrow that crosses it.
+        "░" => Stroked("m1.5 2h1.5m3 4.5h1.5m-6 4.5h1.5m3 4.5h1.5"),
+        "▒" => Stroked("m1.5 0v18m3-18v18m3-18v18"),
+        "▓" => Filled("m0 0h4.5v18h4.5v-4.5h-9v-4.5h9v-4.5h-9z"),
         "▌" => Filled("m0 0h4.5v18h-4.5z"),
         "▲" => Filled("m.5 13.5l4-8 4 8z"),
         "▼" => Filled("m.5 5l4 8 4-8z"),
@@ -568,6 +571,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "╎" => Stroked("m4.5 2v5m0 4v5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
+        "╳" => Stroked("m0 0l9 18m0-18l-9 18"),
         _ => return braille(symbol),
     })
 }

@@ -1,7 +1,7 @@
 //! The choice between Unicode and plain ASCII, which is for fonts and terminals without box lines.
 //! Some terminals for East Asian text draw box lines two columns wide, and need ASCII too.
 
-use super::is_simple_console;
+use super::{is_simple_console, palette::PALETTE};
 use crate::platform::Platform;
 
 /// What `--glyphs` chooses.
@@ -51,18 +51,22 @@ pub struct Glyphs {
     pub held: &'static str,
     /// The mark of a guarantee that was broken.
     pub broken: &'static str,
+    /// The pattern that stands for each colour of the palette.
+    pub(crate) patterns: [&'static str; PALETTE.len()],
 }
 
 /// Box lines, arrows and half blocks.
 pub static UNICODE: Glyphs = Glyphs {
     held: "✓",
     broken: "✗",
+    patterns: ["░", "▒", "╱", "▓", "╲", "╳"],
 };
 
 /// Nothing beyond ASCII.
 pub static ASCII: Glyphs = Glyphs {
     held: "+",
     broken: "x",
+    patterns: [":", "%", "/", "@", "\\", "&"],
 };
 
 impl Default for &Glyphs {

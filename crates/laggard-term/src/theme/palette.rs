@@ -267,6 +267,19 @@ impl ValueColours {
         named.map(|(_, swatch)| *swatch)
     }
 
+    /// Returns the index of a value's pattern, or `None` if the value is grey. Each colour of the
+    /// palette has a pattern, and other colours borrow those that are not in use.
+    pub(super) fn pattern_of(&self, value: &str) -> Option<usize> {
+        let swatch = self.swatch_of(value)?;
+        if let Some(index) = PALETTE.iter().position(|known| known == swatch) {
+            return Some(index);
+        }
+        let turn = self.named_swatches().position(|named| named == swatch)?;
+        let indices = (0..PALETTE.len()).rev();
+        let mut free = indices.filter(|index| self.owners[*index].is_none());
+        Some(free.nth(turn).unwrap_or(turn % PALETTE.len()))
+    }
+
     /// Gives a value that names a colour, such as "red", that colour, unless another visible value
     /// with that name, such as "Red", already has it.
     fn claim_own_colour(&mut self, value: &str) {

@@ -93,37 +93,41 @@ impl Styles<'_> {
         self.has_fills() && self.colours.swatch_of(value).is_some()
     }
 
-    /// Returns the sign and the style of a cell of a lifeline that holds `value`. With true colours it
-    /// is a darker shade of the value's fill, so that arrows can pass over it, and fainter unless it
-    /// `is_bright`. Its foreground can be read on it.
+    /// Returns the sign and the style of a cell of a lifeline that holds `value`. It is fainter unless
+    /// it `is_bright`. If it has a background, its foreground can be read on that.
+    ///
+    /// Values differ by a pattern wherever they may not differ in lightness: without colours, in the
+    /// 16 colours that the user chooses, and if a value names a colour outside the palette.
     pub fn lifeline(self, value: &str, is_bright: bool) -> (&'static str, Style) {
-        if !self.has_fills() {
-            let is_dense = is_bright && self.is_filled(value);
-            return (if is_dense { "▒" } else { "░" }, Style::new());
+        let own_pattern = self.colours.pattern_of(value);
+        let pattern = own_pattern.map_or("·", |index| self.glyphs.patterns[index]);
+        if !self.has_fills() || self.theme.depth == ColourDepth::Sixteen {
+            let style = match own_pattern {
+                Some(_) if is_bright && self.has_fills() => self.bar(value).bold(),
+                Some(_) if is_bright => Style::new(),
+                _ => self.style(ColourRole::Dim),
+            };
+            return (pattern, style);
         }
-        if self.theme.depth != ColourDepth::True {
-            return (
-                " ",
-                if is_bright {
-                    self.fill(value)
-                } else {
-                    self.grey_chip("").style
-                },
-            );
-        }
+        let swatch = self.colours.swatch_of(value);
+        let needs_pattern = is_bright && swatch.is_some_and(|swatch| !PALETTE.contains(swatch));
+        let style = match self.theme.depth {
+            ColourDepth::True => self.faded_fill(value, is_bright),
+            _ if is_bright => self.fill(value),
+            _ => self.fill_style(&GREY),
+        };
+        (if needs_pattern { pattern } else { " " }, style)
+    }
+
+    /// Returns a shade between the fill of `value` and the background, on which a chip stands out.
+    fn faded_fill(self, value: &str, is_bright: bool) -> Style {
         let ground = self.theme.ground();
-        let shade = self
-            .fill_of(value)
-            .rgb
-            .faded_on(ground, if is_bright { 0.58 } else { 0.17 });
-        let text =
-            Rgb(!ground.0, !ground.1, !ground.2).mixed_with(shade, if is_bright { 0 } else { 50 });
-        (
-            " ",
-            Style::new()
-                .fg(text.readable_on(shade).into())
-                .bg(shade.into()),
-        )
+        let (strength, text_percent) = if is_bright { (0.58, 0) } else { (0.17, 50) };
+        let shade = self.fill_of(value).rgb.faded_on(ground, strength);
+        let text = Rgb(!ground.0, !ground.1, !ground.2).mixed_with(shade, text_percent);
+        Style::new()
+            .fg(text.readable_on(shade).into())
+            .bg(shade.into())
     }
 
     /// Returns the style of a card's footer: bold, on another shade of the value's fill.

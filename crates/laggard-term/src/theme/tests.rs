@@ -5,13 +5,18 @@ use std::collections::BTreeSet;
 use laggard_support::text::compact_value;
 use laggard_testkit_core::proptest_config;
 use proptest::prelude::*;
-use ratatui::style::{Color, Modifier, Style};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Color, Modifier, Style},
+};
+use strum::VariantArray;
 
 use super::{
-    palette::{GREY, NAMED_COLOURS, PALETTE},
+    palette::{GREY, NAMED_COLOURS, PALETTE, Swatch},
     *,
 };
-use crate::platform::Platform;
+use crate::{platform::Platform, svg::svg};
 
 const ROLES: [ColourRole; 8] = [
     ColourRole::Text,
@@ -153,6 +158,112 @@ proptest! {
             let names: BTreeSet<&str> = first.iter().map(|value| colour_name(&colours, value)).collect();
             prop_assert!(names.len() == first.len() && !names.contains("grey"), "{first:?}: {names:?}");
         }
+    }
+}
+
+/// The least difference in CIE L* by which two greys can be told apart on paper.
+const MIN_LIGHTNESS_STEP: f64 = 5.0;
+
+/// What remains of a cell in grey.
+#[derive(Debug)]
+struct GreyCell {
+    symbol: String,
+    /// The symbol as a picture draws it.
+    shape: String,
+    /// `None` if the terminal chooses the background.
+    lightness: Option<f64>,
+}
+
+impl GreyCell {
+    fn new((symbol, style): (&str, Style), styles: Styles<'_>) -> Self {
+        let mut buffer = Buffer::empty(Rect::new(0, 0, 1, 1));
+        buffer[(0, 0)].set_symbol(symbol);
+        styles.finish_frame(&mut buffer);
+        let is_known = matches!(style.bg, Some(Color::Rgb(..) | Color::Indexed(16..)));
+        Self {
+            symbol: buffer[(0, 0)].symbol().to_owned(),
+            shape: svg(&buffer, ThemeKind::Mono, ""),
+            lightness: is_known.then(|| rgb(style.bg).lightness()),
+        }
+    }
+
+    fn differs_from(&self, other: &Self) -> bool {
+        let lightnesses = self.lightness.zip(other.lightness);
+        (self.symbol != other.symbol && self.shape != other.shape)
+            || lightnesses.is_some_and(|(one, other)| (one - other).abs() >= MIN_LIGHTNESS_STEP)
+    }
+}
+
+/// Panics unless the cells that `look` returns for any two of `values` differ in grey.
+fn assert_apart_in_grey(
+    values: &[&str],
+    styles: Styles<'_>,
+    look: impl Fn(&str) -> (&'static str, Style),
+) {
+    let mut earlier: Vec<(&str, GreyCell)> = Vec::new();
+    for value in values {
+        let cell = GreyCell::new(look(value), styles);
+        for (other_value, other) in &earlier {
+            assert!(
+                cell.differs_from(other),
+                "{value:?} and {other_value:?} in {:?}: {cell:?}, {other:?}",
+                styles.theme
+            );
+        }
+        earlier.push((value, cell));
+    }
+}
+
+/// Returns up to four different values, which may or may not name a colour.
+fn few_values() -> impl Strategy<Value = Vec<&'static str>> {
+    let names = |swatches: &[Swatch]| swatches.iter().map(|it| it.name).collect::<Vec<_>>();
+    let value = prop_oneof![
+        prop::sample::select(vec!["tea", "jam", "fig", "10", "Red", "TEAL"]),
+        prop::sample::select(names(&PALETTE)),
+        prop::sample::select(names(&NAMED_COLOURS)),
+    ];
+    let values = prop::collection::btree_set(value, 2..=4);
+    values.prop_map(Vec::from_iter).prop_shuffle()
+}
+
+proptest! {
+    #![proptest_config(proptest_config(256))]
+
+    #[test]
+    fn the_lifelines_of_up_to_four_values_differ_in_lightness_or_in_pattern(
+        mut values in few_values(),
+    ) {
+        use ColourDepth::{Indexed, Sixteen, True};
+        let mut colours = ValueColours::default();
+        for count in 1..=values.len() {
+            assign(&mut colours, &values[..count]);
+        }
+        // A replica without a value must not look as if it had one.
+        values.push("");
+        for &kind in ThemeKind::VARIANTS {
+            for depth in [ColourDepth::None, Sixteen, Indexed, True] {
+                for glyphs in [&UNICODE, &ASCII] {
+                    let theme = Theme::new(kind, depth);
+                    let styles = Styles { theme, glyphs, colours: &colours };
+                    assert_apart_in_grey(&values, styles, |value| styles.lifeline(value, true));
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_chips_of_the_palette_differ_in_lightness() {
+    let names: Vec<&str> = PALETTE.iter().chain([&GREY]).map(|it| it.name).collect();
+    let mut colours = ValueColours::default();
+    assign(&mut colours, &names[..PALETTE.len()]);
+    for theme in colourful_themes() {
+        let styles = Styles {
+            theme,
+            glyphs: &UNICODE,
+            colours: &colours,
+        };
+        assert_apart_in_grey(&names, styles, |value| (" ", styles.chip(value, "").style));
     }
 }
 
