@@ -15,7 +15,7 @@ mod styles;
 mod terminal_name;
 
 pub use colour::ColourDepth;
-pub use colour::{ColourByDepth, Rgb, ansi_index};
+pub use colour::{ColourByDepth, Rgb, ansi_index, readable_on};
 pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
 pub use palette::ValueColours;
 pub use roles::visible_modifier;

@@ -73,6 +73,26 @@ pub fn ansi_index(colour: Color) -> Option<u8> {
     }
 }
 
+/// Returns the nearest tint of `colour` that can be read on `ground`. If either is one of the 16 ANSI
+/// colours or the terminal's own, `colour` stays as it is, because those shades are the user's choice.
+pub fn readable_on(colour: Color, ground: Color) -> Color {
+    let ground = match ground {
+        Color::Rgb(red, green, blue) => Rgb(red, green, blue),
+        Color::Indexed(index @ 16..) => Rgb::of_index(index),
+        _ => return colour,
+    };
+    let is_readable = |index: &u8| Rgb::of_index(*index).contrast(ground) >= MIN_CONTRAST;
+    match colour {
+        Color::Rgb(red, green, blue) => Rgb(red, green, blue).readable_on(ground).into(),
+        Color::Indexed(index) if !is_readable(&index) => {
+            let tints = Rgb::of_index(index).tints_on(ground);
+            let readable = tints.map(Rgb::nearest_index).find(is_readable);
+            readable.map_or(colour, Color::Indexed)
+        }
+        _ => colour,
+    }
+}
+
 /// One colour for every depth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ColourByDepth {

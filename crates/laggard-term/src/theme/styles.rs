@@ -9,7 +9,7 @@ use ratatui::{
 use super::{
     ansi_fills::ansi_style,
     ascii::replace_with_ascii,
-    colour::{ColourDepth, MIN_CONTRAST, Rgb},
+    colour::{ColourDepth, Rgb, readable_on},
     glyphs::Glyphs,
     palette::{ALARM, Fill, GREY, PALETTE, Swatch, ValueColours},
     roles::{ColourRole, Theme, ThemeKind},
@@ -157,17 +157,7 @@ impl Styles<'_> {
     /// Returns the nearest tint of `colour` that can be read on the terminal's background. The 16
     /// ANSI colours stay as they are, because their shades are the user's choice.
     pub fn readable(self, colour: Color) -> Color {
-        let ground = self.theme.ground();
-        let is_readable = |index: &u8| Rgb::of_index(*index).contrast(ground) >= MIN_CONTRAST;
-        match colour {
-            Color::Rgb(red, green, blue) => Rgb(red, green, blue).readable_on(ground).into(),
-            Color::Indexed(index) if !is_readable(&index) => {
-                let tints = Rgb::of_index(index).tints_on(ground);
-                let readable = tints.map(Rgb::nearest_index).find(is_readable);
-                readable.map_or(colour, Color::Indexed)
-            }
-            _ => colour,
-        }
+        readable_on(colour, self.theme.ground().into())
     }
 
     /// Returns the style of a band that announces trouble: dark text on amber, on any background.

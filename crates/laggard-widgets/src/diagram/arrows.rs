@@ -264,12 +264,7 @@ impl Scene<'_> {
             return;
         };
         let (symbol, style) = self.tip_of(route.arrow, route.ends_at_wall, route.goes_left());
-        // A chip or a lane may have pushed the tip onto a lifeline.
-        if style.bg.is_some() {
-            canvas.put(route.tip, y, symbol, style, Use::Solid);
-        } else {
-            canvas.mark(route.tip, y, symbol, style, Use::Solid);
-        }
+        canvas.put(route.tip, y, symbol, style, Use::Solid);
     }
 
     fn draw_line(&self, route: &Route<'_>, canvas: &mut Canvas<'_>) {

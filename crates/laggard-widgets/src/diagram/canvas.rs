@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use laggard_term::paint::cells;
+use laggard_term::{paint::cells, theme::readable_on};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -71,15 +71,24 @@ impl<'a> Canvas<'a> {
         columns.all(|x| is_wanted(self.at(x, y)))
     }
 
-    /// Draws one sign. It keeps the background of the cell unless `style` has one.
+    /// Draws one sign. Unless `style` has a background, the sign keeps that of the cell, and takes a
+    /// colour that can be read there. A line therefore stays visible where it crosses a lifeline.
     pub(super) fn put(&mut self, x: u16, y: u16, symbol: &str, style: Style, usage: Use) {
-        if let Some(index) = self.index(x, y) {
-            self.uses[index] = usage;
-            let cell = &mut self.buffer[(x, y)];
-            cell.fg = Color::Reset;
-            cell.modifier = Modifier::empty();
-            cell.set_symbol(symbol).set_style(style);
-        }
+        let Some(index) = self.index(x, y) else {
+            return;
+        };
+        self.uses[index] = usage;
+        let cell = &mut self.buffer[(x, y)];
+        let own = style.fg.unwrap_or(Color::Reset);
+        let colour = if style.bg.is_some() || cell.bg == Color::Reset {
+            own
+        } else if own == Color::Reset {
+            cell.fg
+        } else {
+            readable_on(own, cell.bg)
+        };
+        cell.modifier = Modifier::empty();
+        cell.set_symbol(symbol).set_style(style.fg(colour));
     }
 
     /// Draws a sign on a lifeline, in the colour that can be read there.
@@ -113,5 +122,25 @@ impl<'a> Canvas<'a> {
     pub(super) fn centred_on(&self, x: u16, width: u16) -> u16 {
         let last = self.area.right().saturating_sub(width);
         x.saturating_sub(width / 2).min(last).max(self.area.x)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_differs_from_a_lifeline_of_its_own_colour() {
+        for green in [Color::Indexed(36), Color::Rgb(58, 190, 132)] {
+            let mut buffer = Buffer::empty(Rect::new(0, 0, 2, 1));
+            let mut canvas = Canvas::new(buffer.area, &mut buffer);
+            canvas.put(1, 0, " ", Style::new().bg(green), Use::Lifeline);
+            for x in 0..2 {
+                canvas.put(x, 0, "━", Style::new().fg(green), Use::Bridge);
+            }
+            assert_eq!(buffer[(0, 0)].fg, green);
+            assert_eq!(buffer[(1, 0)].bg, green);
+            assert_ne!(buffer[(1, 0)].fg, green);
+        }
     }
 }
