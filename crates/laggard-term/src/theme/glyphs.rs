@@ -51,6 +51,8 @@ pub struct Glyphs {
     pub held: &'static str,
     /// The mark of a guarantee that was broken.
     pub broken: &'static str,
+    /// The lifeline of a client that waits. In ASCII it must not be the `#` of a wall.
+    pub waiting: &'static str,
     /// The pattern that stands for each colour of the palette.
     pub(crate) patterns: [&'static str; PALETTE.len()],
 }
@@ -59,6 +61,7 @@ pub struct Glyphs {
 pub static UNICODE: Glyphs = Glyphs {
     held: "✓",
     broken: "✗",
+    waiting: "┃",
     patterns: ["░", "▒", "╱", "▓", "╲", "╳"],
 };
 
@@ -66,6 +69,7 @@ pub static UNICODE: Glyphs = Glyphs {
 pub static ASCII: Glyphs = Glyphs {
     held: "+",
     broken: "x",
+    waiting: "H",
     patterns: [":", "%", "/", "@", "\\", "&"],
 };
 

@@ -48,7 +48,7 @@ pub(super) struct Pen {
     join: &'static str,
 }
 
-pub(super) const LIGHT: Pen = Pen {
+const LIGHT: Pen = Pen {
     across: "─",
     upright: "│",
     dashed: "╎",
@@ -58,7 +58,7 @@ pub(super) const LIGHT: Pen = Pen {
     fork: "┬",
     join: "┴",
 };
-pub(super) const HEAVY: Pen = Pen {
+const HEAVY: Pen = Pen {
     across: "━",
     upright: "┃",
     dashed: "╏",
@@ -67,6 +67,11 @@ pub(super) const HEAVY: Pen = Pen {
     branch: ["┣", "┫"],
     fork: "┳",
     join: "┻",
+};
+/// In ASCII, `┃` becomes the `#` of a wall, so a heavy line runs down as a light one.
+const HEAVY_IN_ASCII: Pen = Pen {
+    upright: LIGHT.upright,
+    ..HEAVY
 };
 
 /// An arrow between two columns.
@@ -215,11 +220,7 @@ impl Scene<'_> {
             lane: None,
             ends_at_wall: wall.is_some(),
             waits_at: self.first_wall_of_flight(arrow, tail, tip),
-            pen: if arrow.label.content.is_some() {
-                &HEAVY
-            } else {
-                &LIGHT
-            },
+            pen: self.pen(arrow.label.content.is_some()),
             style: self.ink(arrow),
         })
     }
@@ -394,7 +395,7 @@ impl Scene<'_> {
         Some(note)
     }
 
-    /// Says why an arrow does not arrive, unless a wall or a dotted lifeline shows that.
+    /// Says why an arrow does not arrive, unless a wall or a dashed lifeline shows that.
     fn note_of_fate(&self, route: &Route<'_>) -> Option<Note> {
         let (word, x, kind) = match route.arrow.fate {
             Fate::Held => ("held", route.lane?, NoteKind::Message),
@@ -455,6 +456,17 @@ impl Scene<'_> {
 }
 
 impl<W> Scene<'_, W> {
+    /// Returns the pen for an arrow, which is heavy if it carries a value.
+    pub(super) fn pen(&self, has_value: bool) -> &'static Pen {
+        if !has_value {
+            &LIGHT
+        } else if self.styles.glyphs.is_ascii() {
+            &HEAVY_IN_ASCII
+        } else {
+            &HEAVY
+        }
+    }
+
     /// Returns the sign at the end of `arrow`, with its style.
     pub(super) fn tip_of(
         &self,

@@ -91,13 +91,9 @@ impl<W> Scene<'_, W> {
                 } else {
                     ColourRole::Border
                 };
-                canvas.put(
-                    *x,
-                    y,
-                    if is_waiting { "┃" } else { "│" },
-                    self.styles.style(role),
-                    Use::Lifeline,
-                );
+                let waiting = self.styles.glyphs.waiting;
+                let symbol = if is_waiting { waiting } else { "│" };
+                canvas.put(*x, y, symbol, self.styles.style(role), Use::Lifeline);
             } else if let Some(state) = after.actors.get(&actor) {
                 self.draw_bar(canvas, Position::new(*x, y), actor, state, key, is_bright);
             }

@@ -13,7 +13,7 @@ use ratatui::{layout::Position, style::Style};
 use super::{Anchors, Page};
 use crate::diagram::{
     DrawnArrow, Scene,
-    arrows::{HEAVY, LIGHT, Pen, between},
+    arrows::{Pen, between},
     canvas::{Canvas, Use},
 };
 
@@ -150,11 +150,7 @@ impl Scene<'_, Page<'_>> {
             tip: Position::new(tip_x, y),
             ends_at_wall: wall.is_some(),
             is_bright: self.picture.emphasis.has_arrow(arrow),
-            pen: if own.is_reply || arrow.label.content.is_none() {
-                &LIGHT
-            } else {
-                &HEAVY
-            },
+            pen: self.pen(!own.is_reply && arrow.label.content.is_some()),
             style: self.ink(arrow),
         };
         let is_free = wall.is_some() || matches!(canvas.at(tip_x, y), Use::Free | Use::Lifeline);
