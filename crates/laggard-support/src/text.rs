@@ -88,6 +88,10 @@ pub fn compact_value(text: &str) -> Cow<'_, str> {
         .into()
 }
 
+/// The `font-family` of every SVG file. The generic name comes first, because Impress and
+/// `cairosvg` read only the first name. The others are for Typst, which may not know the generic one.
+pub const SVG_FONTS: &str = "monospace, 'DejaVu Sans Mono', Menlo, Consolas";
+
 /// Escapes text for XML. Control characters, which XML 1.0 forbids, become spaces.
 pub fn escape_xml(text: &str) -> String {
     let text = text.replace(

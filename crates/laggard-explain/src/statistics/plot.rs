@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use laggard_support::text::escape_xml;
+use laggard_support::text::{SVG_FONTS, escape_xml};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{
@@ -120,7 +120,7 @@ impl<'a> BarPlot<'a> {
         let title = escape_xml(&title);
         let mut svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
-             font-family=\"monospace\" font-size=\"14\">\n<title>{title}</title>\n\
+             font-family=\"{SVG_FONTS}\" font-size=\"14\">\n<title>{title}</title>\n\
              <rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n<text x=\"12\" y=\"24\" font-weight=\"bold\">{title}</text>\n"
         );
         for (row, (name, bar)) in self.bars.iter().enumerate() {

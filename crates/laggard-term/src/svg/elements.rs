@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, fmt::Write};
 
-use laggard_support::text::escape_xml;
+use laggard_support::text::{SVG_FONTS, escape_xml};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Rect, Size},
@@ -21,9 +21,6 @@ pub(super) const CELL_HEIGHT: u32 = 18;
 pub(super) const MARGIN: u32 = 12;
 /// Pixels from the top of a cell to the baseline of its letter.
 const BASELINE: u32 = 14;
-/// The generic name comes first, because LibreOffice and CairoSVG read only the first name, and take
-/// a proportional font if they do not know it.
-const FONTS: &str = "monospace, 'DejaVu Sans Mono', Menlo, Consolas";
 
 /// What stands around the cells of a picture.
 #[derive(Debug, Clone, Copy)]
@@ -99,7 +96,7 @@ pub(super) fn document(size: Size, kind: ThemeKind, header: SvgHeader<'_>, drawn
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
          height=\"{height}\" role=\"img\">\n<title>{title}</title>\n{description}{ground}\n\
-         <g font-family=\"{FONTS}\" font-size=\"15\" fill=\"{foreground}\">\n{drawn}</g>\n</svg>\n",
+         <g font-family=\"{SVG_FONTS}\" font-size=\"15\" fill=\"{foreground}\">\n{drawn}</g>\n</svg>\n",
         title = escape_xml(header.title),
     )
 }
