@@ -536,6 +536,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "◄" => Filled("m8.5 5l-8 4 8 4z"),
         "●" => Filled("m.8 9a3.7 3.7 0 1 0 7.4 0a3.7 3.7 0 1 0-7.4 0z"),
         "┃" => Filled("m3.3 0h2.4v18h-2.4z"),
+        "║" => Filled("m1 0h2.4v18h-2.4zm4.6 0h2.4v18h-2.4z"),
         "╏" => Filled("m3.3 2h2.4v5h-2.4zm0 9h2.4v5h-2.4z"),
         "┏" => Filled("m3.3 18v-10.2h5.7v2.4h-3.3v7.8z"),
         "┓" => Filled("m5.7 18v-10.2h-5.7v2.4h3.3v7.8z"),

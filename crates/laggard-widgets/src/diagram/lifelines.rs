@@ -98,8 +98,20 @@ impl<W> Scene<'_, W> {
                 self.draw_bar(canvas, Position::new(*x, y), actor, state, key, is_bright);
             }
         }
+        // Without colours, a heavy wall would look like the way down of a message.
+        let wall = if self.styles.has_fills() {
+            "┃"
+        } else {
+            "║"
+        };
         for x in self.columns.walls(after) {
-            canvas.put(x, y, "┃", self.styles.style(ColourRole::Trouble), Use::Wall);
+            canvas.put(
+                x,
+                y,
+                wall,
+                self.styles.style(ColourRole::Trouble),
+                Use::Wall,
+            );
         }
     }
 
