@@ -79,6 +79,7 @@ pub(super) fn document(size: Size, kind: ThemeKind, header: SvgHeader<'_>, drawn
     let DefaultColours {
         foreground,
         background,
+        ..
     } = DefaultColours::of(kind);
     let description = header
         .description
@@ -146,7 +147,7 @@ enum SvgPrimitive {
 struct SvgStyle {
     /// The colour, or `None` for the default foreground.
     colour: Option<String>,
-    /// Attributes for bold, italic and dim.
+    /// Attributes for bold and italic.
     attributes: String,
 }
 
@@ -161,7 +162,6 @@ impl SvgStyle {
         let attributes = [
             (Modifier::BOLD, " font-weight=\"bold\""),
             (Modifier::ITALIC, " font-style=\"italic\""),
-            (Modifier::DIM, " opacity=\".62\""),
         ];
         let attributes = attributes
             .into_iter()
@@ -379,7 +379,12 @@ impl<'a> CellRun<'a> {
             .first
             .symbol()
             .starts_with(|sign| sign == '█' || is_part_block(sign));
-        let mut add = |modifier, primitive| {
+        let mut add = |primitive| {
+            // Bold and italic apply only to letters.
+            let modifier = match primitive {
+                SvgPrimitive::Text(_) => style.add_modifier,
+                _ => Modifier::empty(),
+            };
             let style = SvgStyle::new(foreground.clone(), modifier);
             elements.push(SvgElement {
                 z_order: ZOrder::InFront,
@@ -388,14 +393,11 @@ impl<'a> CellRun<'a> {
             });
         };
 
-        let modifier = visible_modifier(style.add_modifier);
-        // Lines and shapes can only be dim. Bold and italic apply only to letters.
-        let dim = modifier & Modifier::DIM;
         if has(Modifier::UNDERLINED) {
-            add(dim, SvgPrimitive::Filled(bar(self.at, width, 160, 10)));
+            add(SvgPrimitive::Filled(bar(self.at, width, 160, 10)));
         }
         if has(Modifier::CROSSED_OUT) {
-            add(dim, SvgPrimitive::Filled(bar(self.at, width, 90, 12)));
+            add(SvgPrimitive::Filled(bar(self.at, width, 90, 12)));
         }
 
         match glyph_outline(self.first.symbol()) {
@@ -403,17 +405,17 @@ impl<'a> CellRun<'a> {
                 let paths = bars
                     .iter()
                     .map(|&(top, height)| bar(self.at, width, top, height));
-                add(dim, SvgPrimitive::Filled(paths.collect()));
+                add(SvgPrimitive::Filled(paths.collect()));
             }
             Some(GlyphOutline::Filled(path)) => {
-                add(dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")));
+                add(SvgPrimitive::Filled(format!("M{x} {y}{path}")));
             }
             Some(GlyphOutline::Stroked(path)) => {
-                add(dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")));
+                add(SvgPrimitive::Stroked(format!("M{x} {y}{path}")));
             }
-            Some(GlyphOutline::Dots(bits)) => add(dim, SvgPrimitive::Filled(dots(self.at, bits))),
+            Some(GlyphOutline::Dots(bits)) => add(SvgPrimitive::Filled(dots(self.at, bits))),
             None if self.text.trim().is_empty() => {}
-            None => add(modifier, SvgPrimitive::Text(self.text_element())),
+            None => add(SvgPrimitive::Text(self.text_element())),
         }
     }
 
@@ -437,6 +439,9 @@ impl<'a> CellRun<'a> {
 pub(super) struct DefaultColours {
     pub(super) foreground: &'static str,
     pub(super) background: &'static str,
+    /// Dim text has a colour and no opacity, because Impress applies the opacity of a group twice,
+    /// and cuts off the tops of translucent letters.
+    dim: &'static str,
 }
 
 impl DefaultColours {
@@ -444,6 +449,8 @@ impl DefaultColours {
     fn foreground_of(&self, cell: &Cell) -> Option<String> {
         if cell.modifier.contains(Modifier::REVERSED) {
             svg_colour(cell.bg).or_else(|| Some(self.background.to_owned()))
+        } else if visible_modifier(cell.modifier).contains(Modifier::DIM) {
+            svg_colour(cell.fg).or_else(|| Some(self.dim.to_owned()))
         } else {
             svg_colour(cell.fg)
         }
@@ -463,15 +470,18 @@ impl DefaultColours {
             ThemeKind::Dark | ThemeKind::HighContrast => Self {
                 foreground: "#e0e4ec",
                 background: "#111319",
+                dim: "#91959c",
             },
             ThemeKind::Light => Self {
                 foreground: "#1c2028",
                 background: "#fbfaf7",
+                dim: "#717377",
             },
             // A picture without colours is meant for paper.
             ThemeKind::Mono => Self {
                 foreground: "#000000",
                 background: "#ffffff",
+                dim: "#616161",
             },
         }
     }
