@@ -36,8 +36,13 @@ enum Marks<'a> {
     Asked,
     /// One order of all operations.
     Order(&'a Order),
-    /// Operations of which each must be before the next, and the last before the first.
-    Cycle(ConsistencyCheck, Vec<usize>),
+    Cycle {
+        model: ConsistencyCheck,
+        /// Each of these operations must be before the next, and the last before the first.
+        cycle: Vec<usize>,
+        /// The other operations of the witness, which force that order.
+        premises: Vec<usize>,
+    },
     /// Operations that break a model, but without a short cycle.
     Witness(ConsistencyCheck, &'a [usize]),
 }
@@ -79,7 +84,14 @@ impl<'a> Figure<'a> {
             }
             ModelVerdict::Violated(violation) => match &violation.evidence {
                 Evidence::Cycle { steps, .. } => {
-                    Marks::Cycle(model, steps.iter().map(|step| step.before).collect())
+                    let cycle: Vec<_> = steps.iter().map(|step| step.before).collect();
+                    let mut premises = violation.operations.clone();
+                    premises.retain(|operation| !cycle.contains(operation));
+                    Marks::Cycle {
+                        model,
+                        cycle,
+                        premises,
+                    }
                 }
                 Evidence::Unwritten { .. } | Evidence::NoOrder => {
                     Marks::Witness(model, &violation.operations)
@@ -210,7 +222,13 @@ impl<'a> Figure<'a> {
             Marks::Order(_) => {
                 Some("The numbers give one order that explains every read.".to_owned())
             }
-            Marks::Cycle(model, _) => Some(format!(
+            Marks::Cycle {
+                model, premises, ..
+            } if !premises.is_empty() => Some(format!(
+                "If the history were {}, each would precede the next. × shows why.",
+                model_in_prose(*model)
+            )),
+            Marks::Cycle { model, .. } => Some(format!(
                 "If the history were {}, each of these would come before the next.",
                 model_in_prose(*model)
             )),
@@ -227,8 +245,8 @@ impl<'a> Figure<'a> {
         let mut lines = timed.unwrap_or_else(|| picture.without_times(width));
         lines.pop_if(|line| line.width() == 0);
         lines.push(Line::default());
-        if let Marks::Cycle(_, operations) = &self.marks {
-            lines.extend(picture.cycle(operations, width));
+        if let Marks::Cycle { cycle, .. } = &self.marks {
+            lines.extend(picture.cycle(cycle, width));
         }
         (lines, legend)
     }
@@ -236,18 +254,18 @@ impl<'a> Figure<'a> {
     /// Returns the text of each operation, after its number or its mark.
     fn marked_texts(&self) -> Vec<String> {
         let mut texts = self.exercise.spellings.clone();
-        let numbered = match &self.marks {
-            Marks::None => &[][..],
-            Marks::Asked => &self.exercise.asked,
-            Marks::Order(order) => &order.operations,
-            Marks::Cycle(_, operations) => operations,
-            Marks::Witness(_, operations) => {
-                for operation in *operations {
-                    texts[*operation].insert_str(0, "× ");
-                }
-                &[]
-            }
+        let (numbered, crossed): (&[usize], &[usize]) = match &self.marks {
+            Marks::None => (&[], &[]),
+            Marks::Asked => (&self.exercise.asked, &[]),
+            Marks::Order(order) => (&order.operations, &[]),
+            Marks::Cycle {
+                cycle, premises, ..
+            } => (cycle, premises),
+            Marks::Witness(_, operations) => (&[], operations),
         };
+        for operation in crossed {
+            texts[*operation].insert_str(0, "× ");
+        }
         for (number, operation) in (1..).zip(numbered) {
             texts[*operation].insert_str(0, &format!("{number}. "));
         }
