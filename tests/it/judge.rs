@@ -2,6 +2,7 @@
 
 mod etcd;
 mod exercises;
+mod figures;
 mod models;
 
 use std::{fmt::Write as _, fs};

@@ -149,14 +149,9 @@ impl Emphasis {
 }
 
 impl<'a> DiagramPicture<'a> {
-    /// Returns the picture of a diagram that belongs to no run. The `margin` is the heading of the text
-    /// at the right, and that text by row. With a `chosen` row, only its causes are bright.
-    pub fn without_times(
-        diagram: Arc<Diagram>,
-        styles: Styles<'a>,
-        margin: (Line<'static>, BTreeMap<usize, Line<'static>>),
-        chosen: Option<usize>,
-    ) -> Self {
+    /// Returns the picture of a diagram that belongs to no run. With a `chosen` row, only its causes
+    /// are bright.
+    pub fn without_times(diagram: Arc<Diagram>, styles: Styles<'a>, chosen: Option<usize>) -> Self {
         Self {
             emphasis: chosen.map_or(Emphasis::Past(diagram.rows.len()), |row| {
                 Emphasis::Causes(diagram.causal_past(row))
@@ -169,7 +164,7 @@ impl<'a> DiagramPicture<'a> {
             first_row: None,
             marked: Vec::new(),
             hidden: None,
-            margin,
+            margin: (Line::default(), BTreeMap::new()),
             footer: Vec::new(),
             has_times: false,
             brief: None,

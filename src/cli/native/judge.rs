@@ -4,8 +4,10 @@
 mod clocks;
 mod exercise;
 mod input;
+mod options;
 mod printing;
 mod report;
+mod slide;
 
 use input::Input;
 use laggard_history::{
@@ -28,15 +30,13 @@ use crate::cli::{
 
 /// The default of `--steps` for a recorded history.
 const RECORDED_STEPS: u64 = 100_000_000;
+/// The default of `--memory`.
+const RECORDED_MIB: u32 = 1_024;
 const BYTES_PER_MIB: usize = 1024 * 1024;
 
 /// The reason why a history is not judged.
 #[derive(Debug, thiserror::Error)]
 enum JudgeError {
-    #[error(
-        "only a history in a textbook's notation can be drawn\nhelp: use --format text or json"
-    )]
-    NoPicture,
     #[error("{}\n  --> {name}:{}:{}\nhelp: {}", .error.message, .error.line, .error.column, .error.help)]
     Malformed {
         name: String,
@@ -57,14 +57,13 @@ enum JudgeError {
 }
 
 pub(super) fn judge(args: &JudgeArgs, output: JudgeFormat) -> CliResult {
-    let (name, bytes, model) = match input::read(args)? {
-        Input::Exercise(exercise) => return Ok(exercise::judge(exercise, args, output)),
-        Input::Clocks(exercise) => return Ok(clocks::judge(&exercise, output)),
+    let input = input::read(args)?;
+    options::check(args, &input, output)?;
+    let (name, bytes, model) = match input {
+        Input::Exercise(exercise) => return exercise::judge(exercise, args, output),
+        Input::Clocks(exercise) => return clocks::judge(&exercise, args, output),
         Input::Recorded { name, bytes, model } => (name, bytes, model),
     };
-    if output == JudgeFormat::Svg {
-        return Err(JudgeError::NoPicture.into());
-    }
     let initial = args
         .initial
         .as_deref()
@@ -86,7 +85,7 @@ pub(super) fn judge(args: &JudgeArgs, output: JudgeFormat) -> CliResult {
 
     let budget = Budget {
         steps: args.steps.unwrap_or(RECORDED_STEPS),
-        memory: (args.memory as usize).saturating_mul(BYTES_PER_MIB),
+        memory: (args.memory.unwrap_or(RECORDED_MIB) as usize).saturating_mul(BYTES_PER_MIB),
     };
     let threads = thread_count(None);
     let consistency = args.consistency.unwrap_or(ConsistencyCheck::Linearizable);

@@ -3,7 +3,7 @@
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use laggard_history::{ObjectModel, formats::HistoryFormat, linear::ConsistencyCheck};
 
-use crate::cli::args::OutputArgs;
+use crate::cli::args::{FigureArgs, OutputArgs};
 
 pub(crate) const JUDGE_HELP: &str = "\
 Exercises:
@@ -36,6 +36,9 @@ Lamport times, vector clocks and the concurrent events.
   bare vectors    u = (4,3,2) / v = (4,1,5), or u = {A:2, B:1} / v = {A:2, C:1}
 
 A diagram may have 8 processes and 200 events. An inconsistent cut exits with 1.
+
+Pictures:
+-o figure.svg draws an exercise. --size, --theme and --bare apply only to SVG.
 
 Recorded histories:
 These need --model. By default, linearizability is checked for each key. Every
@@ -89,9 +92,17 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_name = "N")]
     pub(crate) steps: Option<u64>,
 
-    /// The memory limit for the search of each key; each core searches one key at a time
-    #[arg(long, value_name = "MIB", default_value_t = 1_024)]
-    pub(crate) memory: u32,
+    /// The memory limit for the search of each key of a recorded history; each core searches one key
+    /// at a time [default: 1024]
+    #[arg(long, value_name = "MIB")]
+    pub(crate) memory: Option<u32>,
+
+    /// Show only the question of an exercise, without clocks, marks and verdicts
+    #[arg(long)]
+    pub(crate) no_answers: bool,
+
+    #[command(flatten)]
+    pub(crate) figure: FigureArgs,
 
     #[command(flatten)]
     pub(crate) output: OutputArgs<JudgeFormat>,

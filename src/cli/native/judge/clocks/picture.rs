@@ -1,33 +1,39 @@
-//! Draws a typed diagram with the renderer of the screen. The clocks stand in columns at the right.
+//! The picture of a typed diagram. The clocks stand in columns at the right of its drawing.
 
-use std::{collections::BTreeMap, sync::Arc};
-
-use laggard_live::diagram::{Actor, Arrow, Diagram, Fate, Label, Lifeline, Row, Sign};
 use laggard_practice::exercise::clocks::{EventDiagram, Message};
-use laggard_sim::{RunPosition, data::CausalOrder};
+use laggard_sim::data::CausalOrder;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::diagram::DiagramPicture;
 use ratatui::{
     buffer::Buffer,
-    layout::Rect,
     text::{Line, Span},
 };
 use unicode_width::UnicodeWidthStr as _;
 
-use super::words;
+use super::{
+    drawing::{Drawing, EventLabel},
+    rows::{RowContent, Rows},
+    words,
+};
 
 /// The columns for each lifeline, in the order in which they are tried. More columns have room for
 /// more messages in flight.
 const LIFELINE_WIDTHS: [usize; 7] = [5, 7, 9, 11, 15, 21, 33];
-/// A picture that has every message gets no more columns than these for each lifeline.
-const AMPLE_WIDTH: usize = 11;
-/// The renderer draws nothing in fewer columns, even for one lifeline.
-const MIN_WIDTH: usize = 13;
 const COLUMN_GAP: usize = 2;
 const HEADINGS: [&str; 4] = ["event", "Lamport", "vector", "concurrent with"];
+
+/// How much of the solution a picture shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// Only what the exercise states.
+    Question,
+    /// Also the clocks, the past of the chosen event, and the messages that cross a cut backwards.
+    Clocks,
+    /// Also the concurrent events.
+    Concurrency,
+}
 
 pub(super) struct Picture {
     pub(super) lines: Vec<Line<'static>>,
@@ -36,210 +42,178 @@ pub(super) struct Picture {
 
 /// What had no room in the picture, and so must be said below it.
 pub(super) struct Omissions {
-    /// True if the column of concurrent events is missing.
+    /// True if the column of concurrent events is wanted, but missing.
     pub(super) concurrency: bool,
     pub(super) messages: Vec<Message>,
 }
 
-/// A typed diagram in the renderer's terms.
 struct Layout<'a> {
-    typed: &'a EventDiagram,
-    diagram: Arc<Diagram>,
-    /// The event of each row. One that passes a message on has a second row.
-    events: Vec<usize>,
-    /// The message of each arrow.
-    messages: Vec<Message>,
+    rows: Rows<'a>,
+    detail: Detail,
+    styles: Styles<'a>,
+    /// The event whose past is bright.
+    chosen: Option<usize>,
 }
 
-/// Returns a picture that has every message, or else the widest that fits `width`.
-pub(super) fn draw(typed: &EventDiagram, styles: Styles<'_>, width: usize) -> Picture {
-    let layout = Layout::new(typed);
-    let table_width = |columns| layout.table(columns)[0].width() + COLUMN_GAP;
-    let longest_name = typed.processes.iter().map(|name| name.width() + 2).max();
-    let fewer_columns = HEADINGS.len() - 1;
-    let mut lifelines = 0;
-    let mut is_complete = false;
-    for each in LIFELINE_WIDTHS {
-        let wanted = MIN_WIDTH.max(typed.processes.len() * each.max(longest_name.unwrap_or(0)));
-        // A missing message is worse than a missing column, and that is worse than narrow lanes.
-        let columns = fewer_columns + usize::from(is_complete);
-        if (lifelines > 0 && wanted + table_width(columns) > width)
-            || (is_complete && each > AMPLE_WIDTH)
-        {
+/// Returns the narrowest picture that has every message, or else the widest that fits `width`.
+pub(super) fn draw(
+    typed: &EventDiagram,
+    detail: Detail,
+    styles: Styles<'_>,
+    width: usize,
+) -> Picture {
+    let mut order = typed.total_order().into_iter();
+    let layout = Layout {
+        rows: Rows::new(typed),
+        detail,
+        styles,
+        chosen: order.find(|event| detail != Detail::Question && typed.events[*event].is_chosen),
+    };
+    let fits = |lines: &[Line<'_>]| lines.iter().all(|line| line.width() <= width);
+    // A missing message is worse than a missing column.
+    let fewer_columns = match detail {
+        Detail::Question => 0,
+        Detail::Clocks | Detail::Concurrency => HEADINGS.len() - 1,
+    };
+    let mut best: Option<Drawing> = None;
+    for drawing in LIFELINE_WIDTHS.iter().filter_map(|it| layout.draw(*it)) {
+        if best.is_some() && !fits(&layout.lines(&drawing, fewer_columns)) {
             break;
         }
-        lifelines = wanted;
-        is_complete = layout
-            .draw(styles, lifelines, fewer_columns)
-            .omissions
-            .messages
-            .is_empty();
+        let is_complete = layout.rows.messages.iter().all(|it| drawing.has(*it));
+        best = Some(drawing);
+        if is_complete {
+            break;
+        }
     }
-    let has_room = lifelines + table_width(HEADINGS.len()) <= width;
-    layout.draw(styles, lifelines, fewer_columns + usize::from(has_room))
+    let drawing = best.expect("the renderer has room in the widest lanes");
+    let all_columns = layout.lines(&drawing, HEADINGS.len());
+    let wants_all = detail == Detail::Concurrency;
+    let has_all = wants_all && fits(&all_columns);
+    let received = typed.messages.iter().filter(|it| it.to.is_some());
+    Picture {
+        lines: if has_all {
+            all_columns
+        } else {
+            layout.lines(&drawing, fewer_columns)
+        },
+        omissions: Omissions {
+            concurrency: wants_all && !has_all,
+            messages: received.copied().filter(|it| !drawing.has(*it)).collect(),
+        },
+    }
 }
 
-impl<'a> Layout<'a> {
-    fn new(typed: &'a EventDiagram) -> Self {
-        let process = |event: usize| typed.events[event].process;
-        let actor = |event: usize| Actor::Process(process(event));
-        // The renderer has no arrow from a lifeline to itself.
-        let ends = |message: &Message| {
-            Some((
-                message.from,
-                message
-                    .to
-                    .filter(|to| process(*to) != process(message.from))?,
-            ))
-        };
-        let links: Vec<_> = typed.messages.iter().filter_map(ends).collect();
-        let mut events = Vec::new();
-        for event in typed.total_order() {
-            // In one row, the line that leaves would run through the head of the one that arrives.
-            let side = |other: usize| process(other) < process(event);
-            let senders = links.iter().filter(|(_, to)| *to == event);
-            let is_crowded = senders.into_iter().any(|(sender, _)| {
-                links
-                    .iter()
-                    .any(|(from, to)| *from == event && side(*to) == side(*sender))
+impl Layout<'_> {
+    /// Draws the diagram with `each` columns for the messages beside each lifeline.
+    fn draw(&self, each: usize) -> Option<Drawing> {
+        let Rows {
+            typed, contents, ..
+        } = &self.rows;
+        let chosen = self.chosen.map(RowContent::Event);
+        let chosen_row = contents.iter().position(|it| Some(*it) == chosen);
+        let mut drawing = Drawing::new(&self.rows, self.styles, each, chosen_row)?;
+        let mut labels = Vec::new();
+        for (row, content) in contents.iter().enumerate() {
+            let RowContent::Event(event) = *content else {
+                continue;
+            };
+            // Without the table, only the label can say what an event does.
+            let text = match self.detail {
+                Detail::Question => self.full_name(event),
+                Detail::Clocks | Detail::Concurrency => typed.events[event].name.clone(),
+            };
+            labels.push(EventLabel {
+                row,
+                process: typed.events[event].process,
+                text: self.styles.span(text, self.role(event)),
             });
-            events.extend(std::iter::repeat_n(event, 1 + usize::from(is_crowded)));
         }
-        let row = |(id, event): (u64, &usize)| Row {
-            id,
-            position: RunPosition::default(),
-            state: Arc::default(),
-            signs: vec![(actor(*event), Sign::Event)],
-            banner: None,
-            request: None,
-            outcome_of: None,
+        let backward = match self.detail {
+            Detail::Question => Vec::new(),
+            Detail::Clocks | Detail::Concurrency => words::backward_messages(typed),
         };
-        let arrow = |&(from, to): &(usize, usize)| {
-            let leaves = events.iter().rposition(|it| *it == from)?;
-            Some(Arrow {
-                from: actor(from),
-                to: actor(to),
-                label: Label::default(),
-                fate: Fate::Arrived,
-                leaves,
-                enters: events.iter().position(|it| *it == to)?,
-                rows_until_sent: leaves + 1,
-            })
+        drawing.annotate(&self.rows, &labels, &backward, self.styles);
+        Some(drawing)
+    }
+
+    /// Returns the rows of `drawing`, with the names of the cuts and so many `columns` of the table.
+    fn lines(&self, drawing: &Drawing, columns: usize) -> Vec<Line<'static>> {
+        let table = self.table(columns);
+        let mut margin = vec![self.styles.span(table[0].clone(), ColourRole::Title)];
+        for (row, (content, text)) in self.rows.contents.iter().zip(&table[1..]).enumerate() {
+            margin.push(match *content {
+                RowContent::Event(event) => self.styles.span(text.clone(), self.role(event)),
+                RowContent::Cut(cut) if self.rows.frontiers[cut].last() == Some(&row) => {
+                    let name = words::cut_name(self.rows.typed, &self.rows.typed.cuts[cut]);
+                    self.styles.span(name, ColourRole::Accent)
+                }
+                RowContent::Cut(_) => Span::default(),
+            });
+        }
+        let left = usize::from(drawing.buffer.area.width) + 1;
+        let line = |(y, text): (u16, Span<'static>)| {
+            let mut line = buffer_line(&drawing.buffer, y);
+            if text.width() > 0 {
+                line += Span::raw(" ".repeat(left.saturating_sub(line.width())));
+                line += text;
+            }
+            line
         };
-        let lifeline = |(index, name): (usize, &String)| Lifeline {
-            actor: Actor::Process(index),
-            name: name.clone(),
-        };
-        let diagram = Diagram {
-            lifelines: typed.processes.iter().enumerate().map(lifeline).collect(),
-            rows: (0..).zip(&events).map(row).collect(),
-            arrows: links.iter().filter_map(arrow).collect(),
-            ..Diagram::default()
-        };
-        let messages = links
-            .iter()
-            .map(|&(from, to)| Message { from, to: Some(to) });
-        Self {
-            typed,
-            diagram: Arc::new(diagram),
-            messages: messages.collect(),
-            events,
+        (0..).zip(margin).map(line).collect()
+    }
+
+    fn role(&self, event: usize) -> ColourRole {
+        match self.chosen.map(|it| self.rows.typed.relation(event, it)) {
+            Some(CausalOrder::Same) => ColourRole::Accent,
+            Some(CausalOrder::After | CausalOrder::Concurrent) => ColourRole::Dim,
+            Some(CausalOrder::Before) | None => ColourRole::Text,
         }
     }
 
-    /// Returns the heading and a line for each row, all equally wide.
+    /// Returns a text such as `b?` or `P.2 send(m)`.
+    fn full_name(&self, event: usize) -> String {
+        let event = &self.rows.typed.events[event];
+        let mark = if event.is_chosen { "?" } else { "" };
+        let action = event.action.as_ref().map(|it| format!(" {it}"));
+        format!("{}{mark}{}", event.name, action.unwrap_or_default())
+    }
+
+    /// Returns the heading and a line for each row.
     fn table(&self, columns: usize) -> Vec<String> {
+        let Rows {
+            typed, contents, ..
+        } = &self.rows;
         let mut rows = vec![HEADINGS.map(str::to_owned)];
-        for (row, index) in self.events.iter().enumerate() {
-            let event = &self.typed.events[*index];
-            let mark = if event.is_chosen { "?" } else { "" };
-            let action = event.action.as_ref().map(|it| format!(" {it}"));
-            let concurrent = self.typed.related(CausalOrder::Concurrent, *index);
-            rows.push(if self.events[..row].contains(index) {
-                [
-                    format!("still {}", event.name),
-                    String::new(),
-                    String::new(),
-                    String::new(),
-                ]
-            } else {
-                [
-                    format!("{}{mark}{}", event.name, action.unwrap_or_default()),
-                    event.lamport.to_string(),
-                    words::vector(&event.vector),
-                    words::names(self.typed, &concurrent),
-                ]
-            });
+        for (row, content) in contents.iter().enumerate() {
+            let mut cells: [String; 4] = Default::default();
+            match *content {
+                RowContent::Cut(_) => {}
+                RowContent::Event(index) if contents[..row].contains(content) => {
+                    cells[0] = format!("still {}", typed.events[index].name);
+                }
+                RowContent::Event(index) => {
+                    let event = &typed.events[index];
+                    cells = [
+                        self.full_name(index),
+                        event.lamport.to_string(),
+                        words::vector(&event.vector),
+                        words::names(typed, &typed.related(CausalOrder::Concurrent, index)),
+                    ];
+                }
+            }
+            rows.push(cells);
         }
-        let widths: Vec<usize> = (0..columns)
-            .map(|column| {
-                rows.iter()
-                    .map(|row| row[column].width())
-                    .max()
-                    .unwrap_or(0)
-            })
-            .collect();
+        let widest = |column: usize| rows.iter().map(|row| row[column].width()).max();
+        let widths: Vec<usize> = (0..columns).filter_map(widest).collect();
         let line = |row: &[String; 4]| {
             let cells = row.iter().zip(&widths);
             let padded: Vec<_> = cells
                 .map(|(cell, width)| cell.clone() + &" ".repeat(width - cell.width()))
                 .collect();
-            padded.join(&" ".repeat(COLUMN_GAP))
+            padded.join(&" ".repeat(COLUMN_GAP)).trim_end().to_owned()
         };
         rows.iter().map(line).collect()
-    }
-
-    fn draw(&self, styles: Styles<'_>, lifelines: usize, columns: usize) -> Picture {
-        let table = self.table(columns);
-        let chosen = self
-            .events
-            .iter()
-            .position(|it| self.typed.events[*it].is_chosen);
-        let role = |row: usize| match chosen
-            .map(|it| self.typed.relation(self.events[row], self.events[it]))
-        {
-            Some(CausalOrder::Same) => ColourRole::Accent,
-            Some(CausalOrder::After | CausalOrder::Concurrent) => ColourRole::Dim,
-            Some(CausalOrder::Before) | None => ColourRole::Text,
-        };
-        let line = |text: &String, role| Line::from(styles.span(text.clone(), role));
-        let rows = table[1..].iter().enumerate();
-        let margin: BTreeMap<_, _> = rows
-            .map(|(row, text)| (row, line(text, role(row))))
-            .collect();
-        let heading = line(&table[0], ColourRole::Title);
-        let picture = DiagramPicture::without_times(
-            Arc::clone(&self.diagram),
-            styles,
-            (heading, margin),
-            chosen,
-        );
-
-        let width = lifelines + COLUMN_GAP + table[0].width();
-        let mut buffer = Buffer::empty(Rect::new(0, 0, cells(width), cells(table.len())));
-        let drawn = picture
-            .draw(buffer.area, &mut buffer)
-            .map(|layout| layout.arrows);
-        let shown = drawn
-            .unwrap_or_default()
-            .into_iter()
-            .filter(|it| it.tip.is_some());
-        let shown: Vec<Message> = shown.map(|arrow| self.messages[arrow.index]).collect();
-        let received = self
-            .typed
-            .messages
-            .iter()
-            .copied()
-            .filter(|it| it.to.is_some());
-        Picture {
-            lines: (0..buffer.area.height)
-                .map(|y| buffer_line(&buffer, y))
-                .collect(),
-            omissions: Omissions {
-                concurrency: columns < HEADINGS.len(),
-                messages: received.filter(|it| !shown.contains(it)).collect(),
-            },
-        }
     }
 }
 

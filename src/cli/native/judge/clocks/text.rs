@@ -8,26 +8,28 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     picture::Omissions,
-    words::{names, vector},
+    words::{backward_messages, cut_name, names, vector},
 };
 
 const MAX_WIDTH: usize = 80;
-const MIN_TEXT_WIDTH: usize = 20;
+const MIN_TEXT_WIDTH: usize = 12;
 /// A longer heading does not move the texts of the other rows.
 const MAX_HEADING_WIDTH: usize = 30;
 
-pub(super) fn summary(diagram: &EventDiagram) -> String {
+pub(super) fn summary(diagram: &EventDiagram, has_answers: bool) -> String {
     let count = |count: usize, noun| pluralize(count as u64, noun);
-    format!(
-        "{}, {}, {}.",
+    let mut counts = vec![
         count(diagram.events.len(), "event"),
         count(diagram.messages.len(), "message"),
-        count(diagram.concurrent_pairs(), "concurrent pair")
-    )
+    ];
+    if has_answers {
+        counts.push(count(diagram.concurrent_pairs(), "concurrent pair"));
+    }
+    counts.join(", ") + "."
 }
 
 /// Lists the events that have this `relation` to `event`.
-fn related(diagram: &EventDiagram, relation: CausalOrder, event: usize) -> String {
+pub(super) fn related(diagram: &EventDiagram, relation: CausalOrder, event: usize) -> String {
     let events = diagram.related(relation, event);
     if events.is_empty() {
         return "no event".to_owned();
@@ -35,11 +37,16 @@ fn related(diagram: &EventDiagram, relation: CausalOrder, event: usize) -> Strin
     names(diagram, &events)
 }
 
+/// Returns the paragraph of the answers, and that of the concurrent events which had no column.
 pub(super) fn of_diagram(
     diagram: &EventDiagram,
     omissions: &Omissions,
+    has_answers: bool,
     width: usize,
-) -> Vec<Vec<String>> {
+) -> [Vec<String>; 2] {
+    if !has_answers {
+        return [of_undrawn(diagram, omissions, width), Vec::new()];
+    }
     let row = |words: &str, relation, event: usize| {
         let name = &diagram.events[event].name;
         (format!("{words} {name}"), related(diagram, relation, event))
@@ -51,13 +58,7 @@ pub(super) fn of_diagram(
         concurrency.extend(order.iter().map(|event| concurrent_row(*event)));
     }
 
-    let mut answers = Vec::new();
-    if !omissions.messages.is_empty() {
-        answers.push((
-            "not drawn".to_owned(),
-            messages(diagram, &omissions.messages),
-        ));
-    }
+    let mut answers = Vec::from_iter(undrawn_row(diagram, omissions));
     let unreceived = diagram.messages.iter().filter(|it| it.to.is_none());
     let sendings: Vec<usize> = unreceived.map(|it| it.from).collect();
     if !sendings.is_empty() {
@@ -72,51 +73,70 @@ pub(super) fn of_diagram(
         answers.push(concurrent_row(event));
     }
     for cut in &diagram.cuts {
-        answers.push((
-            format!("cut {}", names(diagram, &cut.frontier)),
-            verdict(diagram, cut),
-        ));
+        answers.push((cut_name(diagram, cut), verdict(diagram, cut)));
     }
-    vec![
-        table(&answers, width),
-        table(&concurrency, width),
-        paragraph(&conventions(diagram), width),
-    ]
+    let backward = backward_messages(diagram);
+    if backward.iter().any(|it| !omissions.messages.contains(it)) {
+        let meaning = "a message that crosses a cut backwards";
+        answers.push(("━━►".to_owned(), meaning.to_owned()));
+    }
+    [table(&answers, width), table(&concurrency, width)]
 }
 
-pub(super) fn of_vectors(vectors: &Vectors, width: usize) -> Vec<Vec<String>> {
-    let sentences = vectors
-        .relations()
-        .into_iter()
-        .map(|(one, relation, other)| match relation {
-            CausalOrder::Before => format!("{one} is before {other}."),
-            CausalOrder::After => format!("{other} is before {one}."),
-            CausalOrder::Same => format!("{one} and {other} are equal."),
-            CausalOrder::Concurrent => format!("{one} and {other} are concurrent."),
-        });
+/// Lists the messages that have no arrow.
+pub(super) fn of_undrawn(
+    diagram: &EventDiagram,
+    omissions: &Omissions,
+    width: usize,
+) -> Vec<String> {
+    table(undrawn_row(diagram, omissions).as_slice(), width)
+}
+
+fn undrawn_row(diagram: &EventDiagram, omissions: &Omissions) -> Option<(String, String)> {
+    let undrawn = &omissions.messages;
+    (!undrawn.is_empty()).then(|| ("not drawn".to_owned(), messages(diagram, undrawn)))
+}
+
+/// Returns the relations of the vectors, their table, and the rules.
+pub(super) fn of_vectors(vectors: &Vectors, has_answers: bool, width: usize) -> [Vec<String>; 3] {
     let mut rows: Vec<_> = vectors
         .vectors
         .iter()
         .map(|(name, counts)| (name.clone(), vector(counts)))
         .collect();
-    rows.push(("maximum".to_owned(), vector(&vectors.maximum())));
-    let mut rules = Vec::new();
-    if !vectors.processes.is_empty() {
-        rules.push(format!(
-            "Vectors list {}, and a missing count is 0.",
-            vectors.processes.join(" ")
-        ));
+    let mut sentences = Vec::new();
+    let mut rules = Vec::from_iter(entries(vectors));
+    if has_answers {
+        sentences.extend(relations(vectors).flat_map(|it| paragraph(&it, width)));
+        rows.push(("maximum".to_owned(), vector(&vectors.maximum())));
+        rules.push(
+            "One vector is before another if no count is higher and at least one is lower. The \
+             maximum takes the highest of each count, and adds nothing for a receipt or a write."
+                .to_owned(),
+        );
     }
-    rules.push(
-        "One vector is before another if no count is higher and at least one is lower. The maximum \
-         takes the highest of each count, and adds nothing for a receipt or a write."
-            .to_owned(),
-    );
-    vec![
-        sentences.collect(),
+    [
+        sentences,
         table(&rows, width),
         paragraph(&rules.join(" "), width),
     ]
+}
+
+/// Returns a sentence for each pair of vectors.
+pub(super) fn relations(vectors: &Vectors) -> impl Iterator<Item = String> {
+    let pairs = vectors.relations().into_iter();
+    pairs.map(|(one, relation, other)| match relation {
+        CausalOrder::Before => format!("{one} is before {other}."),
+        CausalOrder::After => format!("{other} is before {one}."),
+        CausalOrder::Same => format!("{one} and {other} are equal."),
+        CausalOrder::Concurrent => format!("{one} and {other} are concurrent."),
+    })
+}
+
+/// Says what the entries of the vectors count, if the exercise names them.
+pub(super) fn entries(vectors: &Vectors) -> Option<String> {
+    let processes = vectors.processes.join(" ");
+    (!processes.is_empty()).then(|| format!("Vectors list {processes}, and a missing count is 0."))
 }
 
 fn messages(diagram: &EventDiagram, messages: &[Message]) -> String {
@@ -132,7 +152,7 @@ fn messages(diagram: &EventDiagram, messages: &[Message]) -> String {
     join(messages.iter().map(text), ", ")
 }
 
-fn verdict(diagram: &EventDiagram, cut: &Cut) -> String {
+pub(super) fn verdict(diagram: &EventDiagram, cut: &Cut) -> String {
     let name = |event: usize| &diagram.events[event].name;
     let reasons = diagram
         .orphans(cut)
@@ -155,8 +175,8 @@ fn verdict(diagram: &EventDiagram, cut: &Cut) -> String {
     }
 }
 
-/// States the rules on which books differ.
-fn conventions(diagram: &EventDiagram) -> String {
+/// Says what the entries of the vectors count, and where the clocks start.
+pub(super) fn starting_values(diagram: &EventDiagram) -> String {
     let start = if diagram.initial.iter().all(|value| *value == 0) {
         "Clocks start at 0".to_owned()
     } else {
@@ -167,19 +187,23 @@ fn conventions(diagram: &EventDiagram) -> String {
         );
         format!("Lamport clocks start at {values}. Vectors start at 0")
     };
-    let cuts = if diagram.cuts.is_empty() {
-        ""
-    } else {
-        " A cut includes the events that it names, and nothing of a process that it leaves out."
-    };
-    format!(
-        "Vectors list {}. {start}, and every send, receipt or local event adds 1. Rows are in \
-         Lamport's total order, and a tie goes to the process listed first.{cuts}",
-        diagram.processes.join(" ")
-    )
+    format!("Vectors list {}. {start}.", diagram.processes.join(" "))
 }
 
-fn paragraph(text: &str, width: usize) -> Vec<String> {
+/// States the rules on which books differ.
+pub(super) fn conventions(diagram: &EventDiagram, has_answers: bool) -> String {
+    let mut text =
+        starting_values(diagram) + " Every send, receipt or local event adds 1 to the clock.";
+    if has_answers {
+        text += " Rows are in Lamport's total order, and a tie goes to the process listed first.";
+    }
+    if !diagram.cuts.is_empty() {
+        text += " A cut includes the events above its dashed line.";
+    }
+    text
+}
+
+pub(super) fn paragraph(text: &str, width: usize) -> Vec<String> {
     wrap(text, cells(width.min(MAX_WIDTH)))
 }
 

@@ -14,6 +14,8 @@ use laggard_term::{
 use laggard_widgets::lanes::history::HistoryPicture;
 use ratatui::text::Line;
 
+use crate::cli::native::judge::slide::{Room, Slide};
+
 /// Sentences wrap at this width, even if the picture is wider.
 pub(super) const PROSE_WIDTH: usize = 80;
 
@@ -25,8 +27,9 @@ pub(super) struct Figure<'a> {
     marks: Marks<'a>,
     /// For each operation, the write that it reads.
     reads_from: Vec<Option<usize>>,
-    /// The sentences that a slide has in place of the rest of the report.
-    reasons: Vec<String>,
+    /// The sentences that explain the verdict. A slide has them in place of the rest of the report,
+    /// unless its numbers say the same.
+    pub(super) reasons: Vec<String>,
 }
 
 /// The operations that the picture points out.
@@ -49,14 +52,32 @@ enum Marks<'a> {
 
 /// Where a picture is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Medium {
+enum Medium {
     /// At the top of a report.
     Report,
     /// Alone, with room to spare.
     Slide,
 }
 
+/// The rows of the processes and the cycle.
+struct Drawing {
+    lines: Vec<Line<'static>>,
+    /// The sentences that explain the marks.
+    legend: Vec<String>,
+    /// True if the history has times for which there was no room.
+    lacks_times: bool,
+}
+
 impl<'a> Figure<'a> {
+    /// Returns a figure that asks for the verdict on the `asked` model, or on all models.
+    pub(super) fn without_answers(exercise: &'a Exercise, asked: Option<ConsistencyCheck>) -> Self {
+        let question = match asked {
+            Some(model) => format!("Is this history {}?", model_in_prose(model)),
+            None => "Which consistency models allow this history?".to_owned(),
+        };
+        Self::of_question(exercise, question)
+    }
+
     /// Returns a figure that does not give the answer away.
     pub(super) fn of_question(exercise: &'a Exercise, question: String) -> Self {
         Self {
@@ -104,17 +125,13 @@ impl<'a> Figure<'a> {
             ModelVerdict::Holds(orders) => Some(&orders[..]),
             ModelVerdict::Violated(_) | ModelVerdict::Unknown(_) => None,
         });
-        let mut reasons = Vec::new();
-        if !matches!(marks, Marks::Order(_)) {
-            let explanation = solution.explain(model);
-            reasons.push(explanation.summary);
-            reasons.extend(
-                explanation
-                    .details
-                    .iter()
-                    .map(|detail| format!("  {detail}")),
-            );
+        let explanation = solution.explain(model);
+        let mut reasons = vec![explanation.summary];
+        if matches!(marks, Marks::Order(_)) {
+            reasons[0].insert_str(0, "This order explains every read: ");
         }
+        let details = explanation.details.iter();
+        reasons.extend(details.map(|detail| format!("  {detail}")));
         Self {
             exercise: &solution.exercise,
             title: headline(solution, asked),
@@ -129,25 +146,54 @@ impl<'a> Figure<'a> {
 
     /// Returns the title, and the initial values on which it depends.
     pub(super) fn heading(&self) -> String {
-        let initial = self.exercise.initial_values();
-        let initial = initial.map(|(key, value)| format!("{key} = {value}"));
-        format!("{} At first, {}.", self.title, join(initial, ", "))
+        format!("{} {}", self.title, self.initial_values())
     }
 
-    pub(super) fn lines(
+    fn initial_values(&self) -> String {
+        let initial = self.exercise.initial_values();
+        let initial = initial.map(|(key, value)| format!("{key} = {value}"));
+        format!("At first, {}.", join(initial, ", "))
+    }
+
+    /// Returns the top of a report.
+    pub(super) fn report_lines(&self, styles: Styles<'_>, width: usize) -> Vec<Line<'static>> {
+        let drawing = self.drawing(Medium::Report, styles, width);
+        self.with_words(drawing, Medium::Report, styles, width.min(PROSE_WIDTH))
+    }
+
+    pub(super) fn slide(&self, styles: Styles<'_>, room: Room, is_bare: bool) -> Slide {
+        let mut drawing = self.drawing(Medium::Slide, styles, room.width);
+        let omitted = usize::from(drawing.lacks_times);
+        let lines = if is_bare {
+            drawing.lines.pop_if(|line| line.width() == 0);
+            drawing.lines
+        } else {
+            let prose_width = room.prose_width(&drawing.lines);
+            self.with_words(drawing, Medium::Slide, styles, prose_width)
+        };
+        Slide { lines, omitted }
+    }
+
+    /// Puts the heading above `drawing`, and the legend and a slide's reasons below it.
+    fn with_words(
         &self,
+        drawing: Drawing,
         medium: Medium,
         styles: Styles<'_>,
-        width: usize,
+        prose_width: usize,
     ) -> Vec<Line<'static>> {
-        let prose_width = cells(width.min(PROSE_WIDTH));
+        let prose_width = cells(prose_width);
         let to_lines = |lines: Vec<String>, role| {
             lines
                 .into_iter()
                 .map(move |line| Line::from(styles.span(line, role)))
         };
-        let mut lines: Vec<_> =
-            to_lines(wrap(&self.heading(), prose_width), ColourRole::Title).collect();
+        let mut heading = wrap(&self.heading(), prose_width);
+        if heading.len() > 1 {
+            heading = wrap(&self.title, prose_width);
+            heading.extend(wrap(&self.initial_values(), prose_width));
+        }
+        let mut lines: Vec<_> = to_lines(heading, ColourRole::Title).collect();
         for note in &self.exercise.notes {
             lines.extend(to_lines(
                 wrap(&note.to_string(), prose_width),
@@ -156,16 +202,13 @@ impl<'a> Figure<'a> {
         }
         lines.push(Line::default());
 
-        let (drawing, legend) = self.drawing(medium, styles, width);
-        lines.extend(drawing);
-        if !legend.is_empty() {
-            lines.extend(to_lines(
-                wrap(&legend.join(" "), prose_width),
-                ColourRole::Dim,
-            ));
+        lines.extend(drawing.lines);
+        for sentence in &drawing.legend {
+            lines.extend(to_lines(wrap(sentence, prose_width), ColourRole::Dim));
         }
         lines.pop_if(|line| line.width() == 0);
-        if medium == Medium::Slide && !self.reasons.is_empty() {
+        let is_order = matches!(self.marks, Marks::Order(_));
+        if medium == Medium::Slide && !is_order && !self.reasons.is_empty() {
             lines.push(Line::default());
             for reason in &self.reasons {
                 let text = reason.trim_start();
@@ -178,13 +221,7 @@ impl<'a> Figure<'a> {
         lines
     }
 
-    /// Returns the rows of the processes and the cycle, and the sentences that explain their marks.
-    fn drawing(
-        &self,
-        medium: Medium,
-        styles: Styles<'_>,
-        width: usize,
-    ) -> (Vec<Line<'static>>, Vec<String>) {
+    fn drawing(&self, medium: Medium, styles: Styles<'_>, width: usize) -> Drawing {
         let exercise = self.exercise;
         let order = match self.marks {
             Marks::Order(order) => Some(order),
@@ -237,7 +274,8 @@ impl<'a> Figure<'a> {
                 model_in_prose(*model)
             )),
         });
-        if timed.is_none() && exercise.history.operations[0].interval.is_some() {
+        let lacks_times = timed.is_none() && exercise.history.operations[0].interval.is_some();
+        if lacks_times {
             legend.push(format!(
                 "The times are not drawn, because they need more than {width} columns."
             ));
@@ -248,7 +286,11 @@ impl<'a> Figure<'a> {
         if let Marks::Cycle { cycle, .. } = &self.marks {
             lines.extend(picture.cycle(cycle, width));
         }
-        (lines, legend)
+        Drawing {
+            lines,
+            legend,
+            lacks_times,
+        }
     }
 
     /// Returns the text of each operation, after its number or its mark.

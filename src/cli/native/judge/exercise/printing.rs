@@ -8,9 +8,19 @@ use laggard_term::{
 };
 use ratatui::text::Line;
 
-use super::picture::{Figure, Medium, PROSE_WIDTH};
+use super::{
+    description,
+    picture::{Figure, PROSE_WIDTH},
+};
 use crate::cli::{
-    native::{figure_tables::output_width, judge::printing},
+    args::FigureArgs,
+    native::{
+        figure_tables::output_width,
+        judge::{
+            printing,
+            slide::{self, SizeError},
+        },
+    },
     output::prints_to_terminal,
 };
 
@@ -19,13 +29,14 @@ pub(super) fn as_text(figure: &Figure<'_>, rest: impl FnOnce(usize) -> String) -
     printing::as_text(&value_colours(figure.exercise), |styles| {
         let width = output_width();
         let prose_width = width.min(PROSE_WIDTH);
-        let mut lines = figure.lines(Medium::Report, styles, width);
+        let mut lines = figure.report_lines(styles, width);
         lines.push(Line::default());
         lines.extend(
             rest(prose_width)
                 .lines()
                 .map(|line| Line::from(line.to_owned())),
         );
+        lines.pop_if(|line| line.width() == 0);
 
         // The prompt takes the last row. The answers to a question are at the end already.
         let has_scrolled = prints_to_terminal()
@@ -39,11 +50,12 @@ pub(super) fn as_text(figure: &Figure<'_>, rest: impl FnOnce(usize) -> String) -
     })
 }
 
-pub(super) fn as_svg(figure: &Figure<'_>) -> String {
-    printing::as_svg(
+pub(super) fn as_svg(figure: &Figure<'_>, args: &FigureArgs) -> Result<String, SizeError> {
+    slide::as_svg(
+        args,
         &value_colours(figure.exercise),
-        &figure.heading(),
-        |styles| figure.lines(Medium::Slide, styles, printing::MAX_SVG_WIDTH),
+        &description::of_figure(figure),
+        |styles, room| figure.slide(styles, room, args.bare),
     )
 }
 
