@@ -63,6 +63,7 @@ script:
   - pause: 3s
 
   - partition: [[us], [eu]]
+    act: Writers pay for the bound
   - say: Now a partition separates the regions. Ann will keep writing in the us region for as long as the bound allows.
     claim: {replica: us1, key: price, holds: 11}
   - write: {by: ann, key: price, value: 12}

@@ -40,6 +40,7 @@ script:
   - say: The note is back. An edit beats a delete, no matter how many edits came before the delete.
     claim: {replica: laptop, key: note, holds: bread}
   - partition: [[phone], [laptop], [server]]
+    act: Two edits against one
   - write: {by: ann, key: note, value: jam}
   - write: {by: ben, key: note, value: rice}
   - write: {by: ben, key: note, value: figs}
@@ -55,6 +56,7 @@ script:
   - predict: Ben will delete the note. What will Ann read then?
     choices: {a: null, b: jam, c: figs}
   - delete: {by: ben, key: note}
+    act: Deleting the winner
   - until: converged
   - read: {by: ann, key: note}
     answer: b

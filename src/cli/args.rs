@@ -255,7 +255,7 @@ pub(super) struct ExportArgs {
     #[command(flatten)]
     pub(super) set: SetArg,
 
-    /// Export only the operations on this key, or show this key in an svg (not for shiviz)
+    /// Export only the operations on this key, or show this key in a picture (not for shiviz)
     #[arg(long)]
     pub(super) key: Option<String>,
 

@@ -63,7 +63,9 @@ impl Illustrator {
                 size: Size::new(DIAGRAM_WIDTH, DIAGRAM_HEIGHT),
                 spare_rows: 0,
             };
-            let picture = Timeline::default().picture(snapshot, styles, Vec::new(), room);
+            let picture = Timeline::default()
+                .picture(snapshot, styles, Vec::new(), room)
+                .on_paper();
             let [height, _] = picture.heights();
             let mut buffer = empty_buffer(Size::new(DIAGRAM_WIDTH, height));
             picture.draw(buffer.area, &mut buffer);

@@ -172,11 +172,85 @@ mod tests {
 
     use laggard_sim::SimTime;
     use laggard_term::theme::{ColourDepth, ThemeKind, UNICODE};
-    use laggard_testkit::built_in;
+    use laggard_testkit::{built_in, random_preset, runs, seeds};
+    use laggard_widgets::diagram::Timeline;
     use strum::VariantArray;
 
     use super::*;
     use crate::{presets::builtin_presets, tui::frame::export::buffer_text};
+
+    /// Checks that the figure of the run from `from` to the moment of `snapshot` hides nothing.
+    fn check_figure(snapshot: &Snapshot, from: RunPosition, width: u16, story: &str) {
+        let part = snapshot.diagram_since(from, None);
+        let draw = |width| {
+            let options = RenderOptions {
+                size: Size::new(width, 26),
+                theme: Theme::new(ThemeKind::Light, ColourDepth::True),
+                glyphs: &UNICODE,
+                view: View::Timeline,
+            };
+            let room = FigureRoom {
+                size: options.size,
+                is_width_strict: true,
+            };
+            let figure = render_figure(snapshot, &part, options, room, true)?;
+            assert!(figure.buffer.area.width <= width, "{story}");
+            Ok(figure)
+        };
+        let figure = draw(width).or_else(|error: TooNarrow| draw(error.needed));
+        let Figure { buffer, layout, .. } = figure.expect(story);
+        let context = format!("from {from:?}:\n{}\n{story}", buffer_text(&buffer));
+
+        let rows = &layout.diagram.rows;
+        assert_eq!(layout.recent_rows.start, part.first_row, "{context}");
+        assert!(layout.recent_rows.end >= rows.len(), "{context}");
+        let drawn = || layout.rows.iter().map(|(_, row)| &rows[*row]);
+        for operation in snapshot.operations.operations.iter() {
+            let op = Some(operation.op);
+            let is_in_part = operation.invoked.position.by_time() >= from.by_time();
+            if is_in_part && operation.returned.is_some() {
+                let is_drawn = drawn().any(|row| row.request == op || row.outcome_of == op);
+                assert!(is_drawn, "{op:?} {context}");
+            }
+        }
+        for row in rows[part.first_row..]
+            .iter()
+            .filter(|it| it.banner.is_some())
+        {
+            assert!(drawn().any(|it| it.id == row.id), "{row:?} {context}");
+        }
+        for (actor, name, _) in &layout.lifelines {
+            let whole = layout.diagram.name(*actor).chars().count();
+            assert_eq!(usize::from(name.width), whole, "{context}");
+        }
+    }
+
+    #[test]
+    fn a_figure_has_every_request_and_fault_of_its_act() {
+        for seed in seeds(runs(24, 600)) {
+            let story = random_preset(seed);
+            let scenario = Arc::new(laggard_testkit::scenario(&story));
+            let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
+            let snapshot_at = |position| {
+                let mut timeline = report.timeline.restarted();
+                timeline.replay_to(&report.timeline, position);
+                paused_snapshot(&timeline, scenario.focus, None)
+            };
+            let whole = snapshot_at(report.timeline.end());
+            if !Timeline::has_diagram(&whole, 114) {
+                continue;
+            }
+            let width = 30 + u16::try_from(seed % 90).expect("small");
+            let mut from = RunPosition::default();
+            for heading in whole.later_acts() {
+                check_figure(&snapshot_at(heading.position_before()), from, width, &story);
+                from = heading.position;
+            }
+            check_figure(&whole, from, width, &story);
+            let middle = SimTime(whole.run.position().time.as_nanos() / 3);
+            check_figure(&whole, RunPosition::end_of_instant(middle), width, &story);
+        }
+    }
 
     /// A frame of a past moment equals the frame that would have been drawn at that moment.
     #[test]

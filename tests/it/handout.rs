@@ -22,6 +22,17 @@ fn printed(line: &str) -> String {
 }
 
 #[test]
+fn a_handout_has_no_sign_for_scrolling() {
+    let sign = Regex::new(r"[↑↓] (\d+ more|before|after)|\d+ more rows?").expect("a pattern");
+    let names = sample(laggard_testkit::preset_names(), 12).chain(["redis-failover"]);
+    for name in names {
+        let output = laggard(["handout", name, "--answers", "--format=markdown"]).finish();
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(!sign.is_match(&text), "{text}");
+    }
+}
+
+#[test]
 fn a_lesson_on_paper() {
     insta::assert_snapshot!(printed("handout quorum"));
 }

@@ -6,6 +6,7 @@
 mod any_steps;
 mod binary;
 mod command_line;
+mod export;
 mod find;
 mod handout;
 mod homework;

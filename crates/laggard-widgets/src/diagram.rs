@@ -77,7 +77,7 @@ pub struct DiagramPicture<'a> {
     chosen: Option<usize>,
     /// The first row that the user has scrolled to.
     top: Option<usize>,
-    /// The first row of a figure. It is `None` on a screen, which has all rows.
+    /// The first row of a picture on paper. It is `None` on a screen, which has all rows.
     first_row: Option<usize>,
     emphasis: Emphasis,
     /// The actors whose names are marked.
@@ -168,6 +168,15 @@ impl<'a> DiagramPicture<'a> {
             footer: Vec::new(),
             has_times: false,
             brief: None,
+        }
+    }
+
+    /// Leaves out what refers to keys: the numbers of the replicas, and the arrows to other acts.
+    #[must_use]
+    pub fn on_paper(self) -> Self {
+        Self {
+            first_row: Some(0),
+            ..self
         }
     }
 

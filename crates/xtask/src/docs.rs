@@ -28,12 +28,16 @@ const BOOK_FOLDERS: [&str; 2] = ["docs", "docs/tutorials"];
 
 /// The name of each picture that `laggard export` draws, and its arguments. Pictures that need key
 /// presses are drawn by the tests of the screen.
-const PICTURES: [(&str, &str); 6] = [
-    ("cache", "cache-old-price --at 4s"),
-    ("new-replica", "cassandra-new-node --at 7s"),
+const PICTURES: [(&str, &str); 7] = [
+    ("cache", "cache-old-price --at 4s --size 80x24"),
+    ("new-replica", "cassandra-new-node --at 7s --size 80x24"),
     ("read-repair", "read-repair --view timeline"),
-    ("read-replica", "profile.yaml --at 130ms"),
-    ("retry", "like.yaml --at 3s"),
+    ("read-replica", "profile.yaml --at 130ms --size 80x24"),
+    ("retry", "like.yaml --at 3s --size 80x24"),
+    (
+        "slide",
+        "quorum-goes-back --view timeline --act 1 --bare --theme light",
+    ),
     ("timeline", "favorite-color --at 4s --view timeline"),
 ];
 
@@ -92,7 +96,7 @@ fn pictures() -> Result<Vec<GeneratedFile>> {
 
     let mut files = Vec::new();
     for (name, arguments) in PICTURES {
-        let command = format!("laggard export {arguments} --format svg --size 80x24");
+        let command = format!("laggard export {arguments} --format svg");
         files.push(GeneratedFile {
             path: format!("docs/pictures/{name}.svg"),
             text: shell.run(&command)?,

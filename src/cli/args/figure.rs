@@ -16,7 +16,7 @@ pub(crate) struct FigureArgs {
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
     pub(crate) size: Option<FigureSize>,
 
-    /// Colours of the picture [default: dark]
+    /// Colours of the screen or picture [default: auto, which is dark in a picture]
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
 

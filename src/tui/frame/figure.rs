@@ -65,7 +65,11 @@ pub(crate) fn draw_titled_figure(
     let corner = Offset::new(((width - least) / 2).into(), buffer.area.height.into());
     figure.buffer.area = figure.buffer.area.offset(corner);
     buffer.merge(&figure.buffer);
-    let caption = caption(ui, snapshot, width);
+    let mut caption = caption(ui, snapshot, width);
+    if !caption.is_empty() && buffer.area.height + cells(caption.len()) > room.size.height {
+        // The blank row gives way.
+        caption.remove(0);
+    }
     let mut below = Buffer::empty(Rect::new(
         0,
         buffer.area.height,

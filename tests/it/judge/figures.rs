@@ -213,7 +213,7 @@ fn a_diagram_names_its_events_and_draws_its_cut_with_the_messages_that_cross_it_
 }
 
 #[test]
-fn a_picture_has_the_size_that_was_asked_for_or_an_error_names_one_that_works() {
+fn a_picture_fits_the_size_that_was_asked_for_or_an_error_names_one_that_works() {
     let mut rng = rng();
     for _ in 0..runs(60, 300) {
         let exercise = match rng.random_range(0..6) {
@@ -248,13 +248,14 @@ fn a_picture_has_the_size_that_was_asked_for_or_an_error_names_one_that_works() 
             Err(error) => numbers(r"--size (\d+)x(\d+),", &error),
         };
         let svg = draw(&format!("{}x{}", size[0], size[1])).expect(&exercise);
-        assert_eq!(size_in_cells(&svg), size, "{exercise}");
+        let [columns, rows] = size_in_cells(&svg);
+        assert!(columns <= size[0] && rows <= size[1], "{exercise}");
     }
 }
 
 #[test]
 fn each_option_of_a_picture_changes_the_output_or_is_refused() {
-    let options = ["--size=90x40", "--theme=light", "--bare", "--no-answers"];
+    let options = ["--size=30x40", "--theme=light", "--bare", "--no-answers"];
     for exercise in [DIAGRAM, HISTORY, TIMED, QUESTION, VECTORS] {
         for format in ["--format=text", "--format=json", "--format=svg"] {
             let plain = report(exercise, &[format]);

@@ -209,17 +209,25 @@ impl Brief {
         brief
     }
 
-    /// Returns every line from the row `first_row` on, without any fold. Each has a height of 1.
-    pub fn unfolded(diagram: &Diagram, first_row: usize) -> Self {
+    /// Returns every line from the row `first_row` on, for a figure. If they need more than `rows`
+    /// rows, copies of one value share a line with each other or with their write. Nothing else gives
+    /// way, so the lines may still overflow.
+    pub fn for_figure(
+        diagram: &Diagram,
+        first_row: usize,
+        rows: usize,
+        height_of: &dyn Fn(&Line) -> usize,
+    ) -> Self {
         let mut lines = lines::lines_of(diagram);
         lines.retain(|line| line.kind != LineKind::Repeat);
-        let mut brief = ladder::fit(lines, diagram, &Pins::default(), usize::MAX, &|_| 1);
+        let mut brief = ladder::fit(lines, diagram, &Pins::default(), usize::MAX, height_of);
         let earlier = brief
             .lines
             .partition_point(|line| line.begins_before(first_row));
         if let Some(last) = brief.lines.drain(..earlier).next_back() {
             brief.start = last.state;
         }
+        ladder::join_copies(&mut brief, diagram, rows, height_of);
         brief.rows.start = first_row;
         brief.messages = count_messages(diagram, first_row);
         routes::find_departures(&mut brief, diagram);

@@ -21,7 +21,7 @@ use std::{collections::BTreeMap, ops::Range, sync::Arc};
 use laggard_live::{
     Snapshot,
     diagram::{
-        Actor, Content, Diagram, Lifeline, Presence, RunDiagram, Sign, State,
+        Actor, Content, Diagram, DiagramPart, Lifeline, Presence, RunDiagram, Sign, State,
         brief::{Brief, Line as BriefLine, LineKind, Room, Tally, Word},
     },
 };
@@ -197,20 +197,21 @@ impl BriefForm {
         }
     }
 
-    /// Wraps the words of `brief`, which has no folds, for `widths`.
-    pub(super) fn unfolded(
+    /// Returns the lines of `part` for a figure, which should have at most `height` rows.
+    pub(super) fn for_figure(
         picture: &DiagramPicture<'_>,
-        run: RunDiagram,
-        mut brief: Brief,
+        part: &DiagramPart,
         widths: Widths,
+        height: u16,
     ) -> Self {
-        for line in &mut brief.lines {
-            line.height = height_of(line, picture, widths);
-        }
+        // The last row is that of the footer.
+        let rows = height.saturating_sub(HEAD_HEIGHT + 1).into();
+        let height_of = |line: &BriefLine| height_of(line, picture, widths);
+        let brief = Brief::for_figure(&part.run.diagram, part.first_row, rows, &height_of);
         Self {
             brief: Arc::new(brief),
             widths,
-            run,
+            run: part.run.clone(),
         }
     }
 
@@ -374,7 +375,12 @@ impl DiagramPicture<'_> {
         self.draw_times(scene.times(chosen), chosen, times.clone(), buffer);
         if brief.before.requests() > 0 {
             let text = self.styles.span(
-                other_acts("earlier", &brief.before, (left - times.start - 1).into()),
+                self.other_acts(
+                    "↑",
+                    "before",
+                    &brief.before,
+                    (left - times.start - 1).into(),
+                ),
                 ColourRole::Accent,
             );
             buffer.set_span(times.start, area.y, &text, left - times.start);
@@ -440,6 +446,21 @@ impl DiagramPicture<'_> {
         })
     }
 
+    /// Returns words such as `↑ before: 3 requests, 1 LOST`, with as many verdicts as fit `width`.
+    /// The `arrow` stands for a key, so only a screen has it.
+    fn other_acts(&self, arrow: &str, lead: &str, tally: &Tally, width: usize) -> String {
+        let mut text = format!("{lead}: {}", pluralize(tally.requests(), "request"));
+        if self.first_row.is_none() {
+            text = format!("{arrow} {text}");
+        }
+        for verdict in tally.verdict_texts() {
+            if text.width() + verdict.width() + 2 <= width {
+                text = format!("{text}, {verdict}");
+            }
+        }
+        text
+    }
+
     fn brief_footer(
         &self,
         form: &BriefForm,
@@ -450,7 +471,7 @@ impl DiagramPicture<'_> {
         let brief = page.brief;
         let mut marks = scroll_marks([page.lines.start, brief.lines.len() - page.lines.end]);
         if marks.is_empty() && brief.after.requests() > 0 {
-            marks = other_acts("later", &brief.after, usize::from(width / 2));
+            marks = self.other_acts("↓", "after", &brief.after, usize::from(width / 2));
         }
         if matches!(self.emphasis, Emphasis::Causes(_)) {
             return self.footer_line(&marks, &self.footer, width);
@@ -472,17 +493,6 @@ impl DiagramPicture<'_> {
         let forms = forms.map(|parts| format!("not drawn: {}", parts.join(", ")));
         self.footer_line(&marks, &with_beginning(forms.collect(), &form.run), width)
     }
-}
-
-/// Returns words such as `earlier: 3 requests, 1 LOST`, with as many verdicts as fit `width`.
-fn other_acts(lead: &str, tally: &Tally, width: usize) -> String {
-    let mut text = format!("{lead}: {}", pluralize(tally.requests(), "request"));
-    for verdict in tally.verdict_texts() {
-        if text.width() + verdict.width() + 2 <= width {
-            text = format!("{text}, {verdict}");
-        }
-    }
-    text
 }
 
 impl Scene<'_, Page<'_>> {

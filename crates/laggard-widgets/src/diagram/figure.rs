@@ -1,4 +1,4 @@
-//! Draws a part of a run as a figure, which neither scrolls nor folds, and is no larger than it must
+//! Draws a part of a run as a figure, which hides nothing, and is no larger than it must
 //! be.
 //!
 //! The least width is found by experiment: the figure shrinks for as long as it keeps every word and
@@ -68,7 +68,6 @@ struct Draft {
 struct Drafter<'a> {
     picture: DiagramPicture<'a>,
     part: &'a DiagramPart,
-    brief: Brief,
 }
 
 impl Figure {
@@ -86,13 +85,9 @@ impl Figure {
     ) -> Result<Self, TooNarrow> {
         let mut picture = Timeline::default().full_picture(&part.run, snapshot, styles);
         picture.first_row = Some(part.first_row);
-        let brief = Brief::unfolded(&part.run.diagram, part.first_row);
+        let brief = Brief::for_figure(&part.run.diagram, part.first_row, usize::MAX, &|_| 1);
         let description = picture.describe(&brief);
-        let mut drafter = Drafter {
-            picture,
-            part,
-            brief,
-        };
+        let mut drafter = Drafter { picture, part };
 
         let drawing = snapshot.drawing();
         let needs_full = drawing.has_clocks() || drawing == Drawing::FullMessages;
@@ -100,7 +95,7 @@ impl Figure {
         if drawing != Drawing::BriefMessages && part.run.diagram.keys.len() <= MAX_FULL_KEYS {
             draft = drafter.least_full_form(room.size, needs_full);
         }
-        let draft = draft.or_else(|| drafter.least_brief_form(room.size.width));
+        let draft = draft.or_else(|| drafter.least_brief_form(room.size));
         let draft = draft.ok_or(TooNarrow {
             needed: AMPLE_WIDTH,
         })?;
@@ -132,9 +127,9 @@ impl Drafter<'_> {
         (is_needed || draft.buffer.area.height <= room.height).then_some(draft)
     }
 
-    /// Returns the narrowest brief form that lacks nothing. To fit `width`, its words wrap, and its
+    /// Returns the narrowest brief form that lacks nothing. To fit `room`, its words wrap, and its
     /// lifelines leave long values to the words. It is wider only if a name would be cut off.
-    fn least_brief_form(&mut self, width: u16) -> Option<Draft> {
+    fn least_brief_form(&mut self, room: Size) -> Option<Draft> {
         let diagram = &self.part.run.diagram;
         let total = |words, gap| Widths::of(diagram, words, gap).total(diagram);
         let [least_words, most_words] = WORDS_WIDTHS;
@@ -148,9 +143,9 @@ impl Drafter<'_> {
         let least_gap = least_gap.max(longest_name + 2);
         let usual_gap = usual_gap.max(least_gap);
         let most_gap = most_gap.max(least_gap);
-        let ample = self.draw_brief(most_words, most_gap)?;
+        let ample = self.draw_brief(most_words, most_gap, u16::MAX)?;
         let mut is_whole = |words, gap| {
-            let draft = self.draw_brief(words, gap);
+            let draft = self.draw_brief(words, gap, u16::MAX);
             draft.is_some_and(|draft| draft.has_all_of(&ample))
         };
         let gap = (usual_gap..most_gap).find(|gap| is_whole(most_words, *gap));
@@ -158,10 +153,9 @@ impl Drafter<'_> {
         let words = (least_words..most_words).find(|words| is_whole(*words, gap));
         let mut words = words.unwrap_or(most_words);
 
-        while total(words, gap) > width {
-            if words > USUAL_WORDS_WIDTH {
-                words -= 1;
-            } else if gap > least_gap {
+        while total(words, gap) > room.width {
+            // Words that wrap need further rows, so the lifelines give way first.
+            if gap > usual_gap || (gap > least_gap && words <= USUAL_WORDS_WIDTH) {
                 gap -= 1;
             } else if words > least_words {
                 words -= 1;
@@ -169,15 +163,15 @@ impl Drafter<'_> {
                 break;
             }
         }
-        self.draw_brief(words, gap)
+        self.draw_brief(words, gap, room.height)
     }
 
-    fn draw_brief(&mut self, words: u16, gap: u16) -> Option<Draft> {
-        let run = &self.part.run;
-        let widths = Widths::of(&run.diagram, words, gap);
-        let form = BriefForm::unfolded(&self.picture, run.clone(), self.brief.clone(), widths);
+    fn draw_brief(&mut self, words: u16, gap: u16, height: u16) -> Option<Draft> {
+        let diagram = &self.part.run.diagram;
+        let widths = Widths::of(diagram, words, gap);
+        let form = BriefForm::for_figure(&self.picture, self.part, widths, height);
         self.picture.brief = Some(form);
-        self.draw(widths.total(&run.diagram))
+        self.draw(widths.total(diagram))
     }
 
     /// Draws the picture in `width` columns, and in the rows that it needs.

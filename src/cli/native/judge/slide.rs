@@ -7,7 +7,7 @@ use laggard_term::{
 };
 use ratatui::{
     buffer::Buffer,
-    layout::{Rect, Size},
+    layout::Rect,
     text::{Line, Text},
     widgets::Widget as _,
 };
@@ -24,8 +24,8 @@ const MAX_PROSE_WIDTH: usize = 80;
 #[derive(Clone, Copy)]
 pub(super) struct Room {
     pub(super) width: usize,
-    /// True if the picture has this width in any case, so that narrow sentences gain nothing.
-    is_fixed: bool,
+    /// True if the rows are limited, so that sentences should take all columns.
+    has_few_rows: bool,
 }
 
 /// The content of a picture in some [`Room`].
@@ -57,7 +57,7 @@ pub(super) enum SizeError {
 impl Room {
     /// Returns the width at which the sentences beside `drawing` wrap.
     pub(super) fn prose_width(self, drawing: &[Line<'_>]) -> usize {
-        if self.is_fixed {
+        if self.has_few_rows {
             return self.width;
         }
         let wanted = width_of(drawing).clamp(MIN_PROSE_WIDTH, MAX_PROSE_WIDTH);
@@ -79,8 +79,16 @@ pub(super) fn as_svg(
         colours,
     };
     let rows = args.size.and_then(|size| size.height);
-    let is_fixed = rows.is_some();
-    let draw = |width| draw(styles, Room { width, is_fixed });
+    let has_few_rows = rows.is_some();
+    let draw = |width| {
+        draw(
+            styles,
+            Room {
+                width,
+                has_few_rows,
+            },
+        )
+    };
     let widest = draw(MAX_WIDTH);
     let lines = match args.size {
         None => widest.lines,
@@ -99,16 +107,8 @@ pub(super) fn as_svg(
         }
     };
 
-    let content = Size::new(cells(width_of(&lines)), cells(lines.len()));
-    let fixed = args.size.zip(rows);
-    let size = fixed.map_or(content, |(size, rows)| Size::new(size.width, rows));
-    let mut buffer = Buffer::empty(Rect::new(0, 0, size.width, size.height));
-    let area = Rect::new(
-        (size.width - content.width) / 2,
-        (size.height - content.height) / 2,
-        content.width,
-        content.height,
-    );
+    let area = Rect::new(0, 0, cells(width_of(&lines)), cells(lines.len()));
+    let mut buffer = Buffer::empty(area);
     Text::from(lines).render(area, &mut buffer);
     let header = SvgHeader {
         title: &words.title,

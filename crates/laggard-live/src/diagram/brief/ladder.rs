@@ -12,7 +12,7 @@ use laggard_support::{
 };
 
 use super::{Brief, Line, LineKind, Pins, Tally, Word, count_messages, pins::with_related};
-use crate::diagram::{Actor, Banner, Diagram, Fate, Sign, State};
+use crate::diagram::{Actor, Banner, Content, Diagram, Fate, Sign, State};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rung {
@@ -20,6 +20,8 @@ enum Rung {
     DropNoise,
     /// Folds the messages in flight.
     FoldFlights,
+    /// Folds the copies of one value into a line that names it. Only a figure uses this rung.
+    FoldEqualCopies,
     /// Folds the copies of a write into one line.
     FoldCopies,
     /// Lets the line of a write show its copies and its OK.
@@ -170,6 +172,27 @@ pub(super) fn fit(
     }
 }
 
+/// Applies to `brief` only the rungs that hide nothing, until it has at most `rows` rows.
+pub(super) fn join_copies(
+    brief: &mut Brief,
+    diagram: &Diagram,
+    rows: usize,
+    height_of: &dyn Fn(&Line) -> usize,
+) {
+    let mut ladder = Ladder {
+        diagram,
+        height_of,
+        start: Arc::clone(&brief.start),
+        excess: height_of_all(&brief.lines).saturating_sub(rows),
+        lines: std::mem::take(&mut brief.lines),
+        dropped: Tally::default(),
+        keeps_wanted: false,
+        spared: 0..0,
+    };
+    ladder.apply(&[Rung::FoldEqualCopies, Rung::JoinWrites]);
+    brief.lines = ladder.lines;
+}
+
 /// See [`Brief::stops`].
 fn stops_of(lines: &[Line]) -> Vec<usize> {
     let lines = lines.iter().filter(|line| line.kind != LineKind::Repeat);
@@ -276,7 +299,11 @@ impl Ladder<'_> {
         }
         let height: usize = self.lines.iter().map(|line| line.height).sum();
         self.excess = height.saturating_sub(rows);
-        for rung in RUNGS {
+        self.apply(&RUNGS);
+    }
+
+    fn apply(&mut self, rungs: &[Rung]) {
+        for &rung in rungs {
             if self.excess == 0 {
                 break;
             }
@@ -309,6 +336,7 @@ impl Ladder<'_> {
                 1
             }
             Rung::FoldFlights
+            | Rung::FoldEqualCopies
             | Rung::FoldCopies
             | Rung::FoldAllCopies
             | Rung::FoldOtherKeys
@@ -323,6 +351,7 @@ impl Ladder<'_> {
                         && line.rows.is_empty() == first.rows.is_empty()
                         && line.colour_key == first.colour_key
                         && (rung != Rung::FoldCopies || line.key == first.key)
+                        && (rung != Rung::FoldEqualCopies || only_value(line) == only_value(first))
                 });
                 let run = &lines[..run.count()];
                 if height_of_all(run) < 2 {
@@ -347,6 +376,7 @@ impl Ladder<'_> {
         match rung {
             Rung::DropNoise => line.kind <= LineKind::Noise,
             Rung::FoldFlights => line.kind == LineKind::Flight,
+            Rung::FoldEqualCopies => line.kind == LineKind::Copy && only_value(line).is_some(),
             Rung::FoldCopies | Rung::JoinWrites | Rung::FoldAllCopies => {
                 line.kind <= LineKind::Copy
             }
@@ -534,6 +564,14 @@ fn keep_latest_signs(signs: &mut Vec<(Actor, Sign)>) {
         is_latest
     });
     signs.reverse();
+}
+
+/// Returns the new value of `line`, if that is its only sign.
+fn only_value(line: &Line) -> Option<&Content> {
+    match &line.signs[..] {
+        [(_, Sign::Value(content))] if content.values.is_some() => Some(content),
+        _ => None,
+    }
 }
 
 fn plain(text: &str) -> Word {

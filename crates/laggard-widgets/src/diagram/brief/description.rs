@@ -29,25 +29,33 @@ impl DiagramPicture<'_> {
                 sentences.push(format!("At first, {name} is {}.", values.join(" or ")));
             }
         }
-        let lines = brief.lines.iter();
-        sentences.extend(
-            lines
-                .filter(|line| line.kind > LineKind::Noise)
-                .map(|line| self.sentence(line)),
-        );
+        let mut last_time = None;
+        for line in brief.lines.iter().filter(|it| it.kind > LineKind::Noise) {
+            let time = line.rows.first().map(|row| self.time_of(*row));
+            let lead = match &time {
+                None => "At the end".to_owned(),
+                Some(_) if time == last_time => "Then".to_owned(),
+                Some(time) => format!("At {time}"),
+            };
+            sentences.push(format!("{lead}:{}.", self.spoken_line(line)));
+            last_time = time;
+        }
         sentences.join(" ")
     }
 
-    fn sentence(&self, line: &Line) -> String {
-        let lead = match line.rows.first() {
-            Some(row) => format!("At {}", self.time_of(*row)),
-            None => "At the end".to_owned(),
-        };
-        let words = line.words.iter();
-        let text: String = words
-            .map(|word| self.spoken_word(word, line.names_keys))
-            .collect();
-        format!("{lead}:{}.", text.trim_end_matches('.'))
+    fn spoken_line(&self, line: &Line) -> String {
+        let mut text = String::new();
+        for word in &line.words {
+            text += &self.spoken_word(word, line.names_keys);
+            // The figure shows the receiver of a copy by the place of its chip.
+            if let Word::Values(_, Some(holder)) = word
+                && let name = self.diagram.name(*holder)
+                && !text.split([' ', ',']).any(|word| word == name)
+            {
+                text = format!("{text} to {name}");
+            }
+        }
+        text.trim_end_matches('.').to_owned()
     }
 
     /// Returns `word`, after the blank or the comma that separates it from the previous one.
@@ -75,7 +83,7 @@ impl DiagramPicture<'_> {
             Word::Role(role) => format!(" {}", RoleLabel::of(*role).name.to_lowercase()),
             Word::Reason(text, content) => format!(" ({text}{})", values(content.as_ref(), false)),
             Word::Badge(Some(content), word) => {
-                format!(" {} {word}", self.spoken_values(content, names_keys))
+                format!(", {} {word}", self.spoken_values(content, names_keys))
             }
             Word::Badge(None, word) => format!(", {word}"),
             Word::Aside(text, content) => {
