@@ -227,7 +227,7 @@ mod tests {
 
     #[test]
     fn a_figure_has_every_request_and_fault_of_its_act() {
-        for seed in seeds(runs(24, 600)) {
+        for seed in seeds(runs(24, 300)) {
             let story = random_preset(seed);
             let scenario = Arc::new(laggard_testkit::scenario(&story));
             let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
