@@ -64,4 +64,6 @@ pub struct DiagramPart {
     pub run: RunDiagram,
     /// The index of the first row of the part. It is the number of rows if the part has none.
     pub first_row: usize,
+    /// The time of the part's first event, if the run has earlier ones on any key.
+    pub begins: Option<SimTime>,
 }

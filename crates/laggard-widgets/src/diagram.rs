@@ -230,7 +230,11 @@ impl<'a> DiagramPicture<'a> {
             .diagram
             .keys
             .iter()
-            .filter_map(|(key, _)| self.words.key_name(*key));
+            .filter_map(|(key, name)| match self.first_row {
+                // Paper has no header that names the key.
+                Some(_) => Some(name.to_string()),
+                None => self.words.key_name(*key),
+            });
         times.extend((head.y + 1..).zip(keys));
         let time_width = times
             .iter()

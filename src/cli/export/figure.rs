@@ -20,7 +20,7 @@ const SHORTEN: &str = "choose a part of the story with --act, or with --from and
 /// The reason why a figure is not exported.
 #[derive(Debug, thiserror::Error)]
 enum FigureError {
-    #[error("this figure needs {0} columns\nhelp: use --size {0} or more")]
+    #[error("this figure needs {0} columns\nhelp: leave --size out, or raise it")]
     TooNarrow(u16),
     #[error("this figure needs {0} rows\nhelp: give --size only a width, or {SHORTEN}")]
     TooLow(u16),
@@ -36,7 +36,7 @@ pub(super) fn svg(
     options: RenderOptions,
     args: &PictureArgs,
 ) -> CliResult<String> {
-    if part.first_row > 0 && part.first_row == part.run.diagram.rows.len() {
+    if part.begins.is_some() && part.first_row == part.run.diagram.rows.len() {
         return Err(FigureError::Empty.into());
     }
     let limit = args.figure.size;
@@ -57,9 +57,11 @@ pub(super) fn svg(
     }
     let points = points_on_slide(size);
     if limit.is_none() && points < READABLE_POINTS {
+        let is_whole = args.act.is_none() && args.from.is_none() && args.at.is_none();
         let advice = match snapshot.later_acts().len() + 1 {
-            count @ 2.. if args.act.is_none() => format!("--act 1 to {count} selects one act"),
-            _ => "--from and --at select a part of it".to_owned(),
+            _ if size.height <= SLIDE_SIZE.height => "shorter names make it narrower".to_owned(),
+            count @ 2.. if is_whole => format!("--act 1 to {count} selects one act"),
+            _ => "--from and --at select a shorter time".to_owned(),
         };
         print_error(&format!(
             "note: on a whole slide, the text of this figure has only {points} points; {advice}"

@@ -114,9 +114,9 @@ fn heading(
 pub(crate) fn times(snapshot: &Snapshot, part: &DiagramPart) -> String {
     let text = |time: SimTime| clock_text(time.since(SimTime::ZERO));
     let end = text(snapshot.run.position().time);
-    match part.run.diagram.rows.get(part.first_row) {
-        Some(row) if part.first_row > 0 => format!("{} to {end}", text(row.position.time)),
-        _ => end,
+    match part.begins {
+        Some(begins) => format!("{} to {end}", text(begins)),
+        None => end,
     }
 }
 

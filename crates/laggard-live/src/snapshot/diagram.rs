@@ -167,7 +167,7 @@ impl Snapshot {
             rows.partition_point(|row| row.position.by_time() < from.by_time())
         };
         let all = self.diagram_of_all_keys().diagram;
-        let rows = &all.rows[first_row(&all)..];
+        let (earlier_rows, rows) = all.rows.split_at(first_row(&all));
         let (mut keys, selection) = match only_key {
             _ if self.drawing().has_clocks() => (vec![self.focus.key], Selection::Copies),
             Some(key) => (vec![key], Selection::Relevant),
@@ -184,11 +184,16 @@ impl Snapshot {
         let mut run = self.record_until(end, None, &mut recorder);
         run.chatter = run.chatter.since(earlier.chatter);
         run.other_requests -= earlier.other_requests;
-        let first_row = first_row(&run.diagram);
-        if first_row > 0 {
+        let mut begins = None;
+        if !earlier_rows.is_empty() {
+            begins = Some(before.time);
             run.begins = None;
         }
-        DiagramPart { run, first_row }
+        DiagramPart {
+            first_row: first_row(&run.diagram),
+            run,
+            begins,
+        }
     }
 
     /// Returns the heading of each act but the first, up to the playhead.

@@ -20,6 +20,7 @@ use super::{
     DiagramLayout, DiagramPicture, Timeline,
     brief::{BriefForm, Widths},
 };
+use crate::cluster::ValueLabels;
 
 /// In this many columns, the full form has all the words that it can have.
 const AMPLE_WIDTH: u16 = 240;
@@ -27,7 +28,7 @@ const AMPLE_WIDTH: u16 = 240;
 const MAX_FULL_KEYS: usize = 3;
 /// The least and the most columns of the words of the brief form. Longer phrases wrap.
 const WORDS_WIDTHS: [u16; 2] = [20, 56];
-/// The words give up further columns only after the lifelines have.
+/// The words give up further columns only for a strict width, and after the lifelines have.
 const USUAL_WORDS_WIDTH: u16 = 40;
 /// The least, the usual and the most columns between two lifelines of the brief form.
 const GAPS: [u16; 3] = [3, 8, 24];
@@ -63,6 +64,8 @@ pub struct TooNarrow {
 struct Draft {
     buffer: Buffer,
     layout: DiagramLayout,
+    /// The columns that it was given. It may have left some blank.
+    width: u16,
 }
 
 struct Drafter<'a> {
@@ -85,6 +88,10 @@ impl Figure {
     ) -> Result<Self, TooNarrow> {
         let mut picture = Timeline::default().full_picture(&part.run, snapshot, styles);
         picture.first_row = Some(part.first_row);
+        // A figure has no cards that show what all values have in common.
+        for (.., labels) in &mut picture.words.keys {
+            *labels = ValueLabels::default();
+        }
         let brief = Brief::for_figure(&part.run.diagram, part.first_row, usize::MAX, &|_| 1);
         let description = picture.describe(&brief);
         let mut drafter = Drafter { picture, part };
@@ -95,13 +102,14 @@ impl Figure {
         if drawing != Drawing::BriefMessages && part.run.diagram.keys.len() <= MAX_FULL_KEYS {
             draft = drafter.least_full_form(room.size, needs_full);
         }
-        let draft = draft.or_else(|| drafter.least_brief_form(room.size));
+        let draft = draft.or_else(|| drafter.least_brief_form(room));
         let draft = draft.ok_or(TooNarrow {
             needed: AMPLE_WIDTH,
         })?;
-        let needed = draft.buffer.area.width;
-        if room.is_width_strict && needed > room.size.width {
-            return Err(TooNarrow { needed });
+        if room.is_width_strict && draft.buffer.area.width > room.size.width {
+            return Err(TooNarrow {
+                needed: draft.width,
+            });
         }
         Ok(Self {
             buffer: draft.buffer,
@@ -120,6 +128,9 @@ impl Drafter<'_> {
             return None;
         }
         let ample = self.draw(AMPLE_WIDTH)?;
+        if !is_needed && ample.words().iter().any(|word| word.ends_with('…')) {
+            return None;
+        }
         let whole = |width| self.draw(width).filter(|draft| draft.has_all_of(&ample));
         // Some widths happen to leave no room for a label, so a failure does not end the search.
         let most = if is_needed { AMPLE_WIDTH } else { room.width };
@@ -128,8 +139,9 @@ impl Drafter<'_> {
     }
 
     /// Returns the narrowest brief form that lacks nothing. To fit `room`, its words wrap, and its
-    /// lifelines leave long values to the words. It is wider only if a name would be cut off.
-    fn least_brief_form(&mut self, room: Size) -> Option<Draft> {
+    /// lifelines leave long values to the words. It is wider only if a name would be cut off, or
+    /// if its words would be hard to read.
+    fn least_brief_form(&mut self, room: FigureRoom) -> Option<Draft> {
         let diagram = &self.part.run.diagram;
         let total = |words, gap| Widths::of(diagram, words, gap).total(diagram);
         let [least_words, most_words] = WORDS_WIDTHS;
@@ -153,17 +165,29 @@ impl Drafter<'_> {
         let words = (least_words..most_words).find(|words| is_whole(*words, gap));
         let mut words = words.unwrap_or(most_words);
 
-        while total(words, gap) > room.width {
+        while total(words, gap) > room.size.width {
             // Words that wrap need further rows, so the lifelines give way first.
             if gap > usual_gap || (gap > least_gap && words <= USUAL_WORDS_WIDTH) {
                 gap -= 1;
-            } else if words > least_words {
+            } else if words > USUAL_WORDS_WIDTH || (room.is_width_strict && words > least_words) {
                 words -= 1;
             } else {
                 break;
             }
         }
-        self.draw_brief(words, gap, room.height)
+        // Lines that have joined have longer words, for which there may be columns to spare.
+        let spare = room.size.width.saturating_sub(total(words, gap));
+        let mut best = self.draw_brief(words, gap, room.size.height)?;
+        for words in words + 1..=most_words.min(words + spare) {
+            if best.buffer.area.height <= room.size.height {
+                break;
+            }
+            let draft = self.draw_brief(words, gap, room.size.height)?;
+            if draft.buffer.area.height < best.buffer.area.height {
+                best = draft;
+            }
+        }
+        Some(best)
     }
 
     fn draw_brief(&mut self, words: u16, gap: u16, height: u16) -> Option<Draft> {
@@ -182,6 +206,7 @@ impl Drafter<'_> {
         Some(Draft {
             buffer: trimmed(&buffer),
             layout,
+            width,
         })
     }
 }
@@ -194,14 +219,12 @@ impl Draft {
             && self.buffer.area.height == other.buffer.area.height
     }
 
-    /// Returns the names and all other words, sorted.
+    /// Returns the names and all other words, row by row. Their order tells what they stand beside.
     fn words(&self) -> Vec<&str> {
-        let texts = self.layout.texts.iter();
-        let mut words: Vec<&str> = texts
-            .flat_map(|(_, text)| text.split_whitespace())
-            .collect();
-        words.sort();
-        words
+        let mut texts: Vec<_> = self.layout.texts.iter().collect();
+        texts.sort_by_key(|(at, _)| (at.y, at.x));
+        let words = texts.into_iter().map(|(_, text)| text.split_whitespace());
+        words.flatten().collect()
     }
 }
 

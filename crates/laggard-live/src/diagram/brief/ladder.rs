@@ -5,7 +5,8 @@
 
 use std::{mem::discriminant, ops::Range, sync::Arc};
 
-use laggard_sim::{KeyId, SharedSort};
+use laggard_explain::sentences::short_duration;
+use laggard_sim::{KeyId, SharedSort, SimTime};
 use laggard_support::{
     distinct,
     text::{join, pluralize},
@@ -66,6 +67,8 @@ struct Ladder<'a> {
     keeps_wanted: bool,
     /// The rows whose requests are not folded to make room for another act.
     spared: Range<usize>,
+    /// True if a line that shows the copies of its write has to say when the last has arrived.
+    tells_arrivals: bool,
 }
 
 /// Returns as many acts as fit `rows`, beginning with the act that has the playhead.
@@ -124,6 +127,7 @@ pub(super) fn fit(
             excess: 0,
             keeps_wanted,
             spared,
+            tells_arrivals: false,
         };
         ladder.climb(&lines[span], rows);
         ladder
@@ -188,6 +192,7 @@ pub(super) fn join_copies(
         dropped: Tally::default(),
         keeps_wanted: false,
         spared: 0..0,
+        tells_arrivals: true,
     };
     ladder.apply(&[Rung::FoldEqualCopies, Rung::JoinWrites]);
     brief.lines = ladder.lines;
@@ -357,7 +362,12 @@ impl Ladder<'_> {
                 if height_of_all(run) < 2 {
                     return 0;
                 }
-                self.replace(run, self.fold(run))
+                let fold = self.fold(run);
+                let names_value = fold.words.iter().any(|it| matches!(it, Word::Values(..)));
+                if rung == Rung::FoldEqualCopies && (run.len() < 2 || !names_value) {
+                    return 0;
+                }
+                self.replace(run, fold)
             }
         }
     }
@@ -443,7 +453,14 @@ impl Ladder<'_> {
             }
         }
         if joined.tally.copies > 0 {
-            joined.words.push(plain("(spreads)"));
+            let mut text = "(spreads)".to_owned();
+            if self.tells_arrivals
+                && let Some(last) = joined.rows.last()
+            {
+                let time = self.diagram.rows[*last].position.time.since(SimTime::ZERO);
+                text = format!("(spreads by {})", short_duration(time));
+            }
+            joined.words.push(Word::Plain(text));
         }
         self.replace(run, joined)
     }

@@ -1,10 +1,10 @@
 //! Tells the lines of the brief form in sentences, for those who cannot see a figure.
 
 use laggard_live::diagram::{
-    Content,
-    brief::{Brief, Line, LineKind, Word},
+    Content, Presence,
+    brief::{Brief, Line, Word},
 };
-use laggard_support::text::join;
+use laggard_support::{distinct, text::join};
 
 use super::shown_content;
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
 };
 
 impl DiagramPicture<'_> {
-    /// Returns the lifelines, their first values, and a sentence for each line that is no noise.
+    /// Returns the lifelines, their first values, and a sentence for each line.
     pub(in crate::diagram) fn describe(&self, brief: &Brief) -> String {
         let holders = super::holders(&self.diagram);
         let names = join(holders.iter().map(|line| &line.name), ", ");
@@ -24,13 +24,22 @@ impl DiagramPicture<'_> {
             let shown = holders.iter().filter(|it| self.hidden != Some(it.actor));
             let contents = shown.filter_map(|it| shown_content(&brief.start, it.actor, *key));
             let stored = contents.filter(|content| !content.held().is_empty());
-            let values = laggard_support::distinct(stored.map(|it| self.spoken_values(it, false)));
+            let values = distinct(stored.map(|it| self.spoken_values(it, false)));
             if !values.is_empty() {
                 sentences.push(format!("At first, {name} is {}.", values.join(" or ")));
             }
         }
+        if !brief.start.walls.is_empty() {
+            sentences.push("A partition has begun earlier.".to_owned());
+        }
+        for holder in &holders {
+            let state = brief.start.actors.get(&holder.actor);
+            if state.is_some_and(|state| state.presence == Presence::Down) {
+                sentences.push(format!("At first, {} is down.", holder.name));
+            }
+        }
         let mut last_time = None;
-        for line in brief.lines.iter().filter(|it| it.kind > LineKind::Noise) {
+        for line in &brief.lines {
             let time = line.rows.first().map(|row| self.time_of(*row));
             let lead = match &time {
                 None => "At the end".to_owned(),

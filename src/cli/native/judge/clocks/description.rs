@@ -41,6 +41,7 @@ fn of_diagram(diagram: &EventDiagram, has_answers: bool) -> AlternativeText {
     for event in diagram.events.iter().filter(|it| it.is_chosen) {
         sentences.push(format!("The exercise asks about {}.", event.name));
     }
+    sentences.push(text::starting_values(diagram));
     if has_answers {
         sentences.extend(answers(diagram));
     }
@@ -72,7 +73,6 @@ fn answers(diagram: &EventDiagram) -> Vec<String> {
         let verdict = text::verdict(diagram, cut);
         sentences.push(format!("The {} is {verdict}.", cut_name(diagram, cut)));
     }
-    sentences.push(text::starting_values(diagram));
     for (index, event) in diagram.events.iter().enumerate() {
         sentences.push(format!(
             "Event {} has Lamport time {} and vector {}.",
