@@ -43,7 +43,7 @@ pub(super) static PALETTE: [Swatch; 6] = [
         dark: fill(0x76_2C90, 90),
         light: fill(0x76_2C90, 53),
     },
-    swatch("red", fill(0xF4_301C, 196)),
+    swatch("red", fill(0xE5_484D, 196)),
 ];
 
 /// The fill of an absent value, and of values for which no colour is left.
