@@ -8,7 +8,6 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     Simulation,
     action::{ClientChange, Command, ReplicationFactor, SettingChange, WritePropagation},
-    net::LinkSelector,
     scenario::Scenario,
 };
 use laggard_support::distinct;
@@ -83,12 +82,10 @@ impl RestartPlan {
         ))
     }
 
-    /// Returns a new run of the present preset. The change of a single link counts as a fault, so
-    /// the new run does not have it.
+    /// Returns a new run of the present preset, with every setting that the user has changed.
     pub(crate) fn with_same_settings(snapshot: &Snapshot, source: CommandSource) -> Self {
         let scenario = Scenario::clone(&snapshot.scenario);
-        let mut changes = changed_settings(snapshot, &scenario);
-        changes.retain(|change| !matches!(change, Command::SetLink { scope, .. } if *scope != LinkSelector::All));
+        let changes = changed_settings(snapshot, &scenario);
         let description = "the same settings".to_owned();
         Self::carrying_over(scenario, description, changes, Vec::new(), snapshot, source)
     }
