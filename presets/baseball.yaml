@@ -21,7 +21,7 @@ script:
   - until: {replica: town, key: foxes, holds: 2}
   - write: {by: kim, key: owls, value: 1}
   - until: {replica: town, key: owls, holds: 1}
-  - say: Kim keeps the score. With the Owls first, it has been 0-0, 0-2 and 1-2. The coast has received nothing yet.
+  - say: Kim keeps the score. The Foxes scored two runs, and then the Owls scored one. The coast has received nothing yet.
     claim: {all: [{replica: town, key: foxes, holds: 2}, {replica: coast, key: foxes, holds: 0}, {replica: coast, key: owls, holds: 0}]}
   - read: {by: fan, key: owls}
     claim: {read: last, returns: 1}

@@ -3,10 +3,14 @@
 
 use std::{path::Path, sync::Arc};
 
-use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_explain::stage::is_stage;
+use laggard_preset::{
+    file::Citation,
+    terms::{GlossaryTerm, TERMS},
+};
 use laggard_sim::scenario::{Scenario, ScriptStep};
 
-use crate::presets::{LESSON_PREFIX, builtin_scenario, find_preset, lesson_names};
+use crate::presets::{LESSON_PREFIX, builtin_presets, builtin_scenario, find_preset, lesson_names};
 
 /// The screens of so many built-in lessons keep to the terms that the course has taught.
 pub(crate) const BEGINNERS_LESSONS: usize = 3;
@@ -54,11 +58,28 @@ pub fn minutes(lessons: &[String]) -> u32 {
     lessons.iter().filter_map(minutes_of).sum()
 }
 
-/// Returns the story with which a lesson opens, which is its `about` in one line.
+/// Returns the text with which a lesson or a preset with a script opens: its `about` in one line, and
+/// then its source. The first preset, and one that opens on a tab of its own, ask the user to act
+/// instead.
 pub fn opening_story(scenario: &Scenario) -> Option<String> {
-    let is_lesson = scenario.lesson.is_some() && !scenario.is_saved_session();
     let words: Vec<&str> = scenario.about.split_whitespace().collect();
-    (is_lesson && !words.is_empty()).then(|| words.join(" "))
+    if words.is_empty() || scenario.is_saved_session() {
+        return None;
+    }
+    let about = words.join(" ");
+    if scenario.lesson.is_some() {
+        return Some(about);
+    }
+    let is_first = builtin_presets()
+        .next()
+        .is_some_and(|(_, text)| *scenario.text == *text);
+    if scenario.script.is_empty() || scenario.view.is_some() || is_first || is_stage(scenario) {
+        return None;
+    }
+    Some(match Citation::all_in(&scenario.text).first() {
+        Some(citation) => format!("{about} From {}.", citation.reference()),
+        None => about,
+    })
 }
 
 /// Returns all sentences and questions of a lesson, and then its rule.

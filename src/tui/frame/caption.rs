@@ -67,7 +67,7 @@ pub(crate) struct Caption<'a> {
 enum CaptionLayout {
     /// All parts share the usual rows.
     Compact,
-    /// The headline is the story of a lesson or a flood, and the advice has a row below it.
+    /// The headline is an opening or a flood, and the advice has a row below it.
     Story,
     /// The lead is the failure of a program, and the rest is its line of code.
     Failure,
@@ -156,7 +156,7 @@ impl<'a> Caption<'a> {
         }
     }
 
-    /// Returns the story of a lesson in which nothing has happened yet.
+    /// Returns the story of a lesson or a preset in which nothing has happened yet.
     fn of_opening(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         let story = opening_story(&snapshot.scenario)?;
         let is_untouched =

@@ -32,6 +32,7 @@ pub(crate) use self::advice::Advice;
 #[cfg(test)]
 pub(crate) use self::advice::Purpose;
 use self::advice::{AdviceKind, NAME_WIDTH, clip_name, name, repair, run_until_converged};
+use crate::course::lessons::opening_story;
 use crate::tui::{
     keys::{Action, main_key},
     state::{Requester, SidePanel, Ui, View, key_source, next_write},
@@ -234,7 +235,7 @@ pub(crate) fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     (!is_premature && !index::is_refused(&advice, ui, snapshot)).then_some(advice)
 }
 
-/// Suggests beginning the script, if the preset is a lesson or a stage.
+/// Suggests beginning the script, if the preset is a lesson or a stage, or has a story.
 fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
     let scenario = &snapshot.scenario;
     if let Some(lesson) = &scenario.lesson {
@@ -254,7 +255,8 @@ fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
         };
         return Some(Advice::new(Action::NextSentence, purpose));
     }
-    None
+    opening_story(scenario)?;
+    Some(Advice::new(Action::NextSentence, "play the story").remedy())
 }
 
 /// Returns true if the last operation still waits, and will succeed without any help.

@@ -46,6 +46,7 @@ use super::{
     coach,
     notice::Notice,
 };
+use crate::course::lessons::opening_story;
 use crate::tui::{
     keys::Action,
     panels::{QuestionLines, QuestionRoom, QuestionWidget},
@@ -140,8 +141,8 @@ impl<'a> Footer<'a> {
             let caption = Caption::new(ui, snapshot);
             captioned = caption.operation;
             let lines = caption.lines(space.width);
-            // The opening of a lesson does not come back, so the other steps need not make room for it.
-            if !coach::is_before_script(snapshot) || snapshot.scenario.lesson.is_none() {
+            // An opening does not come back, so the other steps need not make room for it.
+            if !coach::is_before_script(snapshot) || opening_story(&snapshot.scenario).is_none() {
                 height.rows = height.rows.max(space.blank + cells(lines.len()));
             }
             lines.into()

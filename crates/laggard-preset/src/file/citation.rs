@@ -29,14 +29,18 @@ impl Citation {
         let section: Vec<&str> = lines.take_while(|line| line.starts_with(' ')).collect();
         serde_yaml::from_str(&section.join("\n")).unwrap_or_default()
     }
+
+    /// Returns the source, with the figure or the section if that is known.
+    pub fn reference(&self) -> String {
+        match &self.place {
+            Some(place) => format!("{}, {place}", self.source),
+            None => self.source.clone(),
+        }
+    }
 }
 
 impl fmt::Display for Citation {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}", self.source)?;
-        if let Some(place) = &self.place {
-            write!(formatter, ", {place}")?;
-        }
-        write!(formatter, ": {}", self.example)
+        write!(formatter, "{}: {}", self.reference(), self.example)
     }
 }
