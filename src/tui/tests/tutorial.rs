@@ -3,12 +3,14 @@
 
 mod reader;
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, sync::Arc};
 
+use laggard_explain::stage::is_stage;
 use laggard_live::Snapshot;
+use laggard_preset::file::Citation;
 
 use super::driver::{Driver, values};
-use crate::tui::state::Effect;
+use crate::{presets::builtin_presets, tui::state::Effect};
 
 /// The seconds that a reader takes for each key.
 const PACES: [u64; 3] = [0, 1, 5];
@@ -26,8 +28,6 @@ fn other_run(driver: &Driver) -> Snapshot {
     comparison.expect("a comparison").other.clone()
 }
 
-/// Lets `seconds` pass, and asserts that the clock has stopped.
-#[track_caller]
 #[test]
 fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/tutorials");
@@ -63,66 +63,76 @@ fn a_tutorial_with_a_false_promise_fails() {
     reader::follow("Run `laggard`, and press `r` to see \"STALE\".", 0);
 }
 
+/// Returns the README from the text `from` up to the text `to`.
+fn readme_part(from: &str, to: &str) -> &'static str {
+    let readme = include_str!("../../../README.md");
+    let (_, rest) = readme.split_once(from).expect(from);
+    rest.split_once(to).expect(to).0
+}
+
 #[test]
-fn the_five_keys_of_the_readme_do_what_its_table_says() {
-    for pace in PACES {
-        let mut driver = launched();
-        driver.keys_slowly("w", pace);
-        assert_eq!(driver.values(), ["green", "blue", "blue"]);
-        driver.keys_slowly("2r", pace);
-        driver.assert_shows(&["► 2 lima", "STALE", "Ann saved green and then read blue."]);
-        driver.keys_slowly("e", pace);
-        driver.assert_shows(&[
-            "Why did Ann read color = \"blue\"?",
-            "Reads and writes at QUORUM",
-        ]);
+fn the_keys_of_the_readme_give_what_it_promises_at_any_pace() {
+    let follow =
+        |to, pace| reader::follow_tables(readme_part("## Read an old", to), "favorite-color", pace);
+    for pace in PACES.into_iter().chain([30]) {
+        assert_eq!(follow("## Lose a write", pace).values(), ["green"; 3]);
 
-        driver.keys_slowly("p", pace);
-        driver.wait(3_000);
-        driver.assert_shows(&["PARTITION", "running"]);
-        assert_eq!(driver.values(), ["green", "blue", "green"], "{pace} s");
+        // The copies have met the wall, as in the picture.
+        let mut driver = follow("Now change the cluster", pace);
+        driver.assert_shows(&["Ann", "Ben", "partition", "healed"]);
+        let tally = driver.snapshot().findings.tally;
+        assert!(tally.partition >= 3, "{pace} s: {tally:?}");
 
-        driver.keys_slowly("P", pace);
-        driver.wait(15_000);
-        assert_eq!(driver.values(), ["green"; 3], "{pace} s");
+        assert_eq!(follow("## Install", pace).values().len(), 5);
     }
 }
 
 #[test]
-fn the_keys_of_the_readme_work_from_top_to_bottom_in_one_run() {
-    let rows: [(&str, &[&str]); 6] = [
-        ("w2repP", &["3 tokyo"]),
-        ("K►►⎋", &["5 cairo"]),
-        ("1p2p", &["PARTITION", "available"]),
-        ("3l5+⎋", &["slow: "]),
-        ("1w3wP||||||||||||||||||||", &["LOST"]),
-        (":primary⏎⎋", &["PRIMARY", "5 cairo"]),
-    ];
+fn the_keys_of_the_readme_show_both_prices_of_a_partition_at_any_pace() {
     for pace in PACES {
-        let mut driver = launched();
-        for (keys, shown) in rows {
-            driver.keys_slowly(keys, pace);
-            driver.assert_shows(shown);
-        }
-    }
-}
-
-#[test]
-fn the_last_write_wins_after_the_keys_of_the_readme() {
-    for pace in PACES {
-        let mut driver = launched();
-        driver.keys_slowly("w2repw3wP", pace);
-        let dropped = driver.snapshot().findings.tally.partition;
-        assert_eq!(
-            dropped > 0,
-            pace > 0,
-            "a cut drops a message when it is due"
+        reader::follow_tables(
+            readme_part("## See the CAP", "## Write your own"),
+            "cap",
+            pace,
         );
+    }
+}
 
-        driver.keys_slowly("g", pace);
-        driver.wait(15_000);
-        driver.assert_shows(&["later timestamp"]);
-        assert_eq!(driver.values(), ["lilac"; 3], "{pace} s");
+#[test]
+fn starting_over_keeps_a_slow_link() {
+    let mut driver = launched();
+    driver.keys("1l2+⎋");
+    let link = |driver: &Driver| driver.snapshot().view.links.clone();
+    let slow = link(&driver);
+    driver.keys("wR");
+    assert_eq!(link(&driver), slow);
+    assert_ne!(link(&launched()), slow);
+}
+
+#[test]
+fn a_preset_with_a_story_opens_with_its_subject_its_source_and_the_next_key() {
+    for (name, _) in laggard_testkit::sample(builtin_presets(), 6) {
+        let mut driver = Driver::launched(name);
+        let scenario = Arc::clone(&driver.snapshot().scenario);
+        if scenario.lesson.is_some() || is_stage(&scenario) || scenario.level.is_some() {
+            continue;
+        }
+        let screen = driver.text(80, 24);
+        let words = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut wanted = vec![scenario.about.clone(), "Press n".to_owned()];
+        wanted.extend(
+            Citation::all_in(&scenario.text)
+                .first()
+                .map(Citation::reference),
+        );
+        match name {
+            "favorite-color" => wanted = vec!["Press w".to_owned()],
+            "cap" => wanted = vec!["Press p".to_owned()],
+            _ => {}
+        }
+        for text in wanted {
+            assert!(words.contains(text.trim()), "{name}: {text}\n{screen}");
+        }
     }
 }
 

@@ -19,6 +19,47 @@ use crate::tui::{
 /// The seconds for which the reader waits for a quoted text.
 const PATIENCE: u64 = 12;
 
+/// The seconds for which the reader of the README waits, where it says so.
+const README_PATIENCE: u64 = 30;
+/// Stands before a quote for which the reader of the README waits.
+const WAIT_FOR: &str = "Wait for ";
+const WAIT_FOR_MESSAGES: &str = "Wait until no message is in flight.";
+
+/// Follows the rows of the tables in a `section` of the README, with `delay` seconds before each key.
+/// Each quote must be on the screen at once, unless the row says to wait for it.
+pub(super) fn follow_tables(section: &str, preset: &str, delay: u64) -> Driver {
+    let mut reader = Reader {
+        page: section,
+        delay,
+        driver: Some(Driver::launched(preset)),
+        quotes: 0,
+    };
+    for row in section.lines().filter(|line| line.starts_with("| `")) {
+        let (keys, result) = row.split_once(" | ").expect("two columns");
+        reader.read(keys);
+        let mut patience = 0;
+        for (text, is_quote) in split_at_marks(result, "\"") {
+            if is_quote {
+                reader.look_for(text, patience);
+            }
+            patience = if text.ends_with(WAIT_FOR) {
+                README_PATIENCE
+            } else {
+                0
+            };
+        }
+        let driver = reader.driver.as_mut().expect("a running program");
+        let mut seconds = 0;
+        while result.contains(WAIT_FOR_MESSAGES) && !driver.snapshot().view.messages.is_empty() {
+            assert!(seconds < README_PATIENCE, "{row}");
+            driver.wait(1_000);
+            seconds += 1;
+        }
+    }
+    assert!(reader.quotes > 0, "{section}");
+    reader.driver.expect("a running program")
+}
+
 /// Follows `page` with `delay` seconds before each key. Returns the number of quotes that it has seen.
 pub(super) fn follow(page: &str, delay: u64) -> usize {
     let mut reader = Reader {
@@ -74,7 +115,7 @@ impl Reader<'_> {
         for (text, is_code) in split_at_marks(prose, "`") {
             if !is_code {
                 for quote in text.split('"').skip(1).step_by(2) {
-                    self.look_for(quote);
+                    self.look_for(quote, PATIENCE);
                 }
             } else if let Some(keys) = keys_of(text) {
                 self.press(keys);
@@ -140,12 +181,12 @@ impl Reader<'_> {
         }
     }
 
-    fn look_for(&mut self, quote: &str) {
+    fn look_for(&mut self, quote: &str, patience: u64) {
         let driver = self
             .driver
             .as_mut()
             .expect("a quote needs a running program");
-        for _ in 0..PATIENCE {
+        for _ in 0..=patience {
             let screen = driver.text(80, 24);
             let words: Vec<&str> = screen.split_whitespace().collect();
             if words.join(" ").contains(quote) {
