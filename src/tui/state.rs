@@ -19,6 +19,7 @@
 //! list_contents    entries of the lists; also message_list, verdict_list, stop_list,
 //!                  admin_list, cache_messages
 //! topics           the index that help, the palette and the presets search
+//! typed_setting    a setting and its value, typed into that search
 //! settings_state   rows of the settings panel
 //! changed_settings the settings that the user has changed by hand
 //! inactive_runs    names of the runs that undo returns to
@@ -60,6 +61,7 @@ mod settings_state;
 mod status_area;
 mod stop_list;
 mod topics;
+mod typed_setting;
 mod value_colours;
 mod verdict_list;
 mod view_states;

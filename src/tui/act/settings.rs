@@ -244,7 +244,7 @@ impl Ui {
         })
     }
 
-    /// Gives a setting the value called `name` and says so. It leaves no settings panel open.
+    /// Gives a setting the listed or typed value `name`, and says so. It leaves no settings panel open.
     pub(super) fn set_value(
         &mut self,
         setting: &'static Setting,
@@ -252,12 +252,8 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> ActionResult {
         self.close_settings();
-        let choices = SettingRow::Run(setting).all_choices(self, snapshot);
-        let Some(choice) = choices.into_iter().find(|choice| choice.label == name) else {
-            return Err(Refusal::NoMatch);
-        };
         let value = self.value_text(setting, name, snapshot);
-        let Some(change) = choice.change else {
+        let Some(change) = self.change_to(setting, name, snapshot)? else {
             return Ok(self.confirm(format!("this run already has {value}")));
         };
         let is_restart = matches!(change, RowChange::Restart(_));

@@ -41,10 +41,26 @@ impl Ui {
                 // A blank begins the search, and still matches every entry.
                 list.type_text(" ");
             }
-            Overlay::Choice(_, list) => list.type_text(text),
+            Overlay::Choice(_, list) => {
+                list.type_text(text);
+                self.offer_typed_setting(snapshot);
+            }
             Overlay::None | Overlay::Question => return self.refuse_action(Refusal::NothingTyped),
         }
         Vec::new()
+    }
+
+    /// Lets the search offer to set a setting, if its text is a setting and a value.
+    fn offer_typed_setting(&mut self, snapshot: &Snapshot) {
+        let entry = match &self.overlay {
+            Overlay::Choice(_, list) if !list.index.is_empty() => {
+                self.typed_setting_entry(list.filter(), &list.index, snapshot)
+            }
+            _ => return,
+        };
+        if let Overlay::Choice(_, list) = &mut self.overlay {
+            list.typed_setting = entry.map(Box::new);
+        }
     }
 
     /// Goes from the first page of help to its full list. Returns false if that page was not open.
@@ -68,6 +84,7 @@ impl Ui {
             Overlay::Choice(_, list) => list.edit_by(action),
             Overlay::None | Overlay::Question => return Err(Refusal::NothingTyped),
         }
+        self.offer_typed_setting(snapshot);
         self.filter_as_typed();
         self.refilter(snapshot);
         Ok(Vec::new())

@@ -22,6 +22,16 @@ impl View {
         self.into()
     }
 
+    /// Returns the other names that the book gives the view.
+    pub(crate) fn synonyms(self) -> &'static [&'static str] {
+        match self {
+            Self::Replicas => &["grid", "cards"],
+            Self::Timeline => &["diagram", "message diagram", "space-time diagram"],
+            Self::Events => &["event log"],
+            Self::Metrics => &["charts"],
+        }
+    }
+
     /// Returns the name in the tab bar.
     pub(crate) fn title(self) -> &'static str {
         match self {

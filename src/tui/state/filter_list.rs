@@ -17,6 +17,8 @@ pub(crate) struct FilterList {
     pub(crate) entries: Vec<ListEntry>,
     /// What typing searches in place of `entries`, unless it is empty.
     pub(crate) index: Vec<ListEntry>,
+    /// The entry for a filter that is a setting and a value. It comes before the matches.
+    pub(crate) typed_setting: Option<Box<ListEntry>>,
     /// The places in `index` that match the filter. They are kept, because every frame needs them.
     found: OnceCell<Vec<usize>>,
     /// True if only the group of the selected entry is open, and the page keys move by groups.
@@ -43,6 +45,7 @@ impl FilterList {
         Self {
             entries,
             index: Vec::new(),
+            typed_setting: None,
             found: OnceCell::new(),
             is_folded: false,
             filter: String::new(),
@@ -72,7 +75,10 @@ impl FilterList {
             found.iter().map(|at| &self.entries[*at]).collect()
         } else {
             let found = self.found.get_or_init(|| search(&self.index, &self.filter));
-            found.iter().map(|at| &self.index[*at]).collect()
+            let typed = self.typed_setting.as_deref();
+            let matches = found.iter().map(|at| &self.index[*at]);
+            let others = matches.filter(|entry| typed.is_none_or(|it| it.choice != entry.choice));
+            typed.into_iter().chain(others).collect()
         }
     }
 

@@ -133,7 +133,13 @@ pub(crate) fn option_entries(options: &UiOptions) -> Vec<ListEntry> {
     let entry = |choice, label: &str, value: &str| ListEntry::new(choice, label, value);
     let mut entries = Vec::new();
     for &view in View::VARIANTS {
-        entries.push(entry(ListChoice::View(view), "view", view.name()));
+        let words = SearchWords::new(["view", view.name()], &format!("view {}", view.name()))
+            .with_synonyms([&*format!("{} tab", view.name())])
+            .with_synonyms(view.synonyms().iter().copied());
+        entries.push(ListEntry {
+            words: Some(words.into()),
+            ..entry(ListChoice::View(view), "view", view.name())
+        });
     }
     for &kind in ThemeKind::VARIANTS {
         let words = SearchWords::new(["theme", kind.name()], &format!("theme {}", kind.name()));

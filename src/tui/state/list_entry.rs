@@ -89,7 +89,7 @@ pub(crate) enum ListChoice {
     Preset(&'static str),
     /// A row of the settings panel to go to.
     Setting(SettingRow),
-    /// A setting, and the name of the value that it gets at once.
+    /// A setting, and the listed or typed value that it gets at once.
     Value(&'static Setting, String),
     /// A heading, which cannot be selected.
     Heading,

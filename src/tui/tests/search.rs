@@ -4,11 +4,18 @@
 use std::sync::Arc;
 
 use laggard_live::sentences::Refusal;
-use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_preset::{
+    WithChanges as _,
+    settings::{Choice, Setting, TABLE, cluster::ZONES, parse_duration},
+    terms::{GlossaryTerm, TERMS},
+};
 use laggard_sim::scenario::Scenario;
 use laggard_term::platform::events::{KeyCode, MouseEventKind};
 use laggard_testkit::{built_in, programs::Template, rng, runs, sample};
-use rand::seq::IndexedRandom;
+use rand::{
+    RngExt as _,
+    seq::{IndexedRandom, IteratorRandom},
+};
 
 use super::{driver::Driver, programs::running};
 use crate::{
@@ -18,7 +25,7 @@ use crate::{
         preset_index::{PRESETS, SearchablePreset},
         state::{
             ACTION_ENTRIES, Effect, FilterList, ListChoice, ListEntry, ListKind, Overlay,
-            SettingRow, StatusLine, search,
+            SettingRow, StatusLine, View, search,
         },
         word_search::{MatchRank, Query},
     },
@@ -438,4 +445,169 @@ fn the_name_of_a_former_action_finds_what_has_replaced_it() {
     ] {
         assert_eq!(choice_of(former), choice_of(present), "{former}");
     }
+}
+
+/// Opens the search, types `text` and presses Enter.
+fn enter(driver: &mut Driver, text: &str) {
+    driver.keys(":");
+    driver.paste(text);
+    driver.keys("⏎");
+}
+
+fn value_of(setting: &'static Setting, driver: &Driver) -> Option<String> {
+    SettingRow::Run(setting).value_for(driver.ui.selection.client, &driver.snapshot())
+}
+
+/// Gives a duration or a share another number, which the panel need not list.
+fn move_off_the_scale(choice: &mut Choice, number: u8) {
+    let name = if choice.name.ends_with('%') {
+        format!("{number}%")
+    } else if parse_duration(&choice.name, "").is_ok() {
+        format!("{number}s")
+    } else {
+        return;
+    };
+    for entry in &mut choice.entries {
+        if entry.value == choice.name {
+            entry.value.clone_from(&name);
+        } else if format!("{}%", entry.value) == choice.name {
+            entry.value = number.to_string();
+        }
+    }
+    choice.name = name;
+}
+
+#[test]
+fn every_setting_gets_the_value_from_the_search_that_it_gets_from_set() {
+    let mut rng = rng();
+    let stages = [
+        stage("favorite-color", "", String::new()),
+        stage("favorite-color", ":chain⏎", String::new()),
+        stage("favorite-color", ":primary⏎", String::new()),
+        stage("redis-wait", "", String::new()),
+        stage("sessions", "", String::new()),
+        stage("cache-per-process", "", String::new()),
+        stage("postgres-price", "", String::new()),
+        stage("mariadb-zero-lag", "", String::new()),
+        stage("dynamodb-stale-read", "", String::new()),
+        stage("cassandra-hints", "", String::new()),
+        stage("counter", "", String::new()),
+    ];
+    let drivers: Vec<Driver> = stages.iter().map(|stage| stage()).collect();
+    let mut wrong = Vec::new();
+    for &setting in TABLE {
+        let mut candidates = stages.iter().zip(&drivers).filter_map(|(stage, driver)| {
+            let snapshot = driver.snapshot();
+            let accepted = driver
+                .ui
+                .setting_choices(SettingRow::Run(setting), &snapshot);
+            let choices = setting.choices(snapshot.setting_context()).ok()?;
+            let others = choices.all().filter(|choice| {
+                accepted
+                    .iter()
+                    .any(|it| it.label == choice.name && it.change.is_some())
+            });
+            let mut choice = others.choose(&mut rng)?;
+            if setting.parser.is_some() && rng.random_bool(0.5) {
+                move_off_the_scale(&mut choice, rng.random_range(11..60));
+            }
+            Some((stage, Arc::clone(&snapshot.scenario), choice))
+        });
+        let found = candidates.find_map(|(stage, scenario, choice)| {
+            let changed = scenario.with_changes(&choice.assignments()).ok()?;
+            Some((stage, choice, changed))
+        });
+        let Some((stage, choice, changed)) = found else {
+            wrong.push(format!("no stage can change {setting:?}"));
+            continue;
+        };
+        let assignments = choice.assignments();
+        // A value that is a step of the script takes effect only when the script plays.
+        let expected = if assignments.iter().any(|it| it.starts_with("script")) {
+            Some(choice.name.clone())
+        } else if *setting == ZONES {
+            // The row has no value in a preset that names its zones.
+            Some(changed.topology().zones().len().max(1).to_string())
+        } else {
+            value_of(setting, &Driver::new(changed))
+        };
+        let mut texts = vec![format!("{} {}", setting.label, choice.name)];
+        if let [assignment] = &assignments[..] {
+            texts.push(assignment.clone());
+        }
+        for text in texts {
+            let mut driver = stage();
+            enter(&mut driver, &text);
+            let value = value_of(setting, &driver);
+            if value != expected {
+                wrong.push(format!(
+                    "{text}: {value:?}, not {expected:?}; {}",
+                    driver.status()
+                ));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_value_can_be_typed_after_any_name_of_its_setting() {
+    for (preset, text, confirmation) in [
+        ("favorite-color", "nodes 5", "5 replicas"),
+        ("favorite-color", "copies 2", "copies: 2"),
+        ("favorite-color", "W = 2", "write level: 2"),
+        ("favorite-color", "loss 17%", "message loss: 17%"),
+        ("favorite-color", "latency 5s", "latency: 5s"),
+        ("favorite-color", "network.latency=200ms", "latency: 200ms"),
+        ("favorite-color", "levels=quorum", "levels: quorum"),
+        ("sessions", "every_client.route=sticky", "route: sticky"),
+        ("cache-per-process", "ttl 7s", "cache TTL: 7s"),
+    ] {
+        let mut driver = after(preset, "");
+        enter(&mut driver, text);
+        let status = driver.status();
+        assert!(
+            driver.refusal().is_none() && status.contains(confirmation),
+            "{text}: {status}"
+        );
+    }
+}
+
+#[test]
+fn a_wrong_value_gets_the_error_of_a_preset() {
+    for (text, assignment) in [
+        ("loss 120%", "network.loss=120%"),
+        ("latency 5parsecs", "network.latency=5parsecs"),
+        ("write level banana", "leaderless.write=banana"),
+        ("copies 9", "leaderless.n=9"),
+    ] {
+        let mut driver = after("favorite-color", "");
+        let changed = driver
+            .snapshot()
+            .scenario
+            .with_changes(&[assignment.into()]);
+        let error = changed.expect_err("a wrong value").headline();
+        enter(&mut driver, text);
+        assert!(
+            driver.status().contains(&error),
+            "{text}: {}",
+            driver.status()
+        );
+    }
+}
+
+#[test]
+fn a_view_is_found_by_each_of_its_names() {
+    let index = index(&after("favorite-color", ""));
+    let mut missed = Vec::new();
+    for &view in <View as strum::VariantArray>::VARIANTS {
+        let tab = format!("{} tab", view.title());
+        for name in view.synonyms().iter().chain([&&*tab]) {
+            let first = &index[search(&index, name)[0]];
+            if first.choice != ListChoice::View(view) {
+                missed.push(format!("{name} finds {:?}", first.choice));
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
 }
