@@ -6,7 +6,8 @@
 title: The cart as an OR-set
 about: In an observed-remove set, the removed book stays removed and the added cup stays. An add wins over a concurrent remove.
 retells:
-  - source: Shapiro et al., Conflict-free Replicated Data Types, 2011
+  - source: Shapiro et al., A comprehensive study of Convergent and Commutative Replicated Data Types, 2011
+    place: section 3.3.5
     example: the observed-remove set
 seed: 4
 

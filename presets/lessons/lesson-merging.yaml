@@ -7,7 +7,10 @@ title: Values that merge
 about: Two replicas change a counter, a cart and a photo independently. What do they hold after they merge?
 retells:
   - source: Shapiro et al., Conflict-free Replicated Data Types, 2011
-    example: counters and sets that merge (CRDTs)
+    example: counters that merge (CRDTs)
+  - source: Shapiro et al., A comprehensive study of Convergent and Commutative Replicated Data Types, 2011
+    place: section 3.3.5
+    example: the observed-remove set
 lesson:
   minutes: 7
   predict: the result of merging two counters or two sets, and when a deleted value comes back
