@@ -3,6 +3,7 @@
 mod levels;
 #[cfg(feature = "native")]
 mod measured;
+mod other_examples;
 mod problems;
 
 use std::{
@@ -16,6 +17,7 @@ use laggard_support::files::{YAML_EXTENSIONS, has_extension};
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
+pub use other_examples::{Coverage, OtherExample, other_examples};
 pub use problems::problems_of;
 
 #[cfg(not(feature = "native"))]

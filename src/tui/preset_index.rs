@@ -76,12 +76,7 @@ impl SearchablePreset {
     /// Returns the citations that have all words of `query`.
     pub(crate) fn citations_matching(&self, query: &Query) -> Vec<Citation> {
         let mut citations = self.citations();
-        citations.retain(|citation| {
-            let rank = SearchWords::default()
-                .with_keywords([&*keywords_of(citation)])
-                .rank(query);
-            rank.is_some() && !query.text().is_empty()
-        });
+        citations.retain(|citation| is_cited(citation, query) && !query.text().is_empty());
         citations
     }
 
@@ -168,6 +163,12 @@ impl SearchablePreset {
             .with_keywords(terms.flat_map(GlossaryTerm::search_words))
             .with_details(lines)
     }
+}
+
+/// Returns true if the citation has all words of `query`.
+pub(crate) fn is_cited(citation: &Citation, query: &Query) -> bool {
+    let words = SearchWords::default().with_keywords([&*keywords_of(citation)]);
+    words.rank(query).is_some()
 }
 
 /// Returns the words that find a citation. A figure such as 5-4 is in chapter 5.

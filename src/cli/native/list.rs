@@ -1,5 +1,5 @@
 //! `laggard list [WORDS]`: lists the built-in presets that match all of the words. Without words,
-//! it lists all presets in groups.
+//! it lists all presets in groups. The published examples that have no preset come last.
 
 use laggard_export::json_document;
 use laggard_preset::problem::quoted;
@@ -8,8 +8,9 @@ use serde_json::json;
 
 use crate::{
     cli::{args::ReportFormat, error::CliResult, output::print},
+    presets::{Coverage, OtherExample, other_examples},
     tui::{
-        preset_index::{PRESETS, SearchablePreset, heading_before},
+        preset_index::{PRESETS, SearchablePreset, heading_before, is_cited},
         word_search::{Query, ranked_matches},
     },
 };
@@ -18,7 +19,8 @@ const HOW_TO_OPEN: &str =
     "`laggard NAME` opens a preset, and `laggard run NAME` prints its events.";
 /// Citations are wrapped at this column.
 const LINE_WIDTH: usize = 80;
-const LIST_ALL: &str = "`laggard list` shows every preset\ndocs/textbooks.md lists the published examples that have no preset";
+const LIST_ALL: &str =
+    "`laggard list` shows every preset, and the published examples that have none";
 
 /// The reason why no preset matches.
 #[derive(Debug, thiserror::Error)]
@@ -32,9 +34,10 @@ enum NoMatch {
 }
 
 pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
-    let found = search(&words.join(" "))?;
+    let found = search(&words.join(" "));
     let query = Query::new(&words.join(" "));
     if format == ReportFormat::Json {
+        let found = found?;
         let presets = found.iter().map(|preset| {
             let retells: Vec<String> = preset.citations().iter().map(ToString::to_string).collect();
             json!({"name": preset.name, "title": preset.title, "retells": retells})
@@ -42,6 +45,12 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
         print(&json_document(&presets.collect::<Vec<_>>()));
         return Ok(0);
     }
+    let others = describe_other_examples(&query);
+    if found.is_err() && !others.is_empty() {
+        print(&others);
+        return Ok(0);
+    }
+    let found = found?;
     let widths = found.iter().map(|preset| preset.name.len());
     let width = widths.max().unwrap_or_default();
     let indent = if words.is_empty() { "  " } else { "" };
@@ -62,8 +71,40 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
             }
         }
     }
+    if !others.is_empty() {
+        print(&format!("\n{others}"));
+    }
     print(&format!("\n{HOW_TO_OPEN}\n"));
     Ok(0)
+}
+
+/// Returns the examples without a preset that match `query`, under a heading. The text is empty if
+/// there are none.
+fn describe_other_examples(query: &Query) -> String {
+    let mut text = String::new();
+    for OtherExample {
+        citation,
+        command,
+        coverage,
+    } in other_examples()
+    {
+        if !is_cited(&citation, query) {
+            continue;
+        }
+        if text.is_empty() {
+            text += "Published examples that have no preset\n";
+        }
+        let (about, lead) = match coverage {
+            Coverage::Page(_) => (format!("{citation}."), "Try"),
+            Coverage::Missing(what) => (
+                format!("{citation}. What is missing: {what}"),
+                "The nearest",
+            ),
+        };
+        let lines = wrap(&about, cells(LINE_WIDTH)).join("\n");
+        text.extend(["\n", &lines, "\n", lead, ": ", &command, "\n"]);
+    }
+    text
 }
 
 /// Returns the presets that match `query`, the best first.
@@ -147,6 +188,21 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn an_example_without_a_preset_is_found_by_its_source_its_number_and_its_name() {
+        for OtherExample {
+            citation, command, ..
+        } in other_examples()
+        {
+            let place = format!("{} {}", citation.source, citation.place.unwrap_or_default());
+            for query in [place, citation.example] {
+                let text = describe_other_examples(&Query::new(&query));
+                assert!(text.contains(&command), "{query}");
+            }
+        }
+        assert_eq!(describe_other_examples(&Query::new("ddia 5-1")), "");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use laggard::{
     cli::settings_table,
-    presets::{builtin_presets, builtin_text},
+    presets::{Coverage, builtin_presets, builtin_text, other_examples},
     tui::keys,
 };
 use laggard_preset::file::Citation;
@@ -13,12 +13,15 @@ use crate::repository::read;
 
 pub(super) fn parts() -> Result<Vec<Part>> {
     let first_level = format!("```yaml\n{}```", read("presets/levels/old-color.yaml")?);
+    let [other_commands, missing] = examples_without_preset();
     Ok(vec![
         Part::new("docs/keys.md", "keys", keys::markdown_table()),
         Part::new("docs/configuration.md", "settings", settings_table()),
         Part::new("docs/writing-levels.md", "level", first_level),
         Part::new("docs/sweeps.md", "columns", sweep_columns()),
         Part::new("docs/textbooks.md", "examples", retold_examples()),
+        Part::new("docs/textbooks.md", "other-commands", other_commands),
+        Part::new("docs/textbooks.md", "missing", missing),
     ])
 }
 
@@ -37,15 +40,41 @@ fn retold_examples() -> String {
     });
     let mut table = Table::new(&["source", "example", "command", "what differs"]);
     for (citation, name) in rows {
-        let place = citation.place.map(|place| format!(", {place}"));
         table.add_row(&[
-            citation.source + &place.unwrap_or_default(),
+            source_and_place(&citation),
             citation.example,
             code(&format!("laggard {name}")),
             citation.differs.unwrap_or_default(),
         ]);
     }
     table.finish()
+}
+
+/// Returns the table of the examples that another command shows, and that of the missing ones.
+fn examples_without_preset() -> [String; 2] {
+    let mut shown = Table::new(&["source", "example", "command"]);
+    let mut missing = Table::new(&["source", "example", "what is missing", "the nearest"]);
+    for other in other_examples() {
+        let source = source_and_place(&other.citation);
+        let example = other.citation.example;
+        let command = code(&other.command);
+        match other.coverage {
+            Coverage::Page(page) => {
+                shown.add_row(&[source, example, format!("[{command}]({page})")]);
+            }
+            Coverage::Missing(what) => {
+                missing.add_row(&[source, example, what, command]);
+            }
+        }
+    }
+    [shown.finish(), missing.finish()]
+}
+
+fn source_and_place(citation: &Citation) -> String {
+    match &citation.place {
+        Some(place) => format!("{}, {place}", citation.source),
+        None => citation.source.clone(),
+    }
 }
 
 fn sweep_columns() -> String {
