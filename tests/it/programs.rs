@@ -172,7 +172,12 @@ fn homework_is_never_run() {
     folder.write("list.txt", "conflicts\n");
     folder.write("class/ann.py", "open('mark', 'w').close()");
     let transcript = folder.transcript(&["grade list.txt class", "grade conflicts class/ann.py"]);
-    assert_eq!(transcript.matches("1 refused").count(), 2, "{transcript}");
+    let is_refusal = |line: &&str| line.starts_with("ann ") && line.contains("refused");
+    assert_eq!(
+        transcript.lines().filter(is_refusal).count(),
+        2,
+        "{transcript}"
+    );
     assert!(!folder.0.path().join("mark").exists());
 }
 

@@ -45,7 +45,10 @@ impl Report {
                     .iter()
                     .filter(|&&result| result != GradeResult::NotGraded || self.count(result) > 0)
                     .map(|&result| format!("{} {result}", self.count(result)));
-                out(&format!("\n{}\n", join(counts, ", ")));
+                // Below a single row, the counts of submissions would read as counts of stages.
+                if self.marks.len() != 1 {
+                    out(&format!("\n{}\n", join(counts, ", ")));
+                }
             }
             GradeFormat::Csv => out(&self.data.to_csv()),
             GradeFormat::Json => out(&self.data.to_json()),
