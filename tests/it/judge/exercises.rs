@@ -256,5 +256,13 @@ fn a_diagram_of_messages_has_every_format_and_its_cut_decides_the_exit_status() 
     ends(1, &[&format!("{DIAGRAM} / cut: d")], "");
     ends(0, &["u=(1,0,0) v=(2,1,0)"], "");
     let refusal = refused(&[DIAGRAM, "--consistency", "causal"], b"");
-    assert!(refusal.contains("leave the option out"), "{refusal}");
+    assert!(refusal.contains("are not checked"), "{refusal}");
+}
+
+#[test]
+fn a_model_that_is_not_checked_is_named_as_such() {
+    for model in ["eventual", "read-your-writes", "serializable"] {
+        let refusal = refused(&[FILE, "--consistency", model], b"");
+        assert!(refusal.contains("does not check this model"), "{refusal}");
+    }
 }

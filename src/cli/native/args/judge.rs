@@ -75,7 +75,7 @@ pub(crate) struct JudgeArgs {
     pub(crate) model: Option<ObjectModel>,
 
     /// The consistency model to check [default: all for an exercise, or else linearizable]
-    #[arg(long, value_parser = one_of(&CONSISTENCIES))]
+    #[arg(long, value_parser = consistency_parser())]
     pub(crate) consistency: Option<ConsistencyCheck>,
 
     /// The format of a recorded history
@@ -174,6 +174,29 @@ const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 8] = [
     ),
 ];
 
+/// Models that courses teach but `judge` does not check. Without this list, clap would take
+/// `eventual` for a misspelling of `sequential`.
+const UNCHECKED_MODELS: [&str; 18] = [
+    "eventual",
+    "strong-eventual",
+    "read-your-writes",
+    "monotonic-reads",
+    "monotonic-writes",
+    "writes-follow-reads",
+    "consistent-prefix",
+    "bounded-staleness",
+    "session",
+    "serializable",
+    "strict-serializable",
+    "snapshot-isolation",
+    "processor",
+    "release",
+    "entry",
+    "quiescent",
+    "tso",
+    "total-order",
+];
+
 /// The value of `--input-format`, where `None` means that the file's content decides. It needs an alias,
 /// because clap treats a plain `Option` as a flag that may be left out.
 type FormatChoice = Option<HistoryFormat>;
@@ -207,17 +230,30 @@ const FORMATS: [(FormatChoice, &str, &str); 5] = [
     ),
 ];
 
+type Table<T> = &'static [(T, &'static str, &'static str)];
+
 /// Returns a parser for a table whose rows are a value, its name and its help.
-fn one_of<T: Copy + Send + Sync>(
-    all: &'static [(T, &'static str, &'static str)],
-) -> impl TypedValueParser<Value = T> {
-    let names = all
-        .iter()
-        .map(|(_, name, help)| PossibleValue::new(*name).help(*help));
-    PossibleValuesParser::new(names).try_map(|name| {
-        all.iter()
-            .find(|(_, known, _)| *known == name)
-            .map(|(value, ..)| *value)
-            .ok_or("not one of them")
+fn one_of<T: Copy + Send + Sync>(all: Table<T>) -> impl TypedValueParser<Value = T> {
+    PossibleValuesParser::new(names(all))
+        .try_map(|name| value_named(all, &name).ok_or("not one of them"))
+}
+
+fn consistency_parser() -> impl TypedValueParser<Value = ConsistencyCheck> {
+    let unchecked = UNCHECKED_MODELS.map(|name| PossibleValue::new(name).hide(true));
+    PossibleValuesParser::new(names(&CONSISTENCIES).chain(unchecked)).try_map(|name| {
+        value_named(&CONSISTENCIES, &name).ok_or_else(|| {
+            let checked = CONSISTENCIES.map(|(_, name, _)| name).join(", ");
+            format!("judge does not check this model\nhelp: it checks {checked}")
+        })
     })
+}
+
+fn names<T>(all: Table<T>) -> impl Iterator<Item = PossibleValue> {
+    all.iter()
+        .map(|(_, name, help)| PossibleValue::new(*name).help(*help))
+}
+
+fn value_named<T: Copy>(all: Table<T>, name: &str) -> Option<T> {
+    let (value, ..) = all.iter().find(|(_, known, _)| *known == name)?;
+    Some(*value)
 }

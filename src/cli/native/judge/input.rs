@@ -40,6 +40,12 @@ enum InputError {
         "{0} is for histories of reads and writes, but this is an exercise on clocks\nhelp: leave the option out"
     )]
     NotForClocks(&'static str),
+    #[error(
+        "orders of delivery, such as FIFO or causal delivery, are not checked\nhelp: --consistency is \
+         for histories of reads and writes\nhelp: without it, you get the clocks of this exercise and \
+         its concurrent events"
+    )]
+    DeliveryOrder,
 }
 
 pub(super) fn read(args: &JudgeArgs) -> CliResult<Input<'_>> {
@@ -99,8 +105,10 @@ fn read_clocks<'a>(args: &JudgeArgs, name: &str, bytes: &[u8]) -> Option<CliResu
     let text = decode(bytes)
         .ok()
         .filter(|text| ClockExercise::is_meant(text))?;
+    if args.consistency.is_some() {
+        return Some(Err(InputError::DeliveryOrder.into()));
+    }
     let options = [
-        ("--consistency", args.consistency.is_some()),
         ("--initial", args.initial.is_some()),
         ("--steps", args.steps.is_some()),
     ];
