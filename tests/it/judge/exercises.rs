@@ -159,8 +159,9 @@ fn a_terminal_of_24_rows_shows_a_bold_verdict_and_coloured_values() {
 
     use crate::{binary::LAGGARD, support::pty::Pty};
 
-    let short = "W(x)a W(x)c / R(x)a W(x)b / R(x)a R(x)c R(x)b / R(x)a R(x)b R(x)c";
-    let long = format!("{short}{}", " / R(x)c".repeat(10));
+    let short = "P1: W(x)a W(x)c / P2: R(x)a W(x)b / P3: R(x)a R(x)c R(x)b / P4: R(x)a R(x)b R(x)c";
+    let readers: Vec<_> = (5..15).map(|number| format!("P{number}: R(x)c")).collect();
+    let long = format!("{short} / {}", readers.join(" / "));
     for (history, fits) in [(short, true), (&long, false)] {
         let mut command = CommandBuilder::new(LAGGARD);
         command.args(["judge", history]);

@@ -3,7 +3,11 @@
 //! The history is judged as it stands, and again with the slip corrected. The author is asked which
 //! one is meant only if some model decides the two differently.
 
-use std::{collections::BTreeSet, ops::Range, slice};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+    slice,
+};
 
 use laggard_history::{
     linear::ConsistencyCheck,
@@ -20,7 +24,7 @@ use super::{
     meaning::names_process,
     operation::{ASKED, NIL, Operation, is_number},
     reader::{Exercise, decided_document, key_of},
-    rows::{Document, label_identity},
+    rows::{Document, Row, Time, label_identity},
     slip::{Part, Slip},
     solution::Solution,
 };
@@ -38,6 +42,13 @@ const LOOK_ALIKES: [(&str, char); 9] = [
     ("\u{440}", 'p'),
     ("\u{445}\u{3c7}", 'x'),
     ("\u{443}", 'y'),
+];
+
+/// With a number, these make a label that may count operations. `T1` is a thread, but `t1` a time.
+const STEP_WORDS: [&str; 8] = ["", "t", "step", "Step", "op", "Op", "line", "Line"];
+/// Results that may mean that a key has no value.
+const ABSENCE_WORDS: [&str; 7] = [
+    "empty", "nothing", "missing", "absent", "unset", "undef", "notfound",
 ];
 
 /// What one model says about one reading.
@@ -207,8 +218,67 @@ fn slips(text: &str, document: &Document) -> Vec<(Slip, Range<usize>)> {
             slips.push((slip, read.range.clone()));
         }
     }
+    slips.extend(absent_values(document));
+    slips.extend(shared_process(document));
     slips.sort_by_key(|(_, place)| place.start);
     slips
+}
+
+/// Returns a slip for each result such as `empty` that is neither written nor an initial value.
+fn absent_values(document: &Document) -> Vec<(Slip, Range<usize>)> {
+    let operations = || document.operations().map(|(operation, _)| operation);
+    let mut slips: Vec<(Slip, Range<usize>)> = Vec::new();
+    for read in operations() {
+        let Some(typed) = &read.value else { continue };
+        let slip = Slip::Name {
+            part: Part::Value,
+            typed: typed.clone(),
+            meant: NIL.to_owned(),
+        };
+        if ABSENCE_WORDS.contains(&fold(typed).as_str())
+            && !operations().any(|one| does(one, Access::Write, typed))
+            && !document.initial.values().any(|value| value == typed)
+            && slips.iter().all(|(other, _)| *other != slip)
+        {
+            slips.push((slip, read.range.clone()));
+        }
+    }
+    slips
+}
+
+/// Returns a slip if several rows have neither a label nor a subscript that tells their processes
+/// apart.
+fn shared_process(document: &Document) -> Option<(Slip, Range<usize>)> {
+    // In a drawing, the operations of one process would stand on one line.
+    let has_bars = document
+        .operations()
+        .any(|(_, time)| matches!(time, Some(Time::Bar(_))));
+    if has_bars || document.are_columns_times {
+        return None;
+    }
+    let is_step = |row: &Row| {
+        let label = label_identity(row.label.as_deref().unwrap_or_default());
+        let word = label.trim_end_matches(char::is_numeric);
+        row.operations.len() == 1 && word != label && STEP_WORDS.contains(&word)
+    };
+    let rows = &document.rows;
+    let labels: BTreeSet<_> = rows.iter().map(|row| &row.label).collect();
+    let unnamed = if labels.len() == rows.len() && rows.iter().all(is_step) {
+        rows
+    } else {
+        &rows[..document.unlabelled_rows]
+    };
+    let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (index, row) in unnamed.iter().enumerate() {
+        let (first, _) = row.operations.first()?;
+        let is_key = first.key.as_ref() == Some(&first.subscript);
+        let subscript = if is_key { "" } else { &first.subscript };
+        groups.entry(subscript).or_default().push(index);
+    }
+    let second = groups.values().filter_map(|group| group.get(1)).min()?;
+    let (operation, _) = rows[*second].operations.first()?;
+    let slip = Slip::OneProcess(groups.into_values().collect());
+    Some((slip, operation.range.clone()))
 }
 
 fn does(operation: &Operation, access: Access, value: &str) -> bool {
@@ -239,6 +309,15 @@ impl Slip {
                 document.initial.insert(Some(key.clone()), "0".to_owned());
                 return;
             }
+            Self::OneProcess(groups) => {
+                for group in groups {
+                    let label = document.rows[group[0]].label.clone();
+                    for index in group {
+                        document.rows[*index].label.clone_from(&label);
+                    }
+                }
+                return;
+            }
         };
         for row in &mut document.rows {
             let identity = row.label.as_deref().map(label_identity);
@@ -267,7 +346,7 @@ impl Slip {
                 meant,
             } if *typed == value => meant.clone(),
             Self::InitialZero(_) if value == NIL => "0".to_owned(),
-            Self::Name { .. } | Self::InitialZero(_) => value,
+            Self::Name { .. } | Self::InitialZero(_) | Self::OneProcess(_) => value,
         }
     }
 }

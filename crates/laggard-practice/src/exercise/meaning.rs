@@ -64,6 +64,7 @@ fn number_rows(document: &mut Document) {
     let mut free = (1..).map(|number| format!("P{number}"));
     for row in &mut document.rows {
         if row.label.is_none() {
+            document.unlabelled_rows += 1;
             row.label = free.find(|label| !taken.contains(label));
         }
     }

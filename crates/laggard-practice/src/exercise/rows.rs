@@ -42,6 +42,8 @@ pub(super) struct Document {
     /// The initial value of each key, and under `None` that of all other keys.
     pub(super) initial: BTreeMap<Option<String>, String>,
     pub(super) are_columns_times: bool,
+    /// The number of rows that the text gives no label. They come before all other rows.
+    pub(super) unlabelled_rows: usize,
     pub(super) notes: Vec<Note>,
 }
 

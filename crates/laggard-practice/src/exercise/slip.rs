@@ -13,6 +13,8 @@ pub(super) enum Slip {
     },
     /// This key is both written and read as 0, so the text does not show whether it begins as 0.
     InitialZero(String),
+    /// The rows in each of these groups of indexes name no process, so they may belong to one.
+    OneProcess(Vec<Vec<usize>>),
 }
 
 /// What a name stands for.
@@ -29,6 +31,10 @@ impl Slip {
         match self {
             Self::Name { typed, meant, .. } => format!("`{typed}` means `{meant}`"),
             Self::InitialZero(key) => format!("`{key}` begins as 0"),
+            Self::OneProcess(groups) if groups.len() > 1 => {
+                "rows with the same subscript are one process".to_owned()
+            }
+            Self::OneProcess(_) => "the rows without a name are one process".to_owned(),
         }
     }
 
@@ -41,6 +47,11 @@ impl Slip {
             ),
             Self::InitialZero(key) => {
                 format!("add the row `initial: {key}=0` if it does, or `initial: {key}=NIL` if not")
+            }
+            Self::OneProcess(_) => {
+                "begin each row with the label of its process, such as `P1:` or `P2:`\n\
+                rows with the same label are one process, and a table needs the column Process for this"
+                    .to_owned()
             }
         }
     }
@@ -63,6 +74,9 @@ impl fmt::Display for Slip {
                 Ok(())
             }
             Self::InitialZero(key) => write!(out, "does `{key}` begin as 0?"),
+            Self::OneProcess(_) => {
+                out.write_str("do this row and an earlier one belong to the same process?")
+            }
         }
     }
 }

@@ -24,6 +24,14 @@ fn a_slip_that_changes_a_verdict_gets_a_question() {
         ("R(x)0 R(x)NIL", "R(x)NIL", "same value"),
         ("W(K)a R(k)A", "R(k)A", "same key"),
         ("Rx0 Wx0", "Rx0", "begin as 0"),
+        ("W(k)1 / W(k)2 / R(k)1", "W(k)2", "same process"),
+        ("Wx1 Wx2 / Rx1", "Rx1", "same process"),
+        ("1: Wx1 / 2: Rx0", "Rx0", "same process"),
+        ("Step 1: Wx1 / Step 2: Rx0", "Rx0", "same process"),
+        ("Wx1 [1,2] / Rx0 [3,4]", "Rx0", "same process"),
+        ("Op | Result / Wx1 | ok / R(x) | 0", "R(x)", "same process"),
+        ("w1(x)1 / r2(x)1 / r2(x)0", "r2(x)0", "same process"),
+        ("A: Wx1 / B: R(x) -> empty", "R(x) -> empty", "same value"),
     ] {
         let error = doubt::check(text).expect_err(text);
         assert_eq!(&text[error.range], marked, "{text}");
@@ -36,6 +44,12 @@ fn nothing_is_asked_if_it_changes_nothing_or_the_text_has_the_answer() {
     for text in [
         "W(K)5 W(k)6 R(k)6",
         "W(x)a W(y)A R(y)?",
+        "Wx1 / Rx1",
+        "T1: Wx1 / T2: Rx0",
+        "w1(x)1 / r2(x)0",
+        "Wx1 [1,3] / Rx0 [2,4]",
+        "|-Wx1-| /           |-Rx0-|",
+        "W(x)empty R(x)empty",
         "initial: k=0, K=0 / W(K)5 R(k)0",
         "initial: x=NIL / Rx0 Wx0",
         "initial: register=NIL / R(0) W(0)",
