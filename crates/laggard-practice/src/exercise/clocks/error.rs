@@ -27,6 +27,8 @@ pub(super) enum Mistake {
     UnknownProcess(String),
     #[error("are `{0}` and `{1}` the same process?")]
     SameButForCase(String, String),
+    #[error("does `{1}` receive a message from `{0}`?")]
+    PairedByName(String, String),
     #[error("`{0}` occurs twice")]
     Repeated(String),
     #[error("several processes have an event `{0}`")]
@@ -89,6 +91,9 @@ impl Mistake {
                  vectors always start at 0, so list the earlier events of each process instead"
             }
             Self::SameButForCase(..) => "if so, spell them alike; if not, give one another name",
+            Self::PairedByName(..) => {
+                "if so, add the message as a row such as `s1 -> r1`; if not, give one another name"
+            }
             Self::Repeated(_) => "give each one a name of its own, such as `e1` and `e2`",
             Self::AmbiguousEvent(_) => {
                 "name it by its position, as in `P.2` for the second event of P"

@@ -1,5 +1,6 @@
 //! Turns the rows of a text into a diagram or into vectors.
 
+use laggard_sim::data::CausalOrder;
 use laggard_support::text::join;
 
 use super::{
@@ -66,7 +67,36 @@ impl<'a> DiagramReader<'a> {
             let names = cycle.iter().map(|event| &self.diagram.events[*event].name);
             return Mistake::Cycle(join(names, " → ")).at(&self.written[cycle[0]].name.range);
         }
+        self.check_paired_names()?;
         Ok(self.diagram)
+    }
+
+    /// Fails if names such as `s1` and `r1` suggest a message that is not listed and that would
+    /// change a clock.
+    fn check_paired_names(&self) -> ReadResult<()> {
+        let diagram = &self.diagram;
+        // The events of a process R are often called `r1` and `r2`.
+        let message_of = |event: &Event, verbs: &[&str]| {
+            let name = event.name.to_lowercase();
+            let (verb, message) = name.split_at(name.find(|c: char| !c.is_alphabetic())?);
+            let is_process = diagram.processes[event.process].eq_ignore_ascii_case(verb);
+            (verbs.contains(&verb) && !is_process).then(|| message.to_owned())
+        };
+        for (to, receipt) in diagram.events.iter().enumerate() {
+            let message = message_of(receipt, &["r", "rcv", "recv", "receive"]);
+            if message.is_none() || diagram.messages.iter().any(|it| it.to == Some(to)) {
+                continue;
+            }
+            for (from, sending) in diagram.events.iter().enumerate() {
+                if message_of(sending, &["s", "snd", "send"]) == message
+                    && diagram.relation(from, to) == CausalOrder::Concurrent
+                {
+                    let mistake = Mistake::PairedByName(sending.name.clone(), receipt.name.clone());
+                    return mistake.at(&self.written[to].name.range);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns the process with this `label`, which is added if it is new.

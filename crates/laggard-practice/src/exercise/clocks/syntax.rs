@@ -3,7 +3,10 @@
 use std::ops::Range;
 
 use super::error::{Mistake, ReadResult};
-use crate::exercise::{cursor::Cursor, rows::row_ranges};
+use crate::exercise::{
+    cursor::Cursor,
+    rows::{PROCESS_WORDS, row_ranges},
+};
 
 const ARROWS: [&str; 4] = ["-->", "->", "→", "⟶"];
 const SEND_VERBS: [&str; 4] = ["send", "sends", "broadcast", "snd"];
@@ -159,12 +162,18 @@ fn name(row: &mut Cursor<'_>) -> Option<Name> {
     (!text.is_empty()).then_some(Name { text, range })
 }
 
-/// Reads `P:` or `Process P:`.
+/// Reads `P:` or `Process P:`. Any other first word stays in the name, because `Server A` is not
+/// `Client A`.
 fn label(row: &mut Cursor<'_>) -> Option<Name> {
     row.attempt(|row| {
         let mut label = name(row)?;
         if let Some(second) = name(row) {
-            label = second;
+            if is_one_of(&label, &PROCESS_WORDS) || is_one_of(&label, &["site", "replica"]) {
+                label = second;
+            } else {
+                label.text = format!("{} {}", label.text, second.text);
+                label.range.end = second.range.end;
+            }
         }
         row.eat(&[":"]).then_some(label)
     })
@@ -196,9 +205,13 @@ fn event(row: &mut Cursor<'_>) -> ReadResult<WrittenEvent> {
         written.range.end = row.offset;
     }
     // In `send m to Q` or `send(m) to Q`, the further words would silently count as events.
-    let is_prose = [&SEND_VERBS[..], &RECEIVE_VERBS, &["to", "from"]]
-        .iter()
-        .any(|words| is_one_of(&written, words));
+    let is_prose = [
+        &SEND_VERBS[..],
+        &RECEIVE_VERBS,
+        &["to", "from", "then", "and"],
+    ]
+    .iter()
+    .any(|words| is_one_of(&written, words));
     if is_prose {
         return Mistake::MalformedEvent.at(&place);
     }

@@ -178,6 +178,16 @@ fn an_error_points_at_its_text() {
             Mistake::SameButForCase(name("P"), name("p")),
             "p",
         ),
+        (
+            "P: a s1 / Q: r1 / cut: r1",
+            Mistake::PairedByName(name("s1"), name("r1")),
+            "r1",
+        ),
+        (
+            "P: a then b / Q: c / a -> c",
+            Mistake::MalformedEvent,
+            "then",
+        ),
         ("P: a / Q: b a", Mistake::Repeated(name("a")), "a"),
         (
             "P: send(m) / Q: send(m)",
