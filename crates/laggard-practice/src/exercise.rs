@@ -7,6 +7,7 @@
 //! rows, table, events   the layouts of a text, which all have the same `operation`s
 //! subject               recognises texts that are not histories of reads and writes
 //! obstacle              finds the text that an error should point at
+//! stray                 finds the one word without which a refused text could be read
 //! meaning               decides what subscripts and lone arguments mean, and leaves a `note`
 //! reader                turns the result into a history
 //! doubt                 asks the author if a likely `slip` would change a verdict
@@ -29,6 +30,7 @@ mod reader;
 mod rows;
 mod slip;
 mod solution;
+mod stray;
 mod subject;
 mod table;
 
@@ -54,15 +56,25 @@ impl Exercise {
             let error = DocumentError::general(mistake.to_string()).help(mistake.help());
             return Err(DocumentErrors::unreadable(name, error));
         }
-        let read = Self::parse(text).and_then(|exercise| doubt::check(text).map(|()| exercise));
-        read.map_err(|error| {
-            let source = SourceFile {
-                name: name.to_owned(),
-                text: text.to_owned(),
-            };
-            let error = error.in_source(&source);
-            DocumentErrors::one(source, error)
-        })
+        let source = SourceFile {
+            name: name.to_owned(),
+            text: text.to_owned(),
+        };
+        let error = match Self::parse(text) {
+            Ok(exercise) => match doubt::check(text) {
+                Ok(()) => return Ok(exercise),
+                Err(question) => question.in_source(&source),
+            },
+            Err(error) => {
+                // One word can hide the only sign of an exercise on clocks.
+                let is_readable = |text: &str| {
+                    Self::is_in_notation(text) || clocks::ClockExercise::is_in_notation(text)
+                };
+                stray::find(&source, &error.range, is_readable)
+                    .unwrap_or_else(|| error.in_source(&source))
+            }
+        };
+        Err(DocumentErrors::one(source, error))
     }
 }
 

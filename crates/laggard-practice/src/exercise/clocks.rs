@@ -19,7 +19,7 @@ use laggard_preset::problem::{DocumentError, DocumentErrors, SourceFile};
 pub use vectors::Vectors;
 
 use self::error::Mistake;
-use super::MAX_EXERCISE_BYTES;
+use super::{MAX_EXERCISE_BYTES, reader::Exercise, stray};
 
 /// An exercise on logical clocks that was typed by hand.
 #[derive(Debug)]
@@ -34,6 +34,10 @@ impl ClockExercise {
     /// Returns true if `text` has a message, a cut or a vector, even if it has mistakes too.
     pub fn is_meant(text: &str) -> bool {
         syntax::has_sign_of_clocks(text)
+    }
+
+    pub(super) fn is_in_notation(text: &str) -> bool {
+        Self::is_meant(text) && reader::read(text).is_ok()
     }
 
     /// Reads `text`, which errors call `name`.
@@ -54,7 +58,12 @@ impl ClockExercise {
                 name: name.to_owned(),
                 text: text.to_owned(),
             };
-            let error = document_error(&mistake).at(source.range(range.start, range.end));
+            // One word can make a history look like an exercise on clocks.
+            let is_readable =
+                |text: &str| Self::is_in_notation(text) || Exercise::is_in_notation(text);
+            let error = stray::find(&source, &range, is_readable).unwrap_or_else(|| {
+                document_error(&mistake).at(source.range(range.start, range.end))
+            });
             DocumentErrors::one(source, error)
         })
     }

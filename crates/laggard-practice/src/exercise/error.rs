@@ -51,6 +51,8 @@ pub(super) enum Mistake {
     Collection,
     #[error("this looks like a diagram of messages, in a form that is not known")]
     Messages,
+    #[error("these rows have no reads or writes, and no messages between their events")]
+    NoMessages,
     #[error("assignments cannot be judged as they stand")]
     Program,
     #[error("this line has the label {0} twice")]
@@ -127,8 +129,7 @@ impl Mistake {
             Self::UnknownText => {
                 "only reads and writes can be judged here, as in `P1: W(x)a R(y)b`\n\
                 give a time as in `W(x)a [2,5]`, and initial values in the row `initial: x=0, y=0`\n\
-                give a result as in `R(x) -> 1`, and move a remark to the end of its line, after `#`\n\
-                an exercise on clocks needs its messages, as in `P: a b / Q: c d / a -> d`"
+                give a result as in `R(x) -> 1`, and move a remark to the end of its line, after `#`"
             }
             Self::UnknownResult { call, value } => {
                 return format!("if the read returns `{value}`, write `{call} -> {value}`");
@@ -173,6 +174,10 @@ impl Mistake {
             Self::Messages => {
                 "list the events of each process, and then the messages: `P: a b c / Q: d e / a -> e`\n\
                 or name each message: `P: a send(m) / Q: recv(m) b`"
+            }
+            Self::NoMessages => {
+                "for an exercise on clocks, add the messages as a row such as `a -> d, s1 -> r1`\n\
+                for a history, write its operations as in `P1: W(x)a R(y)b`"
             }
             Self::Program => {
                 "write `a = 5` as `W(a)5`, and `u = b` or `print(b)` as `R(b)?`\n\

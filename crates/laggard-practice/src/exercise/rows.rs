@@ -334,6 +334,10 @@ fn interval(cursor: &mut Cursor<'_>) -> ReadResult<Option<Interval>> {
     match (number_before(&[",", "-", ".."]), number_before(&["]"])) {
         (Some(start), Some(end)) if start <= end => Ok(Some(Interval { start, end })),
         (Some(_), Some(_)) => Err(Mistake::BackwardInterval.at(opening.offset..cursor.offset)),
-        _ => Err(Mistake::MalformedInterval.at(opening.next_word())),
+        _ => {
+            let mut interval = opening.up_to(']');
+            interval.take_while(|_| true);
+            Err(Mistake::MalformedInterval.at(opening.offset..interval.offset))
+        }
     }
 }

@@ -17,7 +17,7 @@ const COLLECTION_VERBS: [&str; 11] = [
 const MESSAGE_VERBS: [&str; 7] = [
     "send", "sends", "receive", "receives", "recv", "deliver", "delivers",
 ];
-const ARROWS: [&str; 4] = ["-->", "->", "→", "⟶"];
+const ARROWS: [&str; 5] = ["-->", "->", "=>", "→", "⟶"];
 
 /// Returns an error if `text` has a call such as `q.enq(x)` or `send(m)`.
 pub(super) fn other_calls(text: &str) -> Option<ReadError> {
@@ -55,7 +55,12 @@ pub(super) fn without_operations(text: &str, first: &ReadError) -> Option<ReadEr
         .or_else(|| words.iter().find(has_arrow).map(|word| word.next_word()));
     match messages {
         Some(range) => Some(Mistake::Messages.at(range)),
-        None => assignments.next().map(program),
+        None => assignments.next().map(program).or_else(|| {
+            let has_label = text[..first.range.start].trim_end().ends_with(':');
+            let lists_events =
+                first.mistake == Mistake::UnknownText && has_label && !text.contains('(');
+            lists_events.then(|| Mistake::NoMessages.at(first.range.clone()))
+        }),
     }
 }
 

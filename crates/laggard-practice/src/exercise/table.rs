@@ -15,7 +15,7 @@ use laggard_sim::SharedSort as _;
 
 use super::{
     cursor::{Cursor, plain},
-    error::{Mistake, ReadResult},
+    error::{Mistake, ReadError, ReadResult},
     note::Note,
     operation::{
         ACKNOWLEDGEMENTS, MAX_LENGTH, Operation, access_of, is_number, name, operation, result,
@@ -124,16 +124,34 @@ pub(super) fn read(text: &str) -> Option<ReadResult<Document>> {
         return None;
     }
     let read = if roles.contains(&Some(Column::Operation)) {
-        let read = table.read_heading(&headings, &roles, &mut document.notes);
-        read.and_then(|()| table.read_rows(others, document))
+        unknown_heading(text, &headings)
+            .map_or(Ok(()), Err)
+            .and_then(|()| table.read_heading(&headings, &roles, &mut document.notes))
+            .and_then(|()| table.read_rows(others, document))
     } else {
         let cells = rows
             .iter()
             .map(|row| table.delimiter.cells(text, row.clone()));
-        document.rows = grid::rows(text, &cells.collect::<Vec<_>>(), &mut document.notes)?;
-        Ok(document)
+        match grid::rows(text, &cells.collect::<Vec<_>>(), &mut document.notes) {
+            Some(rows) => Ok(Document { rows, ..document }),
+            // Two known headings show that this is a table, whose operations have another heading.
+            None if roles.iter().flatten().count() > 1 => Err(unknown_heading(text, &headings)?),
+            None => return None,
+        }
     };
     Some(time_row.map_or(read, |row| Err(Mistake::ColumnsInTable.at(row))))
+}
+
+/// Returns an error at the first heading that no column can have. It comes before other errors,
+/// because it may be the reason why a column seems to be missing.
+fn unknown_heading(text: &str, headings: &[Range<usize>]) -> Option<ReadError> {
+    let is_known = |word: String| {
+        let mut names = HEADINGS.iter().flat_map(|(_, names)| names.split(' '));
+        names.any(|name| name == word)
+    };
+    let mut cells = headings.iter().cloned();
+    let unknown = cells.find(|cell| !main_word(&text[cell.clone()]).is_some_and(is_known))?;
+    Some(Mistake::UnknownColumn.at(unknown))
 }
 
 fn is_blank(text: &str) -> bool {

@@ -8,7 +8,7 @@ use regex_lite::Regex;
 use strum::VariantArray;
 
 use super::{READS, WRITES, pick};
-use crate::exercise::{Exercise, Solution};
+use crate::exercise::{Exercise, Solution, clocks::ClockExercise};
 
 /// An operation. All starts and ends of a history are different times.
 struct Call {
@@ -247,4 +247,77 @@ fn changing_a_name_or_a_number_changes_what_is_read() {
         }
     }
     expect_at_least(accepted, 1_000, "changed texts that were accepted");
+}
+
+/// Returns a diagram of messages, or vectors.
+fn random_clocks(rng: &mut TestRng) -> String {
+    let parts: &[&str] = match rng.random_range(0..4) {
+        0 => &[
+            "P: a b c|Process P: a, b, c?",
+            "Q: d e|Q: d / Q: e",
+            "a -> e|messages: a → e, d -> c|P.1 --> Q.2",
+            "|cut: b d|b?|initial: P=4, Q=2",
+        ],
+        1 => &[
+            "P: a send(m)|P: broadcast(m) a",
+            "Q: recv(m) b|Q: b deliver(m)",
+            "|cut: a b",
+        ],
+        2 => &[
+            "u = (4,3,2)|u: [4 3 2]|<4, 3, 2>",
+            "v = (4,1,5)|[0,1,0] [1,1,0]",
+        ],
+        _ => &["u = {A:2, B:1}|D1([A, 2], [B, 1])", "v = {A:2, C=1}"],
+    };
+    let rows: Vec<_> = parts.iter().map(|choices| pick(rng, choices)).collect();
+    rows.join(pick(rng, " / |\n"))
+}
+
+/// Returns all that `judge` reads from `text`, or else its error.
+fn read_any(text: &str) -> Result<String, String> {
+    match Exercise::parse(text) {
+        Ok(exercise) => Ok(format!("{exercise:?}")),
+        Err(_) if ClockExercise::is_meant(text) => ClockExercise::read("test", text)
+            .map(|exercise| format!("{exercise:?}"))
+            .map_err(|error| error.to_string()),
+        Err(_) => Err(Exercise::read("test", text).expect_err(text).to_string()),
+    }
+}
+
+#[test]
+fn an_error_points_at_the_one_unknown_word() {
+    let mut rng = rng();
+    let mut refused = 0;
+    for _ in 0..runs(600, 3_000) {
+        let text = if rng.random_ratio(1, 3) {
+            random_clocks(&mut rng)
+        } else {
+            let notation = *Notation::VARIANTS.choose(&mut rng).expect("a notation");
+            notation.write(&random_calls(&mut rng), &mut rng)
+        };
+        read_any(&text).expect(&text);
+        let Some((before, after)) = text.split_at_checked(rng.random_range(..=text.len())) else {
+            continue;
+        };
+        // A word can only stand where a space can.
+        if read_any(&format!("{before} {after}")).is_err() {
+            continue;
+        }
+        let word = pick(&mut rng, "oops|later|Zed");
+        let changed = format!("{before} {word} {after}");
+        match read_any(&changed) {
+            // The word may be the name of a process, an event or a value.
+            Ok(read) => assert!(read.contains(word), "{changed}\nbecame {read}"),
+            Err(error) => {
+                let line = before.matches('\n').count() + 1;
+                let column = before.chars().rev().take_while(|c| *c != '\n').count() + 2;
+                assert!(
+                    error.contains(&format!("test:{line}:{column}\n")),
+                    "{changed}\n{error}"
+                );
+                refused += 1;
+            }
+        }
+    }
+    expect_at_least(refused, 900, "texts that were refused");
 }
