@@ -99,6 +99,9 @@ pub const LAB_PARTS: [(&str, &[&str]); 2] = {
     [("lab", first), ("lab-part2", second)]
 };
 
+/// The preset that opens if the command names none.
+pub(crate) const DEFAULT_PRESET: &str = "favorite-color";
+
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";
 

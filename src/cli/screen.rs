@@ -32,16 +32,13 @@ use super::{
 use crate::{
     course::{bookmark::Bookmark, parts::Part},
     link::RunLink,
-    presets::{LAB_STAGES, lesson_names, problems_of},
+    presets::{DEFAULT_PRESET, LAB_STAGES, lesson_names, problems_of},
     tui::{
         app,
         files::watch::PresetWatcher,
         state::{Assignment, Effect, Toggle, Ui, UiOptions},
     },
 };
-
-/// The preset that opens if the command names none.
-const DEFAULT_PRESET: &str = "favorite-color";
 
 impl ScreenArgs {
     /// Returns the preset that the command names, or else the default.

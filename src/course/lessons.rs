@@ -10,7 +10,9 @@ use laggard_preset::{
 };
 use laggard_sim::scenario::{Scenario, ScriptStep};
 
-use crate::presets::{LESSON_PREFIX, builtin_presets, builtin_scenario, find_preset, lesson_names};
+use crate::presets::{
+    DEFAULT_PRESET, LESSON_PREFIX, builtin_scenario, builtin_text, find_preset, lesson_names,
+};
 
 /// The screens of so many built-in lessons keep to the terms that the course has taught.
 pub(crate) const BEGINNERS_LESSONS: usize = 3;
@@ -70,9 +72,7 @@ pub fn opening_story(scenario: &Scenario) -> Option<String> {
     if scenario.lesson.is_some() {
         return Some(about);
     }
-    let is_first = builtin_presets()
-        .next()
-        .is_some_and(|(_, text)| *scenario.text == *text);
+    let is_first = builtin_text(DEFAULT_PRESET) == Some(&*scenario.text);
     if scenario.script.is_empty() || scenario.view.is_some() || is_first || is_stage(scenario) {
         return None;
     }

@@ -8,7 +8,7 @@ use crate::tui::state::Toggle;
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]
 pub(crate) struct AppearanceArgs {
-    /// Colours of the screen or picture [default: auto, which is dark in a picture]
+    /// The colours to use [default: auto]
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
 

@@ -16,7 +16,7 @@ pub(crate) struct FigureArgs {
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
     pub(crate) size: Option<FigureSize>,
 
-    /// Colours of the screen or picture [default: auto, which is dark in a picture]
+    /// The colours to use [default: auto]
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
 

@@ -137,7 +137,7 @@ impl<'a> Caption<'a> {
         }
         if let Some(opening) = Self::of_opening(snapshot, styles) {
             return Self {
-                advice,
+                advice: advice.or_else(|| coach::advice(ui, snapshot)),
                 status,
                 ..opening
             };
@@ -159,8 +159,9 @@ impl<'a> Caption<'a> {
     /// Returns the story of a lesson or a preset in which nothing has happened yet.
     fn of_opening(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         let story = opening_story(&snapshot.scenario)?;
-        let is_untouched =
-            coach::is_before_script(snapshot) && snapshot.caption().kind == CaptionKind::Start;
+        let is_quiet = snapshot.caption().kind == CaptionKind::Start
+            || snapshot.run.simulation().workload_running();
+        let is_untouched = coach::is_before_script(snapshot) && is_quiet;
         is_untouched.then(|| Self {
             layout: CaptionLayout::Story,
             ..Self::of_headline(styles, split_first_sentence(&story))
@@ -329,6 +330,15 @@ impl<'a> Caption<'a> {
         let story = Self::of_headline(self.styles, self.headline.clone());
         let rows = usize::from(min_height(width)) + 1;
         let mut lines = story.compact_lines(width);
+        if lines.len() == rows + 1
+            && let Some(advice) = self.status.as_ref().or(self.advice.as_ref())
+            && let advice = self.styles.span(format!(" {advice}"), ColourRole::Dim)
+            && lines[rows].width() + advice.width() <= width.into()
+        {
+            // The end of the story shares the row of the advice.
+            lines[rows] += advice;
+            return lines;
+        }
         if lines.len() > rows {
             // The ellipsis needs a column.
             lines = story.compact_lines(width.saturating_sub(1));

@@ -256,7 +256,7 @@ fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
         return Some(Advice::new(Action::NextSentence, purpose));
     }
     opening_story(scenario)?;
-    Some(Advice::new(Action::NextSentence, "play the story").remedy())
+    Some(Advice::new(Action::NextSentence, "play the script").remedy())
 }
 
 /// Returns true if the last operation still waits, and will succeed without any help.
@@ -297,9 +297,10 @@ fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Returns true if the preset has a script, and nothing has happened yet.
 pub(crate) fn is_before_script(snapshot: &Snapshot) -> bool {
-    // A program causes events by itself.
-    let is_untouched = snapshot.recent.events.is_empty()
-        || (snapshot.view.runs_program() && snapshot.run.applied_commands() == 0);
+    // A program and a workload cause events by themselves.
+    let is_busy = snapshot.view.runs_program() || snapshot.run.simulation().workload_running();
+    let is_untouched =
+        snapshot.recent.events.is_empty() || (is_busy && snapshot.run.applied_commands() == 0);
     snapshot.script.next == 0 && snapshot.script.steps > 0 && is_untouched
 }
 

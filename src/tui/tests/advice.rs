@@ -329,7 +329,7 @@ fn the_inspector_compares_the_failure_detector_with_the_truth() {
 #[test]
 fn the_advice_leads_from_the_index_to_the_table_and_back() {
     walk(
-        &mut Driver::built_in("dynamodb-index"),
+        &mut Driver::without_opening("dynamodb-index"),
         &[
             ("4", "Press 1, then w to write to the table"),
             ("1w|", "Press 4, then r to read the index"),

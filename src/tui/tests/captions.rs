@@ -1066,7 +1066,7 @@ fn advice_and_undo_do_not_call_a_cut_link_a_partition() {
 
 #[test]
 fn the_first_caption_does_not_call_an_index_a_replica() {
-    Driver::built_in("dynamodb-index").assert_shows(&["All four copies hold"]);
+    Driver::without_opening("dynamodb-index").assert_shows(&["All four copies hold"]);
 }
 
 /// Returns `words` with each width that a caption may give a value, the widest first.

@@ -116,6 +116,14 @@ impl Driver {
         Self::new(laggard_testkit::built_in(name))
     }
 
+    /// Opens a built-in preset without its opening, so that it begins with the usual advice.
+    pub(crate) fn without_opening(name: &str) -> Self {
+        Self::new(Scenario {
+            about: String::new(),
+            ..laggard_testkit::built_in(name)
+        })
+    }
+
     /// Opens the opening preset with periodic anti-entropy, which carries writes around bad links.
     pub(crate) fn gossiping() -> Self {
         let change = "leaderless.anti_entropy.every=5s".to_owned();

@@ -1,7 +1,7 @@
 //! Every row of the settings panel accepts each value that it shows.
 
 use laggard_preset::settings::{client::HOME, cluster::REPLICAS};
-use laggard_sim::{ClientId, action::Command, net::LinkSelector};
+use laggard_sim::{ClientId, action::Command};
 use laggard_term::platform::events::{KeyCode, MouseButton, MouseEventKind};
 use laggard_testkit::{rng, runs, sample};
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -216,8 +216,8 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
         }
         for logged in new.run.log() {
             let is_setting = match &logged.command {
-                Command::SetLink { scope, .. } => *scope == LinkSelector::All,
                 Command::Set(_)
+                | Command::SetLink { .. }
                 | Command::SetClient { .. }
                 | Command::Join(_)
                 | Command::Traffic(_) => true,

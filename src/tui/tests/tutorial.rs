@@ -101,12 +101,9 @@ fn the_keys_of_the_readme_show_both_prices_of_a_partition_at_any_pace() {
 #[test]
 fn starting_over_keeps_a_slow_link() {
     let mut driver = launched();
-    driver.keys("1l2+⎋");
-    let link = |driver: &Driver| driver.snapshot().view.links.clone();
-    let slow = link(&driver);
-    driver.keys("wR");
-    assert_eq!(link(&driver), slow);
-    assert_ne!(link(&launched()), slow);
+    driver.assert_shows(&["2–3 s"]);
+    driver.keys("1l2+⎋wR");
+    driver.assert_shows(&["2–4 s", "All three replicas hold blue."]);
 }
 
 #[test]

@@ -178,7 +178,7 @@ impl Snapshot {
         }
 
         let end = self.run.position();
-        let before = rows.first().map_or(end, |row| row.position_before());
+        let before = rows.first().map_or(end, Row::position_before);
         let mut recorder = Recorder::new(&self.run, keys, selection);
         let earlier = self.record_until(before, None, &mut recorder);
         let mut run = self.record_until(end, None, &mut recorder);

@@ -386,15 +386,7 @@ impl DiagramPicture<'_> {
             buffer.set_span(times.start, area.y, &text, left - times.start);
         }
 
-        let is_message = |drawn: &&DrawnArrow| {
-            let arrow = &self.diagram.arrows[drawn.index];
-            matches!(
-                (arrow.from, arrow.to),
-                (Actor::Replica(_), Actor::Replica(_))
-            )
-        };
-        let without_arrow = brief.messages - arrows.iter().filter(is_message).count();
-        let counted_messages = form.run.chatter.total() + without_arrow as u64;
+        let counted_messages = self.count_undrawn_messages(form, &arrows);
         let mut footer = Some(self.brief_footer(form, page, counted_messages, area.width));
         if let Some(line) = footer.take_if(|_| page.bottom < area.bottom()) {
             line.render(
@@ -444,6 +436,19 @@ impl DiagramPicture<'_> {
                 footer,
             }),
         })
+    }
+
+    /// Returns the number of messages between replicas that have none of the `arrows`.
+    fn count_undrawn_messages(&self, form: &BriefForm, arrows: &[DrawnArrow]) -> u64 {
+        let is_message = |drawn: &&DrawnArrow| {
+            let arrow = &self.diagram.arrows[drawn.index];
+            matches!(
+                (arrow.from, arrow.to),
+                (Actor::Replica(_), Actor::Replica(_))
+            )
+        };
+        let without_arrow = form.brief.messages - arrows.iter().filter(is_message).count();
+        form.run.chatter.total() + without_arrow as u64
     }
 
     /// Returns words such as `↑ before: 3 requests, 1 LOST`, with as many verdicts as fit `width`.
