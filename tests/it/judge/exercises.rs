@@ -31,7 +31,11 @@ fn a_chosen_model_decides_the_exit_status() {
     ends(0, &[FILE, "--consistency", "pram"], "");
     ends(0, &[FILE, "--consistency", "fifo"], "");
     ends(0, &[QUESTION, "--consistency", "causal"], "");
-    ends(1, &["R(x)5 R(y)?", "--consistency", "causal"], "");
+    ends(
+        1,
+        &["initial: NIL / R(x)5 R(y)?", "--consistency", "causal"],
+        "",
+    );
     ends(
         3,
         &[QUESTION, "--consistency", "causal", "--steps", "1"],

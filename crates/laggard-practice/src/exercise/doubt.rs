@@ -46,10 +46,6 @@ const LOOK_ALIKES: [(&str, char); 9] = [
 
 /// With a number, these make a label that may count operations. `T1` is a thread, but `t1` a time.
 const STEP_WORDS: [&str; 8] = ["", "t", "step", "Step", "op", "Op", "line", "Line"];
-/// Results that may mean that a key has no value.
-const ABSENCE_WORDS: [&str; 7] = [
-    "empty", "nothing", "missing", "absent", "unset", "undef", "notfound",
-];
 
 /// What one model says about one reading.
 #[derive(PartialEq)]
@@ -204,42 +200,44 @@ fn slips(text: &str, document: &Document) -> Vec<(Slip, Range<usize>)> {
             }
         }
     }
-    for read in operations().filter(|one| does(one, Access::Read, "0")) {
-        let key = key_of(read);
-        let has =
-            |access, value| operations().any(|one| key_of(one) == key && does(one, access, value));
-        // Any stated value is that of a single register, whatever name the text gives it.
-        let mut stated = document.initial.keys();
-        let is_stated =
-            stated.any(|other| read.key.is_none() || other.is_none() || *other == read.key);
-        let slip = Slip::InitialZero(key.to_owned());
-        let is_new = slips.iter().all(|(other, _)| *other != slip);
-        if is_new && !is_stated && has(Access::Write, "0") && !has(Access::Read, NIL) {
-            slips.push((slip, read.range.clone()));
-        }
-    }
-    slips.extend(absent_values(document));
+    slips.extend(initial_values(document));
     slips.extend(shared_process(document));
     slips.sort_by_key(|(_, place)| place.start);
     slips
 }
 
-/// Returns a slip for each result such as `empty` that is neither written nor an initial value.
-fn absent_values(document: &Document) -> Vec<(Slip, Range<usize>)> {
+/// Returns a slip for each key without a stated initial value, if a read may have returned that
+/// value. This is the only result that nobody has written, or else 0 although somebody has.
+fn initial_values(document: &Document) -> Vec<(Slip, Range<usize>)> {
     let operations = || document.operations().map(|(operation, _)| operation);
     let mut slips: Vec<(Slip, Range<usize>)> = Vec::new();
-    for read in operations() {
-        let Some(typed) = &read.value else { continue };
-        let slip = Slip::Name {
-            part: Part::Value,
-            typed: typed.clone(),
-            meant: NIL.to_owned(),
+    for read in operations().filter(|one| one.access == Access::Read) {
+        let Some(value) = read.value.as_deref() else {
+            continue;
         };
-        if ABSENCE_WORDS.contains(&fold(typed).as_str())
-            && !operations().any(|one| does(one, Access::Write, typed))
-            && !document.initial.values().any(|value| value == typed)
-            && slips.iter().all(|(other, _)| *other != slip)
-        {
+        let key = key_of(read);
+        let of_key = || operations().filter(|one| key_of(one) == key);
+        let is_written = |value: &str| of_key().any(|one| does(one, Access::Write, value));
+        let mut results = of_key().filter_map(|one| one.value.as_deref());
+        let is_only = results.all(|other| other == value || other == ASKED || is_written(other));
+        // An unwritten 0 or NIL is taken for the initial value without a question.
+        let is_doubtful = match value {
+            ASKED | NIL => false,
+            "0" => is_written(value),
+            // A value that is written to another key, or in another spelling, is a slip of a name.
+            _ => !operations().any(|one| {
+                one.access == Access::Write && one.value.as_deref().map(fold) == Some(fold(value))
+            }),
+        };
+        // Any stated value is that of a single register, whatever name the text gives it.
+        let mut stated = document.initial.keys();
+        let is_stated =
+            stated.any(|other| read.key.is_none() || other.is_none() || *other == read.key);
+        let slip = Slip::Initial {
+            key: key.to_owned(),
+            value: value.to_owned(),
+        };
+        if is_doubtful && is_only && !is_stated && slips.iter().all(|(other, _)| *other != slip) {
             slips.push((slip, read.range.clone()));
         }
     }
@@ -305,8 +303,8 @@ impl Slip {
     fn correct(&self, document: &mut Document) {
         let (part, typed, meant) = match self {
             Self::Name { part, typed, meant } => (*part, typed, meant),
-            Self::InitialZero(key) => {
-                document.initial.insert(Some(key.clone()), "0".to_owned());
+            Self::Initial { key, value } => {
+                document.initial.insert(Some(key.clone()), value.clone());
                 return;
             }
             Self::OneProcess(groups) => {
@@ -345,8 +343,8 @@ impl Slip {
                 typed,
                 meant,
             } if *typed == value => meant.clone(),
-            Self::InitialZero(_) if value == NIL => "0".to_owned(),
-            Self::Name { .. } | Self::InitialZero(_) | Self::OneProcess(_) => value,
+            Self::Initial { value: initial, .. } if value == NIL => initial.clone(),
+            Self::Name { .. } | Self::Initial { .. } | Self::OneProcess(_) => value,
         }
     }
 }

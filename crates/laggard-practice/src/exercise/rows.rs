@@ -80,12 +80,27 @@ pub(super) fn row_ranges(text: &str) -> Vec<Range<usize>> {
         let is_cell = |at: usize| {
             line[..at].trim_end().ends_with('|') && line[at + 1..].trim_start().starts_with('|')
         };
-        let comment = line.match_indices('#').find(|(at, _)| !is_cell(*at));
-        let content = comment.map_or(line, |(at, _)| &line[..at]);
+        let mut rest = line.trim_end_matches(LINE_BREAKS);
         let mut start = line_start;
-        for row in content.trim_end_matches(LINE_BREAKS).split('/') {
-            ranges.push(start..start + row.len());
-            start += row.len() + 1;
+        loop {
+            let offset = start - line_start;
+            let comment = rest
+                .match_indices('#')
+                .find(|(at, _)| !is_cell(offset + at));
+            let (content, comment) = rest.split_at(comment.map_or(rest.len(), |(at, _)| at));
+            let mut row_start = start;
+            for row in content.split('/') {
+                ranges.push(row_start..row_start + row.len());
+                row_start += row.len() + 1;
+            }
+            // A comment after a row ends with that row, so that it cannot swallow the next one.
+            match comment.split_once(" / ") {
+                Some((_, next)) if !content.trim().is_empty() => {
+                    start += rest.len() - next.len();
+                    rest = next;
+                }
+                _ => break,
+            }
         }
         line_start += line.len();
     }

@@ -11,8 +11,8 @@ pub(super) enum Slip {
         typed: String,
         meant: String,
     },
-    /// This key is both written and read as 0, so the text does not show whether it begins as 0.
-    InitialZero(String),
+    /// A read of `key` returns `value`, and the text does not show whether the key begins with that.
+    Initial { key: String, value: String },
     /// The rows in each of these groups of indexes name no process, so they may belong to one.
     OneProcess(Vec<Vec<usize>>),
 }
@@ -30,7 +30,7 @@ impl Slip {
     pub(super) fn condition(&self) -> String {
         match self {
             Self::Name { typed, meant, .. } => format!("`{typed}` means `{meant}`"),
-            Self::InitialZero(key) => format!("`{key}` begins as 0"),
+            Self::Initial { key, value } => format!("`{key}` begins as {value}"),
             Self::OneProcess(groups) if groups.len() > 1 => {
                 "rows with the same subscript are one process".to_owned()
             }
@@ -45,8 +45,8 @@ impl Slip {
                 "if they are the same, write `{meant}` for every `{typed}`\n\
                 if they differ, give one of them a name that looks different"
             ),
-            Self::InitialZero(key) => {
-                format!("add the row `initial: {key}=0` if it does, or `initial: {key}=NIL` if not")
+            Self::Initial { key, value } => {
+                format!("add the row `initial: {key}={value}` if it does, or `initial: {key}=NIL` if not")
             }
             Self::OneProcess(_) => {
                 "begin each row with the label of its process, such as `P1:` or `P2:`\n\
@@ -73,7 +73,7 @@ impl fmt::Display for Slip {
                 }
                 Ok(())
             }
-            Self::InitialZero(key) => write!(out, "does `{key}` begin as 0?"),
+            Self::Initial { key, value } => write!(out, "does `{key}` begin as {value}?"),
             Self::OneProcess(_) => {
                 out.write_str("do this row and an earlier one belong to the same process?")
             }

@@ -170,7 +170,7 @@ fn ambiguous_text_has_its_usual_meaning() {
         ),
         ("W(1,5) R(1)=5", "0W(1)5 0R(1)5"),
         (
-            "P1: Wx1; P2: Rx1 / P₁: Rx1 # Wx2 / Wx3",
+            "P1: Wx1; P2: Rx1 / P₁: Rx1 # Wx2/Wx3",
             "0W(x)1 1R(x)1 0R(x)1",
         ),
         ("Wx1 / P1: Rx1 / > p1: Rx1", "0W(x)1 1R(x)1 2R(x)1"),

@@ -31,7 +31,12 @@ fn a_slip_that_changes_a_verdict_gets_a_question() {
         ("Wx1 [1,2] / Rx0 [3,4]", "Rx0", "same process"),
         ("Op | Result / Wx1 | ok / R(x) | 0", "R(x)", "same process"),
         ("w1(x)1 / r2(x)1 / r2(x)0", "r2(x)0", "same process"),
-        ("A: Wx1 / B: R(x) -> empty", "R(x) -> empty", "same value"),
+        (
+            "A: Wx1 / B: R(x) -> empty",
+            "R(x) -> empty",
+            "begin as empty",
+        ),
+        ("A: W(x)true / B: R(x)false", "R(x)false", "begin as false"),
     ] {
         let error = doubt::check(text).expect_err(text);
         assert_eq!(&text[error.range], marked, "{text}");
@@ -50,6 +55,8 @@ fn nothing_is_asked_if_it_changes_nothing_or_the_text_has_the_answer() {
         "Wx1 [1,3] / Rx0 [2,4]",
         "|-Wx1-| /           |-Rx0-|",
         "W(x)empty R(x)empty",
+        "initial: NIL / A: Wx1 / B: Rx7",
+        "A: Wx1 / B: Rx7 Rx8",
         "initial: k=0, K=0 / W(K)5 R(k)0",
         "initial: x=NIL / Rx0 Wx0",
         "initial: register=NIL / R(0) W(0)",
@@ -74,12 +81,21 @@ fn a_slip_of_case_gets_a_question_exactly_if_it_changes_a_verdict() {
                 ["m|n", "W|W|R", "x|y", "a|b"].map(|choices| pick(&mut rng, choices));
             format!("{process}: {verb}({key}){value}\n")
         });
-        let meant: String = rows.collect();
+        // The initial value is stated, so that the case is the only thing to ask about.
+        let meant: String = rows.collect::<String>() + "initial: NIL";
         let name = pick(&mut rng, "m|x|a");
-        let typed = meant.replacen(name, &name.to_uppercase(), 1);
+        let typed = meant
+            .replacen(name, &name.to_uppercase(), 1)
+            .replace("initiAl", "initial");
         let asks = Exercise::read("test", &typed).is_err();
         assert_eq!(asks, outcomes(&typed) != outcomes(&meant), "{typed}");
         questions += usize::from(asks);
     }
     expect_at_least(questions, 60, "questions");
+}
+
+#[test]
+fn a_comment_after_a_row_ends_with_that_row() {
+    let text = "# one / two\nP1: W(x)1 # first / P2: R(x)1 # read/write / P3: R(x)1";
+    assert_eq!(Exercise::parse(text).expect(text).processes.len(), 3);
 }
