@@ -50,7 +50,7 @@ impl Ui {
         let text = text.trim();
         let mut splits: Vec<usize> = text.find('=').into_iter().collect();
         splits.extend(text.rmatch_indices(' ').map(|(at, _)| at));
-        let (value, result) = splits.into_iter().find_map(|at| {
+        let (name, value, result) = splits.into_iter().find_map(|at| {
             let (name, value) = (text[..at].trim(), text[at + 1..].trim());
             if value.is_empty() {
                 return None;
@@ -58,17 +58,24 @@ impl Ui {
             let result = self
                 .several_settings_entry(name, value, snapshot)
                 .or_else(|| self.one_setting_entry(name, value, snapshot))?;
-            Some((value, result))
+            Some((name, value, result))
         })?;
         let why = match result {
             Ok(entry) => return Some(entry),
             Err(why) => why,
         };
-        // "read repair" is a term, and not a wrong value of the read level.
+        // "read repair" is a term, and not a wrong value of the read level. After the whole label of
+        // a setting, a text that merely contains the words is not what was meant.
+        let is_label = |setting: &&Setting| normalized(setting.label) == normalized(name);
+        let loosest = if TABLE.iter().any(is_label) {
+            MatchRank::Keyword
+        } else {
+            MatchRank::Words
+        };
         let query = Query::new(text);
         let is_found = |entry: &ListEntry| {
             let rank = entry.match_rank(&query);
-            rank.is_some_and(|rank| rank <= MatchRank::Words)
+            rank.is_some_and(|rank| rank <= loosest)
         };
         if !text.contains('=') && !is_numeric(value) && index.iter().any(is_found) {
             return None;

@@ -579,6 +579,7 @@ fn a_wrong_value_gets_the_error_of_a_preset() {
         ("loss 120%", "network.loss=120%"),
         ("latency 5parsecs", "network.latency=5parsecs"),
         ("write level banana", "leaderless.write=banana"),
+        ("read level any", "leaderless.read=any"),
         ("copies 9", "leaderless.n=9"),
     ] {
         let mut driver = after("favorite-color", "");
