@@ -5,9 +5,6 @@ use laggard_sim::{EventKind, Fact, RunPosition};
 
 use crate::rerun::Vacancy;
 
-/// The time without a primary stays unknown in a run that has more events of this kind.
-const MAX_CHANGES: usize = 1_000;
-
 /// The positions of the events in which a replica may have become the primary, or ceased to be it.
 #[derive(Debug, Default)]
 pub(super) struct RoleChanges(Vec<RunPosition>);
@@ -21,18 +18,19 @@ impl RoleChanges {
                 | EventKind::Membership { .. }
                 | EventKind::Ordered { .. }
         );
-        if may_change_role && self.0.len() <= MAX_CHANGES && self.0.last() != Some(&fact.position) {
+        if may_change_role && self.0.last() != Some(&fact.position) {
             self.0.push(fact.position);
         }
     }
 
-    /// Looks at `run` after each of these events. Returns `None` if its protocol has no single
-    /// primary, or if it has too many such events.
+    /// Looks at `run` after each of these events. The replay only moves forward, so it costs about as
+    /// much as the run did. Returns `None` if the protocol has no single primary, or if the run has
+    /// forgotten its beginning.
     pub(super) fn vacancy(&self, run: &Timeline) -> Option<Vacancy> {
         let settings = run.simulation().settings();
         let has_one_primary = settings.sql().is_some()
             || (settings.primary().is_some() && settings.regions().is_none());
-        if !has_one_primary || self.0.len() > MAX_CHANGES {
+        if !has_one_primary {
             return None;
         }
         let mut replay = run.copy(None);

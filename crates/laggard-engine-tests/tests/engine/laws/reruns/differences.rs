@@ -175,3 +175,40 @@ fn each_fix_has_options_of_its_own_and_a_result_that_hides_nothing() {
     expect_at_least(counted, 500, "operations that are only counted");
     expect_at_least(vacancies, 10, "other times without a primary");
 }
+
+#[test]
+fn a_result_tells_the_time_without_a_primary_after_a_hundred_elections() {
+    let text = "
+system: mongodb
+cluster: {replicas: 5, replication: {primary: {acks: majority, reads_from: primary}}}
+network: {latency: 2ms}
+seed: 170
+clients:
+  - {name: ann, at: c, route: fixed, on_timeout: {retry_after: 1s, idempotency_key: false}}
+  - {name: ben, at: a, route: random, on_timeout: {retry_after: 500ms, idempotency_key: false}}
+data: {x: old-x}
+script:
+  - drop_request: ann
+  - write: {by: ann, at: a, key: x, value: ann-2}
+  - {read: {by: ann, at: a, key: x}, after: 20ms}
+  - {isolate: a, after: 200ms}
+  - write: {by: ben, at: a, key: x, value: ben-5}
+  - {write: {by: ann, at: a, key: x, value: ann-6}, after: 50ms}
+  - {heal: all, after: 2050ms}
+  - {read: {by: ann, at: a, key: x}, after: 40s}
+";
+    let preset = scenario(text);
+    let original = watch(preset.clone());
+    let subject = DiagnosisSubject::worst(&original.run).expect("an update is lost");
+    let mut search = FixSearch::new(&original.run, &subject);
+    search.try_everything();
+    let report = search.finish();
+
+    // This timeout is shorter than the period of the heartbeats, so the elections never end.
+    let options = ["primary.election.timeout=1s".to_owned()];
+    let mut all = report.named.iter().chain(&report.others);
+    let tested = all.find(|tested| tested.fix.change.set == options);
+    let tested = tested.expect("a shorter timeout is tried");
+    let changed = watch(preset.with_changes(&options).expect(text));
+    assert!(check_vacancy(&original, &changed, tested, text));
+}
