@@ -10,7 +10,7 @@ use laggard_sim::{
     data::{CrdtUpdate, Version},
 };
 
-use super::{observation::has_write, words::RunWords};
+use super::{observation::has_write, past::run_at, words::RunWords};
 use crate::{
     answers::has_succeeded, rerun::ClientAnswer, sentences::guarantee_text,
     subject::DiagnosisSubject,
@@ -280,7 +280,8 @@ impl<'a> Symptom<'a> {
     }
 
     /// Returns true if the read or the replica misses the write in `other` too, and is no longer
-    /// called stale only because that write is lost there.
+    /// called stale only because that write is lost there. A read is judged when it gets its answer,
+    /// so a later loss does not count.
     fn misses_lost_write_in(&self, other: &Timeline) -> bool {
         let same = |operation| other.history().counterpart(operation);
         let Some(accepted) = self
@@ -290,20 +291,20 @@ impl<'a> Symptom<'a> {
         else {
             return false;
         };
-        let still_misses = match *self.subject {
-            DiagnosisSubject::Replica(node, _) => {
-                !has_write(other.simulation(), node, &accepted.version)
-            }
-            _ => self.witness.is_some_and(|read| {
-                read.act.is_read()
-                    && same(read).map(ClientAnswer::of) == Some(ClientAnswer::of(read))
-            }),
+        let is_lost_in = |run: &Timeline| {
+            let losses = run.ledger().losses(run.simulation());
+            losses.iter().any(|loss| loss.write == accepted.version.id)
         };
-        let losses = || other.ledger().losses(other.simulation());
-        still_misses
-            && losses()
-                .iter()
-                .any(|loss| loss.write == accepted.version.id)
+        if let DiagnosisSubject::Replica(node, _) = *self.subject {
+            return !has_write(other.simulation(), node, &accepted.version) && is_lost_in(other);
+        }
+        let Some(read) = self.witness.filter(|witness| witness.act.is_read()) else {
+            return false;
+        };
+        same(read)
+            .filter(|same| ClientAnswer::of(same) == ClientAnswer::of(read))
+            .and_then(|same| run_at(other, same.returned?.position))
+            .is_some_and(|then| is_lost_in(&then))
     }
 
     /// Returns the answer that the witness gets in `other`.

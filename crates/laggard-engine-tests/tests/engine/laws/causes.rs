@@ -20,7 +20,7 @@ use laggard_sim::{
     EventKind, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime, WriteId,
     action::{
         AdminTask, CausalContext, Command, HealTarget, KeyOperation, MessageFault, NodeFault,
-        WorkloadSwitch,
+        SessionGuarantee, WorkloadSwitch,
     },
     cache::CacheCommand,
     data::Version,
@@ -88,6 +88,45 @@ fn a_cause_says_only_what_the_run_shows() {
     expect_at_least(seen.answers, 70, "answers");
     expect_at_least(seen.settings, 70, "settings");
     expect_at_least(seen.faults, 70, "faults in the way");
+}
+
+/// With the cache on, both of Ann's last reads return 22, so her value does not go back. Her write
+/// is lost only after them, and it must not matter whether the run goes on until then.
+#[test]
+fn a_loss_after_the_read_does_not_keep_a_step_from_being_marked() {
+    for end in ["2.4s", "5s"] {
+        let report = laggard_testkit::play(&format!(
+            "
+cluster: {{replicas: [a, b, c], replication: {{primary: {{}}}}}}
+network: {{latency: 300ms}}
+clients: [ann, ben]
+data: {{x: 0}}
+cache: {{fill: lease, load_from: b}}
+script:
+  - {{at: 0, set: {{cache: off}}}}
+  - {{at: 0, isolate: a}}
+  - {{at: 1ms, write: {{by: ann, at: a, key: x, value: 21}}}}
+  - {{at: 100ms, promote: b}}
+  - {{at: 1s, write: {{by: ben, at: b, key: x, value: 22}}}}
+  - {{at: 1.3s, read: {{by: ann, at: a, key: x}}}}
+  - {{at: 2s, heal: all}}
+  - {{at: 2.1s, read: {{by: ann, at: b, key: x}}}}
+  - {{at: {end}, note: the end}}
+"
+        ));
+        let run = &report.timeline;
+        let kind = AnomalyKind::Broken(SessionGuarantee::MonotonicReads);
+        let found = run.ledger().anomalies().of(kind).expect("a violation");
+        let story = Story::new(run, DiagnosisSubject::Anomaly(Arc::clone(&found.first)));
+        check_decisive_steps(&story, &mut Seen::default()).expect(end);
+
+        let mut marked = story
+            .cause
+            .lines
+            .iter()
+            .filter_map(CauseLine::decisive_step);
+        assert!(marked.any(|step| *step.command() == run.log()[0]), "{end}");
+    }
 }
 
 fn check_dated_lines(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
@@ -482,15 +521,16 @@ fn has_same_harm(
     let is_failure = anomaly.kind == AnomalyKind::Unavailable;
     if is_failure || own.as_ref().is_some_and(|own| own.act.is_read()) {
         // The answer may come later than the failure did, and may be forgotten before the deadline.
-        let answer = (0..=6).find_map(|step| {
+        let answered = (0..=6).find_map(|step| {
             let time = anomaly.position.time + SimDuration::secs(10 * step);
-            find_operation(other, time, is_same)?.answer
+            find_operation(other, time, is_same).filter(|same| same.answer.is_some())
         });
-        let fails = !answer.as_ref().is_some_and(OperationOutcome::is_ok);
+        let answer = answered.as_ref().and_then(|same| same.answer.as_ref());
+        let fails = !answer.is_some_and(OperationOutcome::is_ok);
         if is_failure || fails {
             return fails;
         }
-        if misses_lost_write(run, anomaly, other, answer.as_ref()) {
+        if answered.is_some_and(|read| misses_lost_write(run, anomaly, other, &read)) {
             return true;
         }
     }
@@ -519,13 +559,13 @@ fn has_same_harm(
     }
 }
 
-/// Returns true if the read of `anomaly` finds the same values in `other`, where it gets `answer`,
-/// and the write that it missed is lost there.
+/// Returns true if the read of `anomaly` finds the same values in `other`, where it is `read`, and
+/// the write that it missed is lost there by the time of the answer.
 fn misses_lost_write(
     run: &Timeline,
     anomaly: &Anomaly,
     other: &Timeline,
-    answer: Option<&OperationOutcome>,
+    read: &RunOperation,
 ) -> bool {
     let values = |answer: Option<&OperationOutcome>| match answer {
         Some(OperationOutcome::Found(found)) => {
@@ -541,8 +581,11 @@ fn misses_lost_write(
         .iter()
         .find(|it| it.write().is_some() && it.write() == anomaly.write);
     let same = missed.and_then(|write| other.history().counterpart(write)?.write());
-    let losses = other.ledger().losses(other.simulation());
-    values(own.as_ref()) == values(answer) && losses.iter().any(|loss| Some(loss.write) == same)
+    let mut then = other.copy(None);
+    then.seek(read.returned.expect("an answer").position);
+    let losses = then.ledger().losses(then.simulation());
+    values(own.as_ref()) == values(read.answer.as_ref())
+        && losses.iter().any(|loss| Some(loss.write) == same)
 }
 
 fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {
