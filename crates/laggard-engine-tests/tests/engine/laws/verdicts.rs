@@ -446,6 +446,29 @@ fn what_a_member_gives_up_to_follow_its_primary_is_rolled_back() {
     }
 }
 
+#[test]
+fn an_update_of_a_counter_is_lost_together_with_the_later_ones() {
+    let report = laggard_testkit::play(
+        "
+cluster: {replicas: [a, b, c], replication: {leaderless: {read: one, write: one, hints: off}}}
+data: {likes: {counter: 0}}
+script:
+  - isolate: a
+  - increment: {at: a, key: likes}
+  - {increment: {at: a, key: likes}, after: 1s}
+  - {destroy: a, after: 1s}
+expect: [{lost_writes: 2}]
+",
+    );
+    let timeline = &report.timeline;
+    check_write_outcomes(timeline, &mut WriteOutcomeCounts::default()).expect("the counts agree");
+    let anomalies = timeline.ledger().anomalies();
+    assert_eq!(
+        anomalies.count_of(laggard_run::check::AnomalyKind::LostWrite),
+        2
+    );
+}
+
 fn run(yaml: &str) -> Vec<PropertyVerdict> {
     let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes())
         .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));

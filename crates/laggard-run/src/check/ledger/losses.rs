@@ -57,9 +57,10 @@ impl KeyHistory {
     }
 
     /// Returns true if dropping the write's last copy would be a loss. It is no loss if a later
-    /// write has replaced this one, or if the write is a finished delete.
+    /// write has replaced this one, or if the write is a finished delete. The entries of a log and
+    /// the updates of a counter or a set replace nothing.
     pub(super) fn must_be_kept(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
-        (!record.superseded || self.conflicts.uses_log_order())
+        (!record.superseded || self.keeps_earlier_writes())
             && !self.was_never_undone(record, simulation)
     }
 
