@@ -162,6 +162,8 @@ pub enum ReplicaSetMessage {
 pub struct MemberReport {
     pub role: MemberRole,
     pub term: u64,
+    /// True if a failover has promoted the member in `term`, whatever its role is now.
+    pub has_won_failover: bool,
     pub offset: u64,
     pub run_id: u64,
     /// When a replica lost the connection to its primary. It is `None` while the replica is

@@ -293,8 +293,20 @@ impl Monitor {
             && let Some(primary) = report.role.primary(from)
         {
             self.adopt_primary(primary, report.term, ctx);
+        } else if self.is_outranked_by(report) {
+            self.adopt_primary(from, report.term, ctx);
         }
         self.check_role(from, index, report, ctx);
+    }
+
+    /// Returns true if `report` comes from the winner of a failover, and this monitor's primary has
+    /// the same term from a planned handover. The failover wins, because only a failover raises the
+    /// epoch of a real Sentinel.
+    fn is_outranked_by(&self, report: MemberReport) -> bool {
+        let own = self.primary_member().and_then(|primary| primary.report);
+        report.has_won_failover
+            && report.term == self.config_epoch
+            && own.is_some_and(|own| own.term == report.term && !own.has_won_failover)
     }
 
     /// Accepts the result of a failover (sentinel.c, `sentinelResetMasterAndChangeAddress`).

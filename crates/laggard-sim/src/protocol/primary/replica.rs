@@ -35,6 +35,8 @@ pub(crate) struct ReplicaSetMember {
     pub(super) term: u64,
     /// The time of its last promotion. Only observers read it, where terms give no order.
     pub(super) promoted_at: Option<SimTime>,
+    /// The last term in which a failover has promoted it.
+    failover_term: Option<u64>,
     pub(super) log: ReplicationLog,
     /// The offset up to which a majority has the log, as far as this member knows. It never exceeds
     /// the end of the log, and is `None` after the data set was replaced.
@@ -177,6 +179,7 @@ impl ReplicaSetMember {
             },
             term: 1,
             promoted_at: None,
+            failover_term: None,
             log: ReplicationLog::default(),
             commit_point: Some(0),
             lineage: EpochHistory::new(LeaderEpoch {
@@ -451,6 +454,7 @@ impl ReplicaSetMember {
         MemberReport {
             role: self.role,
             term: self.confirmed_term(),
+            has_won_failover: self.failover_term == Some(self.confirmed_term()),
             offset: if has_lost_offset { 0 } else { self.log.end() },
             run_id: self.run_id,
             disconnected_since,
@@ -494,6 +498,9 @@ impl ReplicaSetMember {
         self.awaits_successor = false;
         if how != PromotionCause::Restarted {
             self.promoted_at = Some(ctx.now());
+        }
+        if how == PromotionCause::FailedOver {
+            self.failover_term = Some(term);
         }
         self.term = term;
         self.disconnect();

@@ -252,6 +252,28 @@ fn replica_sets_converge_over_slow_links() {
 }
 
 #[test]
+fn monitors_agree_after_a_handover_and_a_failover_in_one_term() {
+    // After the late heal, each side has marked the other as down, and so sends it no orders at first.
+    for heal in ["6s", "40s"] {
+        laggard_testkit::play(&format!(
+            "
+cluster: {{replicas: [a, b, c, d], replication: {{primary: {{failover: {{after: 30s}}}}}}}}
+network: {{latency: 30ms}}
+data: {{x: 0}}
+script:
+  - {{at: 1s, partition: [[a, b], [c, d]]}}
+  - {{at: 2s, promote: {{replica: b, by: failover}}}}
+  - {{at: 2s, promote: {{replica: c, by: sentinel}}}}
+  - {{at: 3s, write: {{at: c, key: x, value: 1}}}}
+  - {{at: {heal}, heal: all}}
+  - {{at: 120s, note: the end}}
+expect: [converged]
+"
+        ));
+    }
+}
+
+#[test]
 fn regions_converge_over_slow_links() {
     for level in ReadConsistency::ALL.into_iter().map(Some).chain([None]) {
         check(
