@@ -51,6 +51,13 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
         return Ok(0);
     }
     let found = found?;
+    // A terminal shows the end of a long text, so the presets come last.
+    if !others.is_empty() {
+        print(&format!("{others}\n"));
+        if !words.is_empty() {
+            print("Presets\n\n");
+        }
+    }
     let widths = found.iter().map(|preset| preset.name.len());
     let width = widths.max().unwrap_or_default();
     let indent = if words.is_empty() { "  " } else { "" };
@@ -70,9 +77,6 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
                 print(&format!("{:width$}    {line}\n", ""));
             }
         }
-    }
-    if !others.is_empty() {
-        print(&format!("\n{others}"));
     }
     print(&format!("\n{HOW_TO_OPEN}\n"));
     Ok(0)
