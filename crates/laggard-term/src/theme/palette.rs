@@ -110,6 +110,8 @@ impl Fill {
     /// Returns this fill in true colour, with the more readable text colour on it.
     pub(super) fn true_style(self) -> Style {
         let text = if takes_ink(self.rgb) { INK } else { Rgb::WHITE };
+        // On a fill of middle lightness, neither of the two is enough.
+        let text = text.readable_on(self.rgb);
         Style::new().fg(text.into()).bg(self.rgb.into())
     }
 
