@@ -125,6 +125,8 @@ impl Moment {
                     self.shown_state(node, key).versions(),
                     self.row_of(node, key),
                 ) && self.text_of(row).contains('=')
+                    // A question hides the value, and with it its colour.
+                    && !self.text_of(row).contains("= ?")
                     // The card of a replica that is joining has only an outline.
                     && self.buffer[row.as_position()].bg != Color::Reset
                 {
