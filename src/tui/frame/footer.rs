@@ -192,7 +192,9 @@ impl<'a> Footer<'a> {
         if is_told || self.ui.view != View::Replicas || self.snapshot.comparison.is_some() {
             return None;
         }
-        StoryRow::new(self.snapshot, &frame.drawn, self.ui.styles())?.line(self.space.width)
+        // The row completes the picture, so both must show the same instant.
+        let shown = self.ui.picture_throttle.shown(self.snapshot);
+        StoryRow::new(shown, &frame.drawn, self.ui.styles())?.line(self.space.width)
     }
 
     /// Returns the highlights that neither a picture nor the caption tells.
