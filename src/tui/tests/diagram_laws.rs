@@ -181,7 +181,7 @@ fn follow(moment: &Moment, tail: Position, step: i16, path: &mut Vec<Position>) 
         match (cell.symbol(), is_falling) {
             _ if is_text(at) => open.push(if is_falling { down(at) } else { across(at) }),
             (tip, false) if TIPS.contains(&tip) => tips.push(at),
-            ("─" | "━" | "│" | "┃" | "╎" | "╏" | "┴" | "┻", false) | ("┴" | "┻", true) =>
+            ("─" | "━" | "│" | "┃" | "║" | "╎" | "╏" | "┴" | "┻", false) | ("┴" | "┻", true) =>
             {
                 open.push(across(at));
             }
