@@ -136,10 +136,23 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> 
     }
     Reruns {
         decisive,
-        contributing,
+        contributing: omit_replaced(&contributing),
         incidental,
         is_incomplete,
     }
+}
+
+/// Returns `commands` without those that another one replaced in the very next step. Several presses
+/// of a key that steps through the values of a setting thus count as one change.
+fn omit_replaced(commands: &[LoggedCommand]) -> Vec<LoggedCommand> {
+    let is_replaced = |earlier: &LoggedCommand| {
+        commands.iter().any(|later| {
+            later.position.step == position_after(earlier).step
+                && later.command.replaces(&earlier.command)
+        })
+    };
+    let lasting = commands.iter().filter(|command| !is_replaced(command));
+    lasting.cloned().collect()
 }
 
 impl Experiment<'_> {
