@@ -126,6 +126,11 @@ impl<'a> BelowCards<'a> {
         };
         detail_gap = budget.take(detail_gap * row_if(details.is_some()));
         let mut detail_rows = budget.take_up_to(details.as_ref().map_or(0, Details::least_height));
+        // The remarks cover the links without an arc, so the trunk can give its row to the verdict.
+        if remarks > 0 && budget.left + trunk == verdict_rows {
+            budget.left += trunk;
+            trunk = 0;
+        }
         let verdict = budget.take(verdict_rows);
         // The details get a second row before the wires get a second lane.
         let most_details = details.as_ref().map_or(0, Details::height);
