@@ -374,7 +374,7 @@ fn short_value_text(operation: &RunOperation) -> String {
 }
 
 /// Returns the value that a client sent or received.
-fn value_text(operation: &RunOperation) -> String {
+pub(crate) fn value_text(operation: &RunOperation) -> String {
     match &*operation.act {
         KeyOperation::Read if !has_succeeded(operation) => "?".to_owned(),
         KeyOperation::Read => {

@@ -23,10 +23,12 @@ use super::{
     grid::{Content, Grid, padded},
     scene::Scene,
 };
-use crate::lanes::bar::{Bar, Form};
+use crate::lanes::bar::value_text;
 
-/// A longer name or operand is clipped.
+/// A longer name is clipped.
 const MAX_WORD_WIDTH: usize = 12;
+/// What happened may take a third of the axis, and at least this many columns.
+const MIN_PHRASE_WIDTH: u16 = 25;
 
 struct RibbonMark {
     op: Option<OperationId>,
@@ -131,8 +133,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
     };
     let mut what = match &mark.kind {
         MarkKind::Wrote(Value::Update(update)) => {
-            let object = clip(&update.words().short_object(), MAX_WORD_WIDTH, "…");
-            format!("{verb} {object}")
+            format!("{verb} {}", update.words().short_object())
         }
         MarkKind::Repeated(attempt) => format!("{verb} {attempt}"),
         _ => verb.to_owned(),
@@ -145,7 +146,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
         && mark.kind == MarkKind::Read
         && !scene.snapshot.script.has_question()
     {
-        what = Bar::new(scene.snapshot, operation, &[], Form::Inline).text;
+        what = format!("{verb} {}", value_text(operation));
     }
     if matches!(mark.kind, MarkKind::Failed(..) | MarkKind::Repeated(_)) {
         who = possessive(&who);
@@ -206,7 +207,7 @@ fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
                 .and_then(|write| snapshot.run.ledger().find(write));
             let what = match record.map(|record| &record.version.value) {
                 None | Some(Value::Tombstone) => "a write".to_owned(),
-                Some(value) => clip(&value.to_string(), MAX_WORD_WIDTH, "…"),
+                Some(value) => value.to_string(),
             };
             let writer = record.and_then(|record| snapshot.operations.operation(record.op));
             let item = match writer {
@@ -257,17 +258,15 @@ fn texts(scene: Scene<'_>, mark: &RibbonMark) -> [Vec<Span<'static>>; 3] {
         let role = if is_faded { ColourRole::Dim } else { role };
         scene.styles.span(text, role)
     };
+    let width = (scene.layout.axis.width() / 3).max(MIN_PHRASE_WIDTH);
+    let what = span(&clip(&mark.what, width.into(), "…"), ColourRole::Text);
     let mut full = Vec::new();
     if !mark.who.is_empty() {
         full.push(span(&format!("{} ", mark.who), ColourRole::Title));
     }
-    full.push(span(&mark.what, ColourRole::Text));
+    full.push(what.clone());
     let Some(trouble) = mark.trouble else {
-        return [
-            full,
-            vec![span(&mark.what, ColourRole::Text)],
-            vec![span(mark.verb, ColourRole::Text)],
-        ];
+        return [full, vec![what], vec![span(mark.verb, ColourRole::Text)]];
     };
     if !mark.what.is_empty() {
         full.push(span(" ", ColourRole::Text));
