@@ -215,14 +215,14 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
             assert_eq!(after, before, "{input}: {row:?}");
         }
         for logged in new.run.log() {
-            let is_setting = match &logged.command {
+            let is_setting = matches!(
+                logged.command,
                 Command::Set(_)
-                | Command::SetLink { .. }
-                | Command::SetClient { .. }
-                | Command::Join(_)
-                | Command::Traffic(_) => true,
-                _ => false,
-            };
+                    | Command::SetLink { .. }
+                    | Command::SetClient { .. }
+                    | Command::Join(_)
+                    | Command::Traffic(_)
+            );
             assert!(is_setting, "{input}: {:?}", logged.command);
         }
         driver.keys("u");
