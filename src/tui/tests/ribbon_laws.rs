@@ -6,14 +6,14 @@ use std::ops::Range;
 use laggard_live::{Snapshot, chart::MarkKind};
 use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{
-    EventKind, NodeId, SimTime,
-    action::{Command, MemberChange, NodeFault},
+    EventKind, SimTime,
+    action::Command,
     net::PartitionShape,
 };
 use laggard_widgets::ribbons::RibbonsLayout;
 use ratatui::layout::Rect;
 
-use super::walk::{KnownFault, Law, Moment, Verdict, require};
+use super::walk::{Law, Moment, Verdict, require};
 use crate::tui::state::View;
 
 pub(super) const LAWS: &[Law] = &[
@@ -106,13 +106,6 @@ impl<'a> Ribbons<'a> {
                         EventKind::Stored { key, .. } => {
                             key == self.layout.key && fact.position.step > 0
                         }
-                        EventKind::NodeFault {
-                            node,
-                            fault: NodeFault::Restart,
-                            ..
-                        } if self.moment.tolerates(KnownFault::ReplacementStartsInGap) => {
-                            !self.is_start_of_replacement(node, fact.position.time)
-                        }
                         EventKind::NodeFault { .. }
                         | EventKind::Asked { .. }
                         | EventKind::ConfigChanged(_)
@@ -130,14 +123,6 @@ impl<'a> Ribbons<'a> {
         Ok(())
     }
 
-    /// Returns true if a restart at `time` is that of a machine which replaces `node`. Such a machine
-    /// starts by itself, some time after the command.
-    fn is_start_of_replacement(&self, node: NodeId, time: SimTime) -> bool {
-        let log = self.snapshot.run.log();
-        let replacement = Command::Members(MemberChange::Replace(node));
-        log.iter().any(|logged| logged.command == replacement)
-            && log.iter().all(|logged| logged.position.time != time)
-    }
 
     fn each_command_has_a_mark(&self) -> Verdict {
         let layout = self.layout;

@@ -245,6 +245,12 @@ impl Follower {
             if self.record_holding(node, chart) {
                 chart.add_event(now, Some(node));
                 changed.push(node);
+            } else if matches!(
+                fact.kind,
+                EventKind::Stored { .. } | EventKind::NodeFault { .. }
+            ) {
+                // A replica may store again what it has just discarded. That is no pause either.
+                chart.add_busy_period(now.time..now.time);
             }
         }
         changed

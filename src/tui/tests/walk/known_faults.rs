@@ -6,15 +6,13 @@
 
 use strum::{IntoStaticStr, VariantArray};
 
-use super::start::{Extra, Start, improvised};
+use super::start::Start;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, IntoStaticStr, VariantArray)]
 pub(crate) enum KnownFault {
     /// The start of traffic sends a client to its home, although it has already acted on another
     /// side of the partition.
     TrafficMovesClientAcrossWall,
-    /// The ribbons fold the time in which the replacement of a replica starts.
-    ReplacementStartsInGap,
 }
 
 /// Keys that show a known fault.
@@ -32,11 +30,6 @@ impl KnownFault {
                 law: "no client crosses a wall",
                 start: Start::built_in("favorite-color"),
                 keys: r#"3 p w : "traffic light" Enter; 1 r;"#,
-            },
-            Self::ReplacementStartsInGap => Example {
-                law: "equal times have equal widths",
-                start: Start::new(improvised(5, "leaderless: {n: 3}", Extra::Nothing)),
-                keys: r#"(resize 120x36) c : "replace-replica" Enter (60 s) w;"#,
             },
         }
     }
