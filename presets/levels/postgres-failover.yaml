@@ -19,7 +19,7 @@ play:
   never_promised: that a standby has a commit, unless you tell the primary to wait for that standby.
   cures:
     - {say: "Use the strictest commit: synchronous_commit = remote_apply", set: [cluster.replication.postgres.synchronous_commit=remote_apply]}
-    - {say: "Wait for one standby: synchronous_standby_names = 'ANY 1 (db1, db2, db3)'", set: ["cluster.replication.postgres.synchronous_standby_names=ANY 1 (db1, db2, db3)"]}
+    - {say: "Wait for one: synchronous_standby_names = 'ANY 1 (db1, db2, db3)'", set: ["cluster.replication.postgres.synchronous_standby_names=ANY 1 (db1, db2, db3)"]}
     - say: "Wait for both: synchronous_standby_names = 'ANY 2 (db1, db2, db3)'"
       set: ["cluster.replication.postgres.synchronous_standby_names=ANY 2 (db1, db2, db3)"]
       price: One dead standby stops all commits. ANY 1 is enough if the operator promotes the standby with the most log.
