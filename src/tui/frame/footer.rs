@@ -14,7 +14,7 @@
 //! last row of the picture is blank.
 //!
 //! If the picture had no room for one of the snapshot's highlights, and the story does not tell it,
-//! the row of the story names it instead. That row is always drawn. If it or a warning leaves too
+//! the row of the story names it instead. That row is always drawn. If it or a notice leaves too
 //! little room for the text, the picture gives up rows.
 
 use std::sync::Arc;
@@ -68,7 +68,7 @@ pub(crate) struct Footer<'a> {
     is_question: bool,
     /// The operation whose outcome the caption reports.
     captioned: Option<OperationId>,
-    /// The rows of the text and of a warning, without any shortening.
+    /// The rows of the text, and those of a warning or the first of a confirmation.
     wanted: u16,
     rows: u16,
 }
@@ -157,6 +157,8 @@ impl<'a> Footer<'a> {
             let warning = warning.lines(space.width, height.rows, ui.styles());
             needed = needed.max(cells(kept + warning.len()));
             wanted = needed.max(cells(content.lines.len() + warning.len()));
+        } else if notice.is_some() && !is_question && space.blank > 0 {
+            wanted += STATUS_ROWS;
         }
         Self {
             ui,
