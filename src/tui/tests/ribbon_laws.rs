@@ -5,11 +5,7 @@ use std::ops::Range;
 
 use laggard_live::{Snapshot, chart::MarkKind};
 use laggard_run::check::run_history::FaultKind;
-use laggard_sim::{
-    EventKind, SimTime,
-    action::Command,
-    net::PartitionShape,
-};
+use laggard_sim::{EventKind, SimTime, action::Command, net::PartitionShape};
 use laggard_widgets::ribbons::RibbonsLayout;
 use ratatui::layout::Rect;
 
@@ -122,7 +118,6 @@ impl<'a> Ribbons<'a> {
         })?;
         Ok(())
     }
-
 
     fn each_command_has_a_mark(&self) -> Verdict {
         let layout = self.layout;

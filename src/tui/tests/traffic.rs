@@ -466,15 +466,23 @@ fn has_true_columns(moment: &Moment) -> Verdict {
         .score_columns(54, SimDuration::ZERO, run.position().time);
     require(chart.columns.len() <= 54, || "too many columns".to_owned())?;
     // A cache, a stand-in and a replica that has lost data can be stale although no write is lagging.
-    // So can a replica that prefers an older write because of a wrong clock.
+    // So can a replica that prefers an older write because of a wrong clock or a longer branch of
+    // revisions.
     let simulation = run.simulation();
     let has_gap = |node| {
         simulation
             .key_ids()
             .any(|key| run.ledger().last_gap(node, key).is_some())
     };
+    let has_revisions = |key| {
+        simulation
+            .settings()
+            .conflict_resolution(key)
+            .keeps_revisions()
+    };
     let is_stale_without_lag = run.ledger().lost_writes(simulation) > 0
         || simulation.node_ids().any(has_gap)
+        || simulation.key_ids().any(has_revisions)
         || moment.newest.has_cache()
         || simulation.settings().protocol.has_sloppy_quorum()
         || moment.newest.view.replicas.iter().any(|it| it.skew != 0);
