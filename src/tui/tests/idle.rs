@@ -47,3 +47,15 @@ fn a_screen_is_not_idle_while_it_shows_the_totals_of_a_burst() {
     let keys = "r×12 Space×2 (300 ms); (60 s); (60 s);";
     assert_laws_hold(&Start::built_in("postgres-price"), keys);
 }
+
+#[test]
+fn a_screen_is_not_idle_before_a_primary_has_missed_its_replicas() {
+    let keys = "3 p K Down×16 Right×2 Esc; (60 s); (60 s);";
+    assert_laws_hold(&Start::built_in("mongodb-rollback"), keys);
+}
+
+#[test]
+fn a_screen_is_not_idle_while_a_former_owner_sends_its_copy_into_a_wall() {
+    let keys = "p w (300 ms) (12 s) K Down×4 Left×2; (60 s);";
+    assert_laws_hold(&Start::built_in("hlc"), keys);
+}

@@ -9,6 +9,7 @@ use std::cell::Cell;
 use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, Fact, MonitoredLag, NodeId, PatroniStatus, SimDuration, SimTime, Simulation,
+    action::OperationKind,
     protocol::{LogView, MonitorView, ReplicaRole},
 };
 
@@ -31,6 +32,8 @@ struct ReportedState {
     monitor: Option<MonitorView>,
     lag: Option<MonitoredLag>,
     patroni: Option<PatroniStatus>,
+    /// A primary may refuse writes once it has not heard from the other side for a while.
+    refuses_writes: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -112,6 +115,8 @@ fn next_change(simulation: &Simulation) -> Option<SimTime> {
                 || !facts
                     .iter()
                     .all(|fact| is_about_background_message(fact, simulation))
+                // Anti-entropy is shown if it carries something new, even into a wall.
+                || (is_periodic && copy.messages().any(|message| message.held_since().is_none()))
             {
                 return Some(copy.position().time);
             }
@@ -135,12 +140,25 @@ fn is_about_background_message(fact: &Fact, simulation: &Simulation) -> bool {
 
 fn reported_states(simulation: &Simulation) -> Vec<ReportedState> {
     let view = simulation.view();
+    let leads_a_side =
+        |node| !view.partitions.is_empty() && !view.leaders_among(&[node]).is_empty();
     let state = |node: NodeId| ReportedState {
         role: view.replicas[node.index()].role,
         log: simulation.log_view(node),
         monitor: simulation.monitor_view(node),
         lag: simulation.monitored_lag(node),
         patroni: view.replica(node).sql.as_ref().and_then(|sql| sql.patroni),
+        refuses_writes: leads_a_side(node) && refuses_writes(simulation, node),
     };
     simulation.node_ids().map(state).collect()
+}
+
+fn refuses_writes(simulation: &Simulation, node: NodeId) -> bool {
+    let answers = simulation.probe(
+        &[node],
+        simulation.scenario().focus,
+        OperationKind::Write,
+        0,
+    );
+    answers.iter().flatten().any(|answer| !answer.is_ok())
 }
