@@ -491,12 +491,15 @@ impl<'a> CardRow<'a> {
     fn verdict_to_enlarge(&self, card_height: u16) -> Option<&Verdict<'a>> {
         let scene = self.scene;
         let verdict = scene.verdicts.first()?;
-        let is_here = |column: &Placement| verdict.place == Place::Replica(column.node);
-        let card = self.columns.iter().find(|column| is_here(column))?;
+        let Place::Replica(node) = verdict.place else {
+            return None;
+        };
+        let card = self.columns.iter().find(|column| column.node == node);
         let has_letters = |width| verdict.banner.has_letters_within(width, scene.styles);
         // A verdict takes at most half of the rows that its key has on a card.
         let is_high = card_height / cells(scene.views.len()) / 2 >= LETTERED_HEIGHT;
-        let needs_band = !(is_high && has_letters(card.area.width)) && has_letters(self.area.width);
+        let fits_card = is_high && card.is_some_and(|card| has_letters(card.area.width));
+        let needs_band = !fits_card && has_letters(self.area.width);
         (needs_band && scene.picked_link.is_none()).then_some(verdict)
     }
 
