@@ -20,7 +20,7 @@ use crate::cluster::waiting_time;
 /// The moment at which an operation takes effect.
 pub(crate) const POINT: &str = "●";
 /// A longer value is clipped before an older operation gives way.
-const LONG_VALUE_WIDTH: usize = 20;
+pub(crate) const LONG_VALUE_WIDTH: usize = 20;
 /// The columns of a bar beside its text.
 const PADDING: usize = 2;
 /// Every caption has room for a verdict of this width.
@@ -114,9 +114,13 @@ impl Bar {
             Form::Detailed | Form::Full => value_text(operation),
             Form::Brief => short_value_text(operation),
             Form::Inline if does_level_matter(operation, shown, form) => {
-                format!("{} at {}", outcome_text(operation, key), operation.level)
+                format!(
+                    "{} at {}",
+                    outcome_text(operation, key, LONG_VALUE_WIDTH),
+                    operation.level
+                )
             }
-            Form::Inline => outcome_text(operation, key),
+            Form::Inline => outcome_text(operation, key, LONG_VALUE_WIDTH),
             Form::Flat => flat_text(operation, key),
         };
         let caption = match form {
@@ -315,6 +319,7 @@ pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
         operation,
         operation.act.verb(),
         Some(snapshot.view.key_name(operation.key)),
+        LONG_VALUE_WIDTH,
     );
     match failure(operation) {
         Some(failure) => format!("{client}: {text} ({failure})"),
@@ -323,26 +328,26 @@ pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
 }
 
 /// Returns the text of a bar in [`Form::Inline`], without the level. Only an operation that has
-/// succeeded is told in the past tense.
-fn outcome_text(operation: &RunOperation, key: Option<&str>) -> String {
+/// succeeded is told in the past tense. The value is clipped to `width` columns.
+pub(crate) fn outcome_text(operation: &RunOperation, key: Option<&str>, width: usize) -> String {
     let verb = operation.act.verb_forms();
     if has_succeeded(operation) {
-        inline_text(operation, verb.past, key)
+        inline_text(operation, verb.past, key, width)
     } else if operation.act.is_read() {
         join([verb.base].into_iter().chain(key), " ")
     } else {
-        inline_text(operation, verb.base, key)
+        inline_text(operation, verb.base, key, width)
     }
 }
 
-fn inline_text(operation: &RunOperation, verb: &str, key: Option<&str>) -> String {
+fn inline_text(operation: &RunOperation, verb: &str, key: Option<&str>, width: usize) -> String {
     if let KeyOperation::Update(update) = &*operation.act {
         let prefix = key.map_or_else(String::new, |key| format!("{key}: "));
-        let object = clip(&update.words().short_object(), LONG_VALUE_WIDTH, "…");
+        let object = clip(&update.words().short_object(), width, "…");
         return format!("{prefix}{verb} {object}");
     }
     let is_deletion = operation.act.verb_forms() == Verb::DELETE;
-    let value = short_value_text(operation);
+    let value = clip(&value_text(operation), width, "…");
     match key {
         Some(key) if is_deletion => format!("{verb} {key}"),
         Some(key) => format!("{verb} {key} = {value}"),

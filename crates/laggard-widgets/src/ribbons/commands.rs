@@ -14,7 +14,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::scene::Scene;
 use crate::lanes::{
-    bar::{Bar, Form},
+    bar::{LONG_VALUE_WIDTH, outcome_text},
     verdict::Verdict,
 };
 
@@ -98,7 +98,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
         if later.replace(pin[0]).is_some_and(is_repeated) {
             continue;
         }
-        let labels = labels(pin, snapshot);
+        let labels = labels(pin, scene);
         // The name of a partition must not stand over the healthy time before it.
         let is_cut = matches!(pin[pin.len() - 1].command, Command::Partition { .. });
         let is_line = |x: &u16| matches!(buffer[(*x, y)].symbol(), "─" | "┬");
@@ -141,7 +141,8 @@ pub(super) fn moves_wall(earlier: &LoggedCommand, later: &LoggedCommand) -> bool
 
 /// Returns the forms of the label for the commands of one column, the longest first. Each has the
 /// items that it tells.
-fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [(String, Vec<Highlight>); 2] {
+fn labels(pin: &[&LoggedCommand], scene: Scene<'_>) -> [(String, Vec<Highlight>); 2] {
+    let snapshot = scene.snapshot;
     let mut kept: Vec<&LoggedCommand> = Vec::new();
     for logged in pin {
         kept.retain(|earlier| !replaces_label(logged, earlier) && !moves_wall(earlier, logged));
@@ -149,7 +150,7 @@ fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [(String, Vec<Highligh
     }
     let (long, short): (Vec<_>, Vec<_>) = kept
         .iter()
-        .map(|logged| long_and_short(logged, snapshot))
+        .map(|logged| long_and_short(logged, scene))
         .unzip();
     let operations = kept
         .iter()
@@ -163,10 +164,14 @@ fn labels(pin: &[&LoggedCommand], snapshot: &Snapshot) -> [(String, Vec<Highligh
 }
 
 /// Returns two labels for a command. An operation that the run remembers comes with its outcome.
-fn long_and_short(logged: &LoggedCommand, snapshot: &Snapshot) -> (String, String) {
+fn long_and_short(logged: &LoggedCommand, scene: Scene<'_>) -> (String, String) {
+    let snapshot = scene.snapshot;
     let command = &logged.command;
     if let Some(operation) = operation_of(logged, snapshot) {
-        let text = Bar::new(snapshot, operation, &[operation], Form::Inline).text;
+        let key =
+            (operation.key != snapshot.focus.key).then(|| snapshot.view.key_name(operation.key));
+        let width = usize::from(scene.layout.axis.width() / 4).max(LONG_VALUE_WIDTH);
+        let text = outcome_text(operation, key, width);
         return match verdict_at_pin(operation, snapshot) {
             Some(verdict) => (format!("{text} {}", verdict.word), verdict.word),
             None => (text, command.name().to_owned()),
