@@ -307,7 +307,8 @@ impl Moment {
                 .collect();
             let owners: BTreeSet<_> = simulation.owners(snapshot.focus.key).collect();
             let has_scores = simulation.has_had_workload();
-            (snapshot.has_cache(), has_scores, routes, owners)
+            let caches = (snapshot.has_cache(), snapshot.shows_several_caches());
+            (caches, has_scores, routes, owners)
         };
         // The story and a caption of two rows leave the cards in place. A longer text may not.
         let has_usual_footer = |moment: &Self| {
