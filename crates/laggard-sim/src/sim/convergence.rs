@@ -141,7 +141,7 @@ impl Simulation {
         let differs = |from, to, key| {
             let held = self.held(from, key);
             let keeps_key = || !held.is_empty() || self.is_owner(from, key);
-            held.digest() != self.held(to, key).digest() && self.is_owner(to, key) && keeps_key()
+            held.digest() != self.held(to, key).digest() && self.stores(to, key) && keeps_key()
         };
         self.node_ids().any(|from| {
             self.node_ids().any(|to| {
