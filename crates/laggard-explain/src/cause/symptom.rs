@@ -304,7 +304,16 @@ impl<'a> Symptom<'a> {
         same(read)
             .filter(|same| ClientAnswer::of(same) == ClientAnswer::of(read))
             .and_then(|same| run_at(other, same.returned?.position))
-            .is_some_and(|then| is_lost_in(&then))
+            .is_some_and(|then| is_lost_in(&then) && !self.was_write_lost())
+    }
+
+    /// Returns true if the write was already lost in the original run when the problem was seen.
+    fn was_write_lost(&self) -> bool {
+        let write = self.write.and_then(RunOperation::write);
+        run_at(self.timeline, self.position()).is_some_and(|then| {
+            let losses = then.ledger().losses(then.simulation());
+            losses.iter().any(|loss| Some(loss.write) == write)
+        })
     }
 
     /// Returns the answer that the witness gets in `other`.

@@ -560,7 +560,7 @@ fn has_same_harm(
 }
 
 /// Returns true if the read of `anomaly` finds the same values in `other`, where it is `read`, and
-/// the write that it missed is lost there by the time of the answer.
+/// the write that it missed is lost by the time of the answer only there.
 fn misses_lost_write(
     run: &Timeline,
     anomaly: &Anomaly,
@@ -581,11 +581,15 @@ fn misses_lost_write(
         .iter()
         .find(|it| it.write().is_some() && it.write() == anomaly.write);
     let same = missed.and_then(|write| other.history().counterpart(write)?.write());
-    let mut then = other.copy(None);
-    then.seek(read.returned.expect("an answer").position);
-    let losses = then.ledger().losses(then.simulation());
+    let is_lost = |run: &Timeline, position, write| {
+        let mut then = run.copy(None);
+        then.seek(position);
+        let losses = then.ledger().losses(then.simulation());
+        losses.iter().any(|loss| Some(loss.write) == write)
+    };
     values(own.as_ref()) == values(read.answer.as_ref())
-        && losses.iter().any(|loss| Some(loss.write) == same)
+        && is_lost(other, read.returned.expect("an answer").position, same)
+        && !is_lost(run, anomaly.position, anomaly.write)
 }
 
 fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {
