@@ -61,6 +61,8 @@ struct Linearizability {
     violation: Option<String>,
     /// The number of operations that succeeded.
     answered: usize,
+    /// True if the search has used up its budget without a verdict.
+    is_undecided: bool,
 }
 
 impl FinishedRun {
@@ -81,14 +83,18 @@ impl FinishedRun {
         let violation = judged.verdicts.iter().find_map(|verdict| match verdict {
             linear::ObjectVerdict::Violated(Some(witness)) => Some(witness.explanation.join("\n")),
             linear::ObjectVerdict::Violated(None) => Some("violated".to_owned()),
-            linear::ObjectVerdict::Exhausted(spent) => panic!("{spent:?}"),
             linear::ObjectVerdict::Holds
+            | linear::ObjectVerdict::Exhausted(_)
             | linear::ObjectVerdict::Abandoned
             | linear::ObjectVerdict::NothingObserved => None,
         });
         Linearizability {
             violation,
             answered: history.counts.ok,
+            is_undecided: judged
+                .verdicts
+                .iter()
+                .any(|verdict| matches!(verdict, linear::ObjectVerdict::Exhausted(_))),
         }
     }
 
@@ -113,6 +119,7 @@ struct Totals {
     /// The number of operations that succeeded.
     answered: usize,
     faults: usize,
+    undecided: usize,
 }
 
 impl Totals {
@@ -127,10 +134,17 @@ impl Totals {
         let Linearizability {
             violation,
             answered,
+            is_undecided,
         } = played.check_linearizability();
         prop_assert!(violation.is_none(), "{}", violation.unwrap_or_default());
         let logged = played.logged(forbidden);
         prop_assert!(logged.is_none(), "{}", logged.unwrap_or_default());
+        // The search is exponential in the number of writes whose outcome is unknown.
+        self.undecided += usize::from(is_undecided);
+        prop_assert!(
+            self.undecided <= 1 + self.runs / 1_000,
+            "too many histories are undecided"
+        );
 
         self.runs += 1;
         self.answered += answered;
@@ -144,10 +158,13 @@ impl Totals {
             runs,
             answered,
             faults,
+            undecided,
         } = *self;
         expect_at_least(answered, min_answers * runs, "answers");
         expect_at_least(faults, min_faults * runs, "faults");
-        eprintln!("{runs} runs, {answered} operations answered, {faults} faults: no alarm");
+        eprintln!(
+            "{runs} runs, {answered} operations answered, {faults} faults, {undecided} undecided: no alarm"
+        );
     }
 }
 
