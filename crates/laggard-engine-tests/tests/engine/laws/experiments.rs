@@ -24,9 +24,10 @@ use laggard_sim::{
     data::KeyState,
     net::{LinkChange, LinkSelector},
     scenario::{PresetChange, Scenario},
+    work,
 };
 use laggard_testkit::{
-    Cluster, UnlessHalted as _, built_in, expect_at_least, for_draws,
+    Cluster, UnlessHalted as _, WORK_OF_CASE, built_in, expect_at_least, for_draws,
     generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
     runs,
 };
@@ -536,7 +537,13 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
 
             for anomaly in first_anomaly_of_each_kind(&timeline) {
                 let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
-                let findings = Diagnosis::new(&timeline, &subject).finish();
+                // Under heavy loss, elections may never end. `why` then stops at its limit on work too.
+                let diagnose = || Diagnosis::new(&timeline, &subject).finish();
+                let Some(findings) =
+                    work::limited(WORK_OF_CASE / 10, || work::with_share(1, diagnose))
+                else {
+                    continue;
+                };
                 for tried in findings.fixes.named.iter().chain(&findings.fixes.others) {
                     // This test's own replay cannot insert steps. The law of fixes plays those.
                     let inserts =
