@@ -43,6 +43,7 @@ enum Omission {
     Rule,
     Details,
     Context,
+    /// The margins of the steps are narrower too.
     Settings,
     /// Only the answer remains, so that the result of a fix fits.
     Events,
@@ -205,7 +206,8 @@ impl<'a> ExplanationPanel<'a> {
             .map(|step| step.position().time.to_string())
             .collect();
         let time_width = times.iter().map(|time| time.width()).max().unwrap_or(0);
-        let gap = if width < MIN_ROOMY_WIDTH { " " } else { "  " };
+        let is_cramped = width < MIN_ROOMY_WIDTH || omission >= Omission::Settings;
+        let gap = if is_cramped { " " } else { "  " };
         let mut lines = Vec::new();
         for (step, time) in self.steps.iter().zip(times) {
             let (mark, mark_role, text_role) = match step.event().map(|event| event.role) {
