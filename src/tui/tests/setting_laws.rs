@@ -189,6 +189,8 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
             input += keys;
         }
 
+        // The run may be ahead of its last snapshot, until a key makes the two agree.
+        driver.keys("  ");
         let old = driver.snapshot();
         driver.keys("R");
         if old.scenario.lesson.is_some() {
