@@ -1,9 +1,8 @@
-//! Draws the illustrations of a handout, and describes them in sentences. An illustration has no
-//! header, because the page around it shows the title and the time.
+//! Draws the illustrations of a handout. An illustration has no header, because the page around it
+//! shows the title and the time.
 
 use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
-use laggard_support::text::join;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_widgets::{
     cluster::ClusterPicture,
@@ -18,11 +17,7 @@ use ratatui::{
     widgets::StatefulWidget,
 };
 
-use crate::tui::{
-    linear::{StateLine, state_lines},
-    state::Ui,
-    views::ComparisonPicture,
-};
+use crate::tui::{state::Ui, views::ComparisonPicture};
 
 const DIAGRAM_WIDTH: u16 = 78;
 /// A longer story gets the brief form. A page cannot scroll, so what must stay may take more rows.
@@ -130,24 +125,6 @@ fn size(snapshot: &Snapshot) -> Size {
         0..=6 => Size::new(78, 15),
         _ => Size::new(78, 20),
     }
-}
-
-/// Returns the cluster in lines, for a screen reader.
-pub(crate) fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
-    exported_state(snapshot).map(StateLine::into_text).collect()
-}
-
-/// Returns the cluster in one paragraph, for a screen reader.
-pub(crate) fn cluster_paragraph(snapshot: &Snapshot) -> String {
-    join(exported_state(snapshot).map(StateLine::into_sentence), " ")
-}
-
-fn exported_state(snapshot: &Snapshot) -> impl Iterator<Item = StateLine> {
-    let ui = Ui {
-        is_export: true,
-        ..Ui::default()
-    };
-    state_lines(snapshot, &ui).into_iter()
 }
 
 fn empty_buffer(size: Size) -> Buffer {

@@ -34,9 +34,7 @@ use crate::course::lessons::opening_story;
 use commands::ReplCommand;
 use output::{LineOutput, to_plain_text};
 pub use state::Repl;
-#[cfg(feature = "native")]
-pub(crate) use state::StateLine;
-pub(crate) use state::state_lines;
+pub(crate) use state::{StateLine, state_lines};
 
 /// The longest accepted line, in bytes.
 const MAX_LINE_LENGTH: usize = 4_096;

@@ -74,6 +74,7 @@ impl SearchablePreset {
     }
 
     /// Returns the citations that have all words of `query`.
+    #[cfg(feature = "native")]
     pub(crate) fn citations_matching(&self, query: &Query) -> Vec<Citation> {
         let mut citations = self.citations();
         citations.retain(|citation| is_cited(citation, query) && !query.text().is_empty());
@@ -166,6 +167,7 @@ impl SearchablePreset {
 }
 
 /// Returns true if the citation has all words of `query`.
+#[cfg(feature = "native")]
 pub(crate) fn is_cited(citation: &Citation, query: &Query) -> bool {
     let words = SearchWords::default().with_keywords([&*keywords_of(citation)]);
     words.rank(query).is_some()

@@ -25,7 +25,7 @@ use crate::{
         output::print_result,
     },
     print::{
-        illustration::cluster_paragraph,
+        description::cluster_paragraph,
         picture::{Animation, RenderOptions, render_frame},
     },
     tui::{

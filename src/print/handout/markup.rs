@@ -12,7 +12,7 @@ use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::NarrationLine;
-use crate::print::illustration::{Illustrator, describe_cluster};
+use crate::print::{description::describe_cluster, illustration::Illustrator};
 
 /// The language in which a sheet is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

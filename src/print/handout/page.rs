@@ -18,7 +18,7 @@ use super::{
     markup::{Markup, describe_runs, fill_template, illustrator},
     sheet::{repeat_section, terms},
 };
-use crate::print::illustration::cluster_paragraph;
+use crate::print::description::cluster_paragraph;
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");

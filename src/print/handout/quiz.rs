@@ -19,7 +19,7 @@ use super::{
     content::{HandoutContent, PresetReference},
     markup::illustrator,
 };
-use crate::print::illustration::cluster_paragraph;
+use crate::print::description::cluster_paragraph;
 
 /// The search for distinct cases ends after this many draws for each case that is wanted.
 const DRAWS_PER_CASE: usize = 4;

@@ -168,7 +168,6 @@ impl StateLine {
     }
 
     /// Returns the text for a paragraph, in which a row needs a full stop too.
-    #[cfg(feature = "native")]
     pub(crate) fn into_sentence(self) -> String {
         match self {
             Self::Sentence(text) => text,

@@ -10,7 +10,7 @@ use super::{
     driver::{Driver, rows},
 };
 use crate::{
-    print::illustration::describe_cluster,
+    print::description::describe_cluster,
     tui::state::{SettingRow, SummaryPage},
 };
 
