@@ -132,7 +132,10 @@ fn has_every_word_below_the_body(taller: &Moment) -> Verdict {
     // The row above the caption gives way to a picture that tells the same.
     let told = lower.frame.told.as_ref().map(|(row, _)| *row);
     let top = told.unwrap_or(lower.body()).bottom();
-    let mut wanted = words(&lower.rows()[top.into()..]);
+    let mut below = lower.rows()[top.into()..].to_vec();
+    // A taller diagram may draw the messages that a lower one only counts.
+    below.retain(|row| !row.trim_start().starts_with("not drawn: "));
+    let mut wanted = words(&below);
     // A list that has reached its end no longer counts the entries "above" or "below".
     wanted.retain(|word| word != "above" && word != "below");
     let large = taller
