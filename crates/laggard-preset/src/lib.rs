@@ -54,6 +54,7 @@ mod change;
 pub mod document;
 pub mod file;
 pub mod latencies;
+pub mod migrations;
 pub mod new_clients;
 pub mod problem;
 mod protocol;

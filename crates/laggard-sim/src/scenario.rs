@@ -12,6 +12,7 @@ mod lesson;
 pub mod limits;
 mod race;
 mod replica_spec;
+mod saved;
 mod stage;
 mod system;
 mod what_if;
@@ -25,6 +26,7 @@ pub use game::{FixConfig, GameLevel, MoveKind, MoveRule, TurnKind};
 pub use lesson::{Drawing, Lesson, OpeningView, PhoneAccess};
 pub use race::RaceKind;
 pub use replica_spec::ReplicaSpec;
+pub use saved::{RunCounts, SavedStamp};
 use serde::{Deserialize, Serialize};
 pub use stage::{EpisodeKind, Stage, StoryRules};
 pub use system::DatabaseSystem;
@@ -102,6 +104,8 @@ pub struct Scenario {
     /// The scenario whose run the claims and expectations describe, if the user has overridden its
     /// settings to make this one.
     pub original: Option<Arc<Self>>,
+    /// The version that saved the run and its result, if the scenario is a stored run.
+    pub saved: Option<Arc<SavedStamp>>,
 }
 
 /// A task for the user after a lesson.
@@ -410,6 +414,7 @@ impl Scenario {
             script: Vec::new(),
             expect: Vec::new(),
             original: None,
+            saved: None,
         }
     }
 

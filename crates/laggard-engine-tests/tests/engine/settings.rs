@@ -12,7 +12,7 @@ use laggard_preset::{
 };
 use laggard_sim::{
     ClientId, ClusterView, CommandError, Simulation,
-    action::{Command, ProtocolOption, SettingChange},
+    action::{Command, SettingChange},
     scenario::{Scenario, StepAction},
 };
 use laggard_testkit::{built_in, preset_names, proptest_config, runs, sample, scenario};
@@ -399,17 +399,6 @@ proptest! {
         if let (Some(all), Some(few)) = (Run::after(&preset, &commands), Run::after(&preset, &needed)) {
             prop_assert_eq!(all.settings(), few.settings());
         }
-    }
-}
-
-#[test]
-fn an_option_can_be_read_from_older_and_newer_journals() {
-    for json in [
-        r#"{"Set":{"MinReplicas":1}}"#,
-        r#"{"Set":{"Protocol":{"MinReplicas":1}}}"#,
-    ] {
-        let command: Command = serde_json::from_str(json).expect("a command");
-        assert_eq!(command, Command::Set(ProtocolOption::MinReplicas(1).into()));
     }
 }
 

@@ -257,6 +257,7 @@ impl PresetResolver<'_> {
             script,
             expect,
             original: None,
+            saved: None,
         }
     }
 

@@ -50,7 +50,7 @@ pub enum Command {
         change: LinkChange,
     },
     /// Changes a setting of the whole cluster.
-    Set(#[serde(deserialize_with = "SettingChange::deserialize_from_journal")] SettingChange),
+    Set(SettingChange),
     /// Adds a client, with the next id.
     Join(ClientSpec),
     /// Removes a client. Its name is free again; a new client of that name gets a new id.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use super::{
     AntiEntropy, AntiEntropySchedule, ConsistencyLevel, CountedReplicas, HintRules, LevelError,
@@ -352,23 +352,6 @@ impl SettingChange {
             (Self::Cache(Some(_)), Self::Cache(None)) => false,
             _ => self.key() == earlier.key(),
         }
-    }
-
-    /// Reads a change from a journal. Older journals have some options of a protocol without the
-    /// tag `Protocol`.
-    pub(super) fn deserialize_from_journal<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Self, D::Error> {
-        #[derive(Deserialize)]
-        #[serde(untagged)]
-        enum Stored {
-            Change(SettingChange),
-            Option(ProtocolOption),
-        }
-        Ok(match Stored::deserialize(deserializer)? {
-            Stored::Change(change) => change,
-            Stored::Option(option) => option.into(),
-        })
     }
 
     /// Returns true if a leaderless cluster lacks this setting.
