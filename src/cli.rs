@@ -23,6 +23,7 @@ mod long_run;
 mod output;
 mod play;
 mod program;
+mod quit;
 mod run;
 mod screen;
 mod screen_settings;

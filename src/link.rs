@@ -5,7 +5,7 @@
 //! #split-brain   #lesson%20quorum         the words of a command line
 //! #quorum&set=levels%3Done                a preset with `--set`, whose value may contain spaces
 //! #preset=TEXT                            a preset of one's own
-//! #split-brain&moment=TEXT&v=0.1.0        seed and commands up to one moment, and the version that ran them
+//! #split-brain&v=0.2.0&moment=TEXT        the version, and the seed, commands and result up to one moment
 //! ```
 //!
 //! `TEXT` is YAML in base64url (RFC 4648, section 5). A moment is the last part of a saved session,
@@ -14,10 +14,9 @@
 use std::fmt;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use laggard_live::{Snapshot, VERSION, saved};
-use laggard_run::CannotTravel;
+use laggard_live::{EncodeSessionError, Snapshot, saved};
+use laggard_preset::migrations::{NewerVersion, StoredVersion};
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_support::text::is_unsafe_to_show;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
@@ -37,7 +36,7 @@ pub struct RunLink {
     /// Seed, keys and script of a saved session.
     moment: Option<String>,
     /// The version of the program that made the link.
-    pub version: Option<String>,
+    pub version: Option<StoredVersion>,
 }
 
 /// The reason why a link cannot be read.
@@ -47,17 +46,8 @@ pub enum LinkError {
     Damaged(String),
     #[error("this link has a `moment`, but neither a `preset` nor the name of a built-in one")]
     NoPreset,
-}
-
-/// The reason why there is no link to a moment.
-#[derive(Debug, Error)]
-pub enum MomentError {
-    /// The beginning of the run is no longer kept.
-    #[error(transparent)]
-    Pruned(#[from] CannotTravel),
-    /// The run cannot be written as a saved session.
-    #[error(transparent)]
-    Unsavable(#[from] saved::EncodeSessionError),
+    #[error("this link cannot be opened: {0}")]
+    Newer(#[from] NewerVersion),
 }
 
 impl RunLink {
@@ -71,8 +61,7 @@ impl RunLink {
             || (has_scheme && argument.contains('#'))
     }
 
-    /// Parses the part after the `#`. Unknown fields are ignored, because a later version may have
-    /// written them.
+    /// Parses the part after the `#`. Unknown fields are ignored.
     pub fn parse(link: &str) -> Result<Self, LinkError> {
         let fragment = link.split_once('#').map_or("", |(_, fragment)| fragment);
         let mut parsed = Self::default();
@@ -83,9 +72,7 @@ impl RunLink {
                 Some(("preset", text)) => parsed.preset = Some(decode_field("preset", text)?),
                 Some(("moment", text)) => parsed.moment = Some(decode_field("moment", text)?),
                 Some(("set", change)) => parsed.overrides.push(change.to_owned()),
-                Some(("v", version)) => {
-                    parsed.version = Some(version.replace(is_unsafe_to_show, ""));
-                }
+                Some(("v", version)) => parsed.version = Some(StoredVersion::parse(version)?),
                 // This is an unknown field. An option such as `--seed=3` has dashes in its name.
                 Some((name, _)) if name.chars().all(|c| c.is_ascii_lowercase()) => {}
                 _ => words.extend(field.split_whitespace().map(str::to_owned)),
@@ -128,7 +115,7 @@ impl RunLink {
     /// If there is no such preset, the link carries `text` itself.
     fn of_text(text: &str, is_same: impl Fn(&str) -> bool) -> Self {
         let mut link = Self {
-            version: Some(VERSION.into()),
+            version: Some(StoredVersion::current()),
             ..Self::default()
         };
         match builtin_presets().find(|(name, _)| builtin_text(name).is_some_and(&is_same)) {
@@ -143,10 +130,9 @@ impl RunLink {
     /// # Errors
     ///
     /// Fails if the session cannot be saved.
-    pub fn to_moment(snapshot: &Snapshot) -> Result<Self, MomentError> {
+    pub fn to_moment(snapshot: &Snapshot) -> Result<Self, EncodeSessionError> {
         let scenario = &snapshot.scenario;
-        let log = snapshot.commands_so_far()?;
-        let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
+        let session = saved::encode_session(&snapshot.run)?;
 
         let (setup, steps) = session.split_at(saved::base_preset(&scenario.text).len());
         let moment = steps
@@ -194,7 +180,7 @@ impl fmt::Display for RunLink {
             fields.push(utf8_percent_encode(&self.words.join(" "), ESCAPED).to_string());
         }
         if let Some(version) = &self.version {
-            fields.push(format!("v={}", utf8_percent_encode(version, ESCAPED)));
+            fields.push(format!("v={version}"));
         }
         for change in &self.overrides {
             fields.push(format!("set={}", utf8_percent_encode(change, ESCAPED)));

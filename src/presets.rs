@@ -18,7 +18,7 @@ pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
 pub use other_examples::{Coverage, OtherExample, other_examples};
-pub use problems::problems_of;
+pub use problems::{problems_in_version, problems_of};
 
 #[cfg(not(feature = "native"))]
 pub use self::find as find_preset;

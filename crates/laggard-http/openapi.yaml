@@ -269,4 +269,4 @@ paths:
     post:
       summary: Votes on the question on the screen.
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/$defs/VoteRequest'}}}}
-      responses: {<<: *any, '200': *json, '409': *409, '413': *413}
+      responses: {<<: *any, '200': *json, '409': *409, '413': *413, '507': *507}

@@ -9,9 +9,14 @@ import { startProgram } from "./program.js";
 // The columns and rows that suit the program, best first. It needs at least one of the last two.
 const SIZES = [[110, 34], [80, 24], [44, 28], [60, 18], [40, 28]];
 const FONT_SIZES = { largest: 17, readable: 11, smallest: 6 };
+// Returns the sequence that asks for the first of these actions that is possible. `src/tui/keys/table.rs`
+// has their names. A letter would mean something else in a question or a text field.
+const action = (...names) => `\x1b]7001;${names.join(" ")}\x07`;
 const TOUCH_KEYS = [
-  ["write", "w"], ["read", "r"], ["why?", "e"], ["cut", "p"], ["heal", "P"], ["pause", " "], ["undo", "u"], ["next", "n"],
-  ["view", "\t"], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"], ["Esc", "\x1b"], ["link", ":copy-command\r"], ["help", "?"], ["type", null],
+  ["write", action("write")], ["read", action("read")], ["why?", action("explain")], ["cut", action("isolate")],
+  ["heal", action("heal")], ["pause", action("pause")], ["undo", action("undo")], ["next", action("reveal", "tell-on")],
+  ["view", action("next-view")], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"],
+  ["Esc", "\x1b"], ["link", action("copy-command")], ["help", action("help")], ["type", null],
 ];
 
 // The touch keys for `laggard play`.
@@ -264,7 +269,7 @@ async function main() {
     LAGGARD_PAGE: location.href.split("#")[0],
   };
   const env = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-  send = await startProgram(wasm, { args: [link], env, onOutput: show, onFile, storedFile, onExit });
+  send = await startProgram(wasm, { args: [link], env, onOutput: show, onFile, storedNames: storedFiles().keys(), storedFile, onExit });
 }
 
 main().catch((error) => showNotice(`laggard could not start: ${error.message}. It needs a browser from 2023 or later.`));

@@ -42,9 +42,9 @@ class Stream extends Fd {
 }
 
 // `wasm` are the module's bytes. `onFile` gets each file that the program has written, once it is closed.
-// `storedFile` returns the bytes that the page has stored under a file's name, if there are any.
+// `storedNames` are the files that the page has stored, and `storedFile` returns the bytes of one, if there are any.
 // Returns the function that sends bytes to standard input.
-export async function startProgram(wasm, { args, env, onOutput, onFile, storedFile, onExit }) {
+export async function startProgram(wasm, { args, env, onOutput, onFile, storedNames, storedFile, onExit }) {
   // The program's clock showed `passed` milliseconds at the browser's time `turnAt`.
   let passed = 0;
   let turnAt = performance.now();
@@ -59,7 +59,7 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, storedFi
   const terminal = new Stream(wasi.FILETYPE_CHARACTER_DEVICE, show);
   // If standard error were a terminal, `run` and `check` would start a thread to report their progress.
   const errors = new Stream(wasi.FILETYPE_REGULAR_FILE, show);
-  const folder = new PreopenDirectory(".", new Map());
+  const folder = new PreopenDirectory(".", new Map(Array.from(storedNames, (name) => [name, new File([])])));
   const host = new WASI(["laggard", ...args], env, [terminal, terminal, errors, folder], { debug: false });
   const imports = {
     ...host.wasiImport,
@@ -71,7 +71,7 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, storedFi
     },
     // The program asks whether a file exists before it reads it. Another tab may have changed it.
     path_filestat_get(fd, flags, address, length, result) {
-      const name = new TextDecoder().decode(new Uint8Array(instance.exports.memory.buffer, address, length));
+      const name = new TextDecoder().decode(new Uint8Array(instance.exports.memory.buffer, address, length)).replace(/^\.\//, "");
       const bytes = storedFile(name);
       if (bytes) folder.dir.contents.set(name, new File(bytes));
       return host.wasiImport.path_filestat_get(fd, flags, address, length, result);

@@ -225,6 +225,60 @@ test("a lesson has its problems, and the native program grades a homework that o
   assert.throws(() => native("grade", "lag", file, "--seed", "7"), ({ stdout }) => /ann-lee +fail +\d +6\n +reason: wrong: [\d ]+\n/.test(stdout));
 });
 
+const HOMEWORK = "#lesson part1 --student ann-lee --seed 2027";
+const SMALL_PHONE = { ...PHONE, viewport: { width: 390, height: 664 } };
+const storedHomework = readFileSync(join(root, "tests/stored/0.1.0-5105ed1bc/homework/ann-lee.part1.yaml"), "utf8");
+const answersOf = (sheet) => [...sheet.matchAll(/^ {4}answer: ?(.*)$/gm)].map(([, letter]) => letter);
+
+// Opens the homework in a browser in which the page of version 0.1.0 has stored the first `count`
+// answers. The fingerprint in the file's name is not that of today's problems.
+async function openBegunHomework(t, count, device) {
+  let number = 0;
+  const sheet = storedHomework.replace(/answer: .*/g, (answer) => (++number <= count ? answer : "answer:"));
+  const opened = await open(t, `${site}#quorum`, device);
+  const { page } = opened;
+  await page.evaluate((files) => localStorage.setItem("laggard-files", files), JSON.stringify([[".1.ann-lee.part1.yaml", sheet]]));
+  await page.goto(`${site}${HOMEWORK}`);
+  const storedAnswers = async () => answersOf(await page.evaluate(() => JSON.parse(localStorage.getItem("laggard-files")).at(-1)[1]));
+  return { ...opened, storedAnswers };
+}
+
+test("on a phone, a tap stores its own answer and not the neighbour's, and no button answers", async (t) => {
+  const { page, shows, placeOf, storedAnswers } = await openBegunHomework(t, 22, SMALL_PHONE);
+  await shows(/23 of 24/);
+  const choices = [...storedHomework.matchAll(/choices: \{(.*)\}/g)][22][1];
+  for (const [, letter, word] of [...choices.matchAll(/\b([a-e]): "?(\w+)/g)].slice(0, 3)) {
+    await page.touchscreen.tap(...(await placeOf(`${letter} ${word}`)));
+    await shows(new RegExp(`►\\s+${letter}`));
+    assert.equal((await storedAnswers())[22], letter);
+  }
+
+  const key = (name) => page.getByRole("button", { name, exact: true }).tap();
+  await key("why?");
+  await shows(/that button does nothing/);
+  await key("next");
+  await shows(/24 of 24/);
+  assert.deepEqual(await storedAnswers(), [...answersOf(storedHomework).slice(0, 22), "c", ""]);
+});
+
+test("a correction after the download gives a new one, and so does quitting with a new answer", async (t) => {
+  const downloaded = async ({ page, press }, keys) => {
+    const download = page.waitForEvent("download");
+    for (const key of keys) await press(key);
+    return answersOf(readFileSync(await (await download).path(), "utf8"));
+  };
+  const finished = await openBegunHomework(t, 23);
+  await finished.shows(/24 of 24/);
+  assert.equal((await downloaded(finished, ["a", "Enter"]))[23], "a");
+  await finished.press("N");
+  await finished.shows(/►\s+a/);
+  assert.equal((await downloaded(finished, ["b"]))[23], "b");
+
+  const begun = await openBegunHomework(t, 1);
+  await begun.shows(/question 2 of 24/);
+  assert.deepEqual((await downloaded(begun, ["b", "q"])).slice(1, 3), ["b", ""]);
+});
+
 test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {
   const { page, shows, press, command, requests } = await open(t, `${oneFile}#split-brain`);
   await shows(FIRST_FRAME);
@@ -242,13 +296,25 @@ test("the page in one file asks the network for nothing, and saves files as down
   assert.deepEqual(requests, [oneFile]);
 });
 
-test("a link carries a preset of one's own, and says if it is from another version or damaged", async (t) => {
+test("a link carries a preset of one's own, and says if it is from a newer version or damaged", async (t) => {
   const file = join(scratch, "own.yaml");
   writeFileSync(file, "title: Grüße aus Köln\ndata: {city: Köln}\n");
   const link = native("export", file, "--format", "link", "--page", site).toString().trim();
-  assert.doesNotMatch(await (await open(t, link)).shows("Grüße aus Köln"), /from version/);
-  await (await open(t, link.replace(/v=[^&]*/, "v=0.0.1"))).shows(/from version 0\.0\.1/);
+  await (await open(t, link)).shows("Grüße aus Köln");
+  await (await open(t, link.replace(/v=[^&]*/, "v=99.0.0"))).shows(/which is newer/);
   await (await open(t, `${link}&moment=AAAA`)).shows(/damaged/);
+});
+
+test("a link says if its story may have changed, or has", async (t) => {
+  const old = new URL("../../tests/stored/0.1.0-b3cac85bc/runs/mariadb-behind.links", import.meta.url);
+  const link = readFileSync(old, "utf8").trim().replace(/^[^#]*/, site);
+  await (await open(t, link)).shows(/the rules of MariaDB/);
+
+  const saved = new URL("../../tests/stored/0.2.0/runs/favorite-color.yaml", import.meta.url);
+  const file = join(scratch, "other-result.yaml");
+  writeFileSync(file, readFileSync(saved, "utf8").replace(/stale_reads: \d+/, "stale_reads: 77"));
+  const changed = native("export", file, "--format", "link", "--page", site).toString().trim();
+  await (await open(t, changed)).shows(/77/);
 });
 
 test("a wrong address gets the list of presets, below a header that fits a phone", async (t) => {

@@ -76,11 +76,6 @@ pub(super) struct PresentationArgs {
 
     #[command(flatten)]
     pub(super) page: PageArgs,
-
-    /// The version of the program that made the link that opened the screen, if it differs from
-    /// this version.
-    #[arg(skip)]
-    pub(super) link_version: Option<String>,
 }
 
 /// The options that let phones and programs take part in what a screen shows.

@@ -14,7 +14,7 @@ use laggard_sim::{Seed, scenario::Scenario};
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     error::{CliError, CliResult},
-    input::{apply_seed, load},
+    input::{apply_seed, load_story},
     long_run::with_progress_message,
     output::{print_error, print_result},
 };
@@ -94,7 +94,9 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
 
 /// Returns the preset with the changes of `--set`, and the seed of its run.
 fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
-    let scenario = args.program.apply(&load(&args.preset)?, &args.set.values)?;
+    let scenario = args
+        .program
+        .apply(&load_story(&args.preset)?, &args.set.values)?;
     let scenario = apply_seed(scenario, args.seed.value.map(Seed))?;
     let seed = args.seed.value.map_or(scenario.seed, Seed);
     Ok((scenario, seed))

@@ -8,16 +8,16 @@ use std::{
 
 use clap::CommandFactory as _;
 use laggard_explain::stage::is_stage;
-use laggard_live::{JOURNAL_EXTENSION, JournalReadError, SavedRun};
+use laggard_live::{JOURNAL_EXTENSION, JournalReadError, SavedRun, StoryNotice};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     problem::{DocumentError, nearest, quoted},
     similar_path,
 };
-use laggard_run::{Outcome, RunDetail, RunOptions, run_with};
+use laggard_run::{Outcome, RunDetail, RunOptions, RunReport, run_with};
 use laggard_sim::{
     Seed, SimTime,
-    scenario::Scenario,
+    scenario::{SavedStamp, Scenario},
     units::{self, UnitError},
 };
 use laggard_support::{
@@ -88,6 +88,29 @@ pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
     Ok(Arc::new(scenario))
 }
 
+/// Works like [`load`], and warns if a stored run tells another story than when it was saved.
+pub(super) fn load_story(argument: &str) -> CliResult<Arc<Scenario>> {
+    let scenario = load(argument)?;
+    if scenario.saved.is_some() {
+        warn_of_changed_story(&run_for_figures(&scenario, scenario.seed));
+    }
+    Ok(scenario)
+}
+
+pub(super) fn warn_of_changed_story(report: &RunReport) {
+    if let Some(notice) = StoryNotice::of_report(report) {
+        print_error(&format!("warning: {notice}"));
+    }
+}
+
+fn run_for_figures(scenario: &Arc<Scenario>, seed: Seed) -> RunReport {
+    let options = RunOptions {
+        detail: RunDetail::Figures,
+        ..RunOptions::default()
+    };
+    run_with(scenario, seed, options, |_, _| ())
+}
+
 fn named_preset(argument: &str) -> CliResult<Scenario> {
     edition::find_preset(argument).map_err(|errors| {
         if is_unknown_name(argument) {
@@ -103,7 +126,7 @@ pub(super) fn load_with_seed(
     argument: &str,
     seed: Option<u64>,
 ) -> CliResult<(Arc<Scenario>, Seed)> {
-    let scenario = load(argument)?;
+    let scenario = load_story(argument)?;
     let seed = seed.map_or(scenario.seed, Seed);
     Ok((scenario, seed))
 }
@@ -148,8 +171,19 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
             change_error("--set", &error, &scenario, &link.overrides, &link.overrides)
         })?;
     let scenario = Arc::unwrap_or_clone(apply_seed(Arc::new(scenario), seed.map(Seed))?);
+    let seed = seed.map_or(scenario.seed, Seed);
+    let without_result = link.version.map(|version| SavedStamp {
+        version: version.to_string(),
+        at_end: None,
+        at_last_step: None,
+    });
+    let saved = match &scenario.saved {
+        Some(stamp) if seed == scenario.seed => Some(Arc::clone(stamp)),
+        _ => without_result.map(Arc::new),
+    };
     Ok(Scenario {
-        seed: seed.map_or(scenario.seed, Seed),
+        seed,
+        saved,
         ..scenario
     })
 }
@@ -264,12 +298,7 @@ pub(super) fn apply_seed(scenario: Arc<Scenario>, seed: Option<Seed>) -> CliResu
     if !has_checks || scenario.settings.program().is_some() || is_stage(&scenario) {
         return Ok(scenario);
     }
-    let options = RunOptions {
-        detail: RunDetail::Figures,
-        ..RunOptions::default()
-    };
-    let [own, other] =
-        [scenario.seed, seed].map(|seed| run_with(&scenario, seed, options, |_, _| ()));
+    let [own, other] = [scenario.seed, seed].map(|seed| run_for_figures(&scenario, seed));
     let breaks_check = own.outcome() == Outcome::Holds && other.outcome() != Outcome::Holds;
     // A lesson also quotes times and counts that no claim can state.
     let mut steps = own.step_positions.iter().zip(&other.step_positions);

@@ -12,9 +12,10 @@ use super::{
     error::CliResult,
     input::{apply_seed, load},
     output::{flush, print},
+    quit::LastSave,
     screen::choose_course,
 };
-use crate::tui::{linear::Repl, state::Assignment};
+use crate::tui::{files::unsaved::UnsavedWork, linear::Repl, state::Assignment};
 
 #[derive(Debug, thiserror::Error)]
 enum InputError {
@@ -41,11 +42,8 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     if let Some(file) = args.program.path() {
         repl = repl.with_program(args.preset(), file);
     }
-    if let Some(warning) = args.presentation.version_warning() {
-        print(&format!("{warning}\n"));
-    }
     print(&repl.greeting());
-    answer_lines(move |line| repl.execute(line, &mut print_line))
+    answer_with(repl)
 }
 
 pub(super) fn run_lessons(wanted: &[String], practice_seed: u64) -> CliResult {
@@ -55,12 +53,12 @@ pub(super) fn run_lessons(wanted: &[String], practice_seed: u64) -> CliResult {
     let mut repl = Repl::new(scenario, seed);
     repl.join_course(first, course, practice_seed);
     print(&repl.greeting());
-    answer_lines(move |line| repl.execute(line, &mut print_line))
+    answer_with(repl)
 }
 
 pub(super) fn run_homework(assignment: Assignment) -> CliResult {
-    let mut repl = Repl::with_homework(assignment, &mut print_line);
-    answer_lines(move |line| repl.execute(line, &mut print_line))
+    let repl = Repl::with_homework(assignment, &mut print_line);
+    answer_with(repl)
 }
 
 fn load_preset(preset: &str) -> CliResult<Arc<Scenario>> {
@@ -74,11 +72,23 @@ fn print_line(sentence: &str) {
     print(&format!("{sentence}\n"));
 }
 
-/// Passes each line of standard input to `answer`. The output is flushed before each line is read.
-pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'static) -> CliResult {
+fn answer_with(mut repl: Repl) -> CliResult {
+    answer_lines(move |line| {
+        repl.execute(line, &mut print_line)?;
+        ControlFlow::Continue(repl.unsaved())
+    })
+}
+
+/// Passes each line of standard input to `answer`, which returns the work that is unsaved after it.
+/// The output is flushed before each line is read.
+pub(super) fn answer_lines(
+    mut answer: impl FnMut(&str) -> ControlFlow<(), Vec<UnsavedWork>> + 'static,
+) -> CliResult {
     flush();
     let refusal = Rc::new(Cell::new(None));
     let found = Rc::clone(&refusal);
+    let last_save = LastSave::default();
+    let pending = last_save.clone();
     let on_line = move |line: &[u8]| {
         let next = match normalize(line) {
             Ok(line) => answer(&String::from_utf8_lossy(&line)),
@@ -87,12 +97,19 @@ pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'st
                 ControlFlow::Break(())
             }
         };
+        let next = next.map_continue(|work| pending.replace_work(work));
         flush();
+        // In the web page, `for_each_line` has returned long before the user quits.
+        if next.is_break() {
+            pending.run();
+        }
         next
     };
-    for_each_line(on_line).map_err(InputError::Unreadable)?;
+    let result = for_each_line(on_line);
+    let status = last_save.run();
+    result.map_err(InputError::Unreadable)?;
     match refusal.get() {
         Some(error) => Err(InputError::Encoding(error).into()),
-        None => Ok(0),
+        None => Ok(status),
     }
 }

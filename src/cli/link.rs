@@ -3,10 +3,10 @@
 
 use std::{env, ffi::OsString, path::PathBuf};
 
-use laggard_live::VERSION;
+use laggard_preset::migrations::StoredVersion;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
-use super::args::{PageArgs, PresentationArgs};
+use super::args::PageArgs;
 use crate::{
     link::{LinkError, RunLink},
     presets::builtin_text,
@@ -17,49 +17,40 @@ pub(super) const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
 
-/// The command line that a link stands for.
-pub(super) struct ExpandedLink {
-    /// The arguments, without the program's name.
-    words: Vec<String>,
-    /// The version of the program that made the link, or `None` if it is the same as this program's
-    /// version.
-    pub(super) other_version: Option<String>,
-}
-
-/// If the first argument among `words` is a link, replaces it by the arguments that it stands for.
-pub(super) fn expand_first_argument(
-    words: &mut Vec<OsString>,
-) -> Result<Option<ExpandedLink>, LinkError> {
-    let link = match words.get(1).and_then(|word| word.to_str()) {
+/// If the first argument among `words` is a link, replaces it by the arguments that it stands for,
+/// and returns true.
+pub(super) fn expand_first_argument(words: &mut Vec<OsString>) -> Result<bool, LinkError> {
+    let expanded = match words.get(1).and_then(|word| word.to_str()) {
         Some(word) if RunLink::is_link(word) => expand(word)?,
-        _ => return Ok(None),
+        _ => return Ok(false),
     };
-    words.splice(1..2, link.words.iter().map(OsString::from));
-    Ok(Some(link))
+    words.splice(1..2, expanded.iter().map(OsString::from));
+    Ok(true)
 }
 
-fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
+/// Returns the arguments that a link stands for, without the program's name.
+fn expand(link: &str) -> Result<Vec<String>, LinkError> {
     let parsed = RunLink::parse(link)?;
     let has_own_preset = parsed.preset_text()?.is_some() || !parsed.overrides.is_empty();
+    let passes_link = has_own_preset || names_preset_under_earlier_rules(&parsed);
     let mut words = parsed.words;
-    if has_own_preset {
-        // The link carries or changes a preset, so pass the link itself as the preset argument.
+    if passes_link {
+        // The name of a preset would not say all, so the link itself is the preset argument.
         words.retain(|word| builtin_text(word).is_none());
         words.push(link.to_owned());
     }
-    Ok(ExpandedLink {
-        words,
-        other_version: parsed.version.filter(|version| version != VERSION),
-    })
+    Ok(words)
 }
 
-impl PresentationArgs {
-    pub(super) fn version_warning(&self) -> Option<String> {
-        let version = self.link_version.as_ref()?;
-        Some(format!(
-            "this link is from version {version}, but this is {VERSION}, so the run may differ"
-        ))
-    }
+/// Lessons and levels do not count, because what they say is checked against today's rules.
+fn names_preset_under_earlier_rules(link: &RunLink) -> bool {
+    let is_earlier = link
+        .version
+        .is_some_and(|one| one < StoredVersion::current());
+    let mut words = link.words.iter();
+    is_earlier
+        && words.clone().any(|word| builtin_text(word).is_some())
+        && !words.any(|word| word == "lesson" || word == "play")
 }
 
 impl PageArgs {

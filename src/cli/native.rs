@@ -78,7 +78,7 @@ pub fn run() -> u8 {
 
 fn run_command_line() -> CliResult {
     let mut words: Vec<OsString> = env::args_os().collect();
-    let link = expand_first_argument(&mut words)?;
+    let is_link = expand_first_argument(&mut words)?;
 
     let parsed = parser()
         .try_get_matches_from(&words)
@@ -87,11 +87,8 @@ fn run_command_line() -> CliResult {
         Ok(args) => args,
         Err(error) => return usage::report(error, &words[1..]),
     };
-    if let Some(link) = link {
+    if is_link {
         check_link(&mut args)?;
-        if let Some(presentation) = args.presentation() {
-            presentation.link_version = link.other_version;
-        }
     }
 
     // The shell may have connected a file to standard input.

@@ -1,6 +1,6 @@
 //! `laggard play`: finds the levels, and plays them on the screen or as text, or solves them.
 
-use std::{net::SocketAddr, sync::Arc};
+use std::{net::SocketAddr, ops::ControlFlow, sync::Arc};
 
 use laggard_game::{GameChoice, GameSession, NamedLevel, solution_text};
 use laggard_live::{AutoPause, ClockState, LaboratoryOptions, class::participants::Classroom};
@@ -23,7 +23,10 @@ use super::{
 };
 use crate::{
     presets::{builtin_level, builtin_level_names, builtin_text},
-    tui::game::{self, GameClass, GameScreen, ProgressFile},
+    tui::{
+        files::unsaved::UnsavedWork,
+        game::{self, GameClass, GameScreen, ProgressFile},
+    },
 };
 
 /// The reason why the game cannot start.
@@ -116,7 +119,8 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
 fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
     print(&game::page_text(&session.page(), Some(0)));
     answer_lines(move |line| {
-        game::on_line(&mut session, &mut file, line).map_continue(|text| print(&text))
+        print(&game::on_line(&mut session, &mut file, line)?);
+        ControlFlow::Continue(UnsavedWork::of_game(&file))
     })
 }
 

@@ -12,6 +12,7 @@ use laggard_explain::{
     sentences::{outdated_entry_text, short_duration, stranded_text},
     stage::{self, Requirement, StageResult, is_stage},
 };
+use laggard_live::StoryNotice;
 use laggard_run::{
     ExpectationResult, Outcome, RunReport, Timeline,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
@@ -128,6 +129,7 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed, verbosity: Verbosity) -> R
     };
     let stage = is_stage(scenario).then(|| StageResult::of_report(&report));
     let mut summary = summary_lines(&report, events.dropped_client_messages);
+    summary.extend(StoryNotice::of_report(&report).map(|notice| notice.to_string()));
     summary.extend(match &stage {
         Some(result) => stage_lines(result, &report.timeline),
         None => check_lines(&report),

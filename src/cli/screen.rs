@@ -28,6 +28,7 @@ use super::{
     homework,
     input::{EmptyLessonList, apply_seed, expand_lesson_lists, find_lesson, load},
     output::{flush, print, report_failure},
+    quit,
 };
 use crate::{
     course::{bookmark::Bookmark, parts::Part},
@@ -35,7 +36,7 @@ use crate::{
     presets::{DEFAULT_PRESET, LAB_STAGES, lesson_names, problems_of},
     tui::{
         app,
-        files::watch::PresetWatcher,
+        files::{unsaved::Ending, watch::PresetWatcher},
         state::{Assignment, Effect, Toggle, Ui, UiOptions},
     },
 };
@@ -245,7 +246,10 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         clock: ClockState::Running,
     };
     let screen = async move {
-        let handle = spawn_actor(scenario, start, server, Arc::clone(&ui.class))?;
+        let handle = match spawn_actor(scenario, start, server, Arc::clone(&ui.class)) {
+            Ok(handle) => handle,
+            Err(error) => return Ending::after_saving(Err(error), []),
+        };
         for effect in first_effects {
             if let Effect::Request(request) = effect {
                 drop(handle.requests.send(request));
@@ -295,9 +299,6 @@ fn show_startup_status(ui: &mut Ui, args: &PresentationArgs, server: Option<&Ser
     if let Some(info) = server {
         ui.status.show(invitation(info));
     }
-    if let Some(warning) = args.version_warning() {
-        ui.status.warn(warning);
-    }
 }
 
 /// Opens the port if `--serve` is given. If other machines can join, it prints how.
@@ -343,11 +344,10 @@ fn invitation(server: &ServerInfo) -> String {
     format!("{who} take part at {}", server.join_url(0))
 }
 
-/// Runs `screen` and returns the exit status. The future owns the terminal, so an error is printed
-/// only after the terminal has been restored.
-pub(super) fn run_screen(screen: impl Future<Output = std::io::Result<u8>> + 'static) -> u8 {
-    run_to_end(async { screen.await.unwrap_or_else(|error| report_failure(&error)) })
-        .unwrap_or_else(|error| report_failure(&error))
+/// Runs `screen` and returns the exit status. The future owns the terminal, so its messages are
+/// printed only after the terminal has been restored.
+pub(super) fn run_screen(screen: impl Future<Output = Ending> + 'static) -> u8 {
+    run_to_end(async { quit::report(screen.await) }).unwrap_or_else(|error| report_failure(&error))
 }
 
 /// How a screen looks, and which input it takes.

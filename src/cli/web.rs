@@ -87,14 +87,14 @@ fn is_plain_screen_address() -> bool {
 
 fn run_address() -> CliResult {
     let mut words: Vec<OsString> = env::args_os().collect();
-    let link_version = expand_first_argument(&mut words)?.and_then(|link| link.other_version);
+    expand_first_argument(&mut words)?;
     if let Some(first) = words.get(1).and_then(|word| word.to_str())
         && is_unknown(first)
     {
         return Err(NeedsInstalledProgram(quoted(first)).into());
     }
 
-    let mut args = match Args::try_parse_from(words) {
+    let args = match Args::try_parse_from(words) {
         Ok(args) => args,
         // clap reports `--help` and `--version` as errors too.
         Err(error) if !error.use_stderr() => return print_result(&error.to_string()),
@@ -105,14 +105,8 @@ fn run_address() -> CliResult {
         }
     };
     match args.command {
-        None => {
-            args.screen.presentation.link_version = link_version;
-            commands::open(&args.screen)
-        }
-        Some(PageCommand::Lesson(mut args)) => {
-            args.presentation.link_version = link_version;
-            commands::lesson(&args)
-        }
+        None => commands::open(&args.screen),
+        Some(PageCommand::Lesson(args)) => commands::lesson(&args),
         Some(PageCommand::Play(args)) => play::play(&args),
         Some(PageCommand::Run(args)) => run_preset(&args),
         Some(PageCommand::Why(args)) => why::why(&args),

@@ -42,7 +42,7 @@ use super::{
     args::{ReportFormat, RunArgs, WhyArgs},
     error::{CliResult, OnlyForText, exit_code},
     fix_list::{change_list, fix_list},
-    input::{load, parse_time},
+    input::{load_story, parse_time},
     long_run::{WAY_ON, with_delayed_message},
     output::{print_error, print_result},
 };
@@ -159,7 +159,9 @@ impl WhyArgs {
     }
 
     fn load(&self) -> CliResult<(Arc<Scenario>, Seed)> {
-        let scenario = self.program.apply(&load(&self.preset)?, &self.set.values)?;
+        let scenario = self
+            .program
+            .apply(&load_story(&self.preset)?, &self.set.values)?;
         let scenario = self.story.apply(scenario, &self.program)?;
         let seed = self.seed.value.map_or(scenario.seed, Seed);
         Ok((scenario, seed))

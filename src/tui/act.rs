@@ -94,7 +94,7 @@ impl Ui {
             .unwrap_or_else(|why| self.refuse_action(why))
     }
 
-    /// Closes the oldest warning, or else the problems of a watched preset. Returns false if neither is shown.
+    /// Closes the first warning, or else the problems of a watched preset. Returns false if neither is shown.
     fn close_notice(&mut self) -> bool {
         if !self.status.warnings.is_empty() {
             self.status.warnings.remove(0);

@@ -31,11 +31,12 @@ use super::{
     files::{
         resume::SessionResumer,
         save::{self, SaveError, ScreenRecording},
+        unsaved::{Ending, WorkSaver},
         watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
     },
     frame::draw::{is_large_enough, present},
     keys::{self, Action, KeymapLayer, lookup},
-    state::{Effect, Exercise, Motion, Ui},
+    state::{Effect, Exercise, Motion, Ui, refusal},
 };
 use crate::{
     course::bookmark::{BookmarkWriter, OpenLesson},
@@ -49,14 +50,14 @@ const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
 /// program.
 const MAX_PROGRAM_WAIT: Duration = Duration::from_millis(400);
 
-/// Runs the screen until the user quits. Returns the exit status.
+/// Runs the screen until the user quits, and then saves what is unsaved.
 pub(crate) async fn run(
     guard: &mut TerminalGuard,
     ui: Ui,
     actor: ActorHandle,
     queries: Queries,
     watcher: Option<PresetWatcher>,
-) -> io::Result<u8> {
+) -> Ending {
     // `:resume` is refused with a user's program, so no session is offered then.
     let journals = if ui.options.program.is_some() {
         None
@@ -64,15 +65,24 @@ pub(crate) async fn run(
         JournalFolder::of_user()
     };
     let mut app = App::new(ui, actor, watcher, journals.as_ref(), BookmarkWriter::new());
-    let status = event_loop::run_on_terminal(guard, queries, &mut app).await?;
+    let status = event_loop::run_on_terminal(guard, queries, &mut app).await;
+    // These files come first, because a signal leaves the program only a second.
+    let mut ending = Ending::after_saving(status, app.saver.unsaved(&app.ui));
+
     // Pausing first lets the journal record the exact time at which the session ended.
     send(&app.actor, LaboratoryRequest::Pause);
     wait_for_actor(app.actor.append_journal(), &app.shown, &mut app.ui).await;
+    wait_for_actor(app.actor.fresh_snapshot(), &app.shown, &mut app.ui).await;
+    if let Some(failure) = &app.actor.snapshots.borrow().session.journal_failure {
+        ending.warning = Some(format!(
+            "the journal of this session is incomplete; {failure}"
+        ));
+    }
     if let Some(recording) = app.recording {
         // A recording plays even without its last line, so a failure to write it is harmless.
         drop(recording.finish(app.size));
     }
-    Ok(status)
+    ending
 }
 
 pub(super) struct App {
@@ -87,6 +97,7 @@ pub(super) struct App {
     /// True if something has changed since the last frame.
     is_outdated: bool,
     recording: Option<ScreenRecording>,
+    saver: WorkSaver,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
     watched: Option<WatchedFile>,
@@ -252,6 +263,7 @@ impl App {
             size: Size::default(),
             is_outdated: false,
             recording: None,
+            saver: WorkSaver::default(),
             resumer,
             bookmark,
             watched: watcher.map(|watcher| WatchedFile {
@@ -322,16 +334,19 @@ impl App {
                 self.ui.remember_run(snapshot);
             }
             Effect::SaveSession => self.report(save::session(snapshot, &self.ui.options)),
-            Effect::SaveVotes => self.report(save::votes(&self.ui.vote_log)),
+            Effect::SaveVotes => {
+                let result = self.saver.save_votes(&self.ui);
+                self.report(result);
+            }
             Effect::SaveHomework => {
                 if let Exercise::Homework(assignment) = &mut self.ui.exercise {
-                    let result = save::homework(assignment);
+                    let result = self.saver.save_homework(assignment);
                     self.report(result);
                 }
             }
             Effect::KeepAnswers => {
                 if let Exercise::Homework(assignment) = &mut self.ui.exercise
-                    && let Err(error) = save::answers(assignment)
+                    && let Err(error) = self.saver.keep_answers(assignment)
                 {
                     self.report(Err(error));
                 }
@@ -369,9 +384,7 @@ impl App {
 
     /// Shows the confirmation that a file was written, or warns that it was not.
     fn report(&mut self, result: Result<String, SaveError>) {
-        self.ui
-            .status
-            .show_file_result(result.map_err(|error| error.to_string()));
+        self.ui.status.show_file_result(result);
     }
 
     /// Starts or stops the recording. Returns the confirmation for the user.
@@ -430,7 +443,7 @@ fn record(
         && let Err(error) = write(active)
     {
         *recording = None;
-        ui.status.warn(error.to_string());
+        ui.status.warn_first(error.to_string());
     }
 }
 
@@ -461,8 +474,20 @@ pub(super) fn respond(ui: &mut Ui, input: UserInput, snapshot: &Snapshot) -> Vec
         UserInput::Key(key) => on_key(ui, key, snapshot),
         UserInput::Paste(text) => ui.type_text(&text, snapshot),
         UserInput::Mouse(mouse) => ui.on_mouse(mouse, snapshot),
+        UserInput::Button(names) => on_button(ui, &names, snapshot),
     });
     effects
+}
+
+/// Runs the first of the actions in `names` that the user could run by keys now. A button of the web
+/// page must not press a letter, which would answer a question or go into a text field.
+fn on_button(ui: &mut Ui, names: &str, snapshot: &Snapshot) -> Vec<Effect> {
+    let layer = ui.layer();
+    let mut actions = names.split(' ').filter_map(keys::named);
+    match actions.find(|action| keys::key_in(layer, *action).is_some()) {
+        Some(action) => ui.on_action(action, snapshot),
+        None => ui.refuse_action(refusal("that button does nothing here; press Esc first")),
+    }
 }
 
 fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Effect> {

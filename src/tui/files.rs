@@ -1,7 +1,8 @@
-//! The files of a session on the screen: what the user saves, the journal from which a session
-//! resumes, the answers to a homework, and a preset that is watched for changes.
+//! The files of a session on the screen: what the user saves or has yet to save, the journal from
+//! which a session resumes, the answers to a homework, and a preset that is watched for changes.
 
 pub(crate) mod homework;
 pub(super) mod resume;
-pub(super) mod save;
+pub(crate) mod save;
+pub(crate) mod unsaved;
 pub mod watch;

@@ -25,7 +25,7 @@ mod text;
 #[cfg(test)]
 mod tests;
 
-pub use app::run;
+pub(crate) use app::run;
 pub use lines::{on_line, page_text};
 #[cfg(feature = "native")]
 pub use progress_file::ProgressFile;

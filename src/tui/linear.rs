@@ -64,6 +64,7 @@ impl Repl {
             clients.join(", "),
             snapshot.seed.0
         )];
+        lines.extend(snapshot.session.replay_warnings.iter().cloned());
         lines.extend(opening_story(&snapshot.scenario));
         lines.extend(commands::describe_name_conflicts(&snapshot));
         if snapshot.playhead.branch_end.time > snapshot.view.position.time {

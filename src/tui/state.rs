@@ -11,6 +11,7 @@
 //! last_frame       positions in the last frame, for the mouse and the arrow keys
 //! question         votes of the class
 //! exercise         practice problems and homework
+//! practice         a round of practice problems
 //! explanation      the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
 //! network_plan     the same for sides and single links
@@ -51,6 +52,7 @@ mod options;
 mod overlay;
 mod picture_throttle;
 mod pictures;
+mod practice;
 mod program;
 mod prompt;
 mod prompt_parser;
@@ -81,7 +83,7 @@ pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
 pub(crate) use exercise::Assignment;
-pub(super) use exercise::{Exercise, Practice, PracticeRecord};
+pub(super) use exercise::Exercise;
 use explanation::ExplanationState;
 pub(super) use filter_list::FilterList;
 pub(super) use footer_height::{FooterHeight, FooterSpace};
@@ -107,6 +109,7 @@ pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
 use picture_throttle::PictureThrottle;
+pub(super) use practice::{Practice, PracticeRecord, SavedPractice};
 pub(crate) use program::{ProgramState, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
@@ -239,6 +242,7 @@ impl Ui {
         self.inactive_runs.add(InactiveRun {
             scenario: Arc::downgrade(&snapshot.scenario),
             preset: self.preset.clone(),
+            results: self.question.results.clone(),
         });
     }
 
@@ -257,6 +261,7 @@ impl Ui {
         };
         self.remember_run(snapshot);
         self.reset();
+        self.class.finalize_votes_on(&scenario);
         self.preset = Some(name);
         let seed = scenario.seed;
         request(Arc::new(scenario), seed)

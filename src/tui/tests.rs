@@ -11,6 +11,7 @@ mod call_laws;
 mod captions;
 mod card_laws;
 mod class;
+mod class_laws;
 mod client_messages;
 mod clock;
 mod comparison;

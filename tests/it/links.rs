@@ -125,12 +125,26 @@ fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
             "{link}: {refused:?}"
         );
     }
-    let names_a_version = |link: &str| {
-        String::from_utf8_lossy(&laggard([link]).finish().stdout).contains("from version")
+}
+
+#[test]
+fn a_link_of_another_version_is_refused_only_if_that_is_newer() {
+    let output_of = |link: &str| {
+        let output = laggard([link]).finish();
+        let text = [output.stdout, output.stderr].concat();
+        (output.status.code(), String::from_utf8(text).expect("text"))
     };
-    assert!(names_a_version("#--linear%20quorum&v=0.0.1"));
-    assert!(!names_a_version(&format!(
-        "#--linear%20quorum&v={}",
-        env!("CARGO_PKG_VERSION")
-    )));
+    let current = env!("CARGO_PKG_VERSION");
+    for (link, has_notice) in [
+        ("#--linear%20mariadb-zero-lag&v=0.1.0".to_owned(), true),
+        ("#--linear%20quorum&v=0.1.0".to_owned(), false),
+        (format!("#--linear%20mariadb-zero-lag&v={current}"), false),
+    ] {
+        let (status, text) = output_of(&link);
+        assert_eq!(status, Some(0), "{link}");
+        assert_eq!(text.contains("may have changed"), has_notice, "{text}");
+    }
+    let (status, text) = output_of("#--linear%20quorum&v=99.0.0");
+    assert_eq!(status, Some(2));
+    assert!(text.contains("99.0.0 wrote it, which is newer"), "{text}");
 }

@@ -27,6 +27,8 @@ mod quiz;
 mod recording;
 mod rewind;
 mod staleness;
+mod stored;
+mod stored_homework;
 mod why;
 
 #[cfg(unix)]

@@ -15,6 +15,7 @@ mod many_runs;
 mod noise;
 mod options;
 mod pictures;
+mod quitting;
 mod served;
 mod sessions;
 mod watch;

@@ -165,7 +165,7 @@ fn method_not_allowed() -> HttpError {
     )
 }
 
-/// Middleware that writes a new participant, vote or session to the journal before responding.
+/// Middleware that writes a new participant or session to the journal before responding.
 async fn keep_class(service: ServiceState, request: Request, next: Next) -> Response {
     let before = service.class.state();
     let response = next.run(request).await;

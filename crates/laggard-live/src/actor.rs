@@ -62,10 +62,7 @@ use tracing::{debug, info, warn};
 use crate::{
     actor::journal_writer::JournalWriter,
     class::copy::{CopyCall, CopyOperation},
-    journal::{
-        file::JournalFile,
-        record::{SavedRun, StatePart},
-    },
+    journal::{file::JournalFile, record::StatePart, saved_run::SavedRun},
     laboratory::{
         COUNTDOWN_STEP, ExternalCall, Laboratory, LaboratoryOptions, PendingCall,
         request::LaboratoryRequest,
@@ -204,9 +201,10 @@ impl ActorHandle {
         }
     }
 
-    /// Waits until all changes of the class so far are in the journal, or writing has failed.
-    pub async fn append_journal(&self) {
-        drop(self.ask(ActorMessage::AppendJournal).await);
+    /// Waits until all changes of the class so far are in the journal. Returns false if they could
+    /// not be written.
+    pub async fn append_journal(&self) -> bool {
+        self.ask(ActorMessage::AppendJournal).await.is_ok()
     }
 
     /// Stores the state of the screen or the server in the journal of this run and of later runs.
@@ -391,6 +389,8 @@ impl Actor {
                 biased;
                 request = requests.recv() => {
                     let Some(request) = request else {
+                        // Records that did not fit on the disk get one more chance.
+                        self.journal.append(&mut self.laboratory);
                         info!("actor stopped");
                         return;
                     };
@@ -401,7 +401,10 @@ impl Actor {
                 }
                 Ok(()) = class.changed() => {
                     self.journal.append(&mut self.laboratory);
-                    continue;
+                    if !self.has_new_warning(&publish) {
+                        continue;
+                    }
+                    true
                 }
                 () = asleep => self.wake_up(),
             };
@@ -426,11 +429,9 @@ impl Actor {
 
     /// Appends to the journal, and then publishes a snapshot or sets the deadline for one.
     fn record_and_publish(&mut self, must_publish: bool, publish: &watch::Sender<Arc<Snapshot>>) {
-        let old_failure = self.journal.failure.clone();
         self.journal.append(&mut self.laboratory);
-        let has_warning_changed = old_failure != self.journal.failure;
         if must_publish
-            || has_warning_changed
+            || self.has_new_warning(publish)
             || self.publish_due.is_some_and(|at| at <= wall_now())
         {
             self.publish(publish);
@@ -438,6 +439,11 @@ impl Actor {
             self.publish_due
                 .get_or_insert(self.published_at + self.publish_interval);
         }
+    }
+
+    /// Returns true if the journal has failed or recovered since the last snapshot.
+    fn has_new_warning(&self, publish: &watch::Sender<Arc<Snapshot>>) -> bool {
+        publish.borrow().session.journal_failure != self.journal.failure
     }
 
     /// Handles `first` and all waiting requests. Returns true if a snapshot must be published at
@@ -599,7 +605,13 @@ impl Actor {
                 self.may_publish_frame()
             }
             ActorMessage::AppendJournal(responder) => {
-                self.command_results.push((responder, Ok(())));
+                self.journal.append(&mut self.laboratory);
+                let result = if self.journal.has_unwritten() {
+                    Err(CallError::NotKept)
+                } else {
+                    Ok(())
+                };
+                self.command_results.push((responder, result));
                 false
             }
             ActorMessage::KeepState(part, state) => {

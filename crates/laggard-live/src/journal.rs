@@ -10,7 +10,11 @@
 //!
 //! start · command · end · command · state · keep · command · end …      one record on each line
 //! ```
+//!
+//! A journal has the records of one version, and replays exactly under its rules. If a resumed
+//! journal does not, it stays as it is, and the session goes on in a new one.
 
 pub(crate) mod file;
 pub(crate) mod json_patch;
 pub(crate) mod record;
+pub(crate) mod saved_run;

@@ -34,6 +34,7 @@ mod snapshots;
 mod stage;
 mod state;
 mod stops;
+mod stored_run;
 mod travel;
 mod waiting;
 

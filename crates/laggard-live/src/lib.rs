@@ -86,6 +86,7 @@ pub mod saved;
 pub mod sentences;
 mod snapshot;
 mod speed;
+mod story_check;
 
 pub use actor::{
     ActorHandle, journal_writer::JournalWriter, own_thread::spawn_on_own_thread, spawn,
@@ -100,7 +101,8 @@ pub use goal::{GoalAttempt, GoalProgress, check_goal};
 pub use incident::{Incident, IncidentKind};
 pub use journal::{
     file::{EndedSession, JOURNAL_EXTENSION, JournalFile, JournalFolder},
-    record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},
+    record::{JournalReadError, StatePart, encode_journal},
+    saved_run::SavedRun,
 };
 pub use laboratory::{
     AutoPause, CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy,
@@ -136,3 +138,4 @@ pub use snapshot::{
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;
+pub use story_check::StoryNotice;

@@ -2,10 +2,10 @@
 //! every command at its exact position.
 //!
 //! ```text
-//! preset's text  - script, expect, seed, keys, play  + seed, keys, script: [{at: 1.5s, step: 812, write: {…}}, …]
+//! preset's text  - script, expect, seed, keys, play  + seed, keys, saved, script: [{at: 1.5s, step: 812, write: {…}}, …]
 //! ```
 //!
-//! A run is determined by its scenario, seed and log (see [`Timeline`](laggard_run::Timeline)). The
+//! A run is determined by its scenario, seed and log (see [`Timeline`]). The
 //! encoder therefore parses its own output and compares these three. It refuses a session that
 //! would not replay identically.
 
@@ -14,7 +14,7 @@ use laggard_preset::{
     document::is_forbidden,
     file::{StepConfig, to_inline_yaml},
 };
-use laggard_run::LoggedCommand;
+use laggard_run::{CannotTravel, LoggedCommand, Timeline};
 use laggard_sim::{
     RunPosition, Seed, SimDuration, SimTime,
     action::{Command, MemberChange},
@@ -26,10 +26,10 @@ use laggard_sim::{
 };
 use thiserror::Error;
 
-use crate::sentences::CallError;
+use crate::{sentences::CallError, story_check::stamp_of_session};
 
 /// Top-level settings of a preset that a saved session replaces.
-const REPLACED: [&str; 5] = ["script", "expect", "seed", "keys", "play"];
+const REPLACED: [&str; 6] = ["script", "expect", "seed", "keys", "play", "saved"];
 
 const INDENT: &str = "  ";
 const END_NOTE: &str = "the session was saved here";
@@ -37,6 +37,9 @@ const END_NOTE: &str = "the session was saved here";
 /// The reason why a session cannot be saved as a preset.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum EncodeSessionError {
+    /// The beginning of the run is no longer kept.
+    #[error("nothing is saved: {0}")]
+    Pruned(#[from] CannotTravel),
     /// The scenario was built in code, so it has no text to extend.
     #[error("this run has no preset, so it cannot be saved")]
     NoPreset,
@@ -72,18 +75,16 @@ pub enum EncodeSessionError {
     NotExtensible,
 }
 
-/// Returns the text of a preset that replays `log` on `scenario` with `seed`, up to `end`.
+/// Returns the text of a preset that replays `run` up to its playhead, and records how it ends.
 ///
 /// # Errors
 ///
 /// Fails if a preset cannot express one of the commands, or if no script can be added to the
 /// scenario's text. [`encode_journal`](crate::encode_journal) can save every command.
-pub fn encode_session(
-    scenario: &Scenario,
-    seed: Seed,
-    log: &[LoggedCommand],
-    end: RunPosition,
-) -> Result<String, EncodeSessionError> {
+pub fn encode_session(run: &Timeline) -> Result<String, EncodeSessionError> {
+    let scenario = run.simulation().scenario();
+    let seed = run.seed();
+    let log = commands_so_far(run)?;
     if scenario.text.is_empty() {
         return Err(EncodeSessionError::NoPreset);
     }
@@ -100,20 +101,29 @@ pub fn encode_session(
             .ok_or_else(|| unsupported_command(logged))?;
         steps += &step_line(logged.position, step);
     }
-    steps += &last_line(end);
+    steps += &last_line(run.position());
 
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     let keys = to_inline_yaml(&keys);
     let base = base_preset(&scenario.text);
     let Seed(number) = seed;
+    let stamp = to_inline_yaml(&stamp_of_session(run));
     let text = format!(
-        "{base}\nseed: {number}\nkeys: {keys}\nscript:\n\
+        "{base}\nseed: {number}\nkeys: {keys}\nsaved: {stamp}\nscript:\n\
          {INDENT}# A saved session. Each step comes at its very moment: change one, and the later ones may mean\n\
          {INDENT}# something else. What the preset expected and claimed of its own script is left out.\n\
          {steps}"
     );
     check_replay(&text, scenario, seed, log)?;
     Ok(text)
+}
+
+/// Returns the commands before the playhead, unless the first of them are no longer kept.
+pub(crate) fn commands_so_far(run: &Timeline) -> Result<&[LoggedCommand], CannotTravel> {
+    match run.pruned() {
+        Some(pruned) => Err(pruned),
+        None => Ok(&run.log()[..run.applied_commands()]),
+    }
 }
 
 /// Returns the line that marks the end of a saved session.
@@ -146,7 +156,7 @@ pub fn is_complete(session: &str) -> bool {
 }
 
 /// Returns the part of a preset that a saved session keeps, which is everything but `script`,
-/// `expect`, `seed`, `keys` and `play`.
+/// `expect`, `seed`, `keys`, `play` and `saved`.
 pub fn base_preset(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
@@ -209,7 +219,7 @@ fn check_replay(
 }
 
 /// Compares everything that determines a run, except the seed and the commands.
-fn has_same_setup(a: &Scenario, b: &Scenario) -> bool {
+pub(crate) fn has_same_setup(a: &Scenario, b: &Scenario) -> bool {
     a.title == b.title
         && a.focus == b.focus
         && a.replicas == b.replicas

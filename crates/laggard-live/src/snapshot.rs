@@ -425,10 +425,7 @@ impl Snapshot {
     ///
     /// Fails if the run has pruned its beginning.
     pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
-        match self.run.pruned() {
-            Some(pruned) => Err(pruned),
-            None => Ok(&self.run.log()[..self.run.applied_commands()]),
-        }
+        crate::saved::commands_so_far(&self.run)
     }
 
     /// Returns how a replica's value of the focused key compares with the acknowledged writes.

@@ -1,13 +1,14 @@
 //! The questions of one student, the file with the answers, and its score.
 //!
 //! The file holds no solution and no secret. Grading makes the questions again from the student's
-//! name and the teacher's seed.
+//! name, the teacher's seed and the problems of the version in which the homework was begun.
 
-use std::{fmt, str::FromStr};
+use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use laggard_preset::{
     document::{DocumentPath, DocumentTree},
     file::to_inline_yaml,
+    migrations::{NewerVersion, StoredVersion},
     problem::quoted,
 };
 use laggard_sim::{RandomPurpose, RandomStream, Seed};
@@ -25,8 +26,6 @@ pub const PASS_PERCENT: usize = 75;
 /// The length of a homework that has enough problems. If a guess is right one time in three, 4 of
 /// 100,000 copied homeworks of this length pass.
 const ENOUGH_QUESTIONS: usize = 24;
-/// The version of laggard, which all crates of the workspace share.
-const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// How often a question is drawn again if the homework has it already.
 const MAX_REDRAWS: usize = 8;
 const MAX_NAME_BYTES: usize = 120;
@@ -114,9 +113,9 @@ pub enum SheetError {
         /// The part that was set.
         expected: String,
     },
-    /// The student's version of laggard asks other questions.
-    #[error("the file was made with laggard {}, which asks different questions than this version ({VERSION})", quoted(.0))]
-    OtherVersion(String),
+    /// A later version of laggard has written the file.
+    #[error(transparent)]
+    Newer(#[from] NewerVersion),
     /// The student has used another seed.
     #[error("the file was made with --seed {found}, not with --seed {expected}")]
     OtherSeed {
@@ -146,6 +145,14 @@ pub enum SheetError {
         /// The answer in the file.
         answer: String,
     },
+    /// The student has chosen a text that the question does not offer.
+    #[error("the answer to question {number} is {}, which is not one of its choices, so the file or the lesson has been edited", quoted(.text))]
+    ChoiceNotOffered {
+        /// The number of the question, from 1.
+        number: usize,
+        /// The text of the choice in the file.
+        text: String,
+    },
 }
 
 /// A file that a student has handed in.
@@ -160,17 +167,41 @@ pub struct AnswerSheet {
 }
 
 #[derive(Debug, Deserialize)]
-#[serde(expecting = "`question` and `answer`")]
+#[serde(expecting = "`question`, `choices` and `answer`")]
 struct WrittenAnswer {
     question: String,
+    /// The texts that the student saw, by their letters.
+    choices: BTreeMap<String, String>,
     answer: Option<String>,
+}
+
+impl WrittenAnswer {
+    /// Returns the index of the choice of `question` whose text the student has chosen. The letter,
+    /// in either case, only points to a text in the file.
+    fn choice(&self, question: &Question, number: usize) -> Result<Option<usize>, SheetError> {
+        let Some(answer) = &self.answer else {
+            return Ok(None);
+        };
+        let Some(text) = self.choices.get(&answer.to_lowercase()) else {
+            let answer = answer.clone();
+            return Err(SheetError::NoSuchChoice { number, answer });
+        };
+        let mut choices = question.choices.iter();
+        match choices.position(|choice| choice.text == *text) {
+            Some(index) => Ok(Some(index)),
+            None => Err(SheetError::ChoiceNotOffered {
+                number,
+                text: text.clone(),
+            }),
+        }
+    }
 }
 
 impl AnswerSheet {
     /// Reads the file that [`Homework::to_yaml`] writes.
     ///
     /// # Errors
-    /// Fails if `bytes` are not YAML of that form.
+    /// Fails if `bytes` are not YAML of that form, or if a newer version has written them.
     pub fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let empty = || SheetError::Damaged("it is empty".into());
         if bytes.trim_ascii().is_empty() {
@@ -190,6 +221,10 @@ impl AnswerSheet {
                 ),
             })
         })?;
+        // A newer version may write another form, which must not be reported as damage.
+        if let Some(version) = document.scalar_text(&DocumentPath::root().key("version")) {
+            StoredVersion::parse(&version)?;
+        }
         let sheet = document.read_at(&DocumentPath::root());
         let sheet = sheet.map_err(|error| SheetError::Damaged(error.to_string()))?;
         sheet.ok_or_else(empty)
@@ -201,6 +236,11 @@ impl AnswerSheet {
     /// Fails if that name is empty or too long.
     pub fn student(&self) -> Result<StudentName, SheetError> {
         self.student.parse()
+    }
+
+    /// Returns the version in which the homework was begun.
+    pub fn version(&self) -> StoredVersion {
+        StoredVersion::parse(&self.version).expect("`parse` has refused a newer version")
     }
 }
 
@@ -288,6 +328,8 @@ pub struct Homework {
     pub seed: Seed,
     /// What was set, as in [`Syllabus::part`].
     pub part: String,
+    /// The version in which the homework was begun, and whose problems it keeps.
+    pub version: StoredVersion,
     /// For each question, the problem of which it is a case.
     pub problems: Vec<ProblemIndex>,
     /// The questions, in the order of their lessons.
@@ -350,13 +392,14 @@ impl Homework {
             student,
             seed,
             part: syllabus.part.clone(),
+            version: StoredVersion::current(),
             answers: vec![None; problems.len()],
             problems,
             questions,
         })
     }
 
-    /// Takes the answers from a file.
+    /// Takes the answers from a file, and the version in which it was begun.
     ///
     /// # Errors
     /// Fails if the file belongs to other questions, or has an answer that is not a choice.
@@ -366,20 +409,15 @@ impl Homework {
         }
         let mut answers = Vec::new();
         for (number, (question, written)) in (1..).zip(self.questions.iter().zip(&sheet.answers)) {
-            let choice = |answer: &String| {
-                choice_index(question, answer).ok_or_else(|| SheetError::NoSuchChoice {
-                    number,
-                    answer: answer.clone(),
-                })
-            };
-            answers.push(written.answer.as_ref().map(choice).transpose()?);
+            answers.push(written.choice(question, number)?);
         }
         self.answers = answers;
+        self.version = sheet.version();
         Ok(())
     }
 
     /// Returns the reason why `sheet` has other questions than this homework. If the questions are
-    /// the same, the name of the part and the version do not matter.
+    /// the same, the name of the part does not matter.
     fn mismatch(&self, sheet: &AnswerSheet) -> Option<SheetError> {
         let mut pairs = self.questions.iter().zip(&sheet.answers);
         let differing = pairs.position(|(question, written)| written.question != question.text);
@@ -397,8 +435,6 @@ impl Homework {
                 found: sheet.seed,
                 expected: self.seed.0,
             }
-        } else if sheet.version != VERSION {
-            SheetError::OtherVersion(sheet.version.clone())
         } else if let Some(index) = differing {
             SheetError::OtherQuestion(index + 1)
         } else {
@@ -436,7 +472,7 @@ impl Homework {
             format!("student: {}", to_inline_yaml(&self.student.typed)),
             format!("part: {}", to_inline_yaml(&self.part)),
             format!("seed: {}", self.seed.0),
-            format!("version: {VERSION}"),
+            format!("version: {}", self.version),
             "answers:".to_owned(),
         ];
         for (number, (question, answer)) in (1..).zip(self.questions.iter().zip(&self.answers)) {
@@ -456,10 +492,4 @@ impl Homework {
         }
         lines.join("\n") + "\n"
     }
-}
-
-/// Returns the index of the choice whose letter is `answer`, in either case.
-fn choice_index(question: &Question, answer: &str) -> Option<usize> {
-    let answer = answer.to_lowercase();
-    (0..question.choices.len()).find(|index| answer.chars().eq([letter(*index)]))
 }

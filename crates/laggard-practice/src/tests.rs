@@ -2,7 +2,8 @@ use laggard_sim::Seed;
 use serde_yaml::Value;
 
 use crate::{
-    AnswerSheet, Homework, LessonProblems, Problem, StudentName, Syllabus, read_problems,
+    AnswerSheet, Homework, LessonProblems, Problem, SheetError, StudentName, Syllabus,
+    read_problems,
     template::{Scope, inline},
     variables::values,
 };
@@ -194,5 +195,37 @@ fn no_homework_asks_a_question_twice() {
         let student = "ann".parse().expect("a name");
         let homework = Homework::new(&syllabus(), student, Seed(seed)).expect("valid");
         assert_ne!(homework.questions[0].text, homework.questions[1].text);
+    }
+}
+
+/// Answers both questions with a, and returns the answers that are read from the file after `edit`.
+fn read_edited(edit: impl Fn(String) -> String) -> Result<Vec<Option<usize>>, SheetError> {
+    let student = "ann".parse().expect("a name");
+    let mut homework = Homework::new(&syllabus(), student, Seed(1)).expect("valid");
+    homework.answers = vec![Some(0), Some(0)];
+    let sheet = AnswerSheet::parse(edit(homework.to_yaml()).as_bytes())?;
+    homework.fill_in(&sheet).map(|()| homework.answers)
+}
+
+#[test]
+fn an_answer_is_the_text_that_its_letter_has_in_the_file() {
+    let swap = |text: String| text.replacen("{a:", "{b:", 1).replacen(", b:", ", a:", 1);
+    assert_eq!(read_edited(swap).expect("valid"), [Some(1), Some(0)]);
+
+    let reword = |old: &'static str| move |text: String| text.replace(old, "never");
+    assert_eq!(read_edited(reword("1 or 2")).expect("valid"), [Some(0); 2]);
+    let error = read_edited(reword("only 2")).expect_err("the chosen text is gone");
+    let message = "the answer to question 1 is `never`, which is not one of its choices";
+    assert!(error.to_string().starts_with(message), "{error}");
+}
+
+#[test]
+fn a_file_of_a_newer_version_is_refused_for_that_reason_whatever_its_form() {
+    let newer = |text: String| text.replace(env!("CARGO_PKG_VERSION"), "99.0.0");
+    for result in [
+        read_edited(newer),
+        read_edited(|text| newer(text).replace("answers:", "replies:")),
+    ] {
+        assert!(matches!(result, Err(SheetError::Newer(_))), "{result:?}");
     }
 }

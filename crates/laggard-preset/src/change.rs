@@ -177,6 +177,10 @@ fn change_preset(
 ) -> Result<Scenario, ChangeError> {
     assert_eq!(expanded.len(), written.len());
     let assignments = parse_assignments(expanded, written)?;
+    // The result of a saved run says nothing about a run with other settings.
+    if let Some(Value::Mapping(saved)) = preset.get_mut("saved") {
+        saved.retain(|key, _| key == "version");
+    }
     let mut insertions = Vec::new();
     for (assignment, change) in assignments.iter().zip(written) {
         apply(assignment, &mut preset, original)

@@ -43,7 +43,7 @@ pub use condition::{
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
 };
 pub use index::{IndexConfig, IndexSettings};
-use laggard_sim::scenario::{DatabaseSystem, OpeningView, PhoneAccess};
+use laggard_sim::scenario::{DatabaseSystem, OpeningView, PhoneAccess, SavedStamp};
 pub use laggard_sim::units::{
     ByteSize, ClockDrift, DurationOrOff, DurationOrUnlimited, SignedDuration, SpeculativeRetry,
 };
@@ -100,6 +100,9 @@ pub struct Preset {
     pub captions: Option<bool>,
     /// The tab on which the screen opens. Default: `replicas`.
     pub tab: Option<OpeningView>,
+    /// What `:save` has recorded about this run. The program says so if the run no longer ends in
+    /// that way. Default: it is not a saved run.
+    pub saved: Option<SavedStamp>,
 
     /// The seed for all random choices. The same seed gives the same run. Default: 0.
     pub seed: Option<u64>,

@@ -7,6 +7,7 @@ use laggard_support::io::read_limited;
 use crate::{
     document::{DocumentPath, DocumentTree, MAX_BYTES, read_bytes, read_error},
     file::Preset,
+    migrations::upgrade_preset,
     problem::{DocumentError, DocumentErrors, ErrorCollector},
     protocol::PROTOCOLS,
     systems::{SystemProfile, profile_of},
@@ -22,8 +23,7 @@ pub(crate) struct ParsedPreset {
 
 /// Reads a preset from `text`, which is called `name` in errors.
 pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<ParsedPreset, DocumentErrors> {
-    let mut document = DocumentTree::new(name, text)?;
-    document.expand_short_forms();
+    let mut document = read_document(name, text)?;
     let mut report = ErrorCollector::new(&document);
     validate::check(&mut report);
     report.finish()?;
@@ -35,6 +35,14 @@ pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<ParsedPreset, Documen
         apply_profile(profile_of(system), &mut preset, &mut document)?;
     }
     Ok(ParsedPreset { preset, document })
+}
+
+/// Reads the document of a preset, in its long form and with the spellings of this version.
+pub(crate) fn read_document(name: &str, text: &[u8]) -> Result<DocumentTree, DocumentErrors> {
+    let mut document = DocumentTree::new(name, text)?;
+    document.expand_short_forms();
+    upgrade_preset(&mut document)?;
+    Ok(document)
 }
 
 /// Fills the gaps in `cluster` with the defaults of the preset's system. Maps are merged key by

@@ -1,6 +1,6 @@
 //! The few calls about files and processes that differ between Unix, Windows and the web page.
 
-use std::{fs::File, io, process};
+use std::{fs::File, io, path::Path, process};
 
 pub(crate) const IS_WEB_PAGE: bool = cfg!(target_family = "wasm");
 
@@ -26,4 +26,18 @@ pub fn survive_file_size_limit() {
 /// Waits until the file is on the disk. The files of the web page are only in memory.
 pub(crate) fn sync_file(file: &File) -> io::Result<()> {
     if IS_WEB_PAGE { Ok(()) } else { file.sync_all() }
+}
+
+/// Renames a file in one step that fails if `to` exists. Some file systems cannot do that.
+pub(crate) fn rename_exclusively(from: &Path, to: &Path) -> io::Result<()> {
+    #[cfg(not(target_family = "wasm"))]
+    {
+        let mut from = tempfile::TempPath::try_from_path(from)?;
+        from.disable_cleanup(true);
+        Ok(from.persist_noclobber(to)?)
+    }
+    #[cfg(target_family = "wasm")]
+    {
+        std::fs::hard_link(from, to).and_then(|()| std::fs::remove_file(from))
+    }
 }

@@ -33,6 +33,8 @@ pub enum UserInput {
     Paste(String),
     /// An action of the mouse or its wheel.
     Mouse(MouseEvent),
+    /// A button of the web page, with the names of its actions, which spaces separate.
+    Button(String),
 }
 
 /// The part of a full-screen program that the event loop does not do itself.
@@ -178,6 +180,9 @@ impl EventLoop {
             InputEvent::Key(key) => self.pass_on(UserInput::Key(key), application).await?,
             InputEvent::Paste(text) => self.pass_on(UserInput::Paste(text), application).await?,
             InputEvent::Mouse(mouse) => self.pass_on(UserInput::Mouse(mouse), application).await?,
+            InputEvent::Button(names) => {
+                self.pass_on(UserInput::Button(names), application).await?
+            }
             InputEvent::Resize(size) => self.resize(size, application),
             InputEvent::Resumed(size) => {
                 self.resize(size, application);

@@ -19,7 +19,7 @@ mod windows;
 #[cfg(any(windows, test))]
 pub(crate) mod xterm_events;
 
-pub use family::exit_on_termination;
+pub use family::{before_termination, exit_on_termination};
 pub(crate) use family::{can_suspend, is_writable, suspend, watch_signals, write_to_terminal};
 pub(crate) use here::{TerminalReader, set_mouse};
 pub use here::{has_exited, plain_output_reason};

@@ -12,7 +12,10 @@ use crate::{
         output::print_result,
         screen::{resolve_appearance, run_screen},
     },
-    tui::notes::{self, NotesPage},
+    tui::{
+        files::unsaved::Ending,
+        notes::{self, NotesPage},
+    },
 };
 
 #[derive(Debug, thiserror::Error)]
@@ -28,12 +31,13 @@ pub(super) fn notes(args: &AppearanceArgs) -> CliResult {
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
 
     Ok(run_screen(async move {
-        notes::run(
+        let status = notes::run(
             &mut guard,
             appearance.theme,
             appearance.glyphs,
             appearance.queries,
         )
-        .await
+        .await;
+        Ending::after_saving(status, [])
     }))
 }

@@ -138,9 +138,8 @@ fn find_run(
     let named = named
         .map(|preset| apply_overrides(preset, &args.set.values))
         .transpose()?;
-    let text = named.as_ref().map(|scenario| &*scenario.text);
     if args.resume
-        && let Some(session) = folder.and_then(|folder| last_session(folder, text))
+        && let Some(session) = folder.and_then(|folder| last_session(folder, named.as_deref()))
     {
         let (saved, journal) = session.open().map_err(|source| ResumeError::Unreadable {
             path: session.path.clone(),
@@ -159,7 +158,7 @@ fn find_run(
 }
 
 /// Returns the last session of `preset`, and warns of newer journals that cannot be read.
-fn last_session(folder: &JournalFolder, preset: Option<&str>) -> Option<EndedSession> {
+fn last_session(folder: &JournalFolder, preset: Option<&Scenario>) -> Option<EndedSession> {
     let session = folder.last_session(preset);
     for warning in folder.skip_warnings(session.as_ref()) {
         print_error(&format!("warning: {warning}"));
@@ -179,11 +178,14 @@ async fn resume(handle: &ActorHandle, session: ResumedSession, server: &ServerIn
     let replayed = snapshots.wait_for(|snapshot| {
         Arc::ptr_eq(&snapshot.scenario, &saved.scenario) && snapshot.session.notification.number > 0
     });
-    if let Ok(snapshot) = replayed.await
-        && let Some(message) = &snapshot.session.notification.message
-        && message.is_error()
-    {
-        print_error(&format!("warning: {message}"));
+    if let Ok(snapshot) = replayed.await {
+        for warning in &snapshot.session.replay_warnings {
+            print_error(&format!("warning: {warning}"));
+        }
+    }
+    // A screen may have left the session at an earlier sentence, where requests are refused.
+    if handle.snapshots.borrow().playhead.is_in_past() {
+        drop(handle.requests.send(LaboratoryRequest::ToEnd));
     }
     if server.clock == ClockMode::WallClock {
         drop(handle.requests.send(LaboratoryRequest::Play));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_export::run_lines::{fact_line, header_line, result_lines};
 use laggard_sim::{Seed, scenario::Scenario};
 
-use crate::cli::{args::WorkArg, error::exit_code, output::print};
+use crate::cli::{args::WorkArg, error::exit_code, input::warn_of_changed_story, output::print};
 
 /// Plays the script, prints its lines and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, work: WorkArg) -> u8 {
@@ -15,6 +15,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, work: WorkArg) -> u8 {
             print(&fact_line(fact, timeline));
         })
     });
+    warn_of_changed_story(&report);
     let status = exit_code(report.outcome());
     for line in result_lines(&report, status) {
         print(&line);

@@ -6,7 +6,7 @@ use std::{mem, sync::Arc};
 use laggard_live::{LaboratoryRequest, Snapshot, class::participants::AnswerState};
 use laggard_practice::letter;
 use laggard_run::script::is_prompt;
-use laggard_sim::{RandomPurpose, Seed, SimTime, scenario::Scenario};
+use laggard_sim::{Seed, SimTime, scenario::Scenario};
 
 use crate::{
     presets::problems_of,
@@ -19,8 +19,6 @@ use crate::{
     },
 };
 
-/// How often a question is drawn again if the last round had the same one.
-const MAX_REDRAWS: usize = 8;
 /// A step beyond the end of any script.
 const END_OF_SCRIPT: usize = usize::MAX;
 
@@ -71,7 +69,7 @@ impl Ui {
             }
             // The student has closed the question, perhaps to experiment with its cluster.
             _ if !is_asking => self.ask(),
-            Exercise::Practice(_) if is_forward => self.judge_answer(snapshot),
+            Exercise::Practice(_) if is_forward => self.judge_answer(),
             Exercise::Practice(_) => self.end_practice(),
             Exercise::Homework(assignment) if !is_forward => {
                 assignment.current = assignment.current.saturating_sub(1);
@@ -93,13 +91,9 @@ impl Ui {
             ));
         }
         self.practice_record.problems = problems.len();
-        self.exercise = Exercise::Practice(Box::new(Practice {
-            lesson: Arc::clone(&snapshot.scenario),
-            problems,
-            questions: Vec::new(),
-            results: Vec::new(),
-            is_answered: false,
-        }));
+        let lesson = Arc::clone(&snapshot.scenario);
+        let practice = Practice::new(lesson, problems, Seed(self.options.practice_seed));
+        self.exercise = Exercise::Practice(Box::new(practice));
         Ok(self.next_problem())
     }
 
@@ -116,24 +110,13 @@ impl Ui {
         let Exercise::Practice(practice) = &mut self.exercise else {
             return Vec::new();
         };
-        let Some(problem) = practice.problems.get(practice.questions.len()) else {
+        let Some(drawn) = practice.draw(&self.practice_record) else {
             return self.end_practice();
         };
-        let round = [self.practice_record.rounds, 0];
-        let mut random = Seed(self.options.practice_seed).stream(RandomPurpose::Prediction, round);
-        let mut question = problem.question(Seed(random.bits()));
-        let asked = &self.practice_record.asked;
-        for _ in 0..MAX_REDRAWS {
-            let is_repeat = question
-                .as_ref()
-                .is_ok_and(|drawn| asked.contains(&drawn.scenario.text));
-            if !is_repeat {
-                break;
-            }
-            question = problem.question(Seed(random.bits()));
-        }
-        match question {
+        match drawn {
             Ok(question) => {
+                self.class.reset();
+                self.class.finalize_votes_on(&question.scenario);
                 practice.questions.push(question);
                 practice.is_answered = false;
                 self.ask()
@@ -171,7 +154,7 @@ impl Ui {
     }
 
     /// Shows the current question, on a new run.
-    fn ask(&mut self) -> Vec<Effect> {
+    pub(crate) fn ask(&mut self) -> Vec<Effect> {
         let Some(question) = self.exercise.question() else {
             return Vec::new();
         };
@@ -182,7 +165,7 @@ impl Ui {
 
     /// Reveals the right choice. After a wrong answer it plays the run that refutes it, and after a
     /// right one it shows only the end of the run.
-    fn judge_answer(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+    fn judge_answer(&mut self) -> Vec<Effect> {
         let Some(question) = self.exercise.question().cloned() else {
             return Vec::new();
         };
@@ -206,13 +189,11 @@ impl Ui {
             practice.results.resize(practice.questions.len(), is_right);
         }
 
-        self.end_vote(snapshot);
+        self.end_vote();
         let right_text = question.choices[question.answer].text.as_str();
-        self.reveal(
-            AnswerState::Known(right_text.into()),
-            SimTime::ZERO,
-            snapshot,
-        );
+        let answer = AnswerState::Known(right_text.into());
+        self.class.reveal(answer, SimTime::ZERO);
+        self.record_votes();
 
         let evidence = &question.choices[mistake.unwrap_or(question.answer)].evidence;
         let request = match evidence.script.iter().position(is_prompt) {

@@ -4,15 +4,12 @@ use std::{mem, sync::Arc};
 
 use laggard_live::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
-    class::participants::{AnswerState, NameVisibility, ScreenSummary, VoteKind},
+    class::participants::{AnswerState, NameVisibility, QuestionPlace, ScreenSummary},
     correct_answer,
     sentences::Refusal,
 };
 use laggard_run::script::LessonPrompt;
-use laggard_sim::{
-    SimTime,
-    scenario::{Drawing, Goal},
-};
+use laggard_sim::scenario::{Drawing, Goal};
 use laggard_widgets::drawings::operation_bars;
 
 use crate::{
@@ -218,20 +215,25 @@ impl Ui {
             .position(|lesson| Some(lesson) == self.preset.as_ref())
     }
 
-    /// Opens a question when the script reaches it, even if the user has gone back in time to reach
-    /// it again.
+    /// Opens a question when the script reaches it. If the user has been there before, the question
+    /// has its votes again.
     pub(super) fn follow_question(&mut self, snapshot: &Snapshot) {
         let step = snapshot.script.next;
         let is_new =
             self.question.step != Some(step) || self.question.phase == QuestionPhase::Closed;
         match &snapshot.script.said {
-            Some(LessonPrompt::Question { question, choices }) if is_new => {
-                self.class.ask(question, choices, VoteKind::First);
-                self.question.open(step);
-                self.question.marked = self.exercise.saved_choice();
-                self.overlay = Overlay::Question;
+            Some(LessonPrompt::Question { question, choices }) => {
+                if is_new {
+                    self.question.open(step);
+                    self.question.marked = self.exercise.saved_choice().or(self.question.marked);
+                    self.overlay = Overlay::Question;
+                }
+                if self.question.is_open() {
+                    let place = QuestionPlace::new(&snapshot.scenario, step);
+                    self.class.ask_at(place, question, choices);
+                    self.question.follow(&self.class);
+                }
             }
-            Some(LessonPrompt::Question { .. }) => {}
             _ if self.question.is_open() => {
                 self.question.phase = QuestionPhase::Closed;
                 if matches!(self.overlay, Overlay::Question) {
@@ -250,17 +252,12 @@ impl Ui {
         if !self.question.is_open() {
             return Err(Refusal::NoQuestion);
         }
-        let Some(LessonPrompt::Question { question, choices }) = &snapshot.script.said else {
+        let Some(LessonPrompt::Question { choices, .. }) = &snapshot.script.said else {
             return Err(Refusal::NoQuestion);
         };
-        let class = self.class.state();
-        let title = &snapshot.scenario.title;
-        let hands = self.question.hands;
         match action {
             Action::VoteAgain => {
-                self.question.start_second_vote(&class)?;
-                self.vote_log.add_round(title, &class, hands);
-                self.class.ask(question, choices, VoteKind::Second);
+                self.question.start_second_vote(&self.class)?;
                 Ok(self.confirm("discuss it, then vote again"))
             }
             Action::ShowVotes => {
@@ -283,33 +280,31 @@ impl Ui {
             }
             Action::Reveal => {
                 self.overlay = Overlay::None;
-                if let Some(result) = self.question.describe_votes(choices, &class) {
+                self.end_vote();
+                if let Some(result) = self.question.describe_votes(choices, &self.class.state()) {
                     self.status.show(result);
                 }
-                self.end_vote(snapshot);
                 Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
             }
             _ => {
                 self.question.count(action, choices.len())?;
+                self.class.count_hands(&self.question.hands);
                 Ok(self.keep_marked_answer())
             }
         }
     }
 
-    pub(super) fn end_vote(&mut self, snapshot: &Snapshot) {
-        let hands = self.question.hands;
+    pub(super) fn end_vote(&mut self) {
         self.question.phase = QuestionPhase::Locked;
-        self.class.end_vote(&hands);
-        self.vote_log
-            .add_round(&snapshot.scenario.title, &self.class.state(), hands);
+        self.class.end_vote();
     }
 
-    /// Shows the answer on the screen and on the phones, which learn of their stale reads up to `now`.
-    pub(super) fn reveal(&mut self, answer: AnswerState, now: SimTime, snapshot: &Snapshot) {
-        self.class.reveal(answer, now);
+    /// Brings the screen's results and the log of the votes up to date with the class. Both are
+    /// derived from it, so they catch up even if a crash has kept them from the journal.
+    pub(super) fn record_votes(&mut self) {
         let class = self.class.state();
         self.question.record_result(&class);
-        self.vote_log.add_answer(&snapshot.scenario.title, &class);
+        self.vote_log.follow(&class);
     }
 
     /// Sends the phones what the screen shows: the sentence of the script, the question and its
@@ -345,16 +340,14 @@ impl Ui {
         match class.question.as_ref().map(|question| &question.answer) {
             Some(AnswerState::Open) if !is_asking => self.class.withdraw(),
             Some(AnswerState::Pending) => {
-                if let Some(answer) = self
-                    .question
-                    .step
-                    .and_then(|step| correct_answer(snapshot, step))
-                {
-                    self.reveal(answer, snapshot.view.position.time, snapshot);
+                let step = self.question.step;
+                if let Some(answer) = step.and_then(|step| correct_answer(snapshot, step)) {
+                    self.class.reveal(answer, snapshot.view.position.time);
                 }
             }
             _ => {}
         }
+        self.record_votes();
     }
 
     /// Returns the colours of the values. There are none during a vote, because a colour would

@@ -311,6 +311,7 @@ impl Ui {
         let is_routed = self.selection.is_routed;
         // This also forgets the name of the preset, which no longer opens this run.
         self.reset();
+        self.class.finalize_votes_on(&plan.run.scenario);
         self.settings = settings;
         self.frame.settings = layout;
         self.selection.is_routed = is_routed;

@@ -15,6 +15,7 @@ impl Ui {
         }
         if let Some(resumed) = self.inactive_runs.follow(&snapshot.scenario) {
             self.preset = resumed.preset;
+            self.question.results = resumed.results;
         }
         if self.side_panel == SidePanel::Settings {
             self.settings.on_snapshot(snapshot);

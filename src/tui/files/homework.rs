@@ -1,6 +1,9 @@
 //! Finds and reads the file that holds a student's answers so far.
 
-use std::path::PathBuf;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use laggard_practice::{AnswerSheet, SheetError};
 use laggard_preset::document::read_bytes;
@@ -9,21 +12,27 @@ use crate::tui::state::Assignment;
 
 /// Takes the answers from the working file, if there is one. Another window may have written it.
 pub(crate) fn read_answers(assignment: &mut Assignment) -> Result<(), SheetError> {
-    let path = working_file(assignment);
-    if !path.exists() {
-        return Ok(());
+    match read_sheet(&assignment.working_file)? {
+        Some(sheet) => assignment.merge(&sheet),
+        None => Ok(()),
     }
-    let bytes = read_bytes(&path)
-        .map_err(|errors| SheetError::Damaged(errors.list()[0].message.clone()))?;
-    assignment.merge(&AnswerSheet::parse(&bytes)?)
 }
 
-/// Returns the file that is written after every answer. The web page would download the file to
-/// hand in each time, so it has a hidden file, which the browser stores.
-pub(super) fn working_file(assignment: &Assignment) -> PathBuf {
-    if cfg!(feature = "native") {
-        PathBuf::from(&assignment.file)
-    } else {
-        format!(".{}.{}", assignment.homework.fingerprint(), assignment.file).into()
+/// Reads a file of answers. Returns `None` if there is no such file.
+pub(crate) fn read_sheet(path: &Path) -> Result<Option<AnswerSheet>, SheetError> {
+    if !path.exists() {
+        return Ok(None);
     }
+    let bytes =
+        read_bytes(path).map_err(|errors| SheetError::Damaged(errors.list()[0].message.clone()))?;
+    AnswerSheet::parse(&bytes).map(Some)
+}
+
+/// Returns the working files in `folder` that the web page has stored for a homework called `file`.
+pub(crate) fn hidden_files(folder: &Path, file: &str) -> impl Iterator<Item = PathBuf> {
+    let ending = format!(".{file}");
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries
+        .map(|entry| entry.path())
+        .filter(move |path| path.to_string_lossy().ends_with(&ending))
 }

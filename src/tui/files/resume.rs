@@ -1,26 +1,18 @@
-//! Resumes an earlier session, and records the screen's own state in the journal: the preset, the
-//! course, the votes by show of hands, and the finished votes.
+//! Resumes an earlier session, and records the screen's own state in the journal.
+
+mod screen_state;
 
 use std::{collections::VecDeque, sync::Arc};
 
 use laggard_live::{
     ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
 };
-use serde::{Deserialize, Serialize};
+use screen_state::{SavedScreen, ScreenState};
 
 use crate::tui::{
     keys::{self, Action},
-    state::{Overlay, QuestionState, StatusLine, Ui, VoteLog},
+    state::{Effect, StatusLine, Ui},
 };
-
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-struct ScreenState {
-    preset: Option<String>,
-    course: Arc<[String]>,
-    question: QuestionState,
-    #[serde(default)]
-    vote_log: VoteLog,
-}
 
 #[derive(Debug, Default)]
 pub(crate) struct SessionResumer {
@@ -35,8 +27,8 @@ pub(crate) struct SessionResumer {
     session_count: usize,
     /// A warning about the newest journal, if it is not offered because it cannot be read.
     skip_warning: Option<String>,
-    /// The run that the network actor is replaying.
-    resuming: Option<Arc<SavedRun>>,
+    /// The run that the network actor is replaying, and its screen.
+    resuming: Option<(Arc<SavedRun>, SavedScreen)>,
     /// The state that was last written to the journal.
     journaled_state: Option<ScreenState>,
     /// The journal failure that the user was last warned about.
@@ -86,11 +78,12 @@ impl SessionResumer {
         let session = self
             .chosen
             .insert(self.runs.pop_front().ok_or(Refusal::NothingToResume)?);
-        let (saved, file) = session
+        let (mut saved, file) = session
             .open()
             .map_err(|why| format!("the session cannot be resumed: {why}"))?;
+        let screen = SavedScreen::read(&mut saved);
         let saved = Arc::new(saved);
-        self.resuming = Some(Arc::clone(&saved));
+        self.resuming = Some((Arc::clone(&saved), screen));
         actor.resume(saved, file);
         Ok(())
     }
@@ -106,16 +99,28 @@ impl SessionResumer {
         }
         self.requeue_cancelled_run(snapshot);
         let has_resumed = self.resuming.is_some();
-        if let Some(saved) = self.resuming.take() {
+        let mut is_in_step = true;
+        if let Some((saved, screen)) = self.resuming.take() {
             self.journaled_state = None;
-            restore(ui, &saved);
+            is_in_step = screen.restore(ui, &saved.scenario);
+            if let Some(warning) = saved.damage_warning() {
+                ui.status.warn(warning);
+            }
             if let Some(warning) = self.skip_warning.take() {
                 ui.status
                     .warn(format!("this is an older session, because {warning}"));
             }
         }
         ui.has_last_session = self.tried.len() < self.session_count || !self.runs.is_empty();
-        ui.on_snapshot(snapshot);
+        if is_in_step {
+            ui.on_snapshot(snapshot);
+        } else {
+            for effect in ui.ask() {
+                if let Effect::Request(request) = effect {
+                    drop(actor.requests.send(request));
+                }
+            }
+        }
         if has_resumed
             && !self.runs.is_empty()
             && !matches!(ui.status.line, Some(StatusLine::Refused(_)))
@@ -133,7 +138,7 @@ impl SessionResumer {
     /// another scenario.
     fn requeue_cancelled_run(&mut self, snapshot: &Snapshot) {
         let is_cancelled =
-            |saved: &mut Arc<SavedRun>| !Arc::ptr_eq(&saved.scenario, &snapshot.scenario);
+            |(saved, _): &mut (Arc<SavedRun>, _)| !Arc::ptr_eq(&saved.scenario, &snapshot.scenario);
         if self.resuming.take_if(is_cancelled).is_some()
             && let Some(saved) = self.chosen.take()
         {
@@ -154,37 +159,10 @@ impl SessionResumer {
 
     /// Writes the state of the screen to the journal if it has changed.
     fn record_screen_state(&mut self, ui: &Ui, actor: &ActorHandle) {
-        let state = ScreenState {
-            preset: ui.preset.clone(),
-            course: Arc::clone(&ui.options.course),
-            question: ui.question.clone(),
-            vote_log: ui.vote_log.clone(),
-        };
+        let state = ScreenState::of(ui);
         if self.journaled_state.as_ref() != Some(&state) {
             actor.keep_state(StatePart::Screen, &state);
             self.journaled_state = Some(state);
         }
-    }
-}
-
-fn restore(ui: &mut Ui, saved: &SavedRun) {
-    ui.reset_screen();
-    if let Some(ScreenState {
-        preset,
-        course,
-        question,
-        vote_log,
-    }) = saved.state(StatePart::Screen)
-    {
-        ui.preset = preset;
-        ui.options.course = course;
-        ui.question = question;
-        ui.vote_log = vote_log;
-    }
-    if ui.question.is_open() {
-        ui.overlay = Overlay::Question;
-    }
-    if let Some(warning) = saved.damage_warning() {
-        ui.status.warn(warning);
     }
 }

@@ -24,10 +24,10 @@ use laggard_term::{
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
-use super::homework::{read_answers, working_file};
+use super::homework::read_answers;
 use crate::tui::{
     frame::export::render_for_export,
-    state::{Assignment, Ui, UiOptions, VoteLog},
+    state::{Assignment, Ui, UiOptions},
 };
 
 /// The most characters that a title adds to the name of a file.
@@ -38,8 +38,6 @@ const MAX_FILE_NUMBER: u32 = 999;
 /// The reason why a file was not saved, or why a recording ended.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SaveError {
-    #[error("nothing is saved: {reason}")]
-    CommandsUnavailable { reason: String },
     /// No preset can express the session, and a journal cannot run its program.
     #[error(transparent)]
     NotAPreset(#[from] EncodeSessionError),
@@ -70,73 +68,84 @@ pub(crate) fn screenshot(
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size);
     let picture = svg::svg(&buffer, ui.theme.kind, &title);
     let stem = format!("laggard-{}-{at:#}", file_stem(&snapshot.scenario.title));
-    let (name, _) = write_new(&stem, "svg", &picture)?;
+    let name = write_new(&stem, "svg", &picture)?;
     Ok(format!("saved {name}"))
 }
 
 /// Saves the session up to the playhead as a preset, or as a journal if no preset can express it.
 /// Returns the confirmation for the user.
 pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String, SaveError> {
-    let log = snapshot
-        .commands_so_far()
-        .map_err(|why| SaveError::CommandsUnavailable {
-            reason: why.to_string(),
-        })?;
     let scenario = &snapshot.scenario;
-    let end = snapshot.view.position;
-    let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
+    let (ending, text) = match encode_session(&snapshot.run) {
         Ok(preset) => ("yaml", preset),
         Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
-        Err(_) => (
+        Err(error) => (
             JOURNAL_EXTENSION,
-            encode_journal(scenario, snapshot.seed, log, end),
+            encode_journal(&snapshot.run).map_err(|_| error)?,
         ),
     };
     let stem = format!("laggard-{}", file_stem(&scenario.title));
-    let (name, _) = write_new(&stem, ending, &text)?;
+    let name = write_new(&stem, ending, &text)?;
     let arguments = with_program_option(&shell_quote(&name), options.program_of(scenario));
     Ok(format!(
         "saved {name}; `laggard {arguments}` replays the session"
     ))
 }
 
-/// Saves the finished votes as CSV. Returns the confirmation for the user.
-pub(crate) fn votes(log: &VoteLog) -> Result<String, SaveError> {
-    if log.is_empty() {
-        return Err(SaveError::NoVotes);
-    }
-    let (name, _) = write_new("laggard-votes", "csv", &log.to_csv())?;
+/// Saves a table of votes. Returns the confirmation for the user.
+pub(super) fn votes(table: &str) -> Result<String, SaveError> {
+    let name = write_new("laggard-votes", "csv", table)?;
     Ok(format!("saved {name}"))
 }
 
-/// Writes the answers so far to the homework's working file.
-pub(crate) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
-    let name = assignment.file.clone();
-    if let Err(source) = read_answers(assignment) {
-        return Err(SaveError::OtherHomework { name, source });
+/// Writes the answers so far to the homework's working file, and to the file to hand in if that
+/// cannot wait.
+pub(super) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
+    write_working_file(assignment)?;
+    if assignment.needs_delivery() {
+        deliver(assignment)?;
     }
-    let path = working_file(assignment);
-    let text = assignment.homework.to_yaml();
-    write_whole_file(&path, &text, WriteMode::Update)
-        .map_err(|source| SaveError::NotWritten { name, source })?;
-    assignment.saved = Some(assignment.homework.answers.clone());
     Ok(())
 }
 
 /// Writes the file that the student hands in. Returns the confirmation for the user.
 pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
-    answers(assignment)?;
-    let name = assignment.file.clone();
-    if working_file(assignment) != Path::new(&name)
-        && let Err(source) = write_whole_file(
-            name.as_ref(),
-            &assignment.homework.to_yaml(),
-            WriteMode::Update,
-        )
-    {
-        return Err(SaveError::NotWritten { name, source });
+    write_working_file(assignment)?;
+    if assignment.working_file != Path::new(&assignment.file) {
+        deliver(assignment)?;
     }
-    Ok(format!("saved {name}"))
+    Ok(format!("saved {}", assignment.file))
+}
+
+fn write_working_file(assignment: &mut Assignment) -> Result<(), SaveError> {
+    if let Err(source) = read_answers(assignment) {
+        let name = assignment.file.clone();
+        return Err(SaveError::OtherHomework { name, source });
+    }
+    write_answers(assignment, &assignment.working_file)?;
+    assignment.saved = Some(assignment.homework.answers.clone());
+    if assignment.working_file == Path::new(&assignment.file) {
+        assignment
+            .delivered
+            .clone_from(&assignment.homework.answers);
+    }
+    Ok(())
+}
+
+/// Writes the file to hand in, which the web page downloads.
+fn deliver(assignment: &mut Assignment) -> Result<(), SaveError> {
+    write_answers(assignment, assignment.file.as_ref())?;
+    assignment
+        .delivered
+        .clone_from(&assignment.homework.answers);
+    Ok(())
+}
+
+fn write_answers(assignment: &Assignment, path: &Path) -> Result<(), SaveError> {
+    write_whole_file(path, &assignment.homework.to_yaml(), WriteMode::Update).map_err(|source| {
+        let name = assignment.file.clone();
+        SaveError::NotWritten { name, source }
+    })
 }
 
 /// An asciicast file that is being recorded. Each frame is written to it immediately.
@@ -159,7 +168,7 @@ impl ScreenRecording {
         let title = &snapshot.scenario.title;
         let header = AsciicastWriter::header(size, title);
         let stem = format!("laggard-{}", file_stem(title));
-        let (name, file) = write_new(&stem, "cast", &header)?;
+        let (name, file) = with_free_name(&stem, "cast", |path| begin_new_file(path, &header))?;
         let header_length = header.len() as u64;
         Ok(Self {
             name,
@@ -239,17 +248,27 @@ fn file_stem(title: &str) -> String {
     }
 }
 
-/// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken.
-/// Returns the name and the open file.
-fn write_new(stem: &str, ending: &str, text: &str) -> Result<(String, File), SaveError> {
+/// Writes a new file under a free name, and returns that name.
+fn write_new(stem: &str, ending: &str, text: &str) -> Result<String, SaveError> {
+    let write = |path: &Path| write_whole_file(path, text, WriteMode::New);
+    with_free_name(stem, ending, write).map(|(name, ())| name)
+}
+
+/// Calls `create` for `stem.ending`, and then for `stem-2.ending` and so on while the name is taken.
+/// Returns the name and the result of `create`.
+fn with_free_name<T>(
+    stem: &str,
+    ending: &str,
+    create: impl Fn(&Path) -> io::Result<T>,
+) -> Result<(String, T), SaveError> {
     for number in 1..=MAX_FILE_NUMBER {
         let name = if number == 1 {
             format!("{stem}.{ending}")
         } else {
             format!("{stem}-{number}.{ending}")
         };
-        match begin_new_file(name.as_ref(), text) {
-            Ok(file) => return Ok((name, file)),
+        match create(name.as_ref()) {
+            Ok(created) => return Ok((name, created)),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(source) => return Err(SaveError::NotWritten { name, source }),
         }

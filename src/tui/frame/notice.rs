@@ -24,16 +24,19 @@ pub(crate) enum Notice {
 }
 
 impl Notice {
-    /// Returns the reason why the last key did nothing, or else the oldest warning, or else the
-    /// response to the last key.
+    /// Returns the reason why the last key did nothing, or else the first warning, or else the
+    /// response to the last key. The confirmation of a save comes before earlier warnings.
     pub(crate) fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
         if let Some(StatusLine::Refused(why)) = &ui.status.line {
             return Some(Self::Warning(why.to_string()));
         }
-        if let Some(warning) = ui.status.warnings.first() {
+        let response = response(ui, snapshot);
+        if let Some(warning) = ui.status.warnings.first()
+            && !(response.is_some() && ui.status.confirms_save())
+        {
             return Some(Self::Warning(warning.clone()));
         }
-        response(ui, snapshot).map(|line| Self::Confirmation(line.to_string()))
+        response.map(|line| Self::Confirmation(line.to_string()))
     }
 
     /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.

@@ -16,10 +16,13 @@ use super::{
     draw::draw,
     state::{DrawnAreas, GameScreen},
 };
+use crate::tui::files::unsaved::{Ending, UnsavedWork};
 
-/// Runs until the player quits, and returns the exit status.
-pub async fn run(guard: &mut TerminalGuard, game: GameScreen, queries: Queries) -> io::Result<u8> {
-    event_loop::run_on_terminal(guard, queries, &mut GameApp::new(game)).await
+/// Runs until the player quits, and then saves the progress if that has failed before.
+pub(crate) async fn run(guard: &mut TerminalGuard, game: GameScreen, queries: Queries) -> Ending {
+    let mut app = GameApp::new(game);
+    let status = event_loop::run_on_terminal(guard, queries, &mut app).await;
+    Ending::after_saving(status, UnsavedWork::of_game(&app.game.file))
 }
 
 pub(super) struct GameApp {
@@ -61,7 +64,7 @@ impl Application for GameApp {
         match input {
             UserInput::Key(key) => return self.game.on_key(key),
             UserInput::Mouse(mouse) => self.game.on_mouse(mouse),
-            UserInput::Paste(_) => {}
+            UserInput::Paste(_) | UserInput::Button(_) => {}
         }
         ControlFlow::Continue(())
     }

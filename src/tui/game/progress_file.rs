@@ -13,6 +13,8 @@ use laggard_support::{
 };
 use thiserror::Error;
 
+const FILE_NAME: &str = "play.json";
+
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
 pub(super) enum ProgressSaveError {
@@ -23,11 +25,13 @@ pub(super) enum ProgressSaveError {
 }
 
 /// The file that stores which levels the player has solved.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct ProgressFile {
     path: Option<PathBuf>,
-    /// The progress at the last reading or writing.
-    saved: GameProgress,
+    /// The progress at the last reading, or at the last attempt to write.
+    latest: GameProgress,
+    /// True if that attempt has failed.
+    is_unsaved: bool,
 }
 
 impl ProgressFile {
@@ -35,11 +39,11 @@ impl ProgressFile {
     /// `save` reports it later.
     pub fn of_user() -> (Self, GameProgress) {
         let mut file = Self {
-            path: state_folder().map(|folder| folder.join("play.json")),
+            path: state_folder().map(|folder| folder.join(FILE_NAME)),
             ..Self::default()
         };
-        file.saved = file.read().unwrap_or_default();
-        let progress = file.saved.clone();
+        file.latest = file.read().unwrap_or_default();
+        let progress = file.latest.clone();
         (file, progress)
     }
 
@@ -66,25 +70,46 @@ impl ProgressFile {
         &mut self,
         progress: &GameProgress,
     ) -> Result<Option<String>, ProgressSaveError> {
-        if self.saved == *progress {
+        if self.latest == *progress {
             return Ok(None);
         }
-        self.saved = progress.clone();
+        self.latest = progress.clone();
+        let result = self.write();
+        self.is_unsaved = result.is_err();
+        result.map(|()| None)
+    }
+
+    /// Returns true if the last save has failed.
+    pub(crate) fn is_unsaved(&self) -> bool {
+        self.is_unsaved
+    }
+
+    /// Repeats the last save. Returns the confirmation, or else the error with the text of the file.
+    pub(crate) fn save_again(&self) -> Result<String, String> {
+        match self.write() {
+            Ok(()) => Ok("saved your progress".to_owned()),
+            Err(error) => {
+                let text = serde_json::to_string(&self.latest).unwrap_or_default();
+                Err(format!(
+                    "{error}\nThis is what {FILE_NAME} should hold:\n{text}"
+                ))
+            }
+        }
+    }
+
+    fn write(&self) -> Result<(), ProgressSaveError> {
         let path = self.path.as_ref().ok_or(ProgressSaveError::NoStateFolder)?;
         let written = self.read().and_then(|mut all| {
-            all.merge(progress);
+            all.merge(&self.latest);
             write_whole_file(
                 path,
                 &(serde_json::to_string(&all)? + "\n"),
                 WriteMode::Private,
             )
         });
-        match written {
-            Ok(()) => Ok(None),
-            Err(source) => Err(ProgressSaveError::Io {
-                path: path.clone(),
-                source,
-            }),
-        }
+        written.map_err(|source| ProgressSaveError::Io {
+            path: path.clone(),
+            source,
+        })
     }
 }

@@ -41,7 +41,7 @@ impl Scroll {
 #[derive(Debug)]
 pub struct GameScreen {
     pub(super) session: GameSession,
-    file: ProgressFile,
+    pub(super) file: ProgressFile,
     motion: Motion,
     pub(super) theme: Theme,
     pub(super) glyphs: &'static Glyphs,

@@ -12,10 +12,7 @@ use super::{
     output::{LineOutput, to_plain_text},
     state::Repl,
 };
-use crate::tui::{
-    files::save,
-    state::{Assignment, Exercise, Overlay, SummaryPage},
-};
+use crate::tui::state::{Assignment, Exercise, Overlay, SummaryPage};
 
 impl Repl {
     /// Makes the open preset, which is called `lesson`, a part of `course`.
@@ -143,7 +140,7 @@ impl Repl {
 
     pub(super) fn keep_answers(&mut self, say: LineOutput<'_>) {
         if let Exercise::Homework(assignment) = &mut self.ui.exercise
-            && let Err(error) = save::answers(assignment)
+            && let Err(error) = self.saver.keep_answers(assignment)
         {
             say(&error.to_string());
         }
@@ -154,7 +151,8 @@ impl Repl {
         let Exercise::Homework(assignment) = &mut self.ui.exercise else {
             return;
         };
-        say(&save::homework(assignment).unwrap_or_else(|error| error.to_string()));
+        let saved = self.saver.save_homework(assignment);
+        say(&saved.unwrap_or_else(|error| error.to_string()));
         let open = assignment.homework.score().open;
         if open.is_empty() {
             say("You have answered every question. Type quit to end.");

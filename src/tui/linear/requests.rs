@@ -51,7 +51,8 @@ impl Repl {
                     say(&saved.unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::SaveVotes => {
-                    say(&save::votes(&self.ui.vote_log).unwrap_or_else(|error| error.to_string()));
+                    let saved = self.saver.save_votes(&self.ui);
+                    say(&saved.unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::KeepAnswers => self.keep_answers(say),
                 Effect::SaveHomework => self.save_homework(say),
@@ -68,7 +69,11 @@ impl Repl {
             Ok(scenario) => {
                 let seed = scenario.seed;
                 let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
+                old.ui.class.reset();
+                old.ui.class.finalize_votes_on(&self.snapshot().scenario);
+                self.ui.class = old.ui.class;
                 self.ui.vote_log = old.ui.vote_log;
+                self.saver = old.saver;
                 self.ui.options = old.ui.options;
                 self.ui.preset = Some(preset);
                 say(self.greeting().trim_end());

@@ -23,13 +23,17 @@ use super::{
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
-use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction};
+use crate::tui::{
+    files::unsaved::{UnsavedWork, WorkSaver},
+    state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction},
+};
 
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
 pub struct Repl {
     pub(super) laboratory: Laboratory,
     pub(super) ui: Ui,
+    pub(super) saver: WorkSaver,
     /// The events up to this step of the run have been printed.
     pub(super) reported_step: u64,
     /// The index of the script's next step at the time its text was last printed.
@@ -49,9 +53,15 @@ impl Repl {
         Self {
             laboratory,
             ui,
+            saver: WorkSaver::default(),
             reported_step: 0,
             reported_script_step: 0,
         }
+    }
+
+    /// Returns what quitting must save.
+    pub(crate) fn unsaved(&self) -> Vec<UnsavedWork> {
+        self.saver.unsaved(&self.ui)
     }
 
     /// Returns a snapshot without its notification, which was already printed as the result of a

@@ -1,9 +1,11 @@
 //! The problems that the student is working on, for practice or as homework.
 
-use std::sync::Arc;
+use std::{path::PathBuf, sync::Arc};
 
-use laggard_practice::{AnswerSheet, Homework, Problem, Question, SheetError};
+use laggard_practice::{AnswerSheet, Homework, Question, SheetError};
 use laggard_sim::scenario::{Lesson, Scenario};
+
+use super::practice::Practice;
 
 #[derive(Debug, Default)]
 pub(crate) enum Exercise {
@@ -13,55 +15,55 @@ pub(crate) enum Exercise {
     Homework(Box<Assignment>),
 }
 
-/// One round through the problems of a lesson.
-#[derive(Debug)]
-pub(crate) struct Practice {
-    /// The lesson to which the screen returns after the last problem.
-    pub(crate) lesson: Arc<Scenario>,
-    pub(crate) problems: Vec<Problem>,
-    /// The questions so far. The last one is on the screen.
-    pub(crate) questions: Vec<Question>,
-    /// For each answered question, whether its first answer was right.
-    pub(crate) results: Vec<bool>,
-    /// True while the screen shows the run after an answer.
-    pub(crate) is_answered: bool,
-}
-
-/// What the summary page knows about the problems of its lesson.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct PracticeRecord {
-    /// The number of problems. It is counted when the page opens.
-    pub(crate) problems: usize,
-    /// The number of rounds that have ended. Each round has other cases.
-    pub(crate) rounds: u64,
-    /// The presets of the last round's questions.
-    pub(crate) asked: Vec<Arc<str>>,
-    /// For each answer of the last round, whether it was right.
-    pub(crate) results: Vec<bool>,
-}
-
-impl PracticeRecord {
-    /// Returns true if Enter on the page begins the lesson's goal, which follows the problems.
-    pub(crate) fn offers_goal(&self, lesson: &Scenario) -> bool {
-        lesson.goal.is_some() && (self.problems == 0 || self.rounds > 0)
-    }
-}
-
 /// A homework on the screen.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Assignment {
     pub(crate) homework: Homework,
     /// One of the lessons that the homework covers, for [`Exercise::as_lesson`].
     pub(crate) lesson: Option<Arc<Lesson>>,
     /// The name of the file to hand in.
     pub(crate) file: String,
-    /// The answers as the file had them when it was last read or written.
+    /// The file that is written after every answer. The web page would download the file to hand in
+    /// each time, so it has a hidden file, which the browser stores.
+    pub(crate) working_file: PathBuf,
+    /// The answers as the working file had them when it was last read or written.
     pub(crate) saved: Option<Vec<Option<usize>>>,
+    /// The answers when the file to hand in was last written, or else at the start of this sitting.
+    pub(crate) delivered: Vec<Option<usize>>,
     /// The index of the question on the screen.
     pub(crate) current: usize,
 }
 
 impl Assignment {
+    /// Returns a homework without answers, whose working file is the file to hand in.
+    pub(crate) fn new(homework: Homework, file: &str) -> Self {
+        Self {
+            delivered: homework.answers.clone(),
+            homework,
+            lesson: None,
+            file: file.to_owned(),
+            working_file: file.into(),
+            saved: None,
+            current: 0,
+        }
+    }
+
+    /// Returns the indices of the answers that the file to hand in lacks.
+    pub(crate) fn undelivered(&self) -> impl Iterator<Item = usize> {
+        let answers = &self.homework.answers;
+        (0..answers.len()).filter(|index| answers[*index] != self.delivered[*index])
+    }
+
+    /// Returns true if the student may not come to the last page again, which writes the file to
+    /// hand in. That is so after a correction, and after the answer to the last skipped question.
+    pub(crate) fn needs_delivery(&self) -> bool {
+        let answers = &self.homework.answers;
+        let is_complete = answers.iter().all(Option::is_some);
+        let has_filled_gap = is_complete && self.current + 1 < answers.len();
+        self.undelivered()
+            .any(|index| has_filled_gap || self.delivered[index].is_some())
+    }
+
     pub(crate) fn is_saved(&self) -> bool {
         self.saved.as_ref() == Some(&self.homework.answers)
     }

@@ -7,6 +7,8 @@ use std::{
 
 use laggard_sim::scenario::Scenario;
 
+use super::question::QuestionResult;
+
 #[derive(Debug, Default)]
 pub(crate) struct InactiveRuns {
     runs: Vec<InactiveRun>,
@@ -18,6 +20,8 @@ pub(crate) struct InactiveRun {
     /// Identifies the run. It expires when the laboratory forgets the run.
     pub(crate) scenario: Weak<Scenario>,
     pub(crate) preset: Option<String>,
+    /// The results of the votes on its questions.
+    pub(crate) results: Vec<QuestionResult>,
 }
 
 impl InactiveRuns {

@@ -5,7 +5,7 @@ use std::{array, mem, sync::Arc};
 
 use laggard_live::{
     Snapshot,
-    class::participants::{AnswerState, ClassQuestion, ClassState},
+    class::participants::{AnswerState, ClassQuestion, ClassState, Classroom},
     sentences::Refusal,
 };
 use laggard_sim::{SharedSort, scenario::PredictionChoice};
@@ -24,7 +24,7 @@ pub(crate) struct QuestionState {
     pub(crate) step: Option<usize>,
     /// The index of the answer for which hands are being counted.
     pub(crate) marked: Option<u8>,
-    /// Votes by a show of hands. Votes by phone are in [`ClassState`].
+    /// Votes by a show of hands, which [`Self::follow`] takes from the class.
     pub(crate) hands: Votes,
     /// True while the user types a number for the marked answer.
     typing: bool,
@@ -61,15 +61,36 @@ pub(crate) struct QuestionResult {
 }
 
 impl QuestionState {
-    /// Starts a new vote. `step` is the step of the script that follows the question.
+    /// Shows the question that comes before `step` of the script. The mark stays if the user has
+    /// left this question before its answer.
     pub(crate) fn open(&mut self, step: usize) {
         let results = mem::take(&mut self.results);
+        let is_answered = results.iter().any(|result| result.step == step);
+        let keeps_mark = self.step == Some(step) && !is_answered;
         *self = Self {
             phase: QuestionPhase::Open,
             step: Some(step),
+            marked: if keeps_mark { self.marked } else { None },
             results,
             ..Self::default()
         };
+    }
+
+    /// Takes the hands and the first votes of the current round from the class, which keeps them
+    /// with the phones' votes. If the class has no count of the hands, it gets the screen's.
+    pub(crate) fn follow(&mut self, class: &Classroom) {
+        let state = class.state();
+        let Some(question) = &state.question else {
+            return;
+        };
+        if question.hands.is_empty() {
+            class.count_hands(&self.hands);
+        } else {
+            self.hands = to_votes(&question.hands);
+        }
+        if let Some(first) = &question.first_votes {
+            self.first_votes.get_or_insert(to_votes(first));
+        }
     }
 
     pub(crate) fn is_open(&self) -> bool {
@@ -108,13 +129,15 @@ impl QuestionState {
             parts.push(format!("{voted} of {phones} phones have voted"));
         }
         let all: u32 = self.hands.iter().sum();
-        if self.hides_votes()
-            && all > 0
-            && let Some(marked) = self.marked
-        {
-            let hands = pluralize(self.hands[usize::from(marked)].into(), "hand");
-            let letter = laggard_practice::letter(marked.into());
-            parts.push(format!("{hands} for {letter}, {all} in all"));
+        if self.hides_votes() && all > 0 {
+            parts.push(match self.marked {
+                Some(marked) => {
+                    let hands = pluralize(self.hands[usize::from(marked)].into(), "hand");
+                    let letter = laggard_practice::letter(marked.into());
+                    format!("{hands} for {letter}, {all} in all")
+                }
+                None => pluralize(all.into(), "hand"),
+            });
         }
         parts.join("; ")
     }
@@ -143,13 +166,12 @@ impl QuestionState {
         Ok(())
     }
 
-    pub(crate) fn start_second_vote(&mut self, class: &ClassState) -> Result<(), Refusal> {
-        let votes = self.votes(class);
-        if votes == Votes::default() {
+    pub(crate) fn start_second_vote(&mut self, class: &Classroom) -> Result<(), Refusal> {
+        if self.votes(&class.state()) == Votes::default() {
             return Err(Refusal::NoVotes);
         }
-        self.first_votes.get_or_insert(votes);
-        self.hands = Votes::default();
+        class.ask_again();
+        self.follow(class);
         self.typing = false;
         self.shows_bars = false;
         Ok(())
@@ -175,11 +197,14 @@ impl QuestionState {
         Some(format!("you said {}: {}", choice.letter, choice.text))
     }
 
-    /// Compares the votes with the answer that the run has given.
+    /// Compares the votes with the answer, once the run has given it.
     pub(crate) fn record_result(&mut self, class: &ClassState) {
         let (Some(step), Some(question)) = (self.step, &class.question) else {
             return;
         };
+        if matches!(question.answer, AnswerState::Open | AnswerState::Pending) {
+            return;
+        }
         if self.phase == QuestionPhase::Locked {
             self.phase = QuestionPhase::Answered;
         }
@@ -188,7 +213,8 @@ impl QuestionState {
         };
 
         let mut votes = Vec::new();
-        for round in self.first_votes.into_iter().chain([self.votes(class)]) {
+        let last: Votes = array::from_fn(|choice| class.votes_with_hands(choice));
+        for round in self.first_votes.into_iter().chain([last]) {
             let all: u32 = round.iter().sum();
             if all > 0 {
                 votes.push((round[right], all));
@@ -254,6 +280,11 @@ impl QuestionResult {
         }
         Some(parts.join(", "))
     }
+}
+
+/// Returns a count for each of the five possible answers.
+pub(crate) fn to_votes(counts: &[u32]) -> Votes {
+    array::from_fn(|choice| counts.get(choice).copied().unwrap_or_default())
 }
 
 /// Returns the index of the right answer, once the run has given it.

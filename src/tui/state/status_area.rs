@@ -29,9 +29,13 @@ pub(crate) enum StatusLine {
 #[derive(Debug, Default)]
 pub(crate) struct StatusArea {
     pub(crate) line: Option<StatusLine>,
-    /// What went wrong outside the simulation, the oldest first. The user closes them one by one.
+    /// What went wrong outside the simulation, in the order in which the user closes it.
     pub(crate) warnings: Vec<String>,
+    /// True if `line` confirms a save, and no warning has come since.
+    confirms_save: bool,
     pending: Option<PendingStatus>,
+    /// The warnings about the stored run that was opened last, which are given only once.
+    replay_warnings: Vec<String>,
     /// The number of the last notification of the network actor.
     seen_notification: u64,
     /// The position of the last snapshot.
@@ -62,6 +66,7 @@ impl StatusArea {
     pub(crate) fn clear(&mut self) {
         self.line = None;
         self.pending = None;
+        self.confirms_save = false;
         self.asked_at = self.position;
     }
 
@@ -121,22 +126,46 @@ impl StatusArea {
         });
     }
 
+    /// Adds a warning behind those that are waiting.
     pub(crate) fn warn(&mut self, text: String) {
         if !self.warnings.contains(&text) {
             self.warnings.push(text);
+            self.confirms_save = false;
         }
     }
 
-    /// Shows the confirmation that a file was written, or warns of the error.
+    /// Shows a warning at once, because it is about something that the user has asked for.
+    pub(crate) fn warn_first(&mut self, text: String) {
+        self.warnings.retain(|warning| *warning != text);
+        self.warnings.insert(0, text);
+        self.confirms_save = false;
+    }
+
+    /// Shows the confirmation that a file was written, or the error. Either comes before all
+    /// earlier warnings.
     pub(crate) fn show_file_result(&mut self, result: Result<String, impl Display>) {
         match result {
-            Ok(text) => self.show(text),
-            Err(error) => self.warn(error.to_string()),
+            Ok(text) => {
+                self.show(text);
+                self.confirms_save = true;
+            }
+            Err(error) => self.warn_first(error.to_string()),
         }
+    }
+
+    /// Returns true if `line` must be shown in place of the warnings.
+    pub(crate) fn confirms_save(&self) -> bool {
+        self.confirms_save
     }
 
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
         self.position = snapshot.run.position();
+        if self.replay_warnings != snapshot.session.replay_warnings {
+            let new = snapshot.session.replay_warnings.clone();
+            let old = std::mem::replace(&mut self.replay_warnings, new);
+            self.warnings.retain(|warning| !old.contains(warning));
+            self.warnings.extend_from_slice(&self.replay_warnings);
+        }
         let Notification { number, message } = &snapshot.session.notification;
         if *number != self.seen_notification {
             self.seen_notification = *number;

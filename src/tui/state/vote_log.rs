@@ -1,13 +1,13 @@
 //! The votes of a whole sitting, which `:save-votes` writes as CSV. They contain no names.
 
-use std::{array, sync::Arc};
+use std::{mem, sync::Arc};
 
-use laggard_live::class::participants::{ClassQuestion, ClassState};
+use laggard_live::class::participants::{ClassState, RoundResult};
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::{csv_row, without_formulas};
 use serde::{Deserialize, Serialize};
 
-use super::{Votes, correct_choice};
+use super::question::{Votes, correct_choice, to_votes};
 
 /// The log keeps this many of the latest rounds.
 const MAX_ROUNDS: usize = 500;
@@ -15,7 +15,7 @@ const COLUMNS: [&str; 8] = [
     "lesson", "question", "round", "choice", "text", "correct", "phones", "hands",
 ];
 
-/// The finished rounds of voting, oldest first. The log is cheap to clone.
+/// The rounds in which somebody has voted, oldest first. An open round is among them. The log is cheap to clone.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct VoteLog(Arc<Vec<Round>>);
 
@@ -31,12 +31,12 @@ struct Round {
     correct: Option<usize>,
     phones: Votes,
     hands: Votes,
-}
-
-impl Round {
-    fn is_about(&self, title: &str, question: &ClassQuestion) -> bool {
-        self.title == title && self.question == question.text
-    }
+    /// The number by which the class knows the round, if it does.
+    #[serde(default)]
+    id: Option<u64>,
+    /// False if this process knows the round only from a journal.
+    #[serde(skip)]
+    is_of_this_process: bool,
 }
 
 impl VoteLog {
@@ -44,46 +44,84 @@ impl VoteLog {
         self.0.is_empty()
     }
 
-    /// Records the votes on the class's current question, unless nobody has voted.
-    pub(crate) fn add_round(&mut self, title: &str, class: &ClassState, hands: Votes) {
-        let Some(question) = &class.question else {
+    /// Brings the log up to date with the rounds that the class remembers.
+    pub(crate) fn follow(&mut self, class: &ClassState) {
+        for result in class.rounds() {
+            self.record_votes(&result);
+            self.record_answer(&result);
+        }
+    }
+
+    /// Continues the log of a resumed session, whose class is `class`. The rounds that were held
+    /// before the resume stay, unless the class has taken their votes into its open round.
+    pub(crate) fn restore(&mut self, saved: Self, class: &ClassState) {
+        let open = class.question.as_ref().filter(|shown| shown.is_open());
+        for round in mem::replace(self, saved).0.iter() {
+            let goes_on = round.correct.is_none()
+                && open.is_some_and(|open| open.has_words(&round.question, &round.choices));
+            if round.is_of_this_process && !goes_on {
+                self.push(Round {
+                    id: None,
+                    ..round.clone()
+                });
+            }
+        }
+    }
+
+    fn record_votes(&mut self, result: &RoundResult<'_>) {
+        let question = result.question;
+        let Some(place) = &question.place else {
             return;
         };
-        let phones: Votes = array::from_fn(|choice| class.votes(choice));
-        if phones == Votes::default() && hands == Votes::default() {
-            return;
+        let (phones, hands) = (to_votes(&result.phones), to_votes(&question.hands));
+        let has_votes = phones != Votes::default() || hands != Votes::default();
+        let id = Some(result.round);
+        match self.0.iter().rposition(|round| round.id == id) {
+            Some(index) if !has_votes => drop(Arc::make_mut(&mut self.0).remove(index)),
+            Some(index) if (self.0[index].phones, self.0[index].hands) != (phones, hands) => {
+                let round = &mut Arc::make_mut(&mut self.0)[index];
+                (round.phones, round.hands) = (phones, hands);
+            }
+            None if has_votes => self.push(Round {
+                title: place.title.clone(),
+                question: Arc::clone(&question.text),
+                number: 1,
+                choices: Arc::clone(&question.choices),
+                correct: None,
+                phones,
+                hands,
+                id,
+                is_of_this_process: true,
+            }),
+            Some(_) | None => {}
         }
+    }
 
+    /// Records the right choice once it is known. A round without an id is found by its words.
+    fn record_answer(&mut self, result: &RoundResult<'_>) {
+        let Some(correct) = correct_choice(result.question) else {
+            return;
+        };
+        let lacks_it = |round: &Round| {
+            round.correct.is_none()
+                && round.id.is_none_or(|id| id == result.round)
+                && result.question.has_words(&round.question, &round.choices)
+        };
+        while let Some(index) = self.0.iter().position(lacks_it) {
+            Arc::make_mut(&mut self.0)[index].correct = Some(correct);
+        }
+    }
+
+    /// Appends a round, and gives it the next number of its question.
+    fn push(&mut self, mut round: Round) {
         let rounds = Arc::make_mut(&mut self.0);
-        let previous = rounds.iter().rfind(|round| round.is_about(title, question));
-        let number = previous.map_or(1, |round| round.number + 1);
+        let previous =
+            (rounds.iter()).rfind(|one| one.title == round.title && one.question == round.question);
+        round.number = previous.map_or(1, |previous| previous.number + 1);
         if rounds.len() >= MAX_ROUNDS {
             rounds.remove(0);
         }
-        rounds.push(Round {
-            title: title.to_owned(),
-            question: Arc::clone(&question.text),
-            number,
-            choices: Arc::clone(&question.choices),
-            correct: None,
-            phones,
-            hands,
-        });
-    }
-
-    /// Records the right choice in those rounds on the class's current question that lack it.
-    pub(crate) fn add_answer(&mut self, title: &str, class: &ClassState) {
-        let Some(question) = &class.question else {
-            return;
-        };
-        for round in Arc::make_mut(&mut self.0) {
-            if round.correct.is_none()
-                && round.is_about(title, question)
-                && round.choices == question.choices
-            {
-                round.correct = correct_choice(question);
-            }
-        }
+        rounds.push(round);
     }
 
     /// Returns a table with a row for each choice of each round.
@@ -114,19 +152,22 @@ impl VoteLog {
 
 #[cfg(test)]
 mod tests {
-    use laggard_live::class::participants::{Classroom, VoteKind};
+    use laggard_live::class::participants::{Classroom, QuestionPlace};
+    use laggard_testkit::scenario;
 
     use super::*;
 
     #[test]
     fn the_log_keeps_the_latest_rounds_that_have_votes() {
         let class = Classroom::default();
+        let place = QuestionPlace::new(&scenario("title: T"), 1);
         let choice = PredictionChoice::new('a', "=1");
-        class.ask(&"Now, what?".into(), &[choice], VoteKind::First);
+        class.ask_at(place, &"Now, what?".into(), &[choice]);
         let mut log = VoteLog::default();
-        for _ in 0..=MAX_ROUNDS {
-            log.add_round("T", &class.state(), [7, 0, 0, 0, 0]);
-            log.add_round("T", &class.state(), Votes::default());
+        for hands in [7, 0].repeat(MAX_ROUNDS + 1) {
+            class.count_hands(&[hands]);
+            class.ask_again();
+            log.follow(&class.state());
         }
         let table = log.to_csv();
         assert_eq!(table.lines().count(), 1 + MAX_ROUNDS);

@@ -239,12 +239,7 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
     driver.keys("uu:redo⏎:redo⏎");
     assert_eq!(driver.snapshot().run.log(), typed.run.log());
 
-    let text = encode_session(
-        &typed.scenario,
-        typed.seed,
-        typed.run.log(),
-        typed.playhead.branch_end,
-    );
+    let text = encode_session(&typed.run);
     let text = text.expect("a session");
     let session = scenario(&text);
     driver.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));

@@ -30,6 +30,7 @@ use ratatui::{
 use super::walk::event_of;
 use crate::tui::{
     app::respond,
+    files::resume::SessionResumer,
     frame::draw::present,
     keys::{self, Action, KeymapLayer},
     state::{Effect, SettingRow, StatusLine, Ui, Votes},
@@ -43,6 +44,8 @@ pub(crate) struct Driver {
     pub(crate) screen: Screen,
     /// The effects that only the event loop could carry out, such as quitting or opening a preset.
     pub(crate) effects: Vec<Effect>,
+    /// If there is one, it records the state of the screen and resumes sessions, as in the event loop.
+    pub(crate) resumer: Option<SessionResumer>,
 }
 
 /// Returns a leaderless cluster in which every replica holds blue. A message takes 2 s, and
@@ -95,10 +98,10 @@ impl Driver {
             auto_pause,
             clock: ClockState::Running,
         };
-        let journal = JournalWriter::new(folder, Arc::default());
+        let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
+        let journal = JournalWriter::new(folder, Arc::clone(&ui.class));
         let (handle, _task) =
             runtime.block_on(async { spawn_with_journal(Arc::new(scenario), start, journal) });
-        let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Size::new(80, 24));
         let mut driver = Self {
             runtime: Box::new(runtime),
@@ -106,6 +109,7 @@ impl Driver {
             ui,
             screen,
             effects: Vec::new(),
+            resumer: None,
         };
         driver.settle();
         driver
@@ -182,7 +186,10 @@ data: {{user123: blue}}
             }
         });
         let snapshot = self.snapshot();
-        self.ui.on_snapshot(&snapshot);
+        match &mut self.resumer {
+            Some(resumer) => resumer.on_snapshot(&mut self.ui, &snapshot, &self.handle),
+            None => self.ui.on_snapshot(&snapshot),
+        }
         if let Some(request) = self.ui.explanation_request(&snapshot) {
             self.obey(vec![Effect::Request(request)]);
         }

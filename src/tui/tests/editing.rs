@@ -389,7 +389,7 @@ proptest! {
         }
         driver.frame();
         let end = driver.snapshot();
-        let saved = encode_session(&end.scenario, end.seed, end.run.log(), end.view.position)?;
+        let saved = encode_session(&end.run)?;
         let link = RunLink::parse(&RunLink::to_moment(&end)?.to_string())?;
         for text in [saved, link.preset_text()?.expect("a moment")] {
             let again = replayed(&text, end.view.position);

@@ -47,7 +47,7 @@ fn a_flood_pauses_the_run_which_can_be_rewound_saved_and_changed() {
     assert_eq!(position(&driver), stopped_at);
 
     let shown = driver.snapshot();
-    let saved = encode_session(&shown.scenario, shown.seed, shown.run.log(), stopped_at);
+    let saved = encode_session(&shown.run);
     let again = laggard_run::run(&Arc::new(scenario(&saved.expect("a preset"))), shown.seed);
     assert_eq!(again.timeline.simulation().flood(), shown.flood());
 

@@ -173,12 +173,10 @@ fn homework_reveals_nothing_and_lets_the_student_change_an_answer() {
     };
     let student = "Ann".parse().expect("a name");
     let mut driver = Driver::launched("favorite-color");
+    let homework = Homework::new(&syllabus, student, Seed(1)).expect("valid");
     let effects = driver.ui.start_homework(Assignment {
-        homework: Homework::new(&syllabus, student, Seed(1)).expect("valid"),
         lesson: lesson.lesson,
-        file: "ann.yaml".into(),
-        saved: None,
-        current: 0,
+        ..Assignment::new(homework, "ann.yaml")
     });
     driver.obey(effects);
     for keys in ["a⏎", "bN", "c⏎", "⏎", "⏎", "a⏎"] {

@@ -159,9 +159,7 @@ fn a_write_crosses_sixty_four_replicas_as_a_wave_and_the_saved_preset_is_short()
     let expected = [500, 1_000, 500, 750, 3_500, 5_000].map(SimDuration::millis);
     assert_eq!([1, 2, 8, 9, 7, 63].map(from_corner), expected);
 
-    let log = snapshot.run.log();
-    let end = snapshot.view.position;
-    let saved = encode_session(&snapshot.scenario, snapshot.seed, log, end).expect("a preset");
+    let saved = encode_session(&snapshot.run).expect("a preset");
     assert!(saved.len() < 1_500, "{saved}");
 }
 

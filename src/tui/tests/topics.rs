@@ -264,7 +264,7 @@ proptest! {
         prop_assert!(run.focus.convergence.converged());
         prop_assert_ne!(driver.values(), before);
 
-        let saved = encode_session(&run.scenario, run.seed, run.run.log(), run.view.position);
+        let saved = encode_session(&run.run);
         let saved = saved.expect("a preset");
         prop_assert!(laggard_preset::parse("saved", saved.as_bytes()).is_ok(), "{saved}");
     }

@@ -335,13 +335,7 @@ fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
 
 /// Saves the session up to the playhead, and plays that file without a screen.
 fn replay_saved(snapshot: &Snapshot) -> Timeline {
-    let log = snapshot.commands_so_far().expect("a short run");
-    let text = encode_session(
-        &snapshot.scenario,
-        snapshot.seed,
-        log,
-        snapshot.run.position(),
-    );
+    let text = encode_session(&snapshot.run);
     let mut run = Timeline::new(
         Arc::new(scenario(&text.expect("it can be saved"))),
         snapshot.seed,

@@ -5,7 +5,8 @@ use std::{fs, path::Path, process::Stdio};
 
 use laggard::presets::builtin_text;
 use laggard_live::encode_journal;
-use laggard_sim::{RunPosition, Seed};
+use laggard_run::Timeline;
+use laggard_sim::Seed;
 use laggard_testkit::scenario;
 
 use super::{errors, file, out};
@@ -60,7 +61,7 @@ fn assert_any_editor_will_do(arguments: &str, name: &str, text: &str) -> String 
 fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
     let story = preset("favorite-color");
     let scenario = scenario(story);
-    let journal = encode_journal(&scenario, Seed(1), &[], RunPosition::default());
+    let journal = encode_journal(&Timeline::new(scenario.into(), Seed(1))).expect("a journal");
     let history = include_str!("../../../assets/histories/set.edn");
     for (arguments, name, text) in [
         ("run A.YAML --format json", "A.YAML", story),

@@ -118,6 +118,62 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     screen.wait_text("Nobody has joined yet");
 }
 
+#[test]
+#[ignore = "needs Chromium and a network namespace"]
+fn a_phone_with_an_old_code_waits_for_its_class_and_its_vote_counts_after_a_kill() {
+    if !is_inside(NETWORK) {
+        return;
+    }
+    let Some(mut phone) = Browser::phone() else {
+        return;
+    };
+    let home = Home::new();
+    home.write("class.yaml", PRESET);
+    let start = |code: &str| home.start(&["--serve=lan", "--code", code, "class.yaml"]);
+    let mut screen = start("FIRST");
+    phone.open("http://10.1.2.3:8080/?code=FIRST");
+    joins(&mut phone);
+    phone.wait_text("You have joined.");
+    screen.send("n");
+    phone.wait_text("Oslo has green.");
+    screen.send("n");
+    phone.wait_text("The vote is open.");
+
+    // The server first refuses the phone's code, and then accepts it without knowing the phone.
+    for (code, answer, vote) in [("SECOND", "green", "a"), ("FIRST", "blue", "b")] {
+        screen.signal(Signal::KILL);
+        screen.wait_exit();
+        phone.press(answer);
+        phone.wait_text("your vote will be sent");
+        screen = start(code);
+        phone.wait_text("Waiting for the teacher to resume the class");
+        phone.open("http://10.1.2.3:8080/");
+        phone.wait_text("your vote will be sent then");
+        assert_eq!(phone.run("document.getElementById('join').hidden"), true);
+
+        screen.send(":resume\r");
+        phone.wait_text(&format!("Your vote for {vote} ({answer}) is counted."));
+        screen.wait_text("1 of 1 phones have voted");
+    }
+
+    screen.send("N");
+    phone.wait_text("Oslo has green.");
+    screen.send("n");
+    phone.wait_text("Your vote for b (blue) is counted.");
+    screen.send("\r");
+    phone.wait_text("You were right. The answer is b (blue).");
+    screen.wait_text("1 of 1 were right");
+
+    // Nobody resumes the class this time.
+    screen.signal(Signal::KILL);
+    screen.wait_exit();
+    let screen = start("FIRST");
+    phone.press("join a new class");
+    joins(&mut phone);
+    phone.wait_text("You have joined.");
+    drop(screen);
+}
+
 /// Leaves the class. The link has no border, unlike the answer buttons, and it asks for
 /// confirmation.
 fn leaves(phone: &mut Browser) {

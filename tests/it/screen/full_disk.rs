@@ -49,19 +49,38 @@ fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
         "killing the program would lose the last commands: file size limit reached",
     );
     // The journal's warning is not repeated, and each of the two new warnings is dismissed
-    // separately.
+    // separately, the latest first.
     pty.send("w:save\r:screenshot\r");
-    dismiss_warning(&mut pty, "(laggard-favorite-color.yaml)");
     dismiss_warning(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color-",
     );
+    dismiss_warning(&mut pty, "(laggard-favorite-color.yaml)");
     pty.wait_text("w Ann writes");
     assert_eq!(
         (home.files(""), home.files("state/laggard")),
         (Vec::new(), Vec::new())
     );
     quit(&mut pty);
+}
+
+#[test]
+fn the_result_of_a_save_comes_before_an_earlier_warning() {
+    let home = Home::new();
+    home.write("state", "this file is in the place of the journal's folder");
+    home.write("talk.yaml", "title: Talk\nscript: [say: Listen.]");
+    let mut pty = home.start(&["talk.yaml"]);
+    pty.send(" nw");
+    pty.wait_text("killing the program would lose");
+    pty.send(":save\r");
+    pty.wait_text("aved laggard-talk.yaml");
+
+    let home = Home::new();
+    let mut pty = start(home.limited_command("ulimit -f 0", &[]));
+    pty.send(" w");
+    pty.wait_text("killing the program would lose");
+    pty.send(":save\r");
+    pty.wait_text("not saved: file size limit reached");
 }
 
 #[test]

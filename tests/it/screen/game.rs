@@ -58,6 +58,26 @@ fn a_damaged_file_of_progress_is_reported_and_left_alone() {
 }
 
 #[test]
+fn quitting_saves_the_progress_or_prints_it() {
+    for is_repaired in [true, false] {
+        let home = Home::new();
+        home.write("state/laggard/play.json", "{\"old");
+        let mut pty = home.start(&["play", "1", "--motion", "off"]);
+        win_first_level(&mut pty);
+        pty.wait_text("damaged");
+        if is_repaired {
+            home.write("state/laggard/play.json", "{}");
+            quit(&mut pty);
+            assert!(home.read("state/laggard/play.json").contains("\"moves\":1"));
+        } else {
+            pty.send("q");
+            assert_eq!(pty.wait_exit(), 2);
+            pty.wait_text("\"moves\":1");
+        }
+    }
+}
+
+#[test]
 fn enter_takes_the_move_that_most_phones_vote_for() {
     let home = Home::new();
     let mut pty = home.start(&["play", "1", "--motion", "off", "--serve=127.0.0.1:0"]);

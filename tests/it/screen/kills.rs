@@ -1,7 +1,7 @@
 //! Durability of the server. A kill loses no acknowledged write, a full disk refuses writes that it
 //! cannot keep, and a blocked terminal does not stall clients.
 
-use std::{collections::BTreeSet, sync::mpsc, thread, time::Duration};
+use std::{collections::BTreeSet, net::TcpListener, sync::mpsc, thread, time::Duration};
 
 use laggard_testkit::runs;
 use portable_pty::CommandBuilder;
@@ -159,6 +159,52 @@ fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
 }
 
 #[test]
+fn a_full_disk_confirms_only_the_votes_that_it_keeps_and_counts_the_others_too() {
+    let home = home_with_preset();
+    let (mut pty, address) = open(home.limited_command("ulimit -f 32", &SERVE));
+    let [ada, ben] = ["Ada", "Ben"].map(|name| join(&address, name));
+    pty.send("n");
+    pty.wait_text("Welcome.");
+    pty.send("n");
+    pty.wait_text("Enter reveal");
+    let tap = |cookie: &str, choice: usize| {
+        let body = format!(r#"{{"choice": {choice}}}"#);
+        let answer = request(&address, "POST /vote", cookie, &body);
+        answer.expect("an answer").0
+    };
+    let refused = (0..10_000).find(|number| tap(&ada, number % 2) != 200);
+    let unsaved = refused.expect("a full disk") % 2;
+    assert_eq!([tap(&ada, unsaved), tap(&ben, 0)], [507, 507]);
+    pty.wait_text("killing the program would lose");
+    pty.send("\x1b");
+    pty.wait_text("2 of 2 phones have voted");
+    kill(&pty);
+
+    let (mut pty, address) = open(home.command(&SERVE));
+    pty.send(":resume\r");
+    pty.wait_text("1 of 2 phones have voted");
+    vote(&address, &ben, 0);
+    pty.wait_text("2 of 2 phones have voted");
+}
+
+#[test]
+fn the_teacher_learns_where_the_phones_of_a_resumed_class_must_go() {
+    let home = home_with_preset();
+    let (pty, old) = open(home.command(&SERVE));
+    join(&old, "Ada");
+    kill(&pty);
+    // Whoever has taken the old port, the new server cannot get it by chance.
+    let _taken = TcpListener::bind(&old);
+    let (mut pty, new) = open(home.command(&["--serve", "kills.yaml"]));
+    pty.send(":resume\r");
+    pty.wait_text(&format!("the phones must open http://{new}"));
+    kill(&pty);
+    let mut pty = home.start(&["kills.yaml"]);
+    pty.send(":resume\r");
+    pty.wait_text("start laggard with --serve");
+}
+
+#[test]
 fn names_votes_own_keys_and_the_script_survive_a_kill() {
     let home = home_with_preset();
     let (mut pty, address) = open(home.command(&SERVE));
@@ -201,8 +247,6 @@ fn a_phone_that_joins_again_before_the_session_is_resumed_votes_once() {
     pty.send("n");
     pty.wait_text("Enter reveal");
     vote(&address, &ada, 0);
-    // The answer to a write proves that the journal has the vote.
-    request(&address, "POST /class", &ada, r#"{"write": "lilac"}"#);
     kill(&pty);
 
     let (mut pty, address) = open(home.command(&SERVE));

@@ -1,9 +1,12 @@
 //! A session can be saved as a preset, and resumed after a kill.
 
+use std::fs;
+
 use laggard_testkit::sample;
 use rustix::process::Signal;
 
 use super::{Home, quit, start};
+use crate::stored::stored_folders;
 
 #[test]
 fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
@@ -80,4 +83,27 @@ fn without_a_place_for_state_nothing_is_lost_but_the_journal() {
     pty.send(" w");
     pty.wait_text("version 2");
     quit(&mut pty);
+}
+
+#[test]
+fn the_class_of_each_version_is_resumed_with_its_votes_and_its_bookmark() {
+    for folder in stored_folders() {
+        let read = |name: &str| fs::read_to_string(folder.join("class").join(name)).expect(name);
+        let home = Home::new();
+        for name in ["session-1.journal", "lesson.yaml"] {
+            home.write(&format!("state/laggard/{name}"), read(name));
+        }
+        let mut pty = home.start(&["lesson"]);
+        pty.wait_text("Two replicas acknowledged");
+        quit(&mut pty);
+
+        let mut pty = home.start(&[]);
+        pty.send(":resume\r");
+        pty.wait_text("Two replicas acknowledged");
+        pty.send(":save-votes\r");
+        pty.wait_text("aved laggard-votes.csv");
+        quit(&mut pty);
+        let table = home.read("laggard-votes.csv");
+        assert!(table.lines().eq(read("votes.csv").lines()), "{table}");
+    }
 }

@@ -150,20 +150,27 @@ struct VoteResponse {
     choice: usize,
 }
 
+/// Counts a vote, and confirms it once the journal has it.
 pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes) -> HttpResult {
     let VoteRequest { choice, round } = parse_body(&body, r#"{"choice": 0}"#)?;
     let participant = require_participant(&service.class, &headers)?;
-    let is_current = round.is_none_or(|round| round == service.class.state().round);
-    if is_current && service.class.vote(&participant.token, choice) {
-        Ok(json_response(&VoteResponse { choice }))
-    } else {
-        let advice = "Wait for the next question.";
-        Err(HttpError::new(
+    let round = round.unwrap_or_else(|| service.class.state().round);
+    if !service.class.vote_in(round, &participant.token, choice) {
+        return Err(HttpError::new(
             StatusCode::CONFLICT,
             "That vote is over, or it has no such answer.",
-            advice,
-        ))
+            "Wait for the next question.",
+        ));
     }
+    // A full disk must not stop the class, so the vote counts in any case.
+    if !service.handle.append_journal().await {
+        return Err(HttpError::new(
+            StatusCode::INSUFFICIENT_STORAGE,
+            "The vote is counted, but the journal cannot keep it, so a crash would lose it.",
+            "Send it again later.",
+        ));
+    }
+    Ok(json_response(&VoteResponse { choice }))
 }
 
 #[derive(Deserialize)]

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_run::Timeline;
+use laggard_run::{LoggedCommand, Timeline};
 use laggard_sim::{OperationId, RunPosition, SimDuration, action::Command};
 use laggard_support::io::describe_io_error;
 use serde::Serialize;
@@ -17,7 +17,8 @@ use crate::{
     journal::{
         file::{JournalFile, JournalFolder, KEPT_RUNS},
         json_patch,
-        record::{JournalRecord, SavedRun, StatePart},
+        record::{JournalRecord, RunEnd, StatePart},
+        saved_run::SavedRun,
     },
     laboratory::{Laboratory, ScriptProgress},
 };
@@ -55,6 +56,8 @@ pub struct JournalWriter {
 #[derive(Debug, Default)]
 struct RunJournal {
     file: Option<JournalFile>,
+    /// The resumed journal that this one succeeds. It stays locked until `file` is written.
+    predecessor: Option<JournalFile>,
     unwritten: String,
     /// The number of recorded commands, including those that the timeline has pruned.
     commands: usize,
@@ -121,11 +124,7 @@ impl JournalWriter {
         }
         self.record(laboratory);
 
-        let has_unwritten = self
-            .journal
-            .as_ref()
-            .is_some_and(|journal| !journal.unwritten.is_empty());
-        if has_unwritten {
+        if self.has_unwritten() {
             let written = self.write(
                 "killing the program would lose the last commands",
                 |file, unwritten| {
@@ -145,6 +144,13 @@ impl JournalWriter {
         if let Some(superseded) = self.superseded.take() {
             superseded.remove();
         }
+    }
+
+    /// Returns true if the journal lacks some of its records.
+    pub(crate) fn has_unwritten(&self) -> bool {
+        self.journal
+            .as_ref()
+            .is_some_and(|journal| !journal.unwritten.is_empty())
     }
 
     /// Returns the session of the journal that was open last.
@@ -183,7 +189,7 @@ impl JournalWriter {
     }
 
     /// Changes the journal if the laboratory has gone to another run.
-    fn follow_run(&mut self, laboratory: &Laboratory) {
+    fn follow_run(&mut self, laboratory: &mut Laboratory) {
         let resumed = if laboratory.is_replaying() {
             None
         } else {
@@ -211,27 +217,54 @@ impl JournalWriter {
         if let Some((saved, file)) = resumed
             && Arc::ptr_eq(&saved.scenario, scenario)
         {
-            self.continue_resumed_journal(&saved, file);
+            self.continue_resumed_journal(&saved, file, laboratory);
         }
     }
 
-    /// Makes `file` the journal of the current run, and restores the class that it has recorded.
-    fn continue_resumed_journal(&mut self, saved: &SavedRun, mut file: JournalFile) {
-        if let Some(folder) = &self.folder {
-            folder.make_latest(&mut file);
-        }
-
+    /// Restores the class that `file` has recorded, and makes the file the journal of the current
+    /// run. If the run is not exactly the recorded one, a new journal succeeds the file instead.
+    fn continue_resumed_journal(
+        &mut self,
+        saved: &SavedRun,
+        mut file: JournalFile,
+        laboratory: &mut Laboratory,
+    ) {
         self.class
             .restore(saved.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again after it has restored the saved one.
         self.parts.remove(&StatePart::Screen);
+
+        let positions = laboratory.take_resumed_positions();
+        let replayed = saved.commands.iter().zip(positions);
         let mut journal = RunJournal {
-            file: Some(file),
-            commands: saved.commands.len(),
-            end: saved.end,
             state: saved.state.clone(),
             ..RunJournal::default()
         };
+        let is_exact = replayed.clone().all(|(old, new)| Some(old.position) == new);
+        if is_exact && saved.can_continue {
+            if let Some(folder) = &self.folder {
+                folder.make_latest(&mut file);
+            }
+            journal.file = Some(file);
+            journal.commands = saved.commands.len();
+            journal.end = saved.end;
+        } else {
+            journal.predecessor = Some(file);
+            journal.push(&JournalRecord::start(laboratory.timeline()));
+            journal.push(&JournalRecord::State(vec![(
+                Vec::new(),
+                saved.state.clone(),
+            )]));
+            for (old, position) in replayed {
+                if let Some(position) = position {
+                    journal.push_command(LoggedCommand {
+                        position,
+                        ..old.clone()
+                    });
+                }
+            }
+            journal.push_end(laboratory.timeline());
+        }
         journal.set_states(&self.parts);
         self.journal = Some(journal);
     }
@@ -246,10 +279,7 @@ impl JournalWriter {
                 state: Json::Object(serde_json::Map::new()),
                 ..RunJournal::default()
             };
-            journal.push(&JournalRecord::start(
-                timeline.simulation().scenario(),
-                timeline.seed(),
-            ));
+            journal.push(&JournalRecord::start(timeline));
             journal.set_states(&self.parts);
             self.journal = Some(journal);
         }
@@ -264,15 +294,14 @@ impl JournalWriter {
         };
 
         let timeline = laboratory.timeline();
-        let has_changed_past = journal.record_commands(timeline, first_change);
+        let has_other_commands = journal.record_commands(timeline, first_change);
         let end = timeline.end();
         let was_answered = journal.take_answers(timeline);
         let is_due = !laboratory.is_running() || end.time >= journal.end.time + END_INTERVAL;
         let is_worth_recording = was_answered || is_due;
         let has_new_end = end != journal.end && is_worth_recording;
-        if has_changed_past || has_new_end {
-            journal.end = end;
-            journal.push(&JournalRecord::End(end));
+        if has_other_commands || has_new_end {
+            journal.push_end(timeline);
         }
 
         let script = laboratory.script_progress();
@@ -305,9 +334,12 @@ impl JournalWriter {
             return Ok(());
         };
 
+        let predecessor = journal.predecessor.as_ref();
+        let session = predecessor.map(|file| file.session).or(session);
         let file = match &mut journal.file {
             Some(file) => Ok(file),
             None => folder.create(session, &journal.unwritten).map(|file| {
+                journal.predecessor = None;
                 if self.superseded.is_none() {
                     folder.remove_old_runs(file.session);
                 }
@@ -345,25 +377,40 @@ impl RunJournal {
         record.append_to(&mut self.unwritten);
     }
 
-    /// Records the new commands. Returns true if an undo or a new branch has changed the past.
+    fn push_command(&mut self, logged: LoggedCommand) {
+        self.push(&JournalRecord::Command(logged));
+        self.commands += 1;
+    }
+
+    /// Records how far the branch has come, with its counts there.
+    fn push_end(&mut self, timeline: &Timeline) {
+        self.end = timeline.end();
+        let end = if timeline.position() == self.end {
+            RunEnd::at_playhead(timeline)
+        } else {
+            let mut at_end = timeline.copy(None);
+            at_end.seek(self.end);
+            RunEnd::at_playhead(&at_end)
+        };
+        self.push(&JournalRecord::End(end));
+    }
+
+    /// Records the new commands. Returns true if there were any, or if an undo or a new branch has
+    /// changed the past.
     fn record_commands(&mut self, timeline: &Timeline, first_change: Option<usize>) -> bool {
         if let Some(kept) = first_change.filter(|kept| *kept < self.commands) {
             self.commands = kept;
             self.push(&JournalRecord::Keep(kept));
         }
         let known = self.commands.saturating_sub(timeline.pruned_commands());
-        for logged in timeline.log().iter().skip(known) {
-            self.push(&JournalRecord::Command(logged.clone()));
-            self.commands += 1;
-            self.end = RunPosition {
-                step: logged.position.step + 1,
-                ..logged.position
-            };
+        let new = timeline.log().get(known..).unwrap_or_default();
+        for logged in new {
+            self.push_command(logged.clone());
             if matches!(logged.command, Command::Submit(_)) {
                 self.unanswered.push(logged.op);
             }
         }
-        first_change.is_some()
+        first_change.is_some() || !new.is_empty()
     }
 
     /// Removes the answered operations from `unanswered`, and returns true if there were any. A

@@ -12,6 +12,7 @@
 mod names;
 mod resume;
 mod slots;
+mod voting;
 
 use std::{
     collections::BTreeSet,
@@ -21,13 +22,15 @@ use std::{
 
 use laggard_sim::{
     ClientId, ClusterView, SimTime,
-    scenario::{PhoneAccess, PredictionChoice, Scenario, limits::MAX_CLIENTS},
+    scenario::{PhoneAccess, Scenario, limits::MAX_CLIENTS},
 };
 pub use names::{NAME_PREFIX, alias_number, is_name_char, looks_like_name};
 use names::{TakenNames, normalize_name};
 use serde::{Deserialize, Serialize};
 pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
+use voting::EarlierRound;
+pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundResult, VoteKind};
 
 /// Limits the list of participants, which includes removed ones. At this length, each new
 /// participant replaces the oldest removed one.
@@ -54,9 +57,15 @@ pub struct ClassState {
     /// True if the server has no screen, so that no text can reach a projector.
     #[serde(skip)]
     pub is_headless: bool,
-    /// The number of the latest round of voting.
+    /// The number of the current round of voting.
     #[serde(default)]
     pub round: u64,
+    /// No round but the current one has a higher number than this.
+    #[serde(default)]
+    last_round: u64,
+    /// The rounds that have left the screen, in that order.
+    #[serde(default)]
+    earlier_rounds: Vec<EarlierRound>,
     /// The current question, if there is one.
     pub question: Option<ClassQuestion>,
     /// Phones may show which reads were stale up to this time.
@@ -165,51 +174,6 @@ pub enum NameVisibility {
     Shown,
     /// The screen shows numbers instead of names.
     Hidden,
-}
-
-/// The occasion of a round of voting.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum VoteKind {
-    /// The first vote on a question of a script.
-    #[default]
-    First,
-    /// Another vote on the same question, after a discussion.
-    Second,
-    /// The vote on a move in the game, whose choices have numbers and no right answer.
-    Move,
-}
-
-/// A question on which the class votes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClassQuestion {
-    /// The question.
-    pub text: Arc<str>,
-    /// The answers to choose from.
-    pub choices: Arc<[PredictionChoice]>,
-    /// The occasion of the vote.
-    #[serde(default)]
-    pub kind: VoteKind,
-    /// The state of the vote and of the right answer.
-    pub answer: AnswerState,
-    /// The votes for each choice when the vote ended. They still count if a voter leaves later.
-    counted: Option<Vec<u32>>,
-    /// The hands that the teacher had counted for each choice when the vote ended.
-    #[serde(default)]
-    hands: Vec<u32>,
-}
-
-/// The state of a question's vote and of its right answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum AnswerState {
-    /// Participants can vote.
-    Open,
-    /// The vote is over, and the run has not answered yet.
-    Pending,
-    /// The run's answer, in the words of the choices.
-    Known(Arc<str>),
-    /// The lesson reveals the answer by some means other than a read.
-    Unspecified,
 }
 
 /// The reason why a participant cannot join.
@@ -338,71 +302,6 @@ impl Classroom {
         names
     }
 
-    /// Asks a question, which replaces the previous one and its votes.
-    pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice], kind: VoteKind) {
-        let question = ClassQuestion {
-            text: Arc::clone(text),
-            choices: choices.into(),
-            kind,
-            answer: AnswerState::Open,
-            counted: None,
-            hands: Vec::new(),
-        };
-        self.change_for_phones(|class| {
-            for participant in &mut class.participants {
-                participant.vote = None;
-            }
-            class.round += 1;
-            class.question = Some(question);
-            true
-        });
-    }
-
-    /// Withdraws the question without revealing an answer.
-    pub fn withdraw(&self) {
-        self.change_for_phones(|class| class.question.take().is_some());
-    }
-
-    /// Closes the vote and fixes its counts. `hands` are the raised hands for each choice.
-    pub fn end_vote(&self, hands: &[u32]) {
-        self.change(|class| {
-            if let Some(question) = &mut class.question {
-                question.hands = hands.to_vec();
-            }
-            class.question.is_some()
-        });
-        self.answer(AnswerState::Pending);
-    }
-
-    /// Reveals the answer, and which reads were stale up to `now`.
-    pub fn reveal(&self, answer: AnswerState, now: SimTime) {
-        self.answer(answer);
-        self.reveal_stale_reads(now);
-    }
-
-    /// Sets the state of the question's answer, and freezes the counts of its votes.
-    fn answer(&self, answer: AnswerState) {
-        self.change_for_phones(|class| {
-            let Some(question) = &class.question else {
-                return false;
-            };
-            let counted = (0..question.choices.len())
-                .map(|choice| class.votes(choice))
-                .collect();
-            class.question = Some(ClassQuestion {
-                answer,
-                counted: Some(counted),
-                ..question.clone()
-            });
-            true
-        });
-    }
-
-    /// Lets phones show which reads were stale up to now.
-    fn reveal_stale_reads(&self, now: SimTime) {
-        self.change_for_phones(|class| class.revealed.replace(now) != Some(now));
-    }
-
     /// Publishes to the phones what the screen shows now.
     pub fn show(&self, screen: ScreenSummary) {
         if self.state().screen != screen {
@@ -416,42 +315,15 @@ impl Classroom {
         }
     }
 
-    /// Forgets the question and everything revealed, because another preset begins.
+    /// Sets the question aside and forgets everything revealed, because another preset begins.
     pub fn reset(&self) {
         self.change_for_phones(|class| {
-            class.question = None;
+            class.set_round_aside();
             class.revealed = None;
             class.screen = ScreenSummary::default();
             class.run_version += 1;
             true
         });
-    }
-
-    /// Records or changes a participant's vote. Returns false if no open question has this choice.
-    ///
-    /// The result does not depend on the voter. A vote with an unknown token, or by a removed
-    /// participant, is ignored.
-    pub fn vote(&self, token: &str, choice: usize) -> bool {
-        let mut is_valid = false;
-        self.change(|class| {
-            let open = class
-                .question
-                .as_ref()
-                .filter(|question| question.answer == AnswerState::Open);
-            is_valid = open.is_some_and(|question| choice < question.choices.len());
-            let voter = class
-                .participants
-                .iter_mut()
-                .find(|participant| *participant.token == *token);
-            match voter {
-                Some(voter) if is_valid && voter.is_here() => {
-                    let previous = voter.vote.replace(choice);
-                    previous != Some(choice)
-                }
-                _ => false,
-            }
-        });
-        is_valid
     }
 
     /// Stores the value of a participant's own key. `None` means that the key was deleted.
@@ -615,29 +487,6 @@ impl ClassState {
         names.extend(clients.filter(|name| !is_alias(name)));
         names.len() >= MAX_CLIENTS
     }
-
-    /// Returns the votes for a choice in a vote that has ended, by phone and by hand together.
-    pub fn votes_with_hands(&self, choice: usize) -> u32 {
-        let question = self.question.as_ref();
-        let hands = question.and_then(|question| question.hands.get(choice));
-        self.votes(choice) + hands.copied().unwrap_or_default()
-    }
-
-    /// Returns the number of phones that have voted for a choice.
-    pub fn votes(&self, choice: usize) -> u32 {
-        if let Some(counted) = self
-            .question
-            .as_ref()
-            .and_then(|question| question.counted.as_ref())
-        {
-            return counted.get(choice).copied().unwrap_or_default();
-        }
-        let votes = self
-            .present()
-            .filter(|participant| participant.vote == Some(choice))
-            .count();
-        u32::try_from(votes).unwrap_or(u32::MAX)
-    }
 }
 
 /// Returns the client called `name`, unless it has left.
@@ -667,48 +516,6 @@ mod tests {
         assert_eq!(join("obrien"), Err(JoinError::Taken("@obrien2".into())));
         assert_eq!(join(" - "), Err(JoinError::NoName));
         assert_eq!(join("2"), Err(JoinError::NoName));
-    }
-
-    #[test]
-    fn a_vote_can_be_changed_until_the_answer_and_counts_only_while_its_voter_is_there() {
-        let class = Classroom::default();
-        for name in ["ada", "ben", "cyn"] {
-            class.join(None, name, name).expect("a slot");
-        }
-        assert!(!class.vote("ada", 0), "nothing is asked");
-        let choice = |letter| PredictionChoice::new(letter, "blue");
-        class.ask(
-            &"What?".into(),
-            &[choice('a'), choice('b')],
-            VoteKind::First,
-        );
-        assert!(
-            class.vote("ada", 0)
-                && class.vote("ada", 1)
-                && class.vote("ben", 1)
-                && class.vote("cyn", 0)
-        );
-        assert!(!class.vote("ben", 2), "there is no such answer");
-        assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 2]);
-        class.remove_participant("@ben");
-        class.vote("ben", 1);
-        assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 1]);
-        class.end_vote(&[]);
-        assert!(!class.vote("ada", 0), "it is over");
-        class.remove_participant("@ada");
-        class.leave("cyn");
-        class.reveal(AnswerState::Unspecified, SimTime::ZERO);
-        assert_eq!(
-            [0, 1].map(|choice| class.state().votes(choice)),
-            [1, 1],
-            "what was counted stays"
-        );
-        class.ask(
-            &"And now?".into(),
-            &[choice('a'), choice('b')],
-            VoteKind::First,
-        );
-        assert_eq!(class.state().votes(1), 0);
     }
 
     #[test]

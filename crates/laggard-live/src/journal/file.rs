@@ -12,9 +12,15 @@ use std::{
     time::SystemTime,
 };
 
+use laggard_preset::migrations::VERSION;
+use laggard_sim::scenario::Scenario;
 use laggard_support::files::{create_private, state_folder};
 
-use super::record::{JournalReadError, SavedRun, read_header};
+use super::{
+    record::{JournalHeader, JournalReadError, read_header},
+    saved_run::SavedRun,
+};
+use crate::saved::has_same_setup;
 
 /// The file name extension of journals, without the dot.
 pub const JOURNAL_EXTENSION: &str = "journal";
@@ -57,15 +63,14 @@ impl JournalFolder {
         state_folder().map(Self)
     }
 
-    /// Returns the session that ended last. With `preset`, only sessions whose preset has exactly
-    /// this text count.
-    pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
+    /// Returns the session that ended last. With `preset`, only sessions of that preset count.
+    pub fn last_session(&self, preset: Option<&Scenario>) -> Option<EndedSession> {
         self.ended_sessions(preset).next()
     }
 
     /// Returns the last readable run of each ended session, the latest session first. With
-    /// `preset`, only runs whose preset has exactly this text count.
-    pub fn ended_sessions(&self, preset: Option<&str>) -> impl Iterator<Item = EndedSession> {
+    /// `preset`, only runs of that preset count.
+    pub fn ended_sessions(&self, preset: Option<&Scenario>) -> impl Iterator<Item = EndedSession> {
         let read = move |entry: JournalEntry| entry.into_ended(preset);
         self.ended()
             .into_iter()
@@ -216,9 +221,9 @@ struct JournalEntry {
 
 impl JournalEntry {
     /// Returns `None` if the journal is in use, cannot be read, or has another preset than the given one.
-    fn into_ended(self, preset: Option<&str>) -> Option<EndedSession> {
+    fn into_ended(self, preset: Option<&Scenario>) -> Option<EndedSession> {
         let (header, _) = read_header(&mut BufReader::new(open_ended(&self.path).ok()?)).ok()?;
-        if preset.is_some_and(|text| *text != *header.preset) {
+        if preset.is_some_and(|preset| !is_of_preset(&header, preset)) {
             return None;
         }
         Some(EndedSession {
@@ -228,13 +233,22 @@ impl JournalEntry {
         })
     }
 
-    /// Removes the journal and the copy of its damaged form, unless a process has it open.
+    /// Removes the journal, unless a process has it open.
     fn remove(&self) {
         if open_ended(&self.path).is_ok() {
             let _ = fs::remove_file(&self.path);
-            let _ = fs::remove_file(self.path.with_extension("damaged"));
         }
     }
+}
+
+/// Returns true if a journal is a run of `preset`. An upgrade may have reworded a built-in preset,
+/// so a journal of another version needs only the same cluster.
+fn is_of_preset(header: &JournalHeader, preset: &Scenario) -> bool {
+    header.preset == preset.text
+        || (header.version != VERSION
+            && header.title == preset.title
+            && laggard_preset::parse("the journal", header.preset.as_bytes())
+                .is_ok_and(|earlier| has_same_setup(&earlier, preset)))
 }
 
 /// Returns `None` if the entry of the folder is not a journal.
@@ -272,18 +286,8 @@ fn open_ended(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-/// Copies a locked journal to `path`. It reads through `journal`, because on Windows the lock keeps
-/// out every other handle, even one of the same process.
-fn save_copy(mut journal: &File, path: &Path) -> io::Result<()> {
-    let _ = fs::remove_file(path);
-    journal.rewind()?;
-    io::copy(&mut journal, &mut create_private(path)?)?;
-    Ok(())
-}
-
 impl EndedSession {
-    /// Reads the journal and locks it for appending. A damaged journal is truncated, after a copy
-    /// has been saved with the extension `damaged`.
+    /// Reads the journal and locks it for appending. The file stays as it is.
     ///
     /// # Errors
     ///
@@ -291,10 +295,6 @@ impl EndedSession {
     pub fn open(&self) -> Result<(SavedRun, JournalFile), JournalReadError> {
         let file = open_and_lock(&self.path)?;
         let saved = SavedRun::read(BufReader::new(&file))?;
-        if saved.damaged_line.is_some() {
-            save_copy(&file, &self.path.with_extension("damaged"))?;
-        }
-        file.set_len(saved.length)?;
         let journal = JournalFile {
             session: self.number,
             path: self.path.clone(),

@@ -1,5 +1,4 @@
-//! The records of a journal, and the run that they describe. Each line has a checksum, a space and
-//! a record in JSON.
+//! The records of a journal. Each line has a checksum, a space and a record in JSON.
 
 use std::{
     io::{self, BufRead},
@@ -7,23 +6,16 @@ use std::{
 };
 
 use laggard_history::fnv1a_32;
-use laggard_preset::{WithChanges as _, file::to_inline_yaml};
-use laggard_run::LoggedCommand;
-use laggard_sim::{
-    RunPosition, Seed, SimDuration,
-    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
-};
+use laggard_preset::migrations::{NewerVersion, StoredVersion, VERSION, upgrade_journal_record};
+use laggard_run::{CannotTravel, LoggedCommand, Timeline};
+use laggard_sim::{RunPosition, SimTime, scenario::RunCounts};
 use laggard_support::encoding::{EncodingError, normalize};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use serde_json::Value as Json;
+use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use thiserror::Error;
 
-use super::json_patch::{self, JsonChange};
-
-/// The version of this crate. The same seed and commands give the same run only in the same
-/// version.
-pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+use super::json_patch::JsonChange;
+use crate::{saved::commands_so_far, story_check::counts_so_far};
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -34,19 +26,31 @@ pub(crate) enum JournalRecord {
     /// Keeps only this many of the commands so far, after an undo or a new branch.
     Keep(usize),
     /// The position that the run has reached.
-    End(RunPosition),
-    /// Changes of [`SavedRun::state`].
+    End(RunEnd),
+    /// Changes of [`SavedRun::state`](crate::SavedRun::state).
     State(Vec<JsonChange>),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct JournalHeader {
-    version: String,
+    pub(super) version: String,
     pub(super) title: String,
     /// The whole text of the preset, because its file may change.
     pub(super) preset: Arc<str>,
-    seed: u64,
+    pub(super) seed: u64,
 }
+
+/// The position that a run has reached, with its counts there.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RunEnd {
+    step: u64,
+    at: SimTime,
+    counts: Option<CompactCounts>,
+}
+
+/// The fields of [`RunCounts`] in their order. Each request adds them, so they have no names.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+struct CompactCounts(u64, u64, u64, u64, u64, u64, bool);
 
 /// A part of a session's state other than its commands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
@@ -70,22 +74,6 @@ impl StatePart {
     }
 }
 
-/// The contents of a journal.
-#[derive(Debug, Clone)]
-pub struct SavedRun {
-    /// The scenario, with the seed of the run.
-    pub scenario: Arc<Scenario>,
-    pub(crate) commands: Vec<LoggedCommand>,
-    pub(crate) end: RunPosition,
-    /// An object with a field for each [`StatePart`].
-    pub(crate) state: Json,
-    /// The number of bytes in the valid lines.
-    pub(super) length: u64,
-    /// The number of the first damaged line, from 1. The run ends before it. An incomplete last
-    /// line does not count as damage.
-    pub(super) damaged_line: Option<usize>,
-}
-
 /// The reason why a journal cannot be read.
 #[derive(Debug, Error)]
 pub enum JournalReadError {
@@ -98,26 +86,64 @@ pub enum JournalReadError {
     /// The first line is not a valid start record.
     #[error("it is not the journal of a session, or its first line is damaged")]
     NoJournal,
-    /// The journal was written by this other version.
-    #[error("laggard {0} wrote it, and only that version can replay it")]
-    OtherVersion(String),
+    /// A later version has written the journal.
+    #[error(transparent)]
+    Newer(#[from] NewerVersion),
     /// The preset in the journal is invalid. The field has the parser's message.
     #[error("its preset is not valid: {0}")]
     InvalidPreset(String),
 }
 
-/// A line of a journal is damaged, or does not fit the lines before it.
-struct InvalidRecord;
+impl RunEnd {
+    /// Returns the end of a run that stops at its playhead.
+    pub(crate) fn at_playhead(run: &Timeline) -> Self {
+        let RunPosition { step, time } = run.position();
+        let counts = counts_so_far(run);
+        Self {
+            step,
+            at: time,
+            counts: Some(CompactCounts(
+                counts.reads,
+                counts.stale_reads,
+                counts.writes,
+                counts.lost_writes,
+                counts.refused,
+                counts.timed_out,
+                counts.converged,
+            )),
+        }
+    }
+
+    pub(super) fn position(&self) -> RunPosition {
+        RunPosition {
+            step: self.step,
+            time: self.at,
+        }
+    }
+
+    pub(super) fn counts(&self) -> Option<RunCounts> {
+        let CompactCounts(reads, stale_reads, writes, lost_writes, refused, timed_out, converged) =
+            self.counts?;
+        Some(RunCounts {
+            reads,
+            stale_reads,
+            writes,
+            lost_writes,
+            refused,
+            timed_out,
+            converged,
+        })
+    }
+}
 
 impl JournalRecord {
-    pub(crate) fn start(scenario: &Scenario, seed: Seed) -> Self {
-        let title = scenario.title.clone();
-        let preset = Arc::clone(&scenario.text);
+    pub(crate) fn start(run: &Timeline) -> Self {
+        let scenario = run.simulation().scenario();
         Self::Start(JournalHeader {
             version: VERSION.into(),
-            title,
-            preset,
-            seed: seed.0,
+            title: scenario.title.clone(),
+            preset: Arc::clone(&scenario.text),
+            seed: run.seed().0,
         })
     }
 
@@ -127,16 +153,14 @@ impl JournalRecord {
         text.extend([&checksum(json.as_bytes()), " ", &json, "\n"]);
     }
 
-    fn parse(line: &[u8]) -> Option<Self> {
+    /// Reads a line that `version` has written. Returns `None` if it is damaged or incomplete.
+    pub(super) fn parse(line: &[u8], version: StoredVersion) -> Option<Self> {
         let line = normalize(line).ok()?;
-        let (sum, json) = str::from_utf8(&line)
-            .ok()?
-            .strip_suffix('\n')?
-            .split_once(' ')?;
+        let (sum, json) = str::from_utf8(&line).ok()?.trim_end().split_once(' ')?;
         if sum != checksum(json.as_bytes()) {
             return None;
         }
-        serde_json::from_str(json).ok()
+        serde_json::from_str(&upgrade_journal_record(version, json)).ok()
     }
 }
 
@@ -147,7 +171,7 @@ fn checksum(bytes: &[u8]) -> String {
 
 /// Reads the next line with its line break, or nothing at the end. A line longer than any record is
 /// cut short.
-fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
+pub(super) fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
     const MAX_LINE: u64 = 16 << 20;
     let mut line = Vec::new();
     io::Read::take(reader, MAX_LINE).read_until(b'\n', &mut line)?;
@@ -159,152 +183,24 @@ pub(super) fn read_header(
     reader: &mut impl BufRead,
 ) -> Result<(JournalHeader, u64), JournalReadError> {
     let line = read_line(reader)?;
-    match JournalRecord::parse(&normalize(&line)?) {
-        Some(JournalRecord::Start(header)) if header.version == VERSION => {
-            Ok((header, line.len() as u64))
-        }
-        Some(JournalRecord::Start(header)) => Err(JournalReadError::OtherVersion(
-            header.version.escape_debug().collect(),
-        )),
+    match JournalRecord::parse(&normalize(&line)?, StoredVersion::current()) {
+        Some(JournalRecord::Start(header)) => Ok((header, line.len() as u64)),
         _ => Err(JournalReadError::NoJournal),
     }
 }
 
-/// Returns the text of a journal for a run up to `end`. It has no class state, and thus no secrets.
-pub fn encode_journal(
-    scenario: &Scenario,
-    seed: Seed,
-    log: &[LoggedCommand],
-    end: RunPosition,
-) -> String {
+/// Returns the text of a journal for a run up to its playhead. It has no class state, and thus no
+/// secrets.
+///
+/// # Errors
+///
+/// Fails if the beginning of the run is no longer kept.
+pub fn encode_journal(run: &Timeline) -> Result<String, CannotTravel> {
     let mut text = String::new();
-    JournalRecord::start(scenario, seed).append_to(&mut text);
-    for logged in log {
+    JournalRecord::start(run).append_to(&mut text);
+    for logged in commands_so_far(run)? {
         JournalRecord::Command(logged.clone()).append_to(&mut text);
     }
-    JournalRecord::End(end).append_to(&mut text);
-    text
-}
-
-impl SavedRun {
-    /// Reads a journal up to its end, or up to its first damaged line.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the first line is invalid, comes from another version or has an invalid preset.
-    pub fn read(mut reader: impl BufRead) -> Result<Self, JournalReadError> {
-        let (header, length) = read_header(&mut reader)?;
-        let scenario = laggard_preset::parse("the journal", header.preset.as_bytes())
-            .map_err(|problems| JournalReadError::InvalidPreset(problems.to_string()))?;
-        let mut saved = Self {
-            scenario: Arc::new(Scenario {
-                seed: Seed(header.seed),
-                ..scenario
-            }),
-            commands: Vec::new(),
-            end: RunPosition::default(),
-            state: Json::Object(serde_json::Map::new()),
-            length,
-            damaged_line: None,
-        };
-        // Line 1 is the header. The end of the file reads as an empty line, which ends the loop.
-        for number in 2.. {
-            let line = read_line(&mut reader)?;
-            let record = JournalRecord::parse(&line).ok_or(InvalidRecord);
-            if record.and_then(|record| saved.apply(record)).is_err() {
-                saved.damaged_line = line.ends_with(b"\n").then_some(number);
-                break;
-            }
-            saved.length += line.len() as u64;
-        }
-        Ok(saved)
-    }
-
-    /// Applies a record. Fails if it is invalid at this point.
-    fn apply(&mut self, record: JournalRecord) -> Result<(), InvalidRecord> {
-        let after = |last: &LoggedCommand| RunPosition {
-            step: last.position.step.saturating_add(1),
-            ..last.position
-        };
-        match record {
-            JournalRecord::Start(_) => return Err(InvalidRecord),
-            JournalRecord::Command(command) => {
-                self.end = after(&command);
-                self.commands.push(command);
-            }
-            JournalRecord::Keep(count) => {
-                self.commands.truncate(count);
-                self.end = self.commands.last().map(after).unwrap_or_default();
-            }
-            JournalRecord::End(end) => self.end = end,
-            JournalRecord::State(changes) => {
-                for (path, value) in changes {
-                    *json_patch::find_or_add(&mut self.state, path).ok_or(InvalidRecord)? = value;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns a warning for the user if the journal had a damaged line.
-    pub fn damage_warning(&self) -> Option<String> {
-        self.damaged_line.map(|line| {
-            format!("line {line} of the journal is damaged: the session ends before it")
-        })
-    }
-
-    /// Returns a part of the saved state, or `None` if the session had no such part.
-    pub fn state<T: DeserializeOwned>(&self, part: StatePart) -> Option<T> {
-        T::deserialize(self.state.get(part.name())?).ok()
-    }
-
-    /// Converts the run to a scenario whose script gives every command at its exact position. The
-    /// scenario's `text` does not contain these commands.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the preset is not valid with the keys of the run and without its own script.
-    pub fn into_session(self) -> Result<Scenario, JournalReadError> {
-        let keys: Vec<&str> = self.scenario.keys.iter().map(|key| &**key).collect();
-        let changes = [
-            "script=[{at: 0s, step: 0, note: the commands are in a journal}]".to_owned(),
-            "expect=[]".to_owned(),
-            format!("keys={}", to_inline_yaml(&keys)),
-            format!("seed={}", self.scenario.seed.0),
-        ];
-        let base = self
-            .scenario
-            .with_changes(&changes)
-            .map_err(|error| JournalReadError::InvalidPreset(error.to_string()))?;
-
-        let commands = self
-            .commands
-            .into_iter()
-            .map(|given| (given.position, StepAction::Do(given.command)));
-
-        let last = (self.end, StepAction::Pause(SimDuration::ZERO));
-        let steps = commands.chain([last]).enumerate();
-        let script = steps.map(|(index, (position, action))| session_step(index, position, action));
-        Ok(Scenario {
-            script: script.collect(),
-            ..base
-        })
-    }
-}
-
-/// Returns the step with this index of a session's script.
-fn session_step(index: usize, position: RunPosition, action: StepAction) -> ScriptStep {
-    ScriptStep {
-        timing: StepTiming::AtPosition(position),
-        after_answer_to: Vec::new(),
-        entry: index,
-        action,
-        claim: None,
-        note: None,
-        show: None,
-        act: None,
-        phones: None,
-        line: index + 1,
-        text: String::new(),
-    }
+    JournalRecord::End(RunEnd::at_playhead(run)).append_to(&mut text);
+    Ok(text)
 }

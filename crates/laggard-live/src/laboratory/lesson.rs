@@ -182,6 +182,27 @@ impl Laboratory {
         }
     }
 
+    /// Returns the index of the performed step whose prompt is shown, if the user has gone back to
+    /// it.
+    pub(super) fn earlier_prompt(&self) -> Option<usize> {
+        let has_gone_back =
+            self.steps_before_playhead < self.performed_steps.len() || self.timeline.is_in_past();
+        if !has_gone_back || !self.shows_prompt() {
+            return None;
+        }
+        self.performed_steps[..self.steps_before_playhead]
+            .iter()
+            .rposition(|step| step.view.said.is_some() && step.view.said == self.script.said)
+    }
+
+    /// Goes back to the prompt that [`Self::earlier_prompt`] has returned.
+    pub(super) fn return_to_prompt(&mut self, index: Option<usize>) {
+        if let Some(index) = index.filter(|index| *index < self.performed_steps.len()) {
+            self.steps_before_playhead = index;
+            self.repeat_next_step();
+        }
+    }
+
     /// Shows the next steps again if they were already performed and lie after the playhead.
     /// Returns false if the script has to perform a new step.
     fn repeat_steps(&mut self) -> bool {

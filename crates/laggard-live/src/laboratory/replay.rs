@@ -6,10 +6,7 @@
 use std::sync::Arc;
 
 use laggard_explain::sentences::mid_sentence;
-use laggard_run::{
-    CannotTravel, Player, Progress, RewriteKind, TimelineRewrite,
-    script::{RunTarget, ScriptRunner, StepResult},
-};
+use laggard_run::{CannotTravel, Player, RewriteKind, TimelineRewrite, script::ScriptRunner};
 use laggard_sim::client_name;
 use laggard_sim::{RunPosition, Seed, action::Command, scenario::Scenario};
 
@@ -19,9 +16,10 @@ use super::state::{
 };
 use crate::{
     goal::GoalAttempt,
-    journal::record::{SavedRun, StatePart},
+    journal::{record::StatePart, saved_run::SavedRun},
     sentences::StatusMessage,
     snapshot::{ClockState, PauseKind},
+    story_check::StoryNotice,
 };
 
 impl Laboratory {
@@ -75,89 +73,21 @@ impl Laboratory {
             attempt.record_if_reached(&self.timeline);
         }
         match source {
-            ReplaySource::Session {
-                player, failure, ..
-            } => self.session_step(player, failure),
+            ReplaySource::Session { player, .. } => self.session_step(player),
             ReplaySource::Journal(journal) => self.journal_step(journal),
             #[cfg(not(target_family = "wasm"))]
             ReplaySource::Reload(plan) => self.reload_step(plan),
         }
     }
 
-    /// Performs one move of a saved session, and stores what went wrong in `failure`. Returns true
-    /// if more moves are left.
-    fn session_step(&mut self, player: &mut Player, failure: &mut Option<String>) -> bool {
-        let has_no_deadline = |target: &RunTarget| target.deadline().is_none();
-        if player.target().is_some_and(has_no_deadline) && self.timeline.next_at().is_none() {
-            *failure = Some("the session waits for an event that never comes".into());
-            return false;
-        }
-        match player.make_move(&mut self.timeline) {
-            Progress::StepDone(StepResult {
-                step,
-                failed: Some(why),
-                ..
-            }) => {
-                failure.get_or_insert_with(|| format!("step {} of the session: {why}", step + 1));
-                true
-            }
-            Progress::Moved | Progress::StepDone(_) => true,
-            Progress::ScriptEnded
-            | Progress::Ended
-            | Progress::OutOfSteps
-            | Progress::Halted(_) => false,
-        }
-    }
-
-    /// Applies the commands of a journal again, and lets the script repeat its steps between them.
-    fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
-        let SavedRun { commands, end, .. } = &*replay.saved;
-        // Compare by time, because a step from before an undo has the right time but a wrong step
-        // number.
-        let step = replay
-            .script
-            .performed
-            .get(replay.steps)
-            .filter(|(_, at)| at.by_time() <= end.by_time());
-        let target = step.map_or(*end, |(_, at)| *at);
-        match (self.timeline.replay_step(commands, target), step) {
-            (Ok(true), _) => {}
-            (Ok(false), Some((step, _))) => {
-                // The journal has already applied the step's command.
-                if let Some(result) = self.runner.repeat_step(*step, &self.timeline) {
-                    self.finish_repeated_step(result);
-                }
-                replay.steps += 1;
-            }
-            (Ok(false), None) => {
-                self.continue_script_at(replay.script.position);
-                self.notify(StatusMessage::Resumed(self.timeline.position().time));
-                return false;
-            }
-            (Err(given), _) => {
-                self.timeline.truncate_future();
-                let why = format!(
-                    "the session ends early: its {} cannot be repeated",
-                    given.command.name()
-                );
-                self.notify(StatusMessage::SessionFailed(why));
-                return false;
-            }
-        }
-        true
-    }
-
     /// Replaces this laboratory with the one that has finished the replay.
     fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
         match source {
-            ReplaySource::Session {
-                failure, old_run, ..
-            } => {
+            ReplaySource::Session { old_run, .. } => {
+                fresh.stored.notice = StoryNotice::of_session(&fresh.timeline);
                 fresh.timeline.seek(RunPosition::default());
                 fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
-                fresh.notify(
-                    failure.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed),
-                );
+                fresh.notify(StatusMessage::SavedSession);
                 fresh.refresh_script_view();
                 self.leave_for(fresh, old_run);
             }
@@ -315,7 +245,7 @@ impl Laboratory {
     }
 
     /// Returns the name of a command, with the name of its client if there are several clients.
-    fn command_text(&self, command: &Command) -> String {
+    pub(super) fn command_text(&self, command: &Command) -> String {
         if matches!(command, Command::Partition { shape, .. } if shape.single_link().is_some()) {
             return "cut of a link".to_owned();
         }
@@ -347,7 +277,6 @@ impl Laboratory {
         if fresh.scenario.is_saved_session() {
             let source = ReplaySource::Session {
                 player: Box::new(Player::of_script(&fresh.timeline)),
-                failure: None,
                 old_run,
             };
             self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
@@ -374,6 +303,7 @@ impl Laboratory {
                 .collect(),
             position: self.runner.position,
             is_attempt: self.goal_attempt.is_some(),
+            earlier_prompt: self.earlier_prompt(),
         }
     }
 

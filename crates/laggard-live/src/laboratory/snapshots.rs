@@ -121,6 +121,7 @@ impl Laboratory {
             restarts: self.restarts_view(),
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
+            replay_warnings: self.replay_warnings(),
             journal_failure: None,
             notification: self.notification.clone(),
         }

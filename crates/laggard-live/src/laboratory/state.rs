@@ -19,7 +19,7 @@ use crate::{
     comparison::ComparisonRun,
     forecast::Forecaster,
     goal::GoalAttempt,
-    journal::record::SavedRun,
+    journal::saved_run::SavedRun,
     laboratory::request::LaboratoryRequest,
     notification::Notification,
     reload_report::ReloadReport,
@@ -28,6 +28,7 @@ use crate::{
         BreakpointTarget, ClockState, PauseKind, ScriptView, StageEnding, cache::SnapshotCache,
     },
     speed::Speed,
+    story_check::StoryNotice,
 };
 
 /// The operations that pause the clock.
@@ -135,8 +136,6 @@ pub(super) enum ReplaySource {
     /// The script of a saved session.
     Session {
         player: Box<Player>,
-        /// Describes the first step that could not be repeated.
-        failure: Option<String>,
         old_run: OldRun,
     },
     Journal(JournalReplay),
@@ -153,6 +152,16 @@ pub(super) struct JournalReplay {
     pub(super) steps: usize,
 }
 
+/// What has become of the saved session or the journal that a run has replayed.
+#[derive(Debug, Default)]
+pub(super) struct StoredReplay {
+    /// For each command of a journal so far, where it was given, or `None` if it was refused.
+    pub(super) positions: Vec<Option<RunPosition>>,
+    /// Describes each command that was refused.
+    pub(super) refusals: Vec<String>,
+    pub(super) notice: Option<StoryNotice>,
+}
+
 /// The progress of the script, as a journal records it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ScriptProgress {
@@ -161,6 +170,9 @@ pub(crate) struct ScriptProgress {
     pub(super) position: ScriptPosition,
     /// True if the user is trying to reach the goal of the lesson.
     pub(super) is_attempt: bool,
+    /// If the user has gone back to an earlier prompt, its index in `performed`.
+    #[serde(default)]
+    pub(super) earlier_prompt: Option<usize>,
 }
 
 /// A run that can be controlled interactively: played, paused, rewound, undone and compared.
@@ -253,6 +265,7 @@ pub struct Laboratory {
     /// The replay in progress. Until it is done, time stands still and requests are deferred.
     pub(super) replay: Option<PendingReplay>,
     pub(super) reload_report: Option<Arc<ReloadReport>>,
+    pub(super) stored: StoredReplay,
     #[cfg(not(target_family = "wasm"))]
     pub(super) interrupted_reload: Option<super::reload_plan::InterruptedReload>,
     pub(super) deferred_requests: Vec<LaboratoryRequest>,
@@ -358,6 +371,10 @@ impl Laboratory {
             fast_forward_to: None,
             replay: None,
             reload_report: None,
+            stored: StoredReplay {
+                notice: StoryNotice::of_scenario(&scenario),
+                ..StoredReplay::default()
+            },
             #[cfg(not(target_family = "wasm"))]
             interrupted_reload: None,
             deferred_requests: Vec::new(),

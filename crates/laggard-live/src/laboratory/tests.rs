@@ -148,9 +148,8 @@ fn the_other_run_is_shown_once_it_has_caught_up() {
 #[test]
 fn a_saved_session_is_opened_once_it_has_been_played() {
     let played = busy(Laboratory::new(scenario(), start()));
-    let log = played.timeline().log();
     let end = played.timeline().position();
-    let text = encode_session(&scenario(), Seed(1), log, end).expect("it has words");
+    let text = encode_session(played.timeline()).expect("it has words");
     let session = Arc::new(laggard_testkit::scenario(&text));
     let mut laboratory = sliced();
     for stopped in [true, false] {

@@ -111,8 +111,6 @@ pub enum StatusMessage {
     #[error("the preset's script has ended")]
     ScriptOver,
     #[error("{0}")]
-    SessionFailed(String),
-    #[error("{0}")]
     NoComparison(String),
 }
 

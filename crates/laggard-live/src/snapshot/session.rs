@@ -19,6 +19,9 @@ pub struct SessionView {
     pub replay_status: Option<String>,
     /// The outcome of the reload that produced this run, if one did.
     pub reload_report: Option<Arc<ReloadReport>>,
+    /// Warnings about the stored run that was opened: how its story has changed, and which of its
+    /// commands were refused.
+    pub replay_warnings: Vec<String>,
     /// A warning for the user, as long as the journal cannot be written.
     pub journal_failure: Option<Arc<str>>,
     /// The latest message for the user.

@@ -24,3 +24,4 @@ mod journal;
 mod lesson;
 mod purpose;
 mod scripts;
+mod upgrade;

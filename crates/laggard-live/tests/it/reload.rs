@@ -368,14 +368,7 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
         handle(&mut laboratory, request);
     }
 
-    let Snapshot {
-        scenario,
-        seed,
-        run,
-        playhead,
-        ..
-    } = laboratory.snapshot();
-    let text = encode_session(&scenario, seed, run.log(), playhead.branch_end).expect("a session");
+    let text = encode_session(&laboratory.snapshot().run).expect("a session");
     let mut laboratory = open(&text);
     handle(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
     let before = state(&laboratory.snapshot());

@@ -6,7 +6,7 @@ use laggard_sim::scenario::Scenario;
 use serde_yaml::Value;
 
 use super::error::ChangeError;
-use crate::document::DocumentTree;
+use crate::read::read_document;
 
 /// Returns the text of a scenario's preset as a YAML value.
 pub(crate) fn preset_value(scenario: &Scenario) -> Result<Value, ChangeError> {
@@ -32,8 +32,7 @@ pub(super) fn original_value(scenario: &Scenario) -> Result<Value, ChangeError> 
 }
 
 pub(super) fn long_form(text: &str) -> Result<Value, ChangeError> {
-    let mut document = DocumentTree::new("the preset", text.as_bytes())?;
-    document.expand_short_forms();
+    let document = read_document("the preset", text.as_bytes())?;
     document.read().map_err(ChangeError::conversion)
 }
 

@@ -1,10 +1,10 @@
-//! Replaces a word that stands for a map by that map, so that later stages meet only the long form.
+//! Replaces a short form or an old spelling, so that later stages meet only today's long form.
 
 use std::collections::BTreeMap;
 
 use serde_yaml::Value;
 
-use super::{DocumentNode, DocumentTree, LocatedValue, NodeContent};
+use super::{DocumentNode, DocumentPath, DocumentTree, LocatedValue, NodeContent};
 use crate::protocol::PROTOCOLS;
 
 impl DocumentTree {
@@ -37,6 +37,23 @@ impl DocumentTree {
             let defaults = self.add_map(replication, BTreeMap::new());
             let section = self.add_map(replication, [(protocol, defaults)].into());
             self.replace_entry(cluster, "replication", section);
+        }
+    }
+
+    /// Sets `entries` in the map at `path`. Each gets the position of the value of `key`.
+    pub(crate) fn replace_scalar<'a>(
+        &mut self,
+        path: &DocumentPath,
+        key: &str,
+        entries: impl IntoIterator<Item = (&'a str, Value)>,
+    ) {
+        if let Some(map) = self.find_exact(path)
+            && let Some(place) = self.entry(map, key)
+        {
+            for (key, value) in entries {
+                let value = self.add_node(place, NodeContent::Scalar(value));
+                self.replace_entry(map, key, value);
+            }
         }
     }
 

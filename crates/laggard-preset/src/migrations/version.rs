@@ -1,5 +1,7 @@
 //! The version of laggard that a stored file names.
 
+use std::fmt;
+
 use laggard_support::text::is_unsafe_to_show;
 use thiserror::Error;
 
@@ -38,9 +40,21 @@ impl StoredVersion {
         Self::from_text(VERSION)
     }
 
+    /// Returns the version with these three numbers.
+    pub const fn new(major: u64, minor: u64, patch: u64) -> Self {
+        Self([major, minor, patch])
+    }
+
     fn from_text(text: &str) -> Self {
         let mut parts = text.trim().split(['.', '-', '+']);
         Self([(); 3].map(|()| parts.next().and_then(|part| part.parse().ok()).unwrap_or(0)))
+    }
+}
+
+impl fmt::Display for StoredVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self([major, minor, patch]) = self;
+        write!(f, "{major}.{minor}.{patch}")
     }
 }
 

@@ -24,6 +24,7 @@ use crate::{
     document::{BorrowedPath, DocumentPath, DocumentTree, PathRef},
     file::{IndexConfig, Preset},
     latencies::{ExpandedText, expand_document},
+    migrations::stamp_of,
     problem::{DocumentErrors, ErrorCollector},
     read::{ParsedPreset, read_path, read_text},
     suggest::correction_trial::try_corrections,
@@ -257,7 +258,7 @@ impl PresetResolver<'_> {
             script,
             expect,
             original: None,
-            saved: None,
+            saved: stamp_of(preset).map(Arc::new),
         }
     }
 

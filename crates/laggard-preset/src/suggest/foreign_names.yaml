@@ -402,7 +402,3 @@
   unmodelled: replicas crash and messages get lost, but nobody lies
 - names: auth authenticator authorizer auth_pass sentinel_auth_pass password requirepass masterauth acl protected_mode tls* ssl* *encryption* sse_specification
   unmodelled: every client may read and write every key
-- systems: [postgres]
-  values: {synchronous_mode: strict}
-  modelled: "strict mode is a second switch, so write `synchronous_mode: on` or `quorum`, and `synchronous_mode_strict: true` beside it"
-  example: "cluster: {replication: {postgres: {failover: patroni, patroni: {synchronous_mode: on, synchronous_mode_strict: true}}}}"

@@ -57,7 +57,6 @@ refuses! {
     names_from_cassandra: "system: cassandra\nconsistency: QUORUM\ncluster: {max_hint_window_in_ms: 10, gcGraceSeconds: 10, endpoint_snitch: SimpleSnitch}\nscript:\n  - read: {key: x, consistencyLevel: quorum}\n";
     names_from_dynamodb: "system: dynamodb\nindex: by-date\nstream: {lag: 100ms}\nscript:\n  - read: {key: x, ConsistentRead: true, expect: 1}\n  - query: {index: by-date}\n";
     names_from_caches: "cache: {ttl: 60, pubsub: true, strategy: write-through, on_write: write-behind}\nscript:\n  - invalidate: x\n";
-    strict_as_a_mode_of_patroni: "system: postgres\ncluster: {replication: {postgres: {failover: patroni, patroni: {synchronous_mode: strict}}}}\n";
     sentinel_as_a_system: "system: redis-sentinel\n";
     fields_and_a_replica_of_a_replica: "data: {user: {name: a}, likes: {conter: 0}}\ncluster: {replicas: [a, b, {name: c, of: b}]}\n";
     only_comments: "# nothing\n";

@@ -42,7 +42,7 @@ pub enum MergeError {
     )]
     Empty,
     /// The shards belong to different sweeps. The list has a file pattern for each sweep.
-    #[error("these are shards of different sweeps\nhelp: specify the files of only one sweep:\n  {}", .0.join("\n  "))]
+    #[error("these are shards of different sweeps, or of different versions of laggard\nhelp: specify the files of only one sweep, whose shards one version has played:\n  {}", .0.join("\n  "))]
     SeveralSweeps(Vec<String>),
     /// Some shards are missing.
     #[error(

@@ -149,7 +149,7 @@ impl InputParser {
         match parse(&self.pending) {
             ParseStatus::Incomplete => {}
             ParseStatus::Complete(event) => {
-                if self.pending.starts_with(b"\x1b]")
+                if self.pending.starts_with(b"\x1b]11;")
                     || matches!(event, Some(InputEvent::GlyphWidth(_)))
                 {
                     self.open_queries = self.open_queries.saturating_sub(1);

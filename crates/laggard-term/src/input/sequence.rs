@@ -258,6 +258,8 @@ pub(crate) const WIDTH_QUERY: &str = "\x1b[2;1H▀\x1b[6n\x1b[2K";
 
 const BEL: u8 = 0x07;
 const ANSWER_PREFIX: &[u8] = b"11;";
+/// Begins our own sequence for a button of the web page, which `page.js` sends.
+const BUTTON_PREFIX: &[u8] = b"7001;";
 
 /// Returns true if the bytes after `ESC ]` can only be an answer, and not keys.
 pub(super) fn is_surely_an_answer(rest: &[u8]) -> bool {
@@ -266,8 +268,11 @@ pub(super) fn is_surely_an_answer(rest: &[u8]) -> bool {
 
 /// Parses the bytes after `ESC ]`. An answer with an unreadable colour is complete, but has no event.
 pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
+    if let Some(actions) = rest.strip_prefix(BUTTON_PREFIX) {
+        return parse_button(actions);
+    }
     let Some(colour) = rest.strip_prefix(ANSWER_PREFIX) else {
-        return if ANSWER_PREFIX.starts_with(rest) {
+        return if ANSWER_PREFIX.starts_with(rest) || BUTTON_PREFIX.starts_with(rest) {
             Incomplete
         } else {
             Invalid
@@ -283,6 +288,18 @@ pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
         [] | [.., ESC] => Incomplete,
         _ if colour.len() > MAX_LENGTH => Invalid,
         [.., last] if last.is_ascii_alphanumeric() || b":/#".contains(last) => Incomplete,
+        _ => Invalid,
+    }
+}
+
+/// Parses the names of a button's actions, which end with BEL.
+fn parse_button(rest: &[u8]) -> ParseStatus {
+    match rest {
+        [names @ .., BEL] => {
+            let names = String::from_utf8_lossy(names).into_owned();
+            Complete(Some(InputEvent::Button(names)))
+        }
+        [] | [.., b'a'..=b'z' | b'-' | b' '] if rest.len() < MAX_LENGTH => Incomplete,
         _ => Invalid,
     }
 }
@@ -334,6 +351,8 @@ pub enum InputEvent {
     Mouse(MouseEvent),
     /// Text that the user has pasted.
     Paste(String),
+    /// A button of the web page, with the names of its actions, which spaces separate.
+    Button(String),
     /// The terminal may have a new size.
     Resize(Size),
     /// The program continues after a suspension. The screen's contents are lost, and its size may be new.

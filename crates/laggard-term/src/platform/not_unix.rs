@@ -10,6 +10,9 @@ use super::notice::{SignalEvent, TerminalHooks};
 /// Does nothing, because Ctrl-C already ends the program on Windows.
 pub fn exit_on_termination() {}
 
+/// Does nothing, because there are no signals.
+pub fn before_termination(_: impl FnOnce() -> Option<u8> + Send + 'static) {}
+
 /// Returns false, because there is no job control.
 pub(crate) fn can_suspend() -> bool {
     false

@@ -83,6 +83,8 @@ enum TableError {
 struct NewMark {
     row: usize,
     points: usize,
+    /// The points that this student could get.
+    maximum: usize,
 }
 
 /// The result of one submission, and the students to whom it may belong.
@@ -93,6 +95,9 @@ pub(super) struct SubmissionMark {
     pub(super) result: GradeResult,
     /// The number of right answers or points, unless the submission was refused or not graded.
     pub(super) points: Option<usize>,
+    /// The number of questions of a marked homework. One of an earlier version may have another
+    /// number than the rest.
+    pub(super) maximum: Option<usize>,
     /// The matching rows of the class list. The mark is entered only if there is exactly one.
     pub(super) rows: Vec<usize>,
 }
@@ -302,12 +307,25 @@ impl ClassList {
                     continue;
                 }
             };
-            let entry = NewMark { row, points };
+            let best = marks
+                .iter()
+                .find(|mark| mark.rows == [row] && mark.points == Some(points));
+            let own = best.and_then(|mark| mark.maximum).unwrap_or(maximum);
+            if own != maximum {
+                notes.push(format!(
+                    "warning: the mark of {student} is out of {own}, because that homework was begun in another version of laggard"
+                ));
+            }
+            let entry = NewMark {
+                row,
+                points,
+                maximum: own,
+            };
             notes.extend(self.notes_on_mark(entry, column, marks));
             entries.push(entry);
         }
 
-        for &NewMark { row, points } in &entries {
+        for &NewMark { row, points, .. } in &entries {
             self.rows[row][column] = points.to_string();
         }
         notes.push(format!(
@@ -328,7 +346,7 @@ impl ClassList {
         column: usize,
         marks: &[SubmissionMark],
     ) -> Vec<String> {
-        let NewMark { row, points } = entry;
+        let NewMark { row, points, .. } = entry;
         let student = self.label(row);
         let mut notes = Vec::new();
         let count = marks
@@ -519,23 +537,23 @@ impl ClassList {
             Layout::Worksheet { maximum: None } => Some(NO_MAXIMUM_WARNING.into()),
             Layout::Worksheet {
                 maximum: Some(maximum_column),
-            } => self.fill_grades(maximum_column, entries, maximum),
+            } => self.fill_grades(maximum_column, entries),
         }
     }
 
-    /// Scales marks out of `maximum` to the worksheet's maximum grade, and enters them as its
+    /// Scales the marks to the worksheet's maximum grade, and enters them as its
     /// grades. Returns the notes for the teacher.
-    fn fill_grades(
-        &mut self,
-        maximum_column: usize,
-        entries: &[NewMark],
-        maximum: usize,
-    ) -> Option<String> {
+    fn fill_grades(&mut self, maximum_column: usize, entries: &[NewMark]) -> Option<String> {
         let highest = self.rows[1][maximum_column].clone();
         let separator = if highest.contains(',') { ',' } else { '.' };
         let full = hundredths(&highest)?;
         let mut lines = Vec::new();
-        for &NewMark { row, points } in entries {
+        for &NewMark {
+            row,
+            points,
+            maximum,
+        } in entries
+        {
             let grade = (full * points + maximum / 2).checked_div(maximum)?;
             let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
             let old = std::mem::replace(&mut self.rows[row][maximum_column - 1], new.clone());
@@ -756,6 +774,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_shorter_homework_is_scaled_by_its_own_length() {
+        let list = "Identifier,Status,Grade,Maximum\nParticipant 1,,,20.00";
+        let mark = SubmissionMark {
+            file: String::new(),
+            account: None,
+            result: GradeResult::Pass,
+            points: Some(3),
+            maximum: Some(4),
+            rows: vec![1],
+        };
+        let mut class = ClassList::parse(list).unwrap();
+        let notes = class.enter("laggard histories", &[mark], 6).join("\n");
+        assert_eq!(class.rows[1][2..], ["15.00", "20.00", "3"]);
+        assert!(notes.contains("is out of 4"), "{notes}");
+    }
+
+    #[test]
     fn a_doubtful_mark_is_not_entered_and_erases_nothing() {
         const LIST: &str =
             "Identifier,Status,Grade,Maximum,laggard lab\nParticipant 1,,7.50,20.00,3";
@@ -768,6 +803,7 @@ mod tests {
                 }),
                 result: points.map_or(GradeResult::NotGraded, |_| GradeResult::Fail),
                 points,
+                maximum: None,
                 rows: vec![1],
             };
             let marks: Vec<SubmissionMark> = submissions.iter().map(mark).collect();

@@ -22,8 +22,16 @@ pub(super) struct Feedback {
     pub(super) student: StudentName,
     pub(super) score: Score,
     /// For each problem that was asked, whether any of its questions lacks the right answer.
-    missed: BTreeMap<ProblemIndex, bool>,
+    missed: BTreeMap<AskedProblem, bool>,
     pub(super) sheet: String,
+}
+
+/// A problem with its names, because its index may mean another one in an earlier version.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct AskedProblem {
+    index: ProblemIndex,
+    lesson: String,
+    title: String,
 }
 
 impl Feedback {
@@ -44,14 +52,19 @@ impl Feedback {
         for (position, question) in homework.questions.iter().enumerate() {
             let index = homework.problems[position];
             let answer = homework.answers[position];
-            *missed.entry(index).or_default() |= answer != Some(question.answer);
+            let problem = AskedProblem {
+                index,
+                lesson: syllabus.lessons[index.lesson].name.clone(),
+                title: syllabus.problem(index).title.clone(),
+            };
             lines.push(String::new());
             lines.push(format!(
                 "Question {}: {} (lesson {})",
                 position + 1,
-                syllabus.problem(index).title,
-                syllabus.lessons[index.lesson].name
+                problem.title,
+                problem.lesson
             ));
+            *missed.entry(problem).or_default() |= answer != Some(question.answer);
             lines.extend(review(question, answer));
         }
         Self {
@@ -132,10 +145,10 @@ struct MissCount {
 
 /// Returns a table of the problems that students have missed, with the largest share first. Returns
 /// `None` if there are no such problems, or if there is only one student.
-pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<String> {
-    let mut tallies: BTreeMap<ProblemIndex, MissCount> = BTreeMap::new();
-    for (index, is_missed) in class.iter().flat_map(|feedback| &feedback.missed) {
-        let tally = tallies.entry(*index).or_default();
+pub(super) fn most_missed(class: &[&Feedback]) -> Option<String> {
+    let mut tallies: BTreeMap<&AskedProblem, MissCount> = BTreeMap::new();
+    for (problem, is_missed) in class.iter().flat_map(|feedback| &feedback.missed) {
+        let tally = tallies.entry(problem).or_default();
         tally.asked += 1;
         tally.missed += usize::from(*is_missed);
     }
@@ -153,11 +166,11 @@ pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<St
             .map(str::to_owned)
             .to_vec(),
     ];
-    for (index, MissCount { asked, missed }) in tallies {
+    for (problem, MissCount { asked, missed }) in tallies {
         rows.push(vec![
             format!("{missed} of {asked}"),
-            syllabus.lessons[index.lesson].name.clone(),
-            syllabus.problem(index).title.clone(),
+            problem.lesson.clone(),
+            problem.title.clone(),
         ]);
     }
     let table = format_rows(&rows);

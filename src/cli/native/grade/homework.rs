@@ -2,7 +2,8 @@
 
 use std::{collections::BTreeMap, path::Path, slice::from_ref};
 
-use laggard_practice::{AnswerSheet, Homework, ProblemError, SheetError, StudentName, Syllabus};
+use laggard_practice::{AnswerSheet, Homework, ProblemError, Score, SheetError, StudentName};
+use laggard_preset::migrations::{ProblemHistory, StoredVersion};
 use laggard_sim::Seed;
 use laggard_support::{text::join, threads};
 
@@ -61,11 +62,11 @@ struct GradedFile<'a> {
 }
 
 pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Report> {
-    let syllabus = ProblemSet::of(from_ref(&args.homework))?.syllabus;
+    let problems = ProblemSet::of(from_ref(&args.homework), ProblemHistory::BUILT_IN)?;
     let paths = list_files(args, SubmissionKind::Homework)?.into_paths();
     let paths: Vec<&Path> = paths.iter().map(AsRef::as_ref).collect();
     let mut files = threads::map(&paths, thread_count(args.threads.value), |path| {
-        GradedFile::read(path, &syllabus, Seed(args.seed.value.unwrap_or(0)))
+        GradedFile::read(path, &problems, Seed(args.seed.value.unwrap_or(0)))
     });
     remove_attachments(&mut files);
     let matcher = class.map(|class| Matcher::new(class, files.iter().map(|file| &file.sender)));
@@ -76,7 +77,7 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
 
     let name = lesson_name(&args.homework);
     let best = best_of_each_student(&files);
-    let mut notes: Vec<String> = most_missed(&syllabus, &best).into_iter().collect();
+    let mut notes: Vec<String> = most_missed(&best).into_iter().collect();
     match &args.sheets {
         Some(folder) if best.is_empty() => notes.push(nothing_written_warning(folder)),
         Some(folder) => write_sheets(folder, &sheets(&files, name))?,
@@ -95,21 +96,24 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
             .collect(),
     };
     let [_file, short_headings @ .., _reason] = headings;
+    let marks: Vec<SubmissionMark> = files.iter().map(GradedFile::mark).collect();
+    let longest = marks.iter().filter_map(|mark| mark.maximum).max();
+    let current = problems.syllabus(StoredVersion::current());
     Ok(Report {
         data,
         table: text_table(&short_headings, &text_rows),
-        marks: files.iter().map(GradedFile::mark).collect(),
-        maximum: syllabus.question_count(),
+        marks,
+        maximum: longest.unwrap_or(current.question_count()),
         notes,
     })
 }
 
 impl<'a> GradedFile<'a> {
-    fn read(path: &'a Path, syllabus: &Syllabus, seed: Seed) -> Self {
+    fn read(path: &'a Path, problems: &ProblemSet, seed: Seed) -> Self {
         let (author, feedback) = match read_sheet(path) {
             Ok((author, sheet)) => (
                 Some(author.clone()),
-                mark_sheet(&sheet, author, syllabus, seed),
+                mark_sheet(&sheet, author, problems, seed),
             ),
             Err(refusal) => (None, Err(refusal)),
         };
@@ -197,6 +201,7 @@ impl<'a> GradedFile<'a> {
                 None => GradeResult::Refused,
             },
             points: score.map(|score| score.right),
+            maximum: score.map(Score::total),
             rows: self.rows.clone(),
         }
     }
@@ -299,9 +304,10 @@ fn read_sheet(path: &Path) -> Result<(StudentName, AnswerSheet), HomeworkRefusal
 fn mark_sheet(
     sheet: &AnswerSheet,
     student: StudentName,
-    syllabus: &Syllabus,
+    problems: &ProblemSet,
     seed: Seed,
 ) -> Result<Feedback, HomeworkRefusal> {
+    let syllabus = problems.syllabus(sheet.version());
     let mut homework = Homework::new(syllabus, student, seed)?;
     homework.fill_in(sheet)?;
     Ok(Feedback::new(&homework, syllabus))
@@ -394,4 +400,34 @@ fn best_of_each_student<'a>(files: &'a [GradedFile<'_>]) -> Vec<&'a Feedback> {
         }
     }
     best.into_values().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::cli::homework::tests::{HISTORY, SHEET};
+
+    #[test]
+    fn homework_gets_the_marks_of_the_version_in_which_it_was_begun() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("ann.histories.yaml");
+        fs::write(&path, SHEET).expect("written");
+        let grade = |history| {
+            let problems = ProblemSet::of(&["histories".to_owned()], history).expect("a lesson");
+            GradedFile::read(&path, &problems, Seed(2027))
+        };
+
+        let file = grade(HISTORY);
+        assert_eq!(file.reason(&[]), "wrong: 1 3, no answer: 4");
+        assert_eq!(
+            (file.mark().points, file.mark().maximum),
+            (Some(1), Some(4))
+        );
+        assert_eq!(
+            grade(ProblemHistory(&[])).mark().result,
+            GradeResult::Refused
+        );
+    }
 }

@@ -238,6 +238,7 @@ impl<'a> ProgramGrade<'a> {
             account: sender.account.clone(),
             result: self.result,
             points: self.score.map(|score| score.points),
+            maximum: None,
             rows: matcher.map_or_else(Vec::new, |matcher| {
                 matcher.rows_of_program(sender, &senders)
             }),

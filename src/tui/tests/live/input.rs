@@ -162,3 +162,24 @@ fn in_a_window_that_is_too_small_only_quitting_works() {
     program.send(&format!("{SHRINK}q"));
     assert_eq!(program.exit_status, Some(0));
 }
+
+#[test]
+fn a_button_runs_its_action_and_neither_answers_nor_types() {
+    let button = |names: &str| format!("\x1b]7001;{names}\x07");
+    let script = "script:
+  - {predict: 'Which?', choices: {a: one, b: two, c: three, d: four, e: five}}
+  - say: Afterwards.";
+    let mut program = open(&format!("data: {{x: 1}}\n{script}"), Motion::Off);
+    program.send(&button("write"));
+    program.assert_shows(&["version 2"]);
+
+    program.send(&format!(":zz{}", button("write")));
+    program.assert_shows(&["that button does nothing here"]);
+
+    let mut program = open(script, Motion::Off);
+    program.send(&button("reveal tell-on"));
+    program.send(&format!("a{}", button("explain")));
+    program.assert_shows(&["► a", "that button does nothing here"]);
+    program.send(&button("reveal tell-on"));
+    program.assert_shows(&["Afterwards"]);
+}

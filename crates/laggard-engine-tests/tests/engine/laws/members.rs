@@ -145,11 +145,7 @@ fn for_runs(settings: &str, cases: u32, mut law: impl FnMut(&Timeline) -> bool) 
         let mut timeline = play(settings, seed, max_pause, true);
         recover(&mut timeline);
         let simulation = timeline.simulation();
-        let case = || {
-            let log = timeline.log();
-            let end = timeline.position();
-            encode_session(simulation.scenario(), Seed(seed), log, end).expect("a session")
-        };
+        let case = || encode_session(&timeline).expect("a session");
         assert!(law(&timeline), "{}", case());
         assert_eq!(simulation.transfer(), None, "{}", case());
         assert!(simulation.converged() && simulation.settled(), "{}", case());

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_explain::run;
-use laggard_live::{SavedRun, encode_journal, encode_session};
+use laggard_live::{SavedRun, StoryNotice, encode_journal, encode_session};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, RunPosition, Seed, SimDuration, WriteId,
@@ -166,6 +166,7 @@ fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact
     for finding in &report.findings {
         assert!(finding.verdict.holds(), "{finding:?}");
     }
+    assert_eq!(StoryNotice::of_report(&report), None, "{text}");
     report.timeline.seek(end);
     (report.timeline, all)
 }
@@ -194,8 +195,7 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
 
     play_move(&mut timeline, &Move::Advance(SimDuration::secs(1)));
     let end = timeline.position();
-    let text =
-        encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
+    let text = encode_session(&timeline).expect("a preset can say it");
     let (loaded, _) = load_and_run(&text, scenario.seed, end);
     assert_eq!(visible_state(&loaded), visible_state(&timeline), "{text}");
 }
@@ -247,7 +247,7 @@ fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
         }
 
         let end = timeline.position();
-        let text = encode_session(&plan.scenario, plan.seed, timeline.log(), end)?;
+        let text = encode_session(&timeline)?;
         all_text.push_str(&text);
         let (loaded, all) = load_and_run(&text, plan.seed, end);
         prop_assert_eq!(loaded.position(), end);
@@ -255,9 +255,7 @@ fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
         prop_assert_eq!(visible_state(&loaded), visible_state(&timeline));
 
         // Saving the loaded session again gives the same text.
-        let log = &loaded.log()[..timeline.log().len()];
-        let twice = encode_session(loaded.simulation().scenario(), plan.seed, log, end);
-        prop_assert_eq!(twice, Ok(text));
+        prop_assert_eq!(encode_session(&loaded), Ok(text));
         Ok(())
     });
 
@@ -280,14 +278,11 @@ fn a_journal_has_every_command_exactly() {
     };
     for_savable_plans(runs(10, 140), runs(2, 2), |plan| {
         let timeline = plan.play();
-        let text = encode_journal(
-            &plan.scenario,
-            plan.seed,
-            timeline.log(),
-            timeline.position(),
-        );
+        let text = encode_journal(&timeline)?;
         let session = Arc::new(SavedRun::read(text.as_bytes())?.into_session()?);
-        let mut loaded = run(&session, session.seed, |_, _| {}).timeline;
+        let report = run(&session, session.seed, |_, _| {});
+        prop_assert_eq!(StoryNotice::of_report(&report), None);
+        let mut loaded = report.timeline;
         loaded.seek(timeline.position());
         let mut replayed = commands(&loaded);
         // After the script, the runner itself stops a workload that has no end.

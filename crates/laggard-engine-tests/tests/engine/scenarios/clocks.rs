@@ -17,8 +17,7 @@ fn with_clocks(clocks: &str) -> Scenario {
 fn a_bound_survives_saving_the_session() {
     let before = Arc::new(with_clocks("{hlc: {max_drift: 5min}}"));
     let timeline = Timeline::new(Arc::clone(&before), before.seed);
-    let text = encode_session(&before, before.seed, timeline.log(), timeline.position())
-        .expect("it can be saved");
+    let text = encode_session(&timeline).expect("it can be saved");
     let after = Arc::new(scenario(&text));
     assert_eq!(after.settings, before.settings);
     assert_ne!(after.settings.clocks, with_clocks("hlc").settings.clocks);

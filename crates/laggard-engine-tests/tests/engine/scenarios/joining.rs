@@ -115,14 +115,7 @@ fn seeking_or_undoing_before_a_join_removes_the_client() {
 #[test]
 fn a_session_is_saved_with_those_who_joined_it() {
     let timeline = joined();
-    let scenario = timeline.simulation().scenario();
-    let text = encode_session(
-        scenario,
-        timeline.seed(),
-        timeline.log(),
-        timeline.position(),
-    )
-    .expect("it has words");
+    let text = encode_session(&timeline).expect("it has words");
     let again = laggard_testkit::scenario(&text);
     let report = laggard_explain::run(&Arc::new(again), timeline.seed(), |_, _| {});
     assert_eq!(names(&report.timeline), ["eve", "ann"]);

@@ -3,7 +3,7 @@
 
 use std::mem;
 
-use super::{AnswerState, ClassState, Classroom, JoinError, NameVisibility, Participant};
+use super::{ClassQuestion, ClassState, Classroom, JoinError, NameVisibility, Participant};
 
 impl Classroom {
     /// Continues with the class of a resumed session, and with those who have joined meanwhile.
@@ -12,15 +12,16 @@ impl Classroom {
             let restored = ClassState {
                 run_version: class.run_version.max(saved.run_version) + 1,
                 phone_version: class.phone_version,
+                // A phone may still send a vote for a round of the class that is replaced.
+                last_round: class.last_round.max(saved.last_round),
                 is_headless: class.is_headless,
                 // The teacher may have shown the names to another audience.
                 names: saved.names.filter(|names| *names == NameVisibility::Hidden),
                 ..saved
             };
             let interim = mem::replace(class, restored);
-            let is_same_vote = class.question == interim.question
-                && (class.question.as_ref())
-                    .is_some_and(|question| question.answer == AnswerState::Open);
+            let questions = class.question.as_ref().zip(interim.question.as_ref());
+            let is_same_vote = questions.is_some_and(|(saved, new)| is_same_open_vote(saved, new));
             // The others come from a journal, which may be that of another class.
             for person in interim
                 .present()
@@ -32,6 +33,14 @@ impl Classroom {
             true
         });
     }
+}
+
+fn is_same_open_vote(saved: &ClassQuestion, new: &ClassQuestion) -> bool {
+    saved.is_open()
+        && new.is_open()
+        && saved.kind == new.kind
+        && saved.has_words(&new.text, &new.choices)
+        && (saved.place.is_none() || saved.place == new.place)
 }
 
 impl ClassState {

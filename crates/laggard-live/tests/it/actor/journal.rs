@@ -14,7 +14,7 @@ use laggard_live::{
 };
 use laggard_run::{CommandSource, script::LessonPrompt};
 use laggard_sim::{
-    NodeId, Seed,
+    NodeId,
     action::{CausalContext, ClientSpec, KeyOperation},
     data::Value,
 };
@@ -24,7 +24,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use crate::actor::support::{TestActor, latency, read, write};
 
 /// Returns an empty folder for the journals of one test.
-fn folder(name: &str) -> JournalFolder {
+pub(crate) fn folder(name: &str) -> JournalFolder {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join("journals")
         .join(name);
@@ -32,25 +32,29 @@ fn folder(name: &str) -> JournalFolder {
     JournalFolder(folder)
 }
 
-fn files(folder: &JournalFolder) -> Vec<PathBuf> {
+pub(crate) fn files(folder: &JournalFolder) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(&folder.0) else {
         return Vec::new();
     };
     entries.flatten().map(|entry| entry.path()).collect()
 }
 
-async fn kill(actor: TestActor) {
+pub(crate) async fn kill(actor: TestActor) {
     actor.task.abort();
     drop(actor.task.await);
 }
 
 /// Kills the actor, and resumes its journal in another one.
-async fn kill_and_resume(
+pub(crate) async fn kill_and_resume(
     actor: TestActor,
     folder: &JournalFolder,
     class: &Arc<Classroom>,
 ) -> TestActor {
     kill(actor).await;
+    resume(folder, class).await
+}
+
+pub(crate) async fn resume(folder: &JournalFolder, class: &Arc<Classroom>) -> TestActor {
     let (run, file) = folder
         .last_session(None)
         .expect("a session")
@@ -70,7 +74,7 @@ async fn kill_and_resume(
 }
 
 /// Returns the log and the state of the run as text, for comparisons.
-fn describe_run(snapshot: &Snapshot) -> String {
+pub(crate) fn describe_run(snapshot: &Snapshot) -> String {
     let log: Vec<_> = snapshot.run.log().iter().collect();
     format!(
         "{log:#?} {:?} {:?} {:?}",
@@ -223,7 +227,7 @@ async fn an_attempt_at_a_goal_goes_on() {
     );
 }
 
-fn call(client: &str, key: &str, value: Value) -> ExternalCall {
+pub(crate) fn call(client: &str, key: &str, value: Value) -> ExternalCall {
     ExternalCall {
         client: ClientSpec::new(client, NodeId(0)),
         participant: None,
@@ -264,16 +268,7 @@ async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
 
     let snapshot = actor.handle.fresh_snapshot().await;
     let log = snapshot.commands_so_far().expect("the whole log");
-    assert_eq!(
-        encode_session(
-            &snapshot.scenario,
-            Seed(42),
-            log,
-            snapshot.playhead.branch_end
-        )
-        .err(),
-        None
-    );
+    assert_eq!(encode_session(&snapshot.run).err(), None);
     assert!(
         refused > 100 && log.len() > 1_000,
         "{refused} refused, {} commands",
@@ -282,7 +277,7 @@ async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() {
+async fn a_journal_that_ends_anywhere_or_is_damaged_gives_every_whole_command() {
     let folder = folder("torn");
     let class = Arc::default();
     let mut actor = TestActor::with_journal(built_in("quorum"), &folder, &class);
@@ -310,7 +305,7 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
     for length in sample(lengths, 5) {
         let whole = text[..length]
             .split_inclusive('\n')
-            .filter(|line| line.ends_with('\n'));
+            .filter(|line| text.lines().any(|whole| whole == line.trim_end()));
         assert_eq!(
             commands_of(&text[..length]),
             (false, whole.filter(|line| line.contains("Submit")).count())
@@ -318,11 +313,8 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
     }
 
     let damaged = text.replace(r#""Text":"b""#, r#""Text":"B""#);
-    assert_eq!(commands_of(&damaged), (true, 1));
-    assert_eq!(
-        fs::read_to_string(session.path.with_extension("damaged")).ok(),
-        Some(damaged)
-    );
+    assert_eq!(commands_of(&damaged), (true, 2));
+    assert_eq!(fs::read_to_string(&session.path).ok(), Some(damaged));
 }
 
 #[tokio::test(start_paused = true)]

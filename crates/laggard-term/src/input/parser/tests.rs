@@ -57,6 +57,14 @@ fn check(bytes: &str, expected: &[&str]) {
 }
 
 #[test]
+fn a_button_of_the_web_page_presses_no_letter() {
+    check(
+        "a\x1b]7001;reveal tell-on\x07b",
+        &["a", r#"Button("reveal tell-on")"#, "b"],
+    );
+}
+
+#[test]
 fn key_sequences_are_parsed() {
     check("aÉ1 é界", &["a", "Shift-É", "1", "Space", "é", "界"]);
     check(

@@ -68,6 +68,22 @@ pub fn exit_on_termination() {
     }
 }
 
+/// Calls `finish` on another thread when SIGHUP, SIGINT or SIGTERM arrives at a program without a
+/// screen. The program then ends with the status that `finish` returns, or else by that signal.
+pub fn before_termination(finish: impl FnOnce() -> Option<u8> + Send + 'static) {
+    let Ok(mut signals) = signal_hook::iterator::Signals::new([SIGHUP, SIGINT, SIGTERM]) else {
+        return;
+    };
+    thread::spawn(move || {
+        if let Some(signal) = signals.forever().next() {
+            match finish() {
+                Some(status) => process::exit(status.into()),
+                None => drop(signal_hook::low_level::emulate_default_handler(signal)),
+            }
+        }
+    });
+}
+
 /// Starts the watcher. Once this function returns, the watched signals no longer trigger their
 /// default actions.
 pub(crate) fn watch_signals(hooks: TerminalHooks) -> io::Result<UnboundedReceiver<SignalEvent>> {

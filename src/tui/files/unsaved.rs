@@ -1,0 +1,154 @@
+//! Keeps track of the work that no file holds yet, so that quitting can save it or print it.
+
+use std::io;
+
+use laggard_practice::letter;
+
+use super::save::{self, SaveError};
+use crate::tui::{
+    game::ProgressFile,
+    state::{Assignment, Ui},
+};
+
+/// Something that would be lost if the program ended now.
+#[derive(Debug)]
+pub(crate) enum UnsavedWork {
+    Answers(Box<Assignment>),
+    /// A table of votes.
+    Votes(String),
+    #[cfg(feature = "native")]
+    Progress(ProgressFile),
+}
+
+impl UnsavedWork {
+    /// Returns the game's progress if its last save has failed. The web page stores its own.
+    #[cfg_attr(
+        not(feature = "native"),
+        expect(unused_variables, reason = "it has no file")
+    )]
+    pub(crate) fn of_game(file: &ProgressFile) -> Vec<Self> {
+        #[cfg(feature = "native")]
+        if file.is_unsaved() {
+            return vec![Self::Progress(file.clone())];
+        }
+        Vec::new()
+    }
+
+    /// Tries to write the work. Returns the confirmation for the user.
+    ///
+    /// # Errors
+    ///
+    /// The error has the reason, followed by the work itself, so that the user can copy it.
+    pub(crate) fn save(self) -> Result<String, String> {
+        match self {
+            Self::Answers(mut assignment) => save::homework(&mut assignment).map_err(|error| {
+                let answers = undelivered_answers(&assignment);
+                format!("{error}\nThe file lacks these answers:\n{answers}")
+            }),
+            Self::Votes(table) => match save::votes(&table) {
+                Ok(confirmation) => Ok(format!("{confirmation}, the table of the votes")),
+                Err(error) => Err(format!("{error}\nThese are the votes:\n{table}")),
+            },
+            #[cfg(feature = "native")]
+            Self::Progress(file) => file.save_again(),
+        }
+    }
+}
+
+fn undelivered_answers(assignment: &Assignment) -> String {
+    let homework = &assignment.homework;
+    let lines = assignment.undelivered().filter_map(|index| {
+        let choice = homework.answers[index]?;
+        let text = &homework.questions[index].choices[choice].text;
+        Some(format!(
+            "  question {}: {} ({text})\n",
+            index + 1,
+            letter(choice)
+        ))
+    });
+    lines.collect()
+}
+
+/// Saves the answers and the votes of a sitting, and remembers what is left.
+#[derive(Debug, Default)]
+pub(crate) struct WorkSaver {
+    /// The homework while its file lacks an answer. It is a copy, because the student may leave the
+    /// homework for another preset.
+    homework: Option<Box<Assignment>>,
+    /// The table of votes that was last saved.
+    votes: String,
+}
+
+impl WorkSaver {
+    /// Saves the votes as CSV. Returns the confirmation for the user.
+    pub(crate) fn save_votes(&mut self, ui: &Ui) -> Result<String, SaveError> {
+        if ui.vote_log.is_empty() {
+            return Err(SaveError::NoVotes);
+        }
+        let table = ui.vote_log.to_csv();
+        let confirmation = save::votes(&table)?;
+        self.votes = table;
+        Ok(confirmation)
+    }
+
+    /// Keeps the answers so far for a later sitting.
+    pub(crate) fn keep_answers(&mut self, assignment: &mut Assignment) -> Result<(), SaveError> {
+        let result = save::answers(assignment);
+        self.remember(assignment);
+        result
+    }
+
+    /// Writes the file that the student hands in. Returns the confirmation for the user.
+    pub(crate) fn save_homework(
+        &mut self,
+        assignment: &mut Assignment,
+    ) -> Result<String, SaveError> {
+        let result = save::homework(assignment);
+        self.remember(assignment);
+        result
+    }
+
+    fn remember(&mut self, assignment: &Assignment) {
+        let is_unsaved = assignment.undelivered().next().is_some();
+        self.homework = is_unsaved.then(|| Box::new(assignment.clone()));
+    }
+
+    /// Returns what quitting must save.
+    pub(crate) fn unsaved(&self, ui: &Ui) -> Vec<UnsavedWork> {
+        let mut work = Vec::from_iter(self.homework.clone().map(UnsavedWork::Answers));
+        // A vote may have arrived since the last frame.
+        let mut log = ui.vote_log.clone();
+        log.follow(&ui.class.state());
+        if !log.is_empty()
+            && let table = log.to_csv()
+            && table != self.votes
+        {
+            work.push(UnsavedWork::Votes(table));
+        }
+        work
+    }
+}
+
+/// The result of a sitting. Its messages are printed once the terminal is restored.
+#[derive(Debug)]
+pub(crate) struct Ending {
+    /// The exit status, or the error that has ended the sitting.
+    pub(crate) status: io::Result<u8>,
+    /// The results of [`UnsavedWork::save`].
+    pub(crate) saves: Vec<Result<String, String>>,
+    pub(crate) warning: Option<String>,
+}
+
+impl Ending {
+    /// Tries to save `work`, however the sitting has ended.
+    pub(crate) fn after_saving(
+        status: io::Result<u8>,
+        work: impl IntoIterator<Item = UnsavedWork>,
+    ) -> Self {
+        Self {
+            status,
+            saves: work.into_iter().map(UnsavedWork::save).collect(),
+            warning: None,
+        }
+    }
+}
