@@ -28,14 +28,17 @@ jobs:
     timeout-minutes: 90
     container:
       # Each release of Rust adds lints. A fixed version keeps them from failing an unrelated pull request.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The network tests create namespaces, and the tests that kill processes need an init to reap them.
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.15"
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
@@ -60,20 +63,6 @@ jobs:
       # The stored output has commands for a POSIX shell, and `PROMPT` would make laggard quote for cmd.
       - run: env -u PROMPT cargo test --locked --workspace --no-fail-fast
         shell: bash
-
-  rust-version:
-    runs-on: ubuntu-24.04
-    steps:
-      - uses: actions/checkout@v4
-      - name: Install the Rust version that Cargo.toml states
-        shell: bash
-        run: |
-          version=$(cargo metadata --no-deps --format-version 1 |
-            jq --exit-status --raw-output '.packages[] | select(.name == "laggard") | .rust_version')
-          rustup toolchain install "$version" --profile minimal
-          echo "RUSTUP_TOOLCHAIN=$version" >>"$GITHUB_ENV"
-      - uses: Swatinem/rust-cache@v2
-      - run: cargo check --locked --workspace --all-targets
 
   # Checks advisories, licences, bans and sources, as deny.toml configures them.
   deny:

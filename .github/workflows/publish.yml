@@ -55,7 +55,7 @@ jobs:
           - {target: aarch64-unknown-linux-musl, tools: musl gcc-aarch64-linux-gnu libc6-dev-arm64-cross}
           - {target: x86_64-pc-windows-gnu, tools: gcc-mingw-w64-x86-64-win32 zip}
     runs-on: ubuntu-24.04
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     env:
       LAGGARD_PAGE: ${{ needs.address.outputs.page }}
     steps:

@@ -126,7 +126,7 @@ impl Narrator<'_> {
     ) -> Explanation {
         let names = self.timeline.simulation().names();
         let facts = self.detail_lines(cause.as_ref(), subject, read);
-        let mut lines = cause.as_ref().map(Cause::sentences).unwrap_or_default();
+        let mut lines = cause.as_ref().map_or_default(Cause::sentences);
         lines.extend_from_slice(&facts);
         let question = match (&cause, subject) {
             (Some(cause), _) => Some(cause.question.clone()),

@@ -124,7 +124,7 @@ impl Resource {
         match self.format {
             ValueFormat::Object => object_to_value(parse_object(body)?),
             ValueFormat::Plain => {
-                let text = str::from_utf8(body).map(str::trim_end).unwrap_or_default();
+                let text = str::from_utf8(body).map_or_default(str::trim_end);
                 Ok(Value::parse(single_line(text)?))
             }
         }

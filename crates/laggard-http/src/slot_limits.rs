@@ -113,8 +113,7 @@ impl SlotLimits {
         let guard = self
             .activity
             .get(secret)
-            .map(|activity| activity.guard.clone())
-            .unwrap_or_default();
+            .map_or_default(|activity| activity.guard.clone());
         let activity = SlotActivity {
             last_seen: self.now,
             is_used: true,

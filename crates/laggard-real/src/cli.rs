@@ -74,7 +74,7 @@ struct Args {
 }
 
 /// The longest preset that is run. Real servers cannot skip ahead in time.
-const MAX_DURATION: Duration = Duration::from_secs(900);
+const MAX_DURATION: Duration = Duration::from_mins(15);
 /// The longest scheduling delay that a run tolerates. With a longer delay, servers may consider
 /// each other dead.
 const MAX_LATENESS: Duration = Duration::from_millis(500);

@@ -31,7 +31,7 @@ impl OrderedLosses {
     pub(crate) fn take(&self) -> bool {
         let one_less = |count: usize| count.checked_sub(1);
         self.0
-            .fetch_update(Ordering::SeqCst, Ordering::SeqCst, one_less)
+            .try_update(Ordering::SeqCst, Ordering::SeqCst, one_less)
             .is_ok()
     }
 }

@@ -181,7 +181,7 @@ impl EventLoop {
             InputEvent::Paste(text) => self.pass_on(UserInput::Paste(text), application).await?,
             InputEvent::Mouse(mouse) => self.pass_on(UserInput::Mouse(mouse), application).await?,
             InputEvent::Button(names) => {
-                self.pass_on(UserInput::Button(names), application).await?
+                self.pass_on(UserInput::Button(names), application).await?;
             }
             InputEvent::Resize(size) => self.resize(size, application),
             InputEvent::Resumed(size) => {

@@ -62,7 +62,7 @@ enum PackageKind {
     Deb,
     /// A Python wheel. Needs pip, which fetches maturin
     Wheel,
-    /// The web page. Needs Node.js 20 or later, and adds the WebAssembly target with rustup
+    /// The web page. Needs Node.js 26 or later, and adds the WebAssembly target with rustup
     Web,
 }
 

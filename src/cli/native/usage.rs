@@ -87,7 +87,7 @@ fn mistake_without_subcommand(
 
 /// Returns tips about the subcommand, value or option that `command` has refused.
 fn tips(error: &clap::Error, program: &Command, command: &Command) -> Vec<String> {
-    let context = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let context = |kind| error.get(kind).map_or_default(ToString::to_string);
     let option = context(ContextKind::InvalidArg);
     match error.kind() {
         ErrorKind::InvalidSubcommand => Vec::from_iter(command_tip(

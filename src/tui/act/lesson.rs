@@ -230,7 +230,7 @@ impl Ui {
                 }
                 if self.question.is_open() {
                     let place = QuestionPlace::new(&snapshot.scenario, step);
-                    self.class.ask_at(place, question, choices);
+                    self.class.ask_at(&place, question, choices);
                     self.question.follow(&self.class);
                 }
             }

@@ -51,7 +51,7 @@ impl ActionEntry {
         let binding_in =
             |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
         let binding = binding_in(layer).or_else(|| binding_in(layer.fallback()?));
-        binding.map(|(_, chords)| *chords).unwrap_or_default()
+        binding.map_or_default(|(_, chords)| *chords)
     }
 
     /// Returns all keys that `layer` itself binds to the action, without those of its fallback.

@@ -124,10 +124,7 @@ impl FixList<'_> {
             .map(|tested| self.details_of(tested, width))
             .collect();
         let height = details.iter().map(Vec::len).max().unwrap_or(0);
-        let mut lines = details
-            .get_mut(self.chosen)
-            .map(std::mem::take)
-            .unwrap_or_default();
+        let mut lines = details.get_mut(self.chosen).map_or_default(std::mem::take);
         lines.resize(height, Line::default());
         lines
     }

@@ -222,7 +222,7 @@ fn carry_over_clients(snapshot: &Snapshot, new: &Simulation) -> (Vec<Command>, V
         if first.is_some_and(|spec| spec.node != old.node) {
             lost.push(format!("the new home of {}", snapshot.client_name(id)));
         }
-        if *policy == first.map(|spec| spec.policy.clone()).unwrap_or_default() {
+        if *policy == first.map_or_default(|spec| spec.policy.clone()) {
             continue;
         }
         let change = ClientChange {

@@ -126,10 +126,7 @@ fn action_entry(entry: &ActionEntry) -> ListEntry {
         Some(_) => Vec::new(),
         None => entry.key_names(),
     };
-    let prefix = keys
-        .first()
-        .map(|key| format!("({key}) "))
-        .unwrap_or_default();
+    let prefix = keys.first().map_or_default(|key| format!("({key}) "));
     let names = keys.iter().map(String::as_str).chain([entry.name]);
     let words = SearchWords::new(names, entry.doc)
         .with_synonyms(entry.aliases.split_whitespace())

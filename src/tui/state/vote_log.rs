@@ -162,7 +162,7 @@ mod tests {
         let class = Classroom::default();
         let place = QuestionPlace::new(&scenario("title: T"), 1);
         let choice = PredictionChoice::new('a', "=1");
-        class.ask_at(place, &"Now, what?".into(), &[choice]);
+        class.ask_at(&place, &"Now, what?".into(), &[choice]);
         let mut log = VoteLog::default();
         for hands in [7, 0].repeat(MAX_ROUNDS + 1) {
             class.count_hands(&[hands]);

@@ -215,7 +215,7 @@ impl Class {
         };
         if self.driver.ui.question.is_open() {
             let round = self.driver.ui.class.state().round;
-            let expected = self.cast.get(&round).map(count).unwrap_or_default();
+            let expected = self.cast.get(&round).map_or_default(count);
             assert_eq!(self.driver.votes(), expected);
             if self.is_in_lesson() {
                 let step = self.driver.snapshot().script.next;

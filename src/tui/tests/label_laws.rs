@@ -286,7 +286,7 @@ impl Moment {
             for version in state.versions() {
                 // A card that is too low for the elements of a set has their beginning.
                 let value = match &version.value {
-                    Value::Set(elements) => elements.first().map(value_word).unwrap_or_default(),
+                    Value::Set(elements) => elements.first().map_or_default(value_word),
                     value => value_word(value),
                 };
                 let mut beginnings = value

@@ -68,9 +68,7 @@ fn clients_appear_once(moment: &Moment) -> Verdict {
     let latest =
         newest_first.find(|it| !it.by_workload && moment.frame.network.keys.contains(&it.key));
     let incident = latest.and_then(|latest| snapshot.incident_of(latest));
-    let steps = incident
-        .map(|incident| incident.operations)
-        .unwrap_or_default();
+    let steps = incident.map_or_default(|incident| incident.operations);
     let steps_of = |client: ClientId| {
         let operations = steps
             .iter()
@@ -114,7 +112,7 @@ fn arrow_is_above_the_selected_card(moment: &Moment) -> Verdict {
 
 fn loss_is_on_a_card_or_in_the_past(moment: &Moment) -> Verdict {
     let count = |area: Option<Rect>| {
-        let text = area.map(|area| moment.text_of(area)).unwrap_or_default();
+        let text = area.map_or_default(|area| moment.text_of(area));
         text.matches("LOST").count() - text.matches("LOST UPDATE").count()
     };
     let snapshot = &moment.snapshot;

@@ -142,7 +142,7 @@ fn split_items(text: &str, separator: Option<u8>) -> Option<Vec<Item<'_>>> {
     let mut depth = 0_usize;
     let mut key = None;
     let mut quote = None;
-    let mut bytes = text.bytes().chain([b',']).enumerate();
+    let mut bytes = text.bytes().chain(*b",").enumerate();
     while let Some((index, byte)) = bytes.next() {
         match byte {
             b'\\' if quote.is_some() => {

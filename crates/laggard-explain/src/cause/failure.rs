@@ -177,8 +177,7 @@ impl CauseBuilder<'_> {
         self.suggest(CauseKind::NoPrimary);
         let since = self
             .last(.., is_promotion)
-            .map(|fact| fact.position)
-            .unwrap_or_default();
+            .map_or_default(|fact| fact.position);
         let last = self.last(since.., |event| {
             matches!(
                 event,

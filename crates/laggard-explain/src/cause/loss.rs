@@ -191,10 +191,7 @@ impl CauseBuilder<'_> {
         let Some(node) = write.coordinator else {
             return;
         };
-        let stamping = write
-            .record
-            .map(|record| record.stamping)
-            .unwrap_or_default();
+        let stamping = write.record.map_or_default(|record| record.stamping);
         let has_stamp = stamp.is_some();
         let mut observations = Vec::from_iter(stamp.map(Observation::Timestamp));
         if has_stamp && stamping.is_by_client {

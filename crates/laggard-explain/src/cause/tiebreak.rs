@@ -89,12 +89,7 @@ impl<'a> WritePair<'a> {
         if loser.accepted < winner.accepted {
             return None;
         }
-        let stamping = |write: &Write<'_>| {
-            write
-                .record
-                .map(|record| record.stamping)
-                .unwrap_or_default()
-        };
+        let stamping = |write: &Write<'_>| write.record.map_or_default(|record| record.stamping);
         let true_time =
             |write: &Write<'_>| i64::try_from(write.accepted.time.as_nanos()).unwrap_or(i64::MAX);
         let error = |write: &Write<'_>| write.version.stamp.time.saturating_sub(true_time(write));

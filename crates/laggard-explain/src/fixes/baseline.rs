@@ -274,7 +274,7 @@ fn judge_baseline(
     let mut cited = cause.iter().flat_map(|cause| cause.answer.settings());
     BaselineProgress::Played(Box::new(Baseline {
         cites_levels: cited.any(|it| matches!(it, CitedSetting::Quorums { .. })),
-        causes: cause.map(|cause| cause.kinds).unwrap_or_default(),
+        causes: cause.map_or_default(|cause| cause.kinds),
         context: FixContext::of(&problem, at_problem, &played.run),
         simplifications: simplification_lines(&played.run),
         at_problem: then.as_deref().unwrap_or(at_problem).simulation().clone(),

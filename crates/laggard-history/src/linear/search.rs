@@ -214,7 +214,7 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         for word in 0..self.reads.len() {
             let mut left = self.reads[word];
             while left != 0 {
-                let mask = left & left.wrapping_neg();
+                let mask = left.isolate_lowest_one();
                 left ^= mask;
                 let slot = u32::try_from(word * 64).unwrap_or(NONE) + mask.trailing_zeros();
                 if let EncodedAction::Read(value) = self.plan.action(self.open[slot as usize])

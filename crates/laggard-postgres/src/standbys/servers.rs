@@ -143,8 +143,7 @@ fn locale() -> String {
     let listed = Command::new("locale")
         .arg("-a")
         .output()
-        .map(|output| output.stdout)
-        .unwrap_or_default();
+        .map_or_default(|output| output.stdout);
     let listed = String::from_utf8_lossy(&listed);
     let find = |wanted| {
         listed

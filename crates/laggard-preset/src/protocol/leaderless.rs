@@ -103,8 +103,7 @@ impl ProtocolConfig for LeaderlessConfig {
         let anti_entropy = self
             .anti_entropy
             .as_ref()
-            .map(|config| resolver.anti_entropy(config, &at.key("anti_entropy")))
-            .unwrap_or_default();
+            .map_or_default(|config| resolver.anti_entropy(config, &at.key("anti_entropy")));
         resolver.settings.propagation = self.replicate;
         if self.replicate == WritePropagation::Gossip && !anti_entropy.is_periodic() {
             let message = "writes would never spread, because gossip needs periodic anti-entropy";

@@ -236,8 +236,7 @@ impl PresetResolver<'_> {
     fn kind(&self, key: &str) -> ValueKind {
         self.keys
             .find(key)
-            .map(|key| self.settings.kind(KeyId::at(key)))
-            .unwrap_or_default()
+            .map_or_default(|key| self.settings.kind(KeyId::at(key)))
     }
 
     /// Reports `versions: {kind: vector}` if no key keeps siblings. Also reports a `truncate_at`

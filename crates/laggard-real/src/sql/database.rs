@@ -115,8 +115,7 @@ pub(super) fn version_number(program: &Path) -> String {
     let output = Command::new(program)
         .arg("--version")
         .output()
-        .map(|output| output.stdout)
-        .unwrap_or_default();
+        .map_or_default(|output| output.stdout);
     let text = String::from_utf8_lossy(&output);
     let number = text
         .split([' ', '-', '\n'])

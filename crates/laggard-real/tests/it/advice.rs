@@ -96,8 +96,7 @@ fn assert_accepts(name: &str, server: Option<Server>) {
         let inputs = |templates: &BTreeMap<String, String>| {
             templates
                 .get(text)
-                .map(|template| fill(template, text))
-                .unwrap_or_default()
+                .map_or_default(|template| fill(template, text))
         };
         let wanted = inputs(&checks.answer_has);
         for statements in inputs(&checks.statements) {

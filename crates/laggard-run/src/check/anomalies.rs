@@ -223,7 +223,7 @@ impl Anomalies {
             // Reuse the memory of the oldest chunk, unless a copy of the log still shares that
             // chunk.
             let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
-            next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
+            next.notes = oldest.map_or_default(|chunk| chunk.notes);
             next.notes.clear();
         }
         next.notes.reserve_exact(CHUNK);

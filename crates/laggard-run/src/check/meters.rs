@@ -114,7 +114,7 @@ impl Meters {
 
 fn class_of(age: SimDuration) -> usize {
     let millis = age.whole(SimDuration::millis(1));
-    usize::try_from(u64::BITS - millis.leading_zeros())
+    usize::try_from(millis.bit_width())
         .unwrap_or(AGES)
         .min(AGES - 1)
 }

@@ -151,7 +151,7 @@ impl<T: Clone, const CHUNK: usize> ChunkedList<T, CHUNK> {
         if len <= self.full_len() {
             self.full_chunks.truncate(len.div_ceil(CHUNK));
             let last = self.full_chunks.pop_back();
-            self.newest = last.map(Arc::unwrap_or_clone).unwrap_or_default();
+            self.newest = last.map_or_default(Arc::unwrap_or_clone);
         }
         self.newest.truncate(len - self.full_len());
     }

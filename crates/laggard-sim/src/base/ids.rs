@@ -32,40 +32,49 @@ macro_rules! id {
 
 id!(
     /// A replica, by its position in the scenario.
-    NodeId(u16), "n"
+    NodeId(u16),
+    "n"
 );
 id!(
     /// A zone of replicas (a data centre), in the order of zone names.
-    ZoneId(u16), "z"
+    ZoneId(u16),
+    "z"
 );
 id!(
     /// A cache, by its position in the scenario.
-    CacheId(u8), "cache"
+    CacheId(u8),
+    "cache"
 );
 id!(
     /// A client, by its position in the scenario.
-    ClientId(u16), "c"
+    ClientId(u16),
+    "c"
 );
 id!(
     /// A key, in the order in which keys first appeared.
-    KeyId(u32), "k"
+    KeyId(u32),
+    "k"
 );
 id!(
     /// A write, in the order of acceptance. JSON and ETags show it as `w17`. The screen shows the
     /// number of its version instead, such as `v2`.
-    WriteId(u32), "w"
+    WriteId(u32),
+    "w"
 );
 id!(
     /// An operation of a client, in the order of submission.
-    OperationId(u32), "op"
+    OperationId(u32),
+    "op"
 );
 id!(
     /// A message, in the order of sending.
-    MessageId(u32), "m"
+    MessageId(u32),
+    "m"
 );
 id!(
     /// A partition, in the order in which partitions began.
-    PartitionId(u32), "partition"
+    PartitionId(u32),
+    "partition"
 );
 
 impl KeyId {

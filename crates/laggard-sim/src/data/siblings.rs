@@ -109,7 +109,11 @@ pub(super) fn versions_missing_from(
     ids: &[WriteId],
     other_ids: &[WriteId],
 ) -> Vec<Arc<Version>> {
-    let blocks = ids.chunks_exact(ID_BLOCK).zip(other_ids.chunks(ID_BLOCK));
+    let blocks = ids
+        .as_chunks::<ID_BLOCK>()
+        .0
+        .iter()
+        .zip(other_ids.chunks(ID_BLOCK));
     let shared = ID_BLOCK * blocks.take_while(|(own, other)| own == other).count();
     let is_missing = |id: &WriteId| other_ids[shared..].binary_search(id).is_err();
     let missing: Vec<WriteId> = ids[shared..].iter().copied().filter(is_missing).collect();

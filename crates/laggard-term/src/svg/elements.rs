@@ -83,8 +83,7 @@ pub(super) fn document(size: Size, kind: ThemeKind, header: SvgHeader<'_>, drawn
     } = DefaultColours::of(kind);
     let description = header
         .description
-        .map(|text| format!("<desc>{}</desc>\n", escape_xml(text)))
-        .unwrap_or_default();
+        .map_or_default(|text| format!("<desc>{}</desc>\n", escape_xml(text)));
     let ground = if header.has_outline {
         format!(
             "<rect x=\".5\" y=\".5\" width=\"{}\" height=\"{}\" rx=\"8\" fill=\"{background}\" stroke=\"#7f858f\"/>",
@@ -214,8 +213,7 @@ impl SvgGroups {
             } = group;
             let fill = colour
                 .as_ref()
-                .map(|colour| format!(" fill=\"{colour}\""))
-                .unwrap_or_default();
+                .map_or_default(|colour| format!(" fill=\"{colour}\""));
             let _ = write!(out, "<g{fill}{attributes}>");
             if !filled.is_empty() {
                 let _ = write!(out, "<path d=\"{filled}\"/>");

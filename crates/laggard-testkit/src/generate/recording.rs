@@ -78,11 +78,7 @@ fn update(simulation: &Simulation, change: impl FnOnce(&mut RecordedRun)) {
             return;
         }
         let now = simulation.position();
-        let mut commands = recorder
-            .latest
-            .take()
-            .map(|run| run.commands)
-            .unwrap_or_default();
+        let mut commands = recorder.latest.take().map_or_default(|run| run.commands);
         // This drops a refused command, which takes no step, and those of an earlier run.
         commands.retain(|(before, _)| before.step < now.step);
         change(recorder.latest.insert(RecordedRun {

@@ -226,7 +226,7 @@ impl Banner {
                 .map(|subject| format!("{subject} {form}"))
                 .collect::<Vec<_>>()
         };
-        let mut forms = self.forms.first().map(with_subject).unwrap_or_default();
+        let mut forms = self.forms.first().map_or_default(with_subject);
         if !self.needs_subject {
             forms.extend(self.forms.iter().cloned());
         }

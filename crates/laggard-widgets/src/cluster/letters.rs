@@ -170,7 +170,7 @@ impl LetterSize {
     fn inked_rows(self, columns: &[u16]) -> Range<usize> {
         let bits = columns.iter().fold(0_u16, |all, bits| all | bits);
         let first = bits.trailing_zeros() as usize;
-        let end = (u16::BITS - bits.leading_zeros()) as usize;
+        let end = bits.bit_width() as usize;
         first * self.scale / 2..(end * self.scale).div_ceil(2)
     }
 

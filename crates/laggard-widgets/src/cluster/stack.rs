@@ -114,7 +114,7 @@ impl<'a> CardStack<'a> {
                 Some(verdict) if lacks_banners => Some(verdict),
                 _ => ReplicaMark::of_quorums(&quorums, node, scene.styles),
             };
-            let marks = mark.map(ReplicaMark::lines).unwrap_or_default();
+            let marks = mark.map_or_default(ReplicaMark::lines);
             scene.draw_name(Placement { node, area: name }, marks, buffer);
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
             bodies.push(Placement { node, area });

@@ -173,7 +173,7 @@ impl<W> Scene<'_, W> {
             return values.flatten().map(colour_of).collect();
         }
         values
-            .map(|values| values.last().map(colour_of).unwrap_or_default())
+            .map(|values| values.last().map_or_default(colour_of))
             .collect()
     }
 }

@@ -325,7 +325,7 @@ mod tests {
                 end += digit * 10_u64.pow(power);
                 times.push(SimTime(end));
             }
-            let busy: Vec<_> = times.chunks_exact(2).map(|pair| pair[0]..pair[1]).collect();
+            let busy: Vec<_> = times.as_chunks::<2>().0.iter().map(|pair| pair[0]..pair[1]).collect();
             let axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
             prop_assert_eq!(axis.width(), width);
             prop_assert!(axis.starts.is_sorted());

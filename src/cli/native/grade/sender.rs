@@ -81,7 +81,7 @@ impl Sender {
             name.to_string_lossy().into_owned()
         };
         let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-        let folder = absolute.parent().map(name_of).unwrap_or_default();
+        let folder = absolute.parent().map_or_default(name_of);
         let file = name_of(path);
 
         // The outermost name counts, because a student can choose the names inside their folder.

@@ -28,7 +28,7 @@ use crate::{
 const SEEDS_PER_STAGE: u64 = 10;
 /// The wall time after which a stage is left ungraded. Without a limit, a program whose calls each
 /// end just in time would hold up the report for hours.
-pub(super) const MAX_STAGE_TIME: Duration = Duration::from_secs(20 * 60);
+pub(super) const MAX_STAGE_TIME: Duration = Duration::from_mins(20);
 
 const ADVICE_ON_TIME: &str = "Grade this submission again when the machine is less busy. If that does not help, look for code that waits or is very slow.";
 const ADVICE_ON_MODULE: &str = "Add that module to the submission or install it, and grade again. From Moodle, download the submissions in folders.";

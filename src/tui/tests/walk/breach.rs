@@ -32,7 +32,7 @@ impl Breach {
         let replay = |laws, inputs: &[Input]| Walker::find_breach(start, laws, law, inputs);
         // One law is much quicker to check, but the others may fill caches that the screen shares.
         let own = laws.iter().find(|other| other.name == law);
-        let own = own.map(slice::from_ref).unwrap_or_default();
+        let own = own.map_or_default(slice::from_ref);
         let (laws, mut shortest) = match replay(own, &self.inputs) {
             Some(again) => (own, again),
             None => (laws, self),

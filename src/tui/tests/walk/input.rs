@@ -63,7 +63,7 @@ impl fmt::Display for Input {
 pub(crate) fn advised_inputs(advice: &Advice) -> Vec<Input> {
     let digit = match advice.select.map(|node| node.index() + 1) {
         Some(10..) => return Vec::new(),
-        number => number.map(|it| it.to_string()).unwrap_or_default(),
+        number => number.map_or_default(|it| it.to_string()),
     };
     let key = main_key(advice.action);
     match key.strip_prefix(':') {

@@ -116,7 +116,7 @@ fn seeking_or_undoing_before_a_join_removes_the_client() {
 fn a_session_is_saved_with_those_who_joined_it() {
     let timeline = joined();
     let text = encode_session(&timeline).expect("it has words");
-    let again = laggard_testkit::scenario(&text);
+    let again = scenario(&text);
     let report = laggard_explain::run(&Arc::new(again), timeline.seed(), |_, _| {});
     assert_eq!(names(&report.timeline), ["eve", "ann"]);
     assert_eq!(

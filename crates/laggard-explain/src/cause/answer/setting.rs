@@ -285,7 +285,7 @@ impl Story<'_> {
     fn is_ordered(self, promotion: &Fact) -> bool {
         let timeline = self.builder.words.timeline;
         let previous = promotions(timeline).rfind(|it| it.position < promotion.position);
-        let period = previous.map(|it| it.position).unwrap_or_default()..promotion.position;
+        let period = previous.map_or_default(|it| it.position)..promotion.position;
         let mut log = timeline.log().iter();
         log.any(|logged| {
             matches!(logged.command, Command::Promote(..)) && period.contains(&logged.position)

@@ -179,7 +179,7 @@ impl<'a> EdnReader<'a> {
             "true" => Ok(HistoryValue::Bool(true)),
             "false" => Ok(HistoryValue::Bool(false)),
             "" => {
-                let c = self.cursor.peek().map(String::from).unwrap_or_default();
+                let c = self.cursor.peek().map_or_default(String::from);
                 let message = format!("{} does not begin a valid EDN value", quoted(&c));
                 Err(position.error(message, "is the file text?"))
             }

@@ -179,9 +179,9 @@ impl Classroom {
 
     /// Makes sure that the vote on a question of a script is open. If the class has voted on it
     /// before, that round goes on with its votes.
-    pub fn ask_at(&self, place: QuestionPlace, text: &Arc<str>, choices: &[PredictionChoice]) {
+    pub fn ask_at(&self, place: &QuestionPlace, text: &Arc<str>, choices: &[PredictionChoice]) {
         let is_asked = |question: &ClassQuestion| {
-            question.place.as_ref() == Some(&place) && question.has_words(text, choices)
+            question.place.as_ref() == Some(place) && question.has_words(text, choices)
         };
         let state = self.state();
         if (state.question.as_ref()).is_some_and(|shown| shown.is_open() && is_asked(shown)) {
@@ -314,14 +314,14 @@ impl Classroom {
             let mut rounds = class.earlier_rounds.iter_mut();
             let Some(EarlierRound {
                 question,
-                votes: Some(votes),
+                votes: Some(cast),
                 ..
             }) = rounds.find(|earlier| earlier.round == round)
             else {
                 return false;
             };
-            is_counted = question.accepts(votes.get(&voter.number).copied(), choice);
-            is_counted && votes.insert(voter.number, choice) != Some(choice)
+            is_counted = question.accepts(cast.get(&voter.number).copied(), choice);
+            is_counted && cast.insert(voter.number, choice) != Some(choice)
         });
         is_counted
     }
@@ -444,7 +444,7 @@ mod tests {
     fn ask(class: &Classroom, step: usize) {
         let place = QuestionPlace::new(&Scenario::with_replicas(1), step);
         let choices = ['a', 'b'].map(|letter| PredictionChoice::new(letter, "blue"));
-        class.ask_at(place, &"What?".into(), &choices);
+        class.ask_at(&place, &"What?".into(), &choices);
     }
 
     fn votes(class: &Classroom) -> [u32; 2] {

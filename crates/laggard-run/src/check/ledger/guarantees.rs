@@ -69,11 +69,7 @@ impl Ledger {
     fn copy_for_newest_read(&mut self) {
         if let Some(open) = self.newest_read.take().and_then(|op| self.open.get_mut(op)) {
             let session = self.keys[open.request.key.index()].session(open.request.client);
-            open.known = Some(
-                session
-                    .map(|session| session.known.clone())
-                    .unwrap_or_default(),
-            );
+            open.known = Some(session.map_or_default(|session| session.known.clone()));
         }
     }
 

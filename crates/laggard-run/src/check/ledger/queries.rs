@@ -113,8 +113,7 @@ impl Ledger {
     pub fn atomicity(&self, key: KeyId) -> Atomicity {
         self.keys
             .get(key.index())
-            .map(|history| history.atomicity)
-            .unwrap_or_default()
+            .map_or_default(|history| history.atomicity)
     }
 
     /// Returns the latest event that may have left `node` without earlier writes of `key`.

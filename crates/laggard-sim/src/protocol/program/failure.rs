@@ -99,7 +99,7 @@ pub enum FailureCause {
     #[error(
         "the same call gave two different results{}. Keep all data in self, and use nothing from \
          outside, such as a file.",
-        attribute.as_ref().map(|name| format!(" for {name}")).unwrap_or_default()
+        attribute.as_ref().map_or_default(|name| format!(" for {name}"))
     )]
     Irregular {
         /// The part of the state that differs, if that is known.

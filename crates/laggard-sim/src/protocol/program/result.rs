@@ -189,7 +189,7 @@ impl ResultChecker<'_> {
                 OperationOutcome::Written(version.id)
             } else {
                 let found = self.version_of(reply.value.as_deref(), request.key, self.known)?;
-                OperationOutcome::Found(found.map(KeyState::One).unwrap_or_default())
+                OperationOutcome::Found(found.map_or_default(KeyState::One))
             };
             answers.push((request.op, outcome));
         }

@@ -399,7 +399,7 @@ impl<'a> Story<'a> {
     fn has_met(&self, obstacle: &Obstacle, node: NodeId, write: Option<&Fact>) -> bool {
         let coordinator = || accepted(write.expect("a write")).0;
         let version = || accepted(write.expect("a write")).1;
-        let written = write.map(|write| write.position).unwrap_or_default();
+        let written = write.map_or_default(|write| write.position);
         let [then, end] = [written, self.problem].map(|position| self.at(position));
         let then = then.simulation();
         let end = end.simulation();
