@@ -48,8 +48,9 @@ impl StoryNotice {
         let run = &report.timeline;
         let scenario = run.simulation().scenario();
         // A run that was cut off says so itself, and has no end to compare.
-        let Some(stamp) = comparable_stamp(run).filter(|_| !work::is_spent()) else {
-            return Self::of_scenario(scenario);
+        let stamp = match comparable_stamp(run) {
+            Some(stamp) if !work::is_spent() => stamp,
+            _ => return Self::of_scenario(scenario),
         };
         if let Some(then) = stamp.at_end {
             return Self::of_counts(stamp, then, final_counts(run));

@@ -184,7 +184,7 @@ impl<'a> Caption<'a> {
             format!("Fix {program}")
         };
         // A refusal takes the row of the advice.
-        let has_free_row = !matches!(Notice::of(ui, snapshot), Some(Notice::Warning(_)));
+        let has_free_row = Notice::of(ui, snapshot).is_none_or(|notice| !notice.must_be_read());
         let mut headline: Headline = snapshot.caption().into();
         if let Some(StageEnding::Judged(result)) = &snapshot.script.stage_ending {
             headline.lead = format!("{}: {}", result.word(), headline.lead);

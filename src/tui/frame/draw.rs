@@ -626,16 +626,16 @@ impl<'a> Canvas<'a> {
         })
     }
 
-    /// Returns the rows of the notice below a panel or a page. Only a warning gets more than one.
+    /// Returns the rows of the notice below a panel or a page. A mere confirmation gets one.
     fn status_height(&self, width: u16) -> u16 {
         if self.ui.is_export {
             return 0;
         }
         match Notice::of(self.ui, self.snapshot) {
-            Some(notice @ Notice::Warning(_)) => {
+            Some(notice) if notice.must_be_read() => {
                 cells(notice.lines(width, MAX_NOTICE_ROWS, self.ui.styles()).len())
             }
-            Some(Notice::Confirmation(_)) | None => 1,
+            _ => 1,
         }
     }
 

@@ -48,7 +48,6 @@ use super::{
 };
 use crate::course::lessons::opening_story;
 use crate::tui::{
-    keys::Action,
     panels::{QuestionLines, QuestionRoom, QuestionWidget},
     state::{FooterHeight, FooterSpace, LastFrame, StatusLine, Ui, View},
 };
@@ -151,7 +150,9 @@ impl<'a> Footer<'a> {
         let notice = Self::notice(ui, snapshot, is_question);
         let mut needed = content.height();
         let mut wanted = needed;
-        if let Some(warning @ Notice::Warning(_)) = &notice {
+        if let Some(warning) = &notice
+            && warning.must_be_read()
+        {
             // Beside a caption, a warning first tries the blank row. See `LastFrame::missing_rows`.
             let kept = if is_question { content.lines.len() } else { 0 };
             let warning = warning.lines(space.width, height.rows, ui.styles());
@@ -229,7 +230,7 @@ impl<'a> Footer<'a> {
         }
         let is_redundant = if is_question {
             // The marks and the votes say the same as the response to the end of the vote.
-            !ui.question.is_open() && ui.previous_action != Some(Action::SaveVotes)
+            !ui.question.is_open()
         } else {
             !snapshot.is_told_by_script()
                 || matches!(ui.status.line, Some(StatusLine::Definition(_)))
@@ -263,8 +264,8 @@ impl StatefulWidget for Footer<'_> {
         }
 
         let mut lines = self.content.lines;
-        let notice_rows = match self.notice {
-            Some(Notice::Warning(_)) => room,
+        let notice_rows = match &self.notice {
+            Some(notice) if notice.must_be_read() => room,
             _ => room.saturating_sub(cells(lines.len())),
         };
         let notice = self.notice.map_or_else(Vec::new, |notice| {

@@ -19,6 +19,8 @@ use crate::tui::state::{StatusLine, Ui};
 pub(crate) enum Notice {
     /// A confirmation. It may be shortened or left out if there is no room.
     Confirmation(String),
+    /// The confirmation of a save, which the user must be able to read.
+    Saved(String),
     /// A refusal or a warning, which the user must be able to read.
     Warning(String),
 }
@@ -30,19 +32,25 @@ impl Notice {
         if let Some(StatusLine::Refused(why)) = &ui.status.line {
             return Some(Self::Warning(why.to_string()));
         }
-        let response = response(ui, snapshot);
-        if let Some(warning) = ui.status.warnings.first()
-            && !(response.is_some() && ui.status.confirms_save())
-        {
-            return Some(Self::Warning(warning.clone()));
+        let response = response(ui, snapshot).map(ToString::to_string);
+        match (response, ui.status.warnings.first()) {
+            (Some(text), _) if ui.status.confirms_save() => Some(Self::Saved(text)),
+            (_, Some(warning)) => Some(Self::Warning(warning.clone())),
+            (response, None) => response.map(Self::Confirmation),
         }
-        response.map(|line| Self::Confirmation(line.to_string()))
+    }
+
+    /// Returns true if other text must make room for this notice.
+    pub(crate) fn must_be_read(&self) -> bool {
+        !matches!(self, Self::Confirmation(_))
     }
 
     /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.
     pub(crate) fn lines(&self, width: u16, rows: u16, styles: Styles<'_>) -> Vec<Line<'static>> {
         let (text, style) = match self {
-            Self::Confirmation(text) => (text.clone(), styles.style(ColourRole::Dim)),
+            Self::Confirmation(text) | Self::Saved(text) => {
+                (text.clone(), styles.style(ColourRole::Dim))
+            }
             Self::Warning(text) => {
                 let amber = styles.style(ColourRole::Trouble);
                 (format!("× {text}"), amber.remove_modifier(Modifier::BOLD))

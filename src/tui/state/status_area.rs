@@ -103,6 +103,7 @@ impl StatusArea {
 
     pub(crate) fn show(&mut self, text: impl Into<String>) {
         self.line = Some(StatusLine::Done(text.into()));
+        self.confirms_save = false;
         self.shown_at = None;
     }
 
@@ -155,7 +156,7 @@ impl StatusArea {
 
     /// Returns true if `line` must be shown in place of the warnings.
     pub(crate) fn confirms_save(&self) -> bool {
-        self.confirms_save
+        self.confirms_save && matches!(self.line, Some(StatusLine::Done(_)))
     }
 
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {

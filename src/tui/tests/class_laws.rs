@@ -242,7 +242,12 @@ impl Class {
             results: ui.question.results.clone(),
             open: is_open.then(|| (self.driver.votes(), ui.question.first_votes)),
             phones: phones
-                .map(|phone| (phone.name.to_string(), phone.vote.filter(|_| is_open)))
+                .map(|phone| {
+                    (
+                        phone.name.to_string(),
+                        if is_open { phone.vote } else { None },
+                    )
+                })
                 .collect(),
             practice: match (&ui.exercise, ui.exercise.question()) {
                 (Exercise::Practice(practice), Some(question)) => {

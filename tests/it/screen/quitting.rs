@@ -34,6 +34,10 @@ fn answer_without_saving(home: &Home, is_linear: bool) -> Pty {
     let linear: &[&str] = if is_linear { &["--linear"] } else { &[] };
     let mut pty = Pty::start(home.command(&[&HOMEWORK, linear].concat()), 80, 24);
     pty.wait_text("question 1 of 4");
+    if !is_linear {
+        // The header names the question a frame before its choices are open.
+        pty.wait_text("Enter next question");
+    }
     fs::create_dir(home.path(FILE)).expect("a folder");
     pty.send(if is_linear { "c\nn\n" } else { "c\r" });
     pty.wait_text("question 2 of 4");

@@ -95,7 +95,8 @@ fn the_class_of_each_version_is_resumed_with_its_votes_and_its_bookmark() {
         }
         let mut pty = home.start(&["lesson"]);
         pty.wait_text("Two replicas acknowledged");
-        quit(&mut pty);
+        pty.send("\x03");
+        pty.wait_exit();
 
         let mut pty = home.start(&[]);
         pty.send(":resume\r");

@@ -1,4 +1,4 @@
-//! The records of a journal. Each line has a checksum, a space and a record in JSON.
+//! The records of a journal. Each line has a checksum (32-bit FNV-1a), a space and a record in JSON.
 
 use std::{
     io::{self, BufRead},
@@ -150,23 +150,19 @@ impl JournalRecord {
     pub(crate) fn append_to(&self, text: &mut String) {
         // Serializing cannot fail, because all map keys are strings.
         let json = serde_json::to_string(self).unwrap_or_default();
-        text.extend([&checksum(json.as_bytes()), " ", &json, "\n"]);
+        let checksum = format!("{:08x}", fnv1a_32(json.as_bytes()));
+        text.extend([&checksum, " ", &json, "\n"]);
     }
 
     /// Reads a line that `version` has written. Returns `None` if it is damaged or incomplete.
     pub(super) fn parse(line: &[u8], version: StoredVersion) -> Option<Self> {
         let line = normalize(line).ok()?;
         let (sum, json) = str::from_utf8(&line).ok()?.trim_end().split_once(' ')?;
-        if sum != checksum(json.as_bytes()) {
+        if u32::from_str_radix(sum, 16) != Ok(fnv1a_32(json.as_bytes())) {
             return None;
         }
         serde_json::from_str(&upgrade_journal_record(version, json)).ok()
     }
-}
-
-/// Returns the 32-bit FNV-1a hash in hexadecimal.
-fn checksum(bytes: &[u8]) -> String {
-    format!("{:08x}", fnv1a_32(bytes))
 }
 
 /// Reads the next line with its line break, or nothing at the end. A line longer than any record is

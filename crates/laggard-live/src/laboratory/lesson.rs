@@ -170,8 +170,13 @@ impl Laboratory {
             last
         };
 
-        if let Some(step) = previous {
-            self.steps_before_playhead = step;
+        self.go_back_to(previous.map_or(0, |step| step + 1));
+    }
+
+    /// Goes back to where the script had performed this many steps.
+    pub(super) fn go_back_to(&mut self, steps: usize) {
+        if let Some(step) = steps.checked_sub(1) {
+            self.steps_before_playhead = step.min(self.performed_steps.len());
             self.repeat_next_step();
         } else {
             self.timeline.seek(RunPosition::default());
@@ -182,25 +187,22 @@ impl Laboratory {
         }
     }
 
-    /// Returns the index of the performed step whose prompt is shown, if the user has gone back to
-    /// it.
-    pub(super) fn earlier_prompt(&self) -> Option<usize> {
-        let has_gone_back =
-            self.steps_before_playhead < self.performed_steps.len() || self.timeline.is_in_past();
+    /// Returns the argument of [`Self::go_back_to`] that leads here, if the user has gone back to an
+    /// earlier prompt or to the beginning of the script.
+    pub(super) fn earlier_place(&self) -> Option<usize> {
+        let (shown, ahead) = self
+            .performed_steps
+            .split_at_checked(self.steps_before_playhead)?;
+        if shown.is_empty() {
+            return (!ahead.is_empty()).then_some(0);
+        }
+        let has_gone_back = !ahead.is_empty() || self.timeline.is_in_past();
         if !has_gone_back || !self.shows_prompt() {
             return None;
         }
-        self.performed_steps[..self.steps_before_playhead]
-            .iter()
-            .rposition(|step| step.view.said.is_some() && step.view.said == self.script.said)
-    }
-
-    /// Goes back to the prompt that [`Self::earlier_prompt`] has returned.
-    pub(super) fn return_to_prompt(&mut self, index: Option<usize>) {
-        if let Some(index) = index.filter(|index| *index < self.performed_steps.len()) {
-            self.steps_before_playhead = index;
-            self.repeat_next_step();
-        }
+        let is_shown =
+            |step: &PerformedStep| step.view.said.is_some() && step.view.said == self.script.said;
+        shown.iter().rposition(is_shown).map(|index| index + 1)
     }
 
     /// Shows the next steps again if they were already performed and lie after the playhead.

@@ -303,7 +303,7 @@ impl Laboratory {
                 .collect(),
             position: self.runner.position,
             is_attempt: self.goal_attempt.is_some(),
-            earlier_prompt: self.earlier_prompt(),
+            earlier_place: self.earlier_place(),
         }
     }
 

@@ -170,9 +170,9 @@ pub(crate) struct ScriptProgress {
     pub(super) position: ScriptPosition,
     /// True if the user is trying to reach the goal of the lesson.
     pub(super) is_attempt: bool,
-    /// If the user has gone back to an earlier prompt, its index in `performed`.
+    /// If the user has gone back in the script, the number of steps of `performed` that are shown.
     #[serde(default)]
-    pub(super) earlier_prompt: Option<usize>,
+    pub(super) earlier_place: Option<usize>,
 }
 
 /// A run that can be controlled interactively: played, paused, rewound, undone and compared.

@@ -85,7 +85,9 @@ impl Laboratory {
         } else {
             self.continue_script_at(replay.script.position);
             self.stored.notice = saved.story_notice(&self.timeline);
-            self.return_to_prompt(replay.script.earlier_prompt);
+            if let Some(steps) = replay.script.earlier_place {
+                self.go_back_to(steps);
+            }
             self.notify(StatusMessage::Resumed(self.timeline.position().time));
             return false;
         }

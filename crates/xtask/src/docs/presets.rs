@@ -55,6 +55,8 @@ const SECTIONS: &[(&str, &str)] = &[
     ("BoundsOfuint64", "Bounds on a number"),
     ("BoundsOfDuration", "Bounds on a duration"),
     ("BoundsOfShare", "Bounds on a share"),
+    ("SavedStamp", "Saved"),
+    ("RunCounts", "Counts of a saved run"),
 ];
 
 /// The small maps that have no section. Each entry names a map, one of its settings, and the map

@@ -203,7 +203,7 @@ async fn a_refused_command_is_named_and_stays_in_its_file_while_the_rest_go_on()
     };
     assert!(story.contains("Then: 1 read. Now: 0 reads."), "{story}");
     assert!(refusal.starts_with("the saved read"), "{refusal}");
-    assert!(refusal.contains("at 5s is left out: "), "{refusal}");
+    assert!(refusal.contains("at 5 s is left out: "), "{refusal}");
     assert_eq!(fs::read_to_string(path).ok(), Some(text));
 }
 

@@ -1,0 +1,10 @@
+cassandra-multi-dc.journal: operations 6, failed 4, stale 0, converged false, answers 950ce12f
+favorite-color.yaml: operations 5, failed 0, stale 1, converged true, answers 15b68678
+mariadb-lost-order.yaml: operations 3, failed 0, stale 0, converged false, answers 1ded478d
+mongodb-rollback.yaml: operations 3, failed 2, stale 0, converged true, answers 9039868f
+mysql-errant-write.journal: operations 3, failed 0, stale 0, converged true, answers 9400777d
+patroni-follows-nobody.yaml: operations 3, failed 2, stale 0, converged true, answers 35ab3b28
+'#quorum': operations 1, failed 1, stale 0, converged false, answers 7ff46920
+'#redis-wait': operations 4, failed 1, stale 0, converged true, answers a560e1e0
+redis-failover.yaml: operations 3, failed 3, stale 0, converged true, answers bec10daf
+riak-siblings.yaml: operations 5, failed 5, stale 0, converged true, answers 93cb6eaf
