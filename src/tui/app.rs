@@ -333,7 +333,10 @@ impl App {
                 self.resumer.resume(&self.actor)?;
                 self.ui.remember_run(snapshot);
             }
-            Effect::SaveSession => self.report(save::session(snapshot, &self.ui.options)),
+            Effect::SaveSession => {
+                let result = self.saver.save_session(snapshot, &self.ui);
+                self.report(result);
+            }
             Effect::SaveVotes => {
                 let result = self.saver.save_votes(&self.ui);
                 self.report(result);

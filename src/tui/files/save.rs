@@ -4,7 +4,8 @@
 use std::{
     fs::{self, File},
     io::{self, ErrorKind, Write},
-    path::Path,
+    path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use laggard_live::{
@@ -41,7 +42,7 @@ pub(crate) enum SaveError {
     /// No preset can express the session, and a journal cannot run its program.
     #[error(transparent)]
     NotAPreset(#[from] EncodeSessionError),
-    #[error("there are no votes to save; let the class vote and reveal the answer first")]
+    #[error("there are no votes to save; let the class vote first")]
     NoVotes,
     #[error("not saved: {} ({name})", describe_io_error(.source))]
     NotWritten { name: String, source: io::Error },
@@ -72,24 +73,42 @@ pub(crate) fn screenshot(
     Ok(format!("saved {name}"))
 }
 
-/// Saves the session up to the playhead as a preset, or as a journal if no preset can express it.
-/// Returns the confirmation for the user.
-pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String, SaveError> {
-    let scenario = &snapshot.scenario;
-    let (ending, text) = match encode_session(&snapshot.run) {
-        Ok(preset) => ("yaml", preset),
-        Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
-        Err(error) => (
-            JOURNAL_EXTENSION,
-            encode_journal(&snapshot.run).map_err(|_| error)?,
-        ),
-    };
-    let stem = format!("laggard-{}", file_stem(&scenario.title));
-    let name = write_new(&stem, ending, &text)?;
-    let arguments = with_program_option(&shell_quote(&name), options.program_of(scenario));
-    Ok(format!(
-        "saved {name}; `laggard {arguments}` replays the session"
-    ))
+/// A session up to its playhead, as a preset, or as a journal if no preset can express it.
+#[derive(Debug, Clone)]
+pub(crate) struct SessionFile {
+    stem: String,
+    ending: &'static str,
+    pub(super) text: Arc<str>,
+    program: Option<PathBuf>,
+}
+
+impl SessionFile {
+    pub(super) fn new(snapshot: &Snapshot, options: &UiOptions) -> Result<Self, SaveError> {
+        let scenario = &snapshot.scenario;
+        let (ending, text) = match encode_session(&snapshot.run) {
+            Ok(preset) => ("yaml", preset),
+            Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
+            Err(error) => (
+                JOURNAL_EXTENSION,
+                encode_journal(&snapshot.run).map_err(|_| error)?,
+            ),
+        };
+        Ok(Self {
+            stem: format!("laggard-{}", file_stem(&scenario.title)),
+            ending,
+            text: text.into(),
+            program: options.program_of(scenario).map(Path::to_owned),
+        })
+    }
+
+    /// Returns the confirmation for the user.
+    pub(super) fn write(&self) -> Result<String, SaveError> {
+        let name = write_new(&self.stem, self.ending, &self.text)?;
+        let arguments = with_program_option(&shell_quote(&name), self.program.as_deref());
+        Ok(format!(
+            "saved {name}; `laggard {arguments}` replays the session"
+        ))
+    }
 }
 
 /// Saves a table of votes. Returns the confirmation for the user.

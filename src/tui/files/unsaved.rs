@@ -2,9 +2,10 @@
 
 use std::io;
 
+use laggard_live::Snapshot;
 use laggard_practice::letter;
 
-use super::save::{self, SaveError};
+use super::save::{self, SaveError, SessionFile};
 use crate::tui::{
     game::ProgressFile,
     state::{Assignment, Ui},
@@ -16,6 +17,8 @@ pub(crate) enum UnsavedWork {
     Answers(Box<Assignment>),
     /// A table of votes.
     Votes(String),
+    /// A session whose save has failed.
+    Session(SessionFile),
     #[cfg(feature = "native")]
     Progress(ProgressFile),
 }
@@ -49,6 +52,9 @@ impl UnsavedWork {
                 Ok(confirmation) => Ok(format!("{confirmation}, the table of the votes")),
                 Err(error) => Err(format!("{error}\nThese are the votes:\n{table}")),
             },
+            Self::Session(file) => file
+                .write()
+                .map_err(|error| format!("{error}\nThis is the session:\n{}", file.text)),
             #[cfg(feature = "native")]
             Self::Progress(file) => file.save_again(),
         }
@@ -69,7 +75,7 @@ fn undelivered_answers(assignment: &Assignment) -> String {
     lines.collect()
 }
 
-/// Saves the answers and the votes of a sitting, and remembers what is left.
+/// Saves the answers, the votes and the runs of a sitting, and remembers what is left.
 #[derive(Debug, Default)]
 pub(crate) struct WorkSaver {
     /// The homework while its file lacks an answer. It is a copy, because the student may leave the
@@ -77,9 +83,23 @@ pub(crate) struct WorkSaver {
     homework: Option<Box<Assignment>>,
     /// The table of votes that was last saved.
     votes: String,
+    /// The session of the last `:save`, if that has failed.
+    session: Option<SessionFile>,
 }
 
 impl WorkSaver {
+    /// Saves the session up to the playhead. Returns the confirmation for the user.
+    pub(crate) fn save_session(
+        &mut self,
+        snapshot: &Snapshot,
+        ui: &Ui,
+    ) -> Result<String, SaveError> {
+        let file = SessionFile::new(snapshot, &ui.options)?;
+        let result = file.write();
+        self.session = result.is_err().then_some(file);
+        result
+    }
+
     /// Saves the votes as CSV. Returns the confirmation for the user.
     pub(crate) fn save_votes(&mut self, ui: &Ui) -> Result<String, SaveError> {
         if ui.vote_log.is_empty() {
@@ -116,6 +136,7 @@ impl WorkSaver {
     /// Returns what quitting must save.
     pub(crate) fn unsaved(&self, ui: &Ui) -> Vec<UnsavedWork> {
         let mut work = Vec::from_iter(self.homework.clone().map(UnsavedWork::Answers));
+        work.extend(self.session.clone().map(UnsavedWork::Session));
         // A vote may have arrived since the last frame.
         let mut log = ui.vote_log.clone();
         log.follow(&ui.class.state());

@@ -24,7 +24,6 @@ use crate::{
     course::lessons::lesson_name,
     presets::find_in_place_of,
     tui::{
-        files::save,
         keys::Action,
         settings::{RestartPlan, with_clients},
         state::{
@@ -47,7 +46,8 @@ impl Repl {
                 Effect::Request(request) => self.handle_request(request, say),
                 Effect::OpenPreset(preset) => self.open_preset(preset, say),
                 Effect::SaveSession => {
-                    let saved = save::session(&self.snapshot(), &self.ui.options);
+                    let snapshot = self.snapshot();
+                    let saved = self.saver.save_session(&snapshot, &self.ui);
                     say(&saved.unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::SaveVotes => {

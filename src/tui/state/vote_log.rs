@@ -2,7 +2,7 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_live::class::participants::{ClassState, RoundResult};
+use laggard_live::class::participants::{ClassState, RoundId, RoundResult};
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::{csv_row, without_formulas};
 use serde::{Deserialize, Serialize};
@@ -31,12 +31,9 @@ struct Round {
     correct: Option<usize>,
     phones: Votes,
     hands: Votes,
-    /// The number by which the class knows the round, if it does.
+    /// A journal of 0.1.0 has none.
     #[serde(default)]
-    id: Option<u64>,
-    /// False if this process knows the round only from a journal.
-    #[serde(skip)]
-    is_of_this_process: bool,
+    id: Option<RoundId>,
 }
 
 impl VoteLog {
@@ -52,18 +49,27 @@ impl VoteLog {
         }
     }
 
-    /// Continues the log of a resumed session, whose class is `class`. The rounds that were held
-    /// before the resume stay, unless the class has taken their votes into its open round.
-    pub(crate) fn restore(&mut self, saved: Self, class: &ClassState) {
-        let open = class.question.as_ref().filter(|shown| shown.is_open());
+    /// Continues the log of a resumed run. The rounds of the present log stay, and are the newer.
+    pub(crate) fn restore(&mut self, saved: Self) {
         for round in mem::replace(self, saved).0.iter() {
-            let goes_on = round.correct.is_none()
-                && open.is_some_and(|open| open.has_words(&round.question, &round.choices));
-            if round.is_of_this_process && !goes_on {
-                self.push(Round {
-                    id: None,
-                    ..round.clone()
-                });
+            let is_same = |own: &Round| match round.id {
+                Some(_) => own.id == round.id,
+                None => {
+                    Round {
+                        number: round.number,
+                        ..own.clone()
+                    } == *round
+                }
+            };
+            match self.0.iter().position(is_same) {
+                Some(index) => {
+                    let own = &mut Arc::make_mut(&mut self.0)[index];
+                    *own = Round {
+                        number: own.number,
+                        ..round.clone()
+                    };
+                }
+                None => self.push(round.clone()),
             }
         }
     }
@@ -75,7 +81,7 @@ impl VoteLog {
         };
         let (phones, hands) = (to_votes(&result.phones), to_votes(&question.hands));
         let has_votes = phones != Votes::default() || hands != Votes::default();
-        let id = Some(result.round);
+        let id = Some(question.id);
         match self.0.iter().rposition(|round| round.id == id) {
             Some(index) if !has_votes => drop(Arc::make_mut(&mut self.0).remove(index)),
             Some(index) if (self.0[index].phones, self.0[index].hands) != (phones, hands) => {
@@ -91,7 +97,6 @@ impl VoteLog {
                 phones,
                 hands,
                 id,
-                is_of_this_process: true,
             }),
             Some(_) | None => {}
         }
@@ -104,7 +109,7 @@ impl VoteLog {
         };
         let lacks_it = |round: &Round| {
             round.correct.is_none()
-                && round.id.is_none_or(|id| id == result.round)
+                && round.id.is_none_or(|id| id == result.question.id)
                 && result.question.has_words(&round.question, &round.choices)
         };
         while let Some(index) = self.0.iter().position(lacks_it) {

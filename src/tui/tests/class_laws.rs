@@ -225,11 +225,8 @@ impl Class {
                 self.rounds.insert(step, round);
             }
         }
-        let table = self.driver.ui.vote_log.to_csv();
-        let rows = table.lines().flat_map(|row| row.rsplit(',').take(2));
-        let logged: u32 = rows.filter_map(|count| count.parse::<u32>().ok()).sum();
         let cast: u32 = self.cast.values().flat_map(count).sum();
-        assert_eq!(logged, cast, "{table}");
+        assert_eq!(logged_votes(&self.driver), cast);
     }
 
     fn outcome(&self) -> Outcome {
@@ -320,25 +317,48 @@ fn a_kill_after_every_move_changes_nothing_in_a_lesson_and_its_practice() {
     expect_at_least(check("lesson-why", &moves), 25, "kills after a vote");
 }
 
-#[test]
-fn the_votes_that_were_cast_before_a_late_resume_stay_in_the_log() {
-    let home = TempDir::new().expect("a folder");
-    let vote = |lesson: &str, keys: &str| {
-        let mut driver = start(lesson, &home);
-        while !driver.ui.question.is_open() {
-            driver.keys("n");
-            driver.wait_for_script();
-        }
-        driver.keys(keys);
-        driver.settle();
-        driver
-    };
-    drop(vote("lesson-why", "a7"));
-    let mut driver = vote("lesson-quorum", "b9");
-    let resumer = driver.resumer.as_mut().expect("a resumer");
-    resumer.resume(&driver.handle).expect("a session");
-    driver.wait(1);
-    assert_eq!(driver.votes(), [7, 0, 0, 0, 0]);
+/// Returns the number of all votes in the log.
+fn logged_votes(driver: &Driver) -> u32 {
     let table = driver.ui.vote_log.to_csv();
-    assert!(table.contains(",0,7") && table.contains(",0,9"), "{table}");
+    let counts = table.lines().flat_map(|row| row.rsplit(',').take(2));
+    counts.filter_map(|count| count.parse::<u32>().ok()).sum()
+}
+
+#[test]
+fn resuming_any_number_of_times_drops_no_vote_and_undo_returns_to_the_open_round() {
+    let mut rng = rng();
+    for _ in 0..runs(4, 40) {
+        let home = TempDir::new().expect("a folder");
+        let mut all_hands = Vec::new();
+        let mut vote = || {
+            let lesson = ["lesson-why", "lesson-quorum"].choose(&mut rng);
+            let mut driver = start(lesson.expect("a lesson"), &home);
+            while !driver.ui.question.is_open() {
+                driver.keys("n");
+                driver.wait_for_script();
+            }
+            all_hands.push(rng.random_range(1..99));
+            driver.keys(&format!("a{}", all_hands[all_hands.len() - 1]));
+            driver.settle();
+            driver
+        };
+        drop(vote());
+        drop(vote());
+        let mut driver = vote();
+        for (index, hands) in all_hands.iter().enumerate().rev().skip(1) {
+            let resumer = driver.resumer.as_mut().expect("a resumer");
+            resumer.resume(&driver.handle).expect("a session");
+            driver.wait(1);
+            assert_eq!(driver.votes(), [*hands, 0, 0, 0, 0]);
+            assert_eq!(
+                logged_votes(&driver),
+                all_hands[index..].iter().sum::<u32>()
+            );
+        }
+        driver.ui.status.warnings.clear();
+        driver.keys("⎋u");
+        driver.wait(1);
+        assert_ne!(driver.votes(), Votes::default());
+        assert_eq!(logged_votes(&driver), all_hands.iter().sum::<u32>());
+    }
 }

@@ -9,7 +9,7 @@ use std::{
 
 use laggard_testkit::sample;
 
-use super::{Home, LAGGARD, Pty, answered, quit, shows, start};
+use super::{Home, LAGGARD, Pty, answered, shows, start};
 
 /// Checks that `warning` stays after other keys, and dismisses it with Esc.
 fn dismiss_warning(pty: &mut Pty, warning: &str) {
@@ -61,7 +61,11 @@ fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
         (home.files(""), home.files("state/laggard")),
         (Vec::new(), Vec::new())
     );
-    quit(&mut pty);
+    pty.send("q");
+    assert_eq!(pty.wait_exit(), 2);
+    pty.wait("the session", |terminal| {
+        terminal.printed().contains("# A saved session")
+    });
 }
 
 #[test]

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 pub use slots::{GUARANTEED_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 use voting::EarlierRound;
-pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundResult, VoteKind};
+pub use voting::{AnswerState, ClassQuestion, QuestionPlace, RoundId, RoundResult, VoteKind};
 
 /// Limits the list of participants, which includes removed ones. At this length, each new
 /// participant replaces the oldest removed one.
@@ -132,7 +132,7 @@ pub struct Participant {
     pub address: Option<IpAddr>,
     /// False if this process knows the participant only from a journal.
     #[serde(skip)]
-    has_joined_this_process: bool,
+    pub has_joined_this_process: bool,
 }
 
 /// The clients of the cluster that belong to one participant.

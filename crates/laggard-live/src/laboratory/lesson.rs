@@ -2,7 +2,7 @@
 //! the same prompts at the same positions. After an undo of a step's command, it performs that step
 //! again.
 
-use std::{sync::Arc, time::Duration};
+use std::{cmp::Ordering, sync::Arc, time::Duration};
 
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
@@ -36,14 +36,14 @@ const MAX_SKIPPED_STEPS: usize = 200_000;
 const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
-    /// Returns true if this step lies after the playhead. Step numbers differ between branches, so
-    /// for a step from another branch only the time is compared.
-    fn is_ahead(&self, timeline: &Timeline) -> bool {
+    /// Compares this step with the playhead. Step numbers differ between branches, so for a step
+    /// from another branch only the time is compared.
+    fn cmp_with_playhead(&self, timeline: &Timeline) -> Ordering {
         let here = timeline.position();
         if self.generation == timeline.generation() {
-            self.position > here
+            self.position.cmp(&here)
         } else {
-            self.position.time > here.time
+            self.position.time.cmp(&here.time)
         }
     }
 }
@@ -54,7 +54,7 @@ impl Laboratory {
         let before = self
             .performed_steps
             .iter()
-            .take_while(|step| !step.is_ahead(&self.timeline));
+            .take_while(|step| step.cmp_with_playhead(&self.timeline).is_le());
         self.steps_before_playhead = before.count();
         if self.timeline.is_in_past() {
             // The current step may not have begun yet at this position.
@@ -66,10 +66,8 @@ impl Laboratory {
     /// Adds the steps that the playhead has passed while playing to `steps_before_playhead`. Steps
     /// exactly at the playhead are not added.
     pub(super) fn skip_passed_steps(&mut self) {
-        let here = self.timeline.position();
         let ahead = self.performed_steps.iter().skip(self.steps_before_playhead);
-        let passed =
-            ahead.take_while(|step| step.position != here && !step.is_ahead(&self.timeline));
+        let passed = ahead.take_while(|step| step.cmp_with_playhead(&self.timeline).is_lt());
         self.steps_before_playhead += passed.count();
     }
 
@@ -187,17 +185,16 @@ impl Laboratory {
         }
     }
 
-    /// Returns the argument of [`Self::go_back_to`] that leads here, if the user has gone back to an
-    /// earlier prompt or to the beginning of the script.
+    /// Returns the argument of [`Self::go_back_to`] that leads here, if the user has gone back in the
+    /// script.
     pub(super) fn earlier_place(&self) -> Option<usize> {
         let (shown, ahead) = self
             .performed_steps
             .split_at_checked(self.steps_before_playhead)?;
-        if shown.is_empty() {
-            return (!ahead.is_empty()).then_some(0);
+        if shown.is_empty() || !self.shows_prompt() {
+            return (!ahead.is_empty()).then_some(shown.len());
         }
-        let has_gone_back = !ahead.is_empty() || self.timeline.is_in_past();
-        if !has_gone_back || !self.shows_prompt() {
+        if ahead.is_empty() && !self.timeline.is_in_past() {
             return None;
         }
         let is_shown =

@@ -224,8 +224,15 @@ impl Laboratory {
             self.forget_future();
         }
         self.cache.forget_past();
+        let generation = self.timeline.generation();
         match self.timeline.replace_with(rewrite) {
             RewriteKind::Undone(undone) => {
+                // The run is the same up to that command, so these positions stay exact.
+                for step in &mut self.performed_steps {
+                    if step.generation == generation && step.position <= undone.position {
+                        step.generation = self.timeline.generation();
+                    }
+                }
                 self.rewind_script(&undone);
                 let text = self.command_text(&undone.command);
                 self.notify(if was_in_past {

@@ -219,8 +219,9 @@ impl Laboratory {
     /// Returns true if the user is in the middle of the script, or has acted in this run other than to
     /// reach the goal of a lesson.
     fn has_user_progress(&self) -> bool {
-        let is_within_script =
-            (1..self.scenario.script.len()).contains(&self.script_progress().performed.len());
+        let is_within_script = [self.performed_steps.len(), self.steps_before_playhead]
+            .iter()
+            .any(|steps| (1..self.scenario.script.len()).contains(steps));
         let mut actions = self
             .timeline
             .log()

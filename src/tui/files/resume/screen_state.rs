@@ -23,6 +23,8 @@ pub(super) struct ScreenState {
     practice: Option<SavedPractice>,
     practice_record: PracticeRecord,
     practice_seed: Option<u64>,
+    /// True if the run is a question of a homework.
+    is_homework: bool,
     /// The addresses at which phones reach the server.
     addresses: Vec<String>,
 }
@@ -49,6 +51,7 @@ impl ScreenState {
             },
             practice_record: ui.practice_record.clone(),
             practice_seed: Some(ui.options.practice_seed),
+            is_homework: matches!(ui.exercise, Exercise::Homework(_)),
             addresses: addresses(ui).to_vec(),
         }
     }
@@ -95,11 +98,16 @@ impl SavedScreen {
             let warning = "the practice cannot go on, because its problems are no longer valid";
             ui.status.warn(warning.into());
         }
+        if state.is_homework {
+            let warning =
+                "no answer is saved here: to continue the homework, run its command again";
+            ui.status.warn(warning.into());
+        }
         ui.preset = state.preset;
         ui.options.course = state.course;
         ui.options.practice_seed = state.practice_seed.unwrap_or(ui.options.practice_seed);
         ui.question = state.question;
-        ui.vote_log.restore(state.vote_log, &ui.class.state());
+        ui.vote_log.restore(state.vote_log);
         ui.practice_record = state.practice_record;
         ui.exercise = self.exercise;
         if state.shows_summary && !ui.exercise.is_active() && scenario.lesson.is_some() {
@@ -126,7 +134,10 @@ fn addresses(ui: &Ui) -> &[String] {
 /// Returns a warning if the class has phones, which may be waiting at one of the `saved` addresses
 /// in vain.
 fn address_warning(saved: &[String], ui: &Ui) -> Option<String> {
-    ui.class.state().present().next()?;
+    let class = ui.class.state();
+    class
+        .present()
+        .find(|phone| !phone.has_joined_this_process)?;
     let Some(server) = &ui.options.server else {
         return Some("no phone can return: start laggard with --serve, and resume again".into());
     };

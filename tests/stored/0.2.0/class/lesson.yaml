@@ -25,5 +25,5 @@ course:
 - lesson-gossip
 - lesson-caches
 - lesson-ring
-process: 20698
+process: 22862
 page: null

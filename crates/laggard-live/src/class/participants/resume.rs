@@ -7,6 +7,7 @@ use super::{ClassQuestion, ClassState, Classroom, JoinError, NameVisibility, Par
 
 impl Classroom {
     /// Continues with the class of a resumed session, and with those who have joined meanwhile.
+    /// The rounds of the class that it replaces stay.
     pub(crate) fn restore(&self, saved: ClassState) {
         self.change_for_phones(|class| {
             let restored = ClassState {
@@ -19,33 +20,41 @@ impl Classroom {
                 names: saved.names.filter(|names| *names == NameVisibility::Hidden),
                 ..saved
             };
-            let interim = mem::replace(class, restored);
+            let mut interim = mem::replace(class, restored);
             let questions = class.question.as_ref().zip(interim.question.as_ref());
             let is_same_vote = questions.is_some_and(|(saved, new)| is_same_open_vote(saved, new));
-            // The others come from a journal, which may be that of another class.
-            for person in interim
-                .present()
-                .filter(|person| person.has_joined_this_process)
-            {
-                let newer_vote = if is_same_vote { person.vote } else { None };
-                class.carry_over(person, newer_vote);
+            for person in &mut interim.participants {
+                // The others come from a journal, which may be that of another class.
+                if person.is_here()
+                    && person.has_joined_this_process
+                    && let Some(place) = class.carry_over(person)
+                    && is_same_vote
+                {
+                    place.vote = person.vote.take().or(place.vote);
+                }
             }
+            if is_same_vote {
+                // Hands that were counted anew may be those of the same students, so they stay apart.
+                interim.finalize_round();
+            }
+            class.adopt_rounds(interim);
             true
         });
     }
 }
 
+/// Returns true for two open rounds on the same question.
 fn is_same_open_vote(saved: &ClassQuestion, new: &ClassQuestion) -> bool {
     saved.is_open()
         && new.is_open()
         && saved.kind == new.kind
         && saved.has_words(&new.text, &new.choices)
-        && (saved.place.is_none() || saved.place == new.place)
+        && (saved.place.is_none() || (saved.place == new.place && saved.id != new.id))
 }
 
 impl ClassState {
     /// Gives `person` her saved place, or else a new one unless the class is full.
-    fn carry_over(&mut self, person: &Participant, newer_vote: Option<usize>) {
+    fn carry_over(&mut self, person: &Participant) -> Option<&mut Participant> {
         let Participant {
             address,
             name,
@@ -55,16 +64,12 @@ impl ClassState {
         if let Err(JoinError::Taken(free)) = self.admit(*address, name, token)
             && self.admit(*address, &free, token).is_err()
         {
-            return;
+            return None;
         }
-        if let Some(place) = self
-            .participants
-            .iter_mut()
-            .find(|place| place.token == *token)
-        {
-            place.has_joined_this_process = true;
-            place.vote = newer_vote.or(place.vote);
-        }
+        let mut places = self.participants.iter_mut();
+        let place = places.find(|place| place.token == *token)?;
+        place.has_joined_this_process = true;
+        Some(place)
     }
 }
 
@@ -104,7 +109,8 @@ mod tests {
                 Some(old) => assert_eq!((&new.name, new.number), (&old.name, old.number)),
                 None => assert!(new.number > saved.joined),
             }
-            let voters = if before.question == saved.question {
+            let text = |class: &ClassState| class.question.as_ref().map(|one| one.text.clone());
+            let voters = if text(&before) == text(&saved) {
                 vec![interim, old]
             } else {
                 vec![old]

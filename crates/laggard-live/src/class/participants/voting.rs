@@ -10,7 +10,12 @@
 //!                 └────────────────────── ask_at ───────────────────────────┘
 //! ```
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    hash::{BuildHasher as _, RandomState},
+    mem,
+    sync::Arc,
+};
 
 use laggard_history::fnv1a_32;
 use laggard_sim::{
@@ -48,9 +53,17 @@ pub struct QuestionPlace {
     pub step: usize,
 }
 
+/// Tells a round from all others, also from those of other sessions, whose numbers repeat. No
+/// output shows it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoundId(u64);
+
 /// A question on which the class votes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClassQuestion {
+    /// Identifies the round.
+    #[serde(default = "RoundId::new")]
+    pub id: RoundId,
     /// The question.
     pub text: Arc<str>,
     /// The answers to choose from.
@@ -93,8 +106,6 @@ pub enum AnswerState {
 /// The present result of a round.
 #[derive(Debug)]
 pub struct RoundResult<'a> {
-    /// The number that identifies the round.
-    pub round: u64,
     /// The question, with the raised hands.
     pub question: &'a ClassQuestion,
     /// The phones' votes for each choice.
@@ -108,6 +119,12 @@ pub(super) struct EarlierRound {
     question: ClassQuestion,
     /// The choice of each voter by her number, or `None` if the round is final.
     votes: Option<BTreeMap<u32, usize>>,
+}
+
+impl RoundId {
+    fn new() -> Self {
+        Self(RandomState::new().hash_one(()))
+    }
 }
 
 impl QuestionPlace {
@@ -124,6 +141,7 @@ impl QuestionPlace {
 impl ClassQuestion {
     fn new(text: &Arc<str>, choices: &[PredictionChoice], kind: VoteKind) -> Self {
         Self {
+            id: RoundId::new(),
             text: Arc::clone(text),
             choices: choices.into(),
             kind,
@@ -196,7 +214,7 @@ impl Classroom {
             }
             class.set_round_aside();
             let index = (class.earlier_rounds.iter())
-                .position(|earlier| earlier.votes.is_some() && is_asked(&earlier.question));
+                .rposition(|earlier| earlier.votes.is_some() && is_asked(&earlier.question));
             match index.map(|index| class.earlier_rounds.remove(index)) {
                 Some(earlier) => class.continue_round(earlier),
                 None => class.begin_round(ClassQuestion {
@@ -220,14 +238,8 @@ impl Classroom {
                 first_votes: first.first_votes.or_else(|| Some(votes.collect())),
                 ..ClassQuestion::new(&first.text, &first.choices, VoteKind::Second)
             };
-            let ended = class.round;
-            class.set_answer(AnswerState::Pending);
+            class.finalize_round();
             class.begin_round(second);
-            for earlier in &mut class.earlier_rounds {
-                if earlier.round == ended {
-                    earlier.votes = None;
-                }
-            }
             true
         });
     }
@@ -345,13 +357,11 @@ impl ClassState {
         let earlier = self.earlier_rounds.iter().map(|earlier| {
             let votes = earlier.votes.iter().flat_map(BTreeMap::values);
             RoundResult {
-                round: earlier.round,
                 question: &earlier.question,
                 phones: earlier.question.count(votes.copied()),
             }
         });
         earlier.chain(self.question.iter().map(|question| RoundResult {
-            round: self.round,
             question,
             phones: self.phone_votes(),
         }))
@@ -370,16 +380,69 @@ impl ClassState {
             return false;
         };
         if question.place.is_some() {
-            if self.earlier_rounds.len() >= MAX_EARLIER_ROUNDS {
-                self.earlier_rounds.remove(0);
-            }
-            self.earlier_rounds.push(EarlierRound {
+            self.remember(EarlierRound {
                 round: self.round,
                 question,
                 votes,
             });
         }
         true
+    }
+
+    /// Ends the current round, and sets it aside for good.
+    pub(super) fn finalize_round(&mut self) {
+        let id = self.question.as_ref().map(|question| question.id);
+        self.set_answer(AnswerState::Pending);
+        self.set_round_aside();
+        for earlier in &mut self.earlier_rounds {
+            if Some(earlier.question.id) == id {
+                earlier.votes = None;
+            }
+        }
+    }
+
+    /// Takes over the rounds of `later`, a class that this one replaces. If both know a round,
+    /// `later` has its newer votes.
+    pub(super) fn adopt_rounds(&mut self, mut later: Self) {
+        later.set_round_aside();
+        for mut adopted in mem::take(&mut later.earlier_rounds) {
+            let question = &mut adopted.question;
+            question.departed.resize(question.choices.len(), 0);
+            // The same phone may have another number here, or may be missing.
+            let renumber = |(number, choice): (u32, usize)| {
+                let voter = later.participants.iter().find(|one| one.number == number);
+                let own =
+                    voter.and_then(|voter| self.present().find(|own| own.token == voter.token));
+                if let (None, Some(count)) = (own, question.departed.get_mut(choice)) {
+                    *count += 1;
+                }
+                Some((own?.number, choice))
+            };
+            adopted.votes =
+                (adopted.votes).map(|votes| votes.into_iter().filter_map(renumber).collect());
+
+            let id = question.id;
+            self.earlier_rounds
+                .retain(|earlier| earlier.question.id != id);
+            if let Some(shown) = self.question.take_if(|shown| shown.id == id) {
+                adopted.round = self.round;
+                self.continue_round(adopted);
+                if !shown.is_open() {
+                    self.set_answer(shown.answer);
+                }
+            } else {
+                self.last_round = self.last_round.max(self.round) + 1;
+                adopted.round = self.last_round;
+                self.remember(adopted);
+            }
+        }
+    }
+
+    fn remember(&mut self, round: EarlierRound) {
+        if self.earlier_rounds.len() >= MAX_EARLIER_ROUNDS {
+            self.earlier_rounds.remove(0);
+        }
+        self.earlier_rounds.push(round);
     }
 
     fn phone_votes(&self) -> Vec<u32> {
