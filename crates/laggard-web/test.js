@@ -245,7 +245,7 @@ async function openBegunHomework(t, count, device) {
 
 test("on a phone, a tap stores its own answer and not the neighbour's, and no button answers", async (t) => {
   const { page, shows, placeOf, storedAnswers } = await openBegunHomework(t, 22, SMALL_PHONE);
-  await shows(/23 of 24/);
+  await shows(/A list holds bread/);
   const choices = [...storedHomework.matchAll(/choices: \{(.*)\}/g)][22][1];
   for (const [, letter, word] of [...choices.matchAll(/\b([a-e]): "?(\w+)/g)].slice(0, 3)) {
     await page.touchscreen.tap(...(await placeOf(`${letter} ${word}`)));
@@ -257,7 +257,7 @@ test("on a phone, a tap stores its own answer and not the neighbour's, and no bu
   await key("why?");
   await shows(/that button does nothing/);
   await key("next");
-  await shows(/24 of 24/);
+  await shows(/bread\+rice/);
   assert.deepEqual(await storedAnswers(), [...answersOf(storedHomework).slice(0, 22), "c", ""]);
 });
 

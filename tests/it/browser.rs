@@ -64,7 +64,7 @@ fn a_browser_draws_every_letter_in_its_column() {
 /// Seeks to each marker, then plays to the end. Each time it waits until the terminal shows the
 /// expected frame, or until time is up.
 const PLAY: &str = "
-  const rows = () => [...document.querySelectorAll('.ap-term-text .ap-line')].map(l => l.textContent.trimEnd());
+  const rows = () => [...document.querySelectorAll('.ap-term-text .ap-row')].map(l => l.textContent.trimEnd());
   const shows = async wanted => {
     for (let i = 0; i < 1000 && rows().join('\\n').trimEnd() !== wanted; i++)
       await new Promise(requestAnimationFrame);

@@ -3,18 +3,6 @@
 
 #![cfg(target_family = "wasm")]
 
-unsafe extern "C" {
-    fn __wasm_call_ctors();
-}
-
-/// Initializes the module. The page calls this once, before any other function. If this function
-/// did not exist, the linker would make every exported function initialize the module again.
-#[unsafe(no_mangle)]
-pub extern "C" fn _initialize() {
-    // SAFETY: nothing has run before, and the page calls it only once.
-    unsafe { __wasm_call_ctors() }
-}
-
 /// Runs the command line and returns its exit status. A command that opens a screen returns 0 at
 /// once, and continues in [`turn`].
 #[unsafe(no_mangle)]
