@@ -4,7 +4,7 @@
 use std::{cell::Cell, ops::ControlFlow, rc::Rc, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_support::encoding::{EncodingError, normalize};
+use laggard_support::encoding::{EncodingError, decode};
 use laggard_term::platform::for_each_line;
 
 use super::{
@@ -90,8 +90,8 @@ pub(super) fn answer_lines(
     let last_save = LastSave::default();
     let pending = last_save.clone();
     let on_line = move |line: &[u8]| {
-        let next = match normalize(line) {
-            Ok(line) => answer(&String::from_utf8_lossy(&line)),
+        let next = match decode(line) {
+            Ok(line) => answer(&line),
             Err(error) => {
                 found.set(Some(error));
                 ControlFlow::Break(())
@@ -108,7 +108,7 @@ pub(super) fn answer_lines(
     let result = for_each_line(on_line);
     let status = last_save.run();
     result.map_err(InputError::Unreadable)?;
-    match refusal.get() {
+    match refusal.take() {
         Some(error) => Err(InputError::Encoding(error).into()),
         None => Ok(status),
     }

@@ -24,7 +24,7 @@ use hyper_util::{
     rt::{TokioIo, TokioTimer},
     service::TowerToHyperService,
 };
-use laggard_support::encoding::normalize;
+use laggard_support::encoding::decode;
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _, copy, sink},
     net::{TcpListener, TcpStream},
@@ -183,7 +183,7 @@ fn too_many_connections() -> Response {
     ([(header::CONNECTION, "close")], problem).into_response()
 }
 
-/// Reads and normalizes the whole body before the handler runs.
+/// Reads and decodes the whole body before the handler runs.
 pub(crate) async fn read_body(request: Request, next: Next) -> Response {
     let (head, body) = request.into_parts();
     // Reject an announced body that is too long before the client sends it.
@@ -193,15 +193,13 @@ pub(crate) async fn read_body(request: Request, next: Next) -> Response {
     let mut request = Request::new(body);
     DefaultBodyLimit::max(MAX_BODY).apply(&mut request);
     match timeout(BODY_TIMEOUT, Bytes::from_request(request, &())).await {
-        Ok(Ok(body)) => match normalize(&body) {
+        Ok(Ok(body)) => match decode(&body) {
             Ok(body) => {
                 next.run(Request::from_parts(head, body.into_owned().into()))
                     .await
             }
-            Err(error) => {
-                let detail = format!("The body is {}.", error.input_kind());
-                HttpError::bad_request(detail, "Send it as UTF-8.").into_response()
-            }
+            Err(_) => HttpError::bad_request("The body is not UTF-8 text.", "Send it as UTF-8.")
+                .into_response(),
         },
         Ok(Err(error)) => body_error(error.status()).into_response(),
         Err(_) => {

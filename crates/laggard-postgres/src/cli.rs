@@ -14,7 +14,7 @@ use std::{
 
 use clap::Parser as _;
 use laggard_support::{
-    encoding::normalize,
+    encoding::decode_lossy,
     files::{
         WriteMode, YAML_EXTENSIONS, check_output, has_extension, protect_input, write_whole_file,
     },
@@ -182,11 +182,11 @@ fn read_accept_list(path: &Path) -> Result<AcceptList, CliError> {
         if bytes.len() > MAX_ACCEPT_FILE_SIZE {
             return Err(io::Error::other("it is larger than 1 MB"));
         }
-        Ok(normalize(&bytes).map_err(io::Error::other)?.into_owned())
+        Ok(bytes)
     });
     let path = path.to_owned();
     match bytes {
-        Ok(bytes) => String::from_utf8_lossy(&bytes)
+        Ok(bytes) => decode_lossy(&bytes)
             .parse()
             .map_err(|source| CliError::Accept { path, source }),
         Err(source) => Err(CliError::Read { path, source }),
@@ -199,10 +199,10 @@ fn check_init_file(path: &Path) -> Result<(), CliError> {
     // A pipe can be read only once.
     if path.is_file()
         && let Ok(start) = read_input(path, 4)
-        && let Err(error) = normalize(&start)
+        && start.contains(&0)
     {
         let path = path.to_owned();
-        let source = io::Error::other(error);
+        let source = io::Error::other("psql cannot read UTF-16 text; save it as UTF-8");
         return Err(CliError::Read { path, source });
     }
     Ok(())

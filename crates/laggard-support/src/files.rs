@@ -67,7 +67,9 @@ pub fn list_folder(folder: &Path) -> io::Result<Vec<DirEntry>> {
 /// Fails if the file cannot be read, or with [`io::ErrorKind::InvalidData`] if it is not UTF-8.
 pub fn read_text(path: &Path) -> io::Result<String> {
     protect_input(path);
-    decode(&fs::read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    decode(&fs::read(path)?)
+        .map(String::from)
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// Returns the folder in which the program keeps state between runs, if the system has one.

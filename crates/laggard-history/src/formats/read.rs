@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use laggard_support::encoding::{EncodingError, normalize};
+use laggard_support::encoding::decode;
 
 use super::{
     place::{LineColumn, ParseResult},
@@ -19,8 +19,7 @@ pub(super) const GZIP: &[u8] = b"\x1f\x8b";
 ///
 /// Fails if the file is malformed, exceeds a limit, holds transactions, or has no operations.
 pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<RecordedHistory> {
-    let bytes = plain_bytes(bytes)?;
-    let text = decode_text(&bytes)?;
+    let text = &*decode_text(bytes)?;
     let format = format.map_or_else(|| detect_format(text), Ok)?;
     let recording = match format {
         HistoryFormat::Edn => super::edn::read(text)?,
@@ -64,8 +63,9 @@ fn start_of(line: usize) -> LineColumn {
     LineColumn { line, column: 1 }
 }
 
-/// Returns the normalized bytes of a file, unless it is too large, compressed or in UTF-16.
-fn plain_bytes(bytes: &[u8]) -> ParseResult<Cow<'_, [u8]>> {
+/// Returns the text of a file, unless it is too large or compressed. The error names the first line
+/// that is not text.
+fn decode_text(bytes: &[u8]) -> ParseResult<Cow<'_, str>> {
     if bytes.len() > MAX_BYTES {
         let message = format!("this file has more than {} MiB", MAX_BYTES >> 20);
         return Err(start_of(1).error(message, "judge its keys, or its first part, alone"));
@@ -78,20 +78,12 @@ fn plain_bytes(bytes: &[u8]) -> ParseResult<Cow<'_, [u8]>> {
         };
         return Err(start_of(1).error("this file is compressed with gzip", help));
     }
-    normalize(bytes).map_err(|error| {
-        let message = format!("this file is {}", error.input_kind());
-        start_of(1).error(message, EncodingError::HELP)
-    })
-}
-
-/// Decodes the bytes as text. The error names the first line that is not text.
-fn decode_text(bytes: &[u8]) -> ParseResult<&str> {
-    let line_of = |at: usize| start_of(bytes[..at].split(|byte| *byte == b'\n').count());
+    let line_after = |text: &str| start_of(text.split('\n').count());
     let help = "a history is text: EDN, JSON, or a Jepsen log";
-    let text = std::str::from_utf8(bytes)
-        .map_err(|error| line_of(error.valid_up_to()).error("this line is not UTF-8 text", help))?;
-    if let Some(at) = text.bytes().position(|byte| byte == 0) {
-        return Err(line_of(at).error("this line has a NUL byte", help));
+    let text = decode(bytes)
+        .map_err(|error| line_after(&error.before).error("this line is not UTF-8 text", help))?;
+    if let Some((before, _)) = text.split_once('\0') {
+        return Err(line_after(before).error("this line has a NUL byte", help));
     }
     Ok(text)
 }

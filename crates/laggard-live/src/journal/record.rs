@@ -9,7 +9,7 @@ use laggard_history::fnv1a_32;
 use laggard_preset::migrations::{NewerVersion, StoredVersion, VERSION, upgrade_journal_record};
 use laggard_run::{CannotTravel, LoggedCommand, Timeline};
 use laggard_sim::{RunPosition, SimTime, scenario::RunCounts};
-use laggard_support::encoding::{EncodingError, normalize};
+use laggard_support::encoding::{EncodingError, decode};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use thiserror::Error;
@@ -156,8 +156,8 @@ impl JournalRecord {
 
     /// Reads a line that `version` has written. Returns `None` if it is damaged or incomplete.
     pub(super) fn parse(line: &[u8], version: StoredVersion) -> Option<Self> {
-        let line = normalize(line).ok()?;
-        let (sum, json) = str::from_utf8(&line).ok()?.trim_end().split_once(' ')?;
+        let line = decode(line).ok()?;
+        let (sum, json) = line.trim_end().split_once(' ')?;
         if u32::from_str_radix(sum, 16) != Ok(fnv1a_32(json.as_bytes())) {
             return None;
         }
@@ -179,7 +179,7 @@ pub(super) fn read_header(
     reader: &mut impl BufRead,
 ) -> Result<(JournalHeader, u64), JournalReadError> {
     let line = read_line(reader)?;
-    match JournalRecord::parse(&normalize(&line)?, StoredVersion::current()) {
+    match JournalRecord::parse(decode(&line)?.as_bytes(), StoredVersion::current()) {
         Some(JournalRecord::Start(header)) => Ok((header, line.len() as u64)),
         _ => Err(JournalReadError::NoJournal),
     }

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, btree_map::Entry};
 
-use laggard_support::encoding::{EncodingError, normalize};
+use laggard_support::encoding;
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Span, Tag};
 use serde_yaml::Value;
 
@@ -472,18 +472,13 @@ fn may_not_be_text(first: char, text: &str) -> bool {
 
 /// Checks the size and encoding of a file, and returns its normalized text.
 fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
-    let refuse = |message: &str, help: &str| {
-        let problem = DocumentError::general(format!("`{name}` is {message}")).help(help);
-        Err(DocumentErrors::unreadable(name, problem))
-    };
     if bytes.len() > MAX_BYTES {
-        return refuse("too large", "the limit is 1 MiB of text");
+        let problem = DocumentError::general(format!("`{name}` is too large"));
+        let problem = problem.help("the limit is 1 MiB of text");
+        return Err(DocumentErrors::unreadable(name, problem));
     }
-    let bytes = match normalize(bytes) {
-        Ok(bytes) => bytes,
-        Err(error) => return refuse(error.input_kind(), EncodingError::HELP),
-    };
-    let text = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
+    let decoded = encoding::decode(bytes);
+    let text = decoded.as_deref().unwrap_or_else(|error| &error.before);
     let source = |text: &str| SourceFile {
         name: name.to_owned(),
         text: text.to_owned(),
@@ -498,7 +493,9 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
             at,
             format!("the control character U+{code:04X} is not allowed"),
         )
-    } else if let Some(byte) = bytes.get(text.len()) {
+    } else if decoded.is_err() {
+        let mut invalid = bytes.utf8_chunks().flat_map(|chunk| chunk.invalid());
+        let byte = invalid.next().copied().unwrap_or_default();
         (text.len(), format!("byte 0x{byte:02x} is not valid UTF-8"))
     } else {
         return Ok(source(text));

@@ -5,7 +5,7 @@ use std::{fmt, path::Path};
 
 use laggard_sim::{SharedSort, SimDuration};
 use laggard_support::{
-    encoding::normalize,
+    encoding::decode_lossy,
     io::{describe_io_error, read_input},
     text::is_unsafe_to_show,
 };
@@ -146,9 +146,7 @@ impl Measurement {
                 "it is larger than {MAX_FILE_MIB} MiB"
             )));
         }
-        let bytes =
-            normalize(&bytes).map_err(|error| LatencyError::Unreadable(error.to_string()))?;
-        Self::parse(&String::from_utf8_lossy(&bytes), unit, series)
+        Self::parse(&decode_lossy(&bytes), unit, series)
     }
 
     /// Parses the text of a file. `unit` and `series` are as for [`Self::open`].

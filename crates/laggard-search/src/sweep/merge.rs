@@ -8,7 +8,7 @@ use std::{
 };
 
 use laggard_support::{
-    encoding::normalize,
+    encoding::decode,
     files::{has_extension, list_folder, open_input},
 };
 use thiserror::Error;
@@ -216,10 +216,10 @@ impl ShardReader {
         loop {
             let rest = &self.buffer[self.consumed..];
             if let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
-                let line = normalize(&rest[..=end]).map_err(|error| {
+                let line = decode(&rest[..=end]).map_err(|error| {
                     MergeError::Unreadable(self.path.clone(), io::Error::other(error))
                 })?;
-                let row = parse_row(&line).ok_or_else(|| self.damaged())?;
+                let row = parse_row(line.as_bytes()).ok_or_else(|| self.damaged())?;
                 self.consumed += end + 1;
                 return Ok(Some(row));
             }

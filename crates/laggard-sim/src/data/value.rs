@@ -47,9 +47,13 @@ impl Value {
         Self::Set(elements.into())
     }
 
-    /// Reads a person's input: a number if it is an integer, text otherwise.
+    /// Reads a person's input. It is a number only if that number prints as the same text, so `007`
+    /// and `+49` stay as they are.
     pub fn parse(text: &str) -> Self {
-        text.parse().map_or_else(|_| Self::text(text), Self::Number)
+        match text.parse::<i64>() {
+            Ok(number) if number.to_string() == text => Self::Number(number),
+            _ => Self::text(text),
+        }
     }
 
     /// Returns the value as a sentence quotes it: `"jam"`, but `12`. A long value is shortened.

@@ -31,10 +31,10 @@ pub const MAX_SET_LINKS: usize = 1_000;
 pub const MAX_LATENCY_PERCENT: u64 = 10_000;
 /// The most samples, quantiles or parts in one distribution.
 pub const MAX_POINTS: usize = 10_000;
-/// The most characters in the name of a replica, zone, client or partition.
-pub const MAX_NAME_LENGTH: usize = 32;
+/// The most characters in the name of a replica, zone, client or partition. Every host name fits.
+pub const MAX_NAME_LENGTH: usize = 253;
 /// The most characters in a key.
-pub const MAX_KEY_LENGTH: usize = 64;
+pub const MAX_KEY_LENGTH: usize = 512;
 /// The most characters in a value. The HTTP interface has the same limit, so that a saved session
 /// can be opened again.
 pub const MAX_VALUE_LENGTH: usize = 4_096;

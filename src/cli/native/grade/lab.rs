@@ -7,7 +7,7 @@ use std::{
 };
 
 use laggard_program::{ChildProgram, LoadError};
-use laggard_support::{encoding::normalize, files::is_pattern, text::join, threads};
+use laggard_support::{encoding::decode_lossy, files::is_pattern, text::join, threads};
 
 use super::{
     class_list::{ClassList, Matcher, SubmissionMark},
@@ -365,14 +365,16 @@ fn stage_numbers(names: &[String]) -> Vec<String> {
 /// Returns a warning for each group of identical programs that have earned points. A program does
 /// not name its author, so the teacher has to decide for whom it counts.
 fn identical_programs(grades: &[ProgramGrade<'_>]) -> Vec<String> {
-    let mut groups: BTreeMap<Vec<u8>, Vec<String>> = BTreeMap::new();
+    let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for grade in grades {
         if grade.score.is_some_and(|score| score.points > 0)
             && let Ok(code) = read_submission(&grade.file.path)
-            && let Ok(code) = normalize(&code)
         {
             let file = format!("`{}`", printable(&grade.path()));
-            groups.entry(code.into_owned()).or_default().push(file);
+            groups
+                .entry(decode_lossy(&code).into_owned())
+                .or_default()
+                .push(file);
         }
     }
     let copies = groups.into_values().filter(|files| files.len() > 1);
