@@ -59,6 +59,8 @@ pub struct Scenario {
     pub system: Option<DatabaseSystem>,
     /// A warning about a setting that its `system` ignores.
     pub caveat: Option<&'static str>,
+    /// Warnings about parts of the preset that are valid, but probably mistyped.
+    pub doubts: Vec<String>,
     /// The scenario's data as a lesson of the course, if it is a lesson.
     pub lesson: Option<Arc<Lesson>>,
     /// The user's task after the lesson.
@@ -392,6 +394,7 @@ impl Scenario {
             about: String::new(),
             system: None,
             caveat: None,
+            doubts: Vec::new(),
             lesson: None,
             goal: None,
             level: None,

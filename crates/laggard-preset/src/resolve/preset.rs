@@ -236,6 +236,7 @@ impl PresetResolver<'_> {
             about,
             system: preset.system,
             caveat: self.caveat(preset),
+            doubts: Vec::new(),
             lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),
