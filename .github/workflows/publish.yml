@@ -21,6 +21,9 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - uses: actions/checkout@v4
+      - run: rustup update stable --no-self-update
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
       - run: cargo xtask package web
       - name: Build the book beside the web page
         run: |
@@ -88,12 +91,17 @@ jobs:
 
   packages:
     needs: address
+    runs-on: ubuntu-24.04
     # The Debian package and the wheel need a C library that is at least as new as this system's.
-    runs-on: ubuntu-22.04
+    container: ubuntu:22.04
     env:
       LAGGARD_PAGE: ${{ needs.address.outputs.page }}
     steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends build-essential ca-certificates curl git python3-pip
       - uses: actions/checkout@v4
+      - uses: dtolnay/rust-toolchain@stable
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
       - run: for package in deb wheel web; do cargo xtask package "$package"; done
       - name: Gather the files in one folder
         working-directory: target/packages

@@ -72,12 +72,12 @@ x-shared:
   html: &html {description: Done., content: {text/html: {}}}
   events: &events {description: Done., content: {text/event-stream: {}}}
   headers: &headers
-    laggard-replica: {description: the replica that answered, <<: *text}
-    laggard-client: {description: the client's name in the cluster, <<: *text}
+    laggard-replica: {description: 'the replica that answered; in a name, `%` and characters beyond ASCII are percent-encoded', <<: *text}
+    laggard-client: {description: "the client's name in the cluster, encoded in the same way", <<: *text}
     laggard-version:
       description: 'the id of the write that was made or found; writes are numbered across all keys from `w0` (the screen numbers the versions of each key instead, from `v1`); `+` joins several that conflict'
       <<: *text
-    etag: {description: 'the same, in quotes', <<: *text}
+    etag: {description: 'the same ids and a hash of the value, in quotes', <<: *text}
     laggard-context: {description: 'the writes that led to this value; a write that sends this header back overwrites them', <<: *text}
     laggard-stale: {description: how many acknowledged writes the replica lacked; absent if it lacked none, <<: *text}
     laggard-stale-for: {description: how long the replica had been missing those writes, <<: *text}
@@ -125,7 +125,7 @@ x-shared:
     - &if-match
       name: if-match
       in: header
-      description: 'the ETag from an earlier response; the write succeeds only if the key still has that version'
+      description: 'the ETag from an earlier response, or only its id, as in `"w3"`; the write succeeds only if the key still has that version'
       <<: *text
   reading: &reading [*at, *client, *level, *session, *prefer, *if-none-match]
   writing: &writing [*at, *client, *level, *session, *prefer, *if-none-match, *context, *if-match]

@@ -24,7 +24,7 @@ use super::{
     check_result::{CheckedPreset, FailedCheck},
     edition,
     error::{CliResult, EXIT_REFUSED, exit_code},
-    input::load_with_seed,
+    input::{check_story, load_quietly},
     output::print,
     program::with_program,
 };
@@ -139,7 +139,8 @@ fn load_for_check(
     seed: Option<u64>,
     program: Option<&Arc<dyn Program>>,
 ) -> CliResult<(Arc<Scenario>, Seed)> {
-    let (scenario, seed) = load_with_seed(preset, seed)?;
+    let scenario = load_quietly(preset).inspect(check_story)?;
+    let seed = seed.map_or(scenario.seed, Seed);
     Ok((with_program(scenario, program)?, seed))
 }
 

@@ -73,8 +73,17 @@ pub(super) enum ArgumentError {
     },
 }
 
-/// Loads a preset by name, path or link.
+/// Loads a preset by name, path or link, and prints its warnings.
 pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
+    let scenario = load_quietly(argument)?;
+    for doubt in &scenario.doubts {
+        print_error(&format!("warning: {doubt}"));
+    }
+    Ok(scenario)
+}
+
+/// Works like [`load`], for a caller that shows the warnings itself.
+pub(super) fn load_quietly(argument: &str) -> CliResult<Arc<Scenario>> {
     let scenario = if is_journal(argument) {
         load_journal(argument).map_err(|source| ArgumentError::UnreadableJournal {
             path: argument.to_owned(),
@@ -90,11 +99,13 @@ pub(super) fn load(argument: &str) -> CliResult<Arc<Scenario>> {
 
 /// Works like [`load`], and warns if a stored run tells another story than when it was saved.
 pub(super) fn load_story(argument: &str) -> CliResult<Arc<Scenario>> {
-    let scenario = load(argument)?;
+    load(argument).inspect(check_story)
+}
+
+pub(super) fn check_story(scenario: &Arc<Scenario>) {
     if scenario.saved.is_some() {
-        warn_of_changed_story(&run_for_figures(&scenario, scenario.seed));
+        warn_of_changed_story(&run_for_figures(scenario, scenario.seed));
     }
-    Ok(scenario)
 }
 
 pub(super) fn warn_of_changed_story(report: &RunReport) {

@@ -10,7 +10,7 @@ use laggard_term::platform::for_each_line;
 use super::{
     args::ScreenArgs,
     error::CliResult,
-    input::{apply_seed, load},
+    input::{apply_seed, load_quietly},
     output::{flush, print},
     quit::LastSave,
     screen::choose_course,
@@ -65,7 +65,7 @@ fn load_preset(preset: &str) -> CliResult<Arc<Scenario>> {
     if preset == "-" {
         return Err(InputError::PresetOnStandardInput.into());
     }
-    load(preset)
+    load_quietly(preset)
 }
 
 fn print_line(sentence: &str) {

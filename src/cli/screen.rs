@@ -26,7 +26,7 @@ use super::{
     edition::{self, Server},
     error::{CliError, CliResult},
     homework,
-    input::{EmptyLessonList, apply_seed, expand_lesson_lists, find_lesson, load},
+    input::{EmptyLessonList, apply_seed, expand_lesson_lists, find_lesson, load, load_quietly},
     output::{flush, print, report_failure},
     quit,
 };
@@ -125,7 +125,7 @@ impl LaunchOptions<'_> {
         let program = ProgramArgs {
             program: self.program.map(Path::to_owned),
         };
-        let scenario = program.apply(&load(self.preset)?, self.set)?;
+        let scenario = program.apply(&load_quietly(self.preset)?, self.set)?;
         apply_seed(self.story.apply(scenario, &program)?, self.seed)
     }
 

@@ -1,13 +1,14 @@
 //! Connects the laboratory to the event loop. A frame is drawn only when something has changed,
 //! and a timer runs only while something moves or a file is watched.
 
-use std::{io, ops::ControlFlow, sync::Arc, time::Duration};
+use std::{io, ops::ControlFlow, path::PathBuf, sync::Arc, time::Duration};
 
 use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryRequest, PauseKind, Snapshot,
     class::participants::ClassState, sentences::Refusal,
 };
 use laggard_sim::protocol::program::NotForPrograms;
+use laggard_support::files::state_folder;
 use laggard_term::{
     clipboard,
     event_loop::{self, Application, FRAME_INTERVAL, UserInput},
@@ -65,6 +66,9 @@ pub(crate) async fn run(
         JournalFolder::of_user()
     };
     let mut app = App::new(ui, actor, watcher, journals.as_ref(), BookmarkWriter::new());
+    if cfg!(feature = "native") {
+        app.copy_file = state_folder().map(|folder| folder.join("copied.txt"));
+    }
     let status = event_loop::run_on_terminal(guard, queries, &mut app).await;
     // These files come first, because a signal leaves the program only a second.
     let mut ending = Ending::after_saving(status, app.saver.unsaved(&app.ui));
@@ -98,6 +102,8 @@ pub(super) struct App {
     is_outdated: bool,
     recording: Option<ScreenRecording>,
     saver: WorkSaver,
+    /// The file that gets each copied text too, because many terminals have no clipboard for us.
+    copy_file: Option<PathBuf>,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
     watched: Option<WatchedFile>,
@@ -264,6 +270,7 @@ impl App {
             is_outdated: false,
             recording: None,
             saver: WorkSaver::default(),
+            copy_file: None,
             resumer,
             bookmark,
             watched: watcher.map(|watcher| WatchedFile {
@@ -369,9 +376,11 @@ impl App {
                     .output
                     .write(&sequence)
                     .map_err(|error| error.to_string())?;
-                self.ui
-                    .status
-                    .show(format!("copied {what}, if the {CLIPBOARD_OWNER} allows it"));
+                let copied = format!("copied {what}, if the {CLIPBOARD_OWNER} allows it");
+                match &self.copy_file {
+                    Some(path) => self.report(save::copied_text(path, &text, &copied)),
+                    None => self.ui.status.show(copied),
+                }
             }
             Effect::Mouse(mouse) => screen
                 .output

@@ -7,6 +7,7 @@ mod documented;
 mod expiry;
 mod faults;
 mod flood;
+mod headers;
 mod identity;
 mod journal;
 mod log_file;
@@ -417,8 +418,10 @@ fn a_read_gets_304_for_a_version_that_the_client_has_and_404_after_a_delete() {
         let header = format!("If-None-Match: {tags}");
         server.ask_with("GET /kv/user123.profile", &header, "").0
     };
+    let answer = server.answer("GET /kv/user123.profile", "X: ", "");
+    let tag = header(&answer, "etag").expect("a tag");
     assert_eq!(
-        ["\"w0\"", "\"w7\", W/\"w0\"", "*", "\"w7\""].map(status),
+        [tag, &format!("\"w7\", W/{tag}"), "*", "\"w7\""].map(status),
         [304, 304, 304, 200]
     );
 

@@ -20,6 +20,7 @@ mod moodle;
 mod mutants;
 mod overrides;
 mod play;
+mod preset_words;
 mod presets;
 mod programs;
 mod python_state;

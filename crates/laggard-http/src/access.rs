@@ -339,11 +339,10 @@ fn role_of_code(codes: &AccessCodes, code: &str) -> AccessRole {
 
 /// Returns the value of the cookie called `name`.
 pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
-    let lines = headers
-        .get_all(header::COOKIE)
-        .iter()
-        .filter_map(|line| line.to_str().ok());
-    pair_value(lines.flat_map(|line| line.split(';')), name)
+    // The cookies of other programs on this host may have any bytes.
+    let lines = headers.get_all(header::COOKIE).iter();
+    let pairs = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+    pair_value(pairs.filter_map(|pair| str::from_utf8(pair).ok()), name)
 }
 
 /// Finds `name=value` and returns the value.

@@ -8,9 +8,11 @@ use laggard_live::{Snapshot, class::participants::NAME_PREFIX, sentences::CallEr
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{CommandError, OperationOutcome, action::OperationKind};
 use laggard_support::text::pluralize;
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use crate::{
     context::{self, CONTEXT},
+    etag,
     problem::HttpError,
 };
 
@@ -30,26 +32,24 @@ pub(crate) fn headers(
 ) -> Result<HeaderMap, HttpError> {
     let mut headers = HeaderMap::new();
     let mut add_header = |name: HeaderName, text: &str| {
-        // A name with characters that a header cannot hold is omitted.
-        if let Ok(value) = HeaderValue::from_str(text) {
-            headers.insert(name, value);
-        }
+        headers.insert(name, HeaderValue::from_str(text).expect("visible ASCII"));
     };
 
     if let Some(outcome) = operation.answer.as_ref().filter(|outcome| !outcome.is_ok()) {
         return Err(operation_error(operation, outcome, snapshot));
     }
 
-    add_header(REPLICA, &replica_name(operation, snapshot));
+    add_header(REPLICA, &header_name(&replica_name(operation, snapshot)));
     let client = snapshot
         .view
         .clients
         .get(operation.client.index())
         .map_or("", |client| &client.name);
-    add_header(CLIENT, client);
-    if let Some(version) = version(operation) {
-        add_header(VERSION, &version);
-        add_header(header::ETAG, &format!("\"{version}\""));
+    add_header(CLIENT, &header_name(client));
+    let versions = operation.versions();
+    if !versions.is_empty() {
+        add_header(VERSION, &etag::ids(versions));
+        add_header(header::ETAG, &etag::etag(versions));
     }
     if let Some(context) = context::context_header(operation, snapshot) {
         add_header(CONTEXT, &context);
@@ -84,14 +84,16 @@ pub(crate) fn copy_headers(
     Ok([REPLICA, TOOK].into_iter().filter_map(with_value).collect())
 }
 
-/// Returns the ids of the versions that were written or read, in the form used by JSON and ETags.
-fn version(operation: &RunOperation) -> Option<String> {
-    let names: Vec<String> = operation
-        .versions()
-        .iter()
-        .map(|version| version.id.to_string())
-        .collect();
-    (!names.is_empty()).then(|| names.join("+"))
+/// Percent-encodes what a header would lose of a name.
+fn header_name(name: &str) -> String {
+    const UNSAFE: &AsciiSet = &CONTROLS.add(b'%');
+    // A header loses the spaces at its ends.
+    let set = if name.trim() == name {
+        UNSAFE
+    } else {
+        const { &UNSAFE.add(b' ') }
+    };
+    utf8_percent_encode(name, set).to_string()
 }
 
 /// Returns the name of the replica that answered, or else of the one that the client contacted last.

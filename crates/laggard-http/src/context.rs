@@ -26,7 +26,16 @@ pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> O
         .entries()
         .map(|(actor, count)| (snapshot.view.actor_name(actor), count))
         .collect();
-    (!entries.is_empty()).then(|| Json::from_iter(entries).to_string())
+    (!entries.is_empty()).then(|| to_ascii(&Json::from_iter(entries).to_string()))
+}
+
+/// Escapes the characters of a JSON text that a header cannot hold.
+fn to_ascii(json: &str) -> String {
+    let escape = |unit| match u8::try_from(unit) {
+        Ok(byte @ b' '..=b'~') => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    json.encode_utf16().map(escape).collect()
 }
 
 /// Parses the context header of a write request. The replicas must have every write that the header

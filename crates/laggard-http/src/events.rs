@@ -69,9 +69,6 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
         missed
     };
     let all = stream::iter([first]).chain(later).map(Ok::<_, Infallible>);
-    let headers = [
-        (header::CONTENT_TYPE, "text/event-stream"),
-        (header::CACHE_CONTROL, "no-cache"),
-    ];
+    let headers = [(header::CONTENT_TYPE, "text/event-stream")];
     (headers, Body::from_stream(all)).into_response()
 }

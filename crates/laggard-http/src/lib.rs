@@ -79,6 +79,7 @@ mod class_guard;
 mod cluster;
 mod connections;
 mod context;
+mod etag;
 mod event_batches;
 mod events;
 mod history;

@@ -13,12 +13,13 @@ use laggard_live::CallError;
 use laggard_sim::{
     ClusterView, CommandError, KeyId, NodeId, WriteId,
     action::{CausalContext, KeyOperation, WritePrecondition},
-    data::{Value, Version},
+    data::{KeyState, Value, Version},
 };
 
 use crate::{
     context,
     context::CONTEXT,
+    etag::WantedVersion,
     problem::{HttpError, HttpResult},
     resource::Resource,
     service::{ClusterService, CompletedOperation, RequestContext},
@@ -196,21 +197,15 @@ impl KeyRequest {
     /// conditional writes.
     async fn precondition(&self) -> HttpResult<Option<WritePrecondition>> {
         let lines = |name| self.headers.get_all(name).iter().collect::<Vec<_>>();
-        let precondition = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
+        let wanted = match (&*lines(header::IF_NONE_MATCH), &*lines(header::IF_MATCH)) {
             ([], []) => return Ok(None),
-            ([any], []) if *any == "*" => WritePrecondition::Absent,
+            ([any], []) if *any == "*" => None,
             ([], [tag]) => {
-                let name = tag
-                    .to_str()
-                    .ok()
-                    .and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
-                let write = name.and_then(|number| number.parse().ok()).map(WriteId);
-                let advice =
-                    "Send the ETag exactly as you received it, with its quotes: If-Match: \"w3\"";
-                let write = write.ok_or_else(|| {
+                let wanted = tag.to_str().ok().and_then(WantedVersion::parse);
+                let advice = "Send the ETag exactly as you received it, with its quotes.";
+                Some(wanted.ok_or_else(|| {
                     HttpError::bad_request("That ETag does not identify a version.", advice)
-                })?;
-                WritePrecondition::Version(write)
+                })?)
             }
             _ => {
                 let detail = "A write takes only one condition: that the key is empty, or that it holds a given version.";
@@ -226,16 +221,28 @@ impl KeyRequest {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
 
-        match precondition {
-            // Refuse a missing key here, because otherwise the write would create the key before
-            // the leader refuses the write.
-            WritePrecondition::Version(expected)
-                if !self.service.has_key(&self.resource.key).await =>
-            {
-                Err(self.version_mismatch(expected))
-            }
-            _ => Ok(Some(precondition)),
+        let Some(wanted) = wanted else {
+            return Ok(Some(WritePrecondition::Absent));
+        };
+        // Refuse a missing key here, because otherwise the write would create the key before the
+        // leader refuses the write.
+        if !self.service.has_key(&self.resource.key).await {
+            return Err(self.version_mismatch(wanted.write));
         }
+        // The leader compares only the id. An older snapshot may lack the write that has it now.
+        let view = &self.service.handle.fresh_snapshot().await.view;
+        let key = self.key_id(view).index();
+        let held = view
+            .replicas
+            .iter()
+            .filter_map(|replica| replica.held.get(key));
+        if held
+            .flat_map(KeyState::versions)
+            .any(|version| wanted.is_contradicted_by(version))
+        {
+            return Err(self.version_mismatch(wanted.write));
+        }
+        Ok(Some(WritePrecondition::Version(wanted.write)))
     }
 
     /// Returns the id of the key, or the id that a new key would get.

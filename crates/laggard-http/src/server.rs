@@ -6,6 +6,7 @@ use axum::{
     Router,
     extract::Request,
     http::StatusCode,
+    http::{HeaderValue, header},
     middleware::{self, Next},
     response::Response,
     routing::{MethodRouter, get, post},
@@ -143,7 +144,15 @@ fn router(service: Arc<ClusterService>, control: Arc<AccessControl>) -> Router {
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
         .layer(middleware::from_fn(log_request))
+        .layer(middleware::map_response(forbid_caching))
         .with_state(service)
+}
+
+/// A browser's cache would show stale reads that the simulation has not made.
+async fn forbid_caching(mut response: Response) -> Response {
+    let headers = response.headers_mut();
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    response
 }
 
 fn not_found() -> HttpError {

@@ -348,10 +348,9 @@ impl ClusterService {
         } else if let Some(session) = parts.extensions.get::<HttpSession>() {
             session_client(&session.name, next_replica(&snapshot))
         } else {
-            let name = options
-                .client
-                .as_deref()
-                .or(cookie(&parts.headers, "client"));
+            let in_cookie = cookie(&parts.headers, "client")
+                .map(|name| percent_encoding::percent_decode_str(name).decode_utf8_lossy());
+            let name = options.client.as_deref().or(in_cookie.as_deref());
             named_client(name, address, &snapshot)?
         };
         let renamed_client = phone

@@ -8,6 +8,7 @@
 //! expand to too many values.
 
 mod build;
+mod comments;
 mod deserializer;
 mod disk;
 mod path;

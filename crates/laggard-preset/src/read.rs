@@ -42,6 +42,7 @@ pub(crate) fn read_document(name: &str, text: &[u8]) -> Result<DocumentTree, Doc
     let mut document = DocumentTree::new(name, text)?;
     document.expand_short_forms();
     upgrade_preset(&mut document)?;
+    validate::spelling::respell(&mut document);
     Ok(document)
 }
 

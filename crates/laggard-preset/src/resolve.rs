@@ -29,6 +29,7 @@ mod question;
 mod resolver;
 pub(crate) mod script;
 mod settings;
+mod similar_keys;
 mod stage;
 mod traffic;
 

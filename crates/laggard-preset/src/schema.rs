@@ -1,7 +1,6 @@
 //! The JSON Schema of presets, with which editors complete and check YAML.
 //!
-//! The parser validates presets against the same schema, so an editor and the program accept the
-//! same files. The schema is embedded as a file, which `cargo xtask schema` regenerates.
+//! The parser validates presets against the same schema, after it has put words in lower case. The schema is embedded as a file, which `cargo xtask schema` regenerates.
 
 #[cfg(feature = "schema")]
 mod generate;

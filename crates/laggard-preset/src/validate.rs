@@ -5,6 +5,7 @@
 
 pub(crate) mod alternative;
 pub(crate) mod rules;
+pub(crate) mod spelling;
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 

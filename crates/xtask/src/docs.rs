@@ -9,6 +9,7 @@
 mod examples;
 mod fixes;
 mod http;
+mod limits;
 mod markdown;
 mod presets;
 mod shell;
@@ -78,6 +79,7 @@ fn page_paths() -> Result<Vec<String>> {
 fn parts() -> Result<Vec<Part>> {
     let mut parts = tables::parts()?;
     parts.extend(presets::parts()?);
+    parts.push(limits::part()?);
     parts.extend(systems::parts());
     parts.extend(fixes::parts());
     parts.extend(http::parts()?);

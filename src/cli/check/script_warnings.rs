@@ -22,7 +22,8 @@ const SENTENCES_PER_MISSING_CLAIM: usize = 5;
 
 /// Returns the warnings about the script of a finished run.
 pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
-    let mut warnings = instant_faults(&scenario.script, report);
+    let mut warnings = scenario.doubts.clone();
+    warnings.extend(instant_faults(&scenario.script, report));
     if scenario.settings.leaderless().is_some() {
         warnings.extend(short_timeout(report.timeline.restarted().simulation()));
     }

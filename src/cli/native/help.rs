@@ -46,9 +46,23 @@ const FIRST_STEPS: &str = "\
 New here? Run `laggard` to watch a first example, or `laggard lesson` to learn.
 `laggard --help` has examples, and `laggard help COMMAND` describes a command.";
 
+/// Lets each option that takes a word from a fixed list take it in any letter case.
+fn with_any_case(command: Command) -> Command {
+    let command = command.mut_args(|argument| {
+        let has_words =
+            !argument.get_possible_values().is_empty() && argument.get_action().takes_values();
+        if has_words {
+            argument.ignore_case(true)
+        } else {
+            argument
+        }
+    });
+    command.mut_subcommands(with_any_case)
+}
+
 /// Returns the parser of the command line, with its subcommands grouped in the help.
 pub fn parser() -> Command {
-    let program = Args::command();
+    let program = with_any_case(Args::command());
     let names = groups_with_names(&program);
     let descriptions = groups_with_descriptions(&program);
     let examples = examples::of_program();

@@ -111,6 +111,20 @@ impl SessionFile {
     }
 }
 
+/// Writes a text that was copied. It may have an access code, so only its owner can read the file.
+/// Returns `confirmation` with the name of the file.
+pub(crate) fn copied_text(
+    path: &Path,
+    text: &str,
+    confirmation: &str,
+) -> Result<String, SaveError> {
+    let name = path.display().to_string();
+    match write_whole_file(path, &format!("{text}\n"), WriteMode::Private) {
+        Ok(()) => Ok(format!("{confirmation}; it is also in {name}")),
+        Err(source) => Err(SaveError::NotWritten { name, source }),
+    }
+}
+
 /// Saves a table of votes. Returns the confirmation for the user.
 pub(super) fn votes(table: &str) -> Result<String, SaveError> {
     let name = write_new("laggard-votes", "csv", table)?;

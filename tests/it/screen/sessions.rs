@@ -6,7 +6,10 @@ use laggard_testkit::sample;
 use rustix::process::Signal;
 
 use super::{Home, quit, start};
-use crate::stored::stored_folders;
+use crate::{
+    binary::{RunToEnd as _, laggard},
+    stored::stored_folders,
+};
 
 #[test]
 fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
@@ -107,4 +110,34 @@ fn the_class_of_each_version_is_resumed_with_its_votes_and_its_bookmark() {
         let table = home.read("laggard-votes.csv");
         assert!(table.lines().eq(read("votes.csv").lines()), "{table}");
     }
+}
+
+#[test]
+fn a_copied_link_can_be_had_without_a_clipboard() {
+    let home = Home::new();
+    let mut pty = home.start(&[]);
+    pty.send(" w:copy-command\r");
+    pty.wait_text("opens this moment");
+    pty.send("\r");
+    pty.wait_text("copied.txt");
+    quit(&mut pty);
+    let command = home.read("state/laggard/copied.txt");
+    let words = shell_words::split(&command).expect("a command");
+    let printed = laggard(["run", &words[1]]).printed_cleanly(0);
+    assert!(printed.contains("green"), "{printed}");
+}
+
+#[test]
+fn esc_and_a_key_in_one_packet_are_two_keys() {
+    let home = Home::new();
+    let mut pty = home.start(&[]);
+    pty.send(" \r");
+    pty.wait_text("Details of oslo");
+    pty.send("\x1b\x1b[C\r");
+    pty.wait_text("Details of lima");
+    pty.send("\x1b\t");
+    pty.wait("another tab", |terminal| {
+        !terminal.text().contains("Details of")
+    });
+    quit(&mut pty);
 }

@@ -79,7 +79,6 @@ fn html_response(content_security_policy: &str, page: String) -> Response {
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         // The URL contains the access code, which must not leak to other sites.
         (header::REFERRER_POLICY, "no-referrer"),
-        (header::CACHE_CONTROL, "no-store"),
     ];
     (headers, page).into_response()
 }

@@ -124,6 +124,7 @@ impl Laboratory {
     pub(super) fn replay_warnings(&self) -> Vec<String> {
         let refusals = &self.stored.refusals;
         let mut warnings = Vec::from_iter(self.stored.notice.as_ref().map(ToString::to_string));
+        warnings.extend_from_slice(&self.scenario.doubts);
         warnings.extend(refusals.iter().take(NAMED_REFUSALS).cloned());
         if refusals.len() > NAMED_REFUSALS {
             let more = pluralize((refusals.len() - NAMED_REFUSALS) as u64, "more command");

@@ -1,18 +1,24 @@
 //! TLS to the user's server, with the checks that libpq makes for each `sslmode`.
 
+mod certificates;
+
 use std::{io, sync::Arc};
 
 use ring::digest::{SHA256, SHA384, SHA512, digest};
 use tokio_rustls::rustls::{
-    ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
     client::{
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
         verify_server_cert_signed_by_trust_anchor, verify_server_name,
     },
-    crypto::{self, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
-    pki_types::{CertificateDer, ServerName, UnixTime, alg_id, pem::PemObject as _},
+    crypto::{self, WebPkiSupportedAlgorithms, verify_tls13_signature_with_raw_key},
+    pki_types::{
+        CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime, alg_id, pem::PemObject as _,
+    },
     server::ParsedCertificate,
 };
+
+use webpki::RawPublicKeyEntity;
 
 use super::address::{Address, SslMode};
 
@@ -36,8 +42,8 @@ pub(super) fn client_config(address: &Address) -> io::Result<Arc<ClientConfig>> 
     Ok(Arc::new(config))
 }
 
-fn roots(address: &Address) -> io::Result<RootCertStore> {
-    let certificates = match &address.root_certificates {
+fn roots(address: &Address) -> io::Result<Vec<CertificateDer<'static>>> {
+    Ok(match &address.root_certificates {
         _ if address.ssl_mode < SslMode::VerifyCa => Vec::new(),
         Some(file) => CertificateDer::pem_file_iter(file)
             .and_then(Iterator::collect)
@@ -48,10 +54,7 @@ fn roots(address: &Address) -> io::Result<RootCertStore> {
                 ))
             })?,
         None => rustls_native_certs::load_native_certs().certs,
-    };
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(certificates);
-    Ok(roots)
+    })
 }
 
 /// Returns the data of the channel binding `tls-server-end-point`, which is a hash of the
@@ -74,10 +77,19 @@ pub(super) fn end_point_hash(certificate: &[u8]) -> Option<Vec<u8>> {
     Some(digest(function, certificate).as_ref().to_vec())
 }
 
+/// Returns the key of a certificate of any version. rustls itself reads only version 3.
+fn public_key<'a>(der: &'a CertificateDer<'_>) -> Result<SubjectPublicKeyInfoDer<'a>, Error> {
+    Ok(certificates::parse(der)?
+        .tbs_certificate
+        .subject_pki
+        .raw
+        .into())
+}
+
 #[derive(Debug)]
 struct Verifier {
     mode: SslMode,
-    roots: RootCertStore,
+    roots: Vec<CertificateDer<'static>>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
@@ -90,18 +102,29 @@ impl ServerCertVerifier for Verifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        if self.mode >= SslMode::VerifyCa {
-            let parsed = ParsedCertificate::try_from(certificate)?;
+        if self.mode < SslMode::VerifyCa {
+            return Ok(ServerCertVerified::assertion());
+        }
+        let leaf = certificates::parse(certificate)?;
+        let has_version_1 = certificates::has_version_1(&leaf);
+        if has_version_1 || self.roots.contains(certificate) {
+            certificates::verify_chain(certificate, intermediates, &self.roots, now)?;
+        } else {
+            let mut roots = RootCertStore::empty();
+            roots.add_parsable_certificates(self.roots.iter().cloned());
             verify_server_cert_signed_by_trust_anchor(
-                &parsed,
-                &self.roots,
+                &ParsedCertificate::try_from(certificate)?,
+                &roots,
                 intermediates,
                 now,
                 self.algorithms.all,
             )?;
-            if self.mode == SslMode::VerifyFull {
-                verify_server_name(&parsed, name)?;
+        }
+        if self.mode == SslMode::VerifyFull && !certificates::has_common_name(&leaf, name) {
+            if has_version_1 {
+                return Err(CertificateError::NotValidForName.into());
             }
+            verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -112,7 +135,22 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls12_signature(message, certificate, signature, &self.algorithms)
+        let key = public_key(certificate)?;
+        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
+        // In TLS 1.2, a scheme does not fix the curve, so it may stand for several algorithms.
+        let schemes = self.algorithms.mapping.iter();
+        let is_valid = schemes
+            .filter(|(scheme, _)| *scheme == signature.scheme)
+            .flat_map(|(_, algorithms)| *algorithms)
+            .any(|algorithm| {
+                key.verify_signature(*algorithm, message, signature.signature())
+                    .is_ok()
+            });
+        if is_valid {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            Err(CertificateError::BadSignature.into())
+        }
     }
 
     fn verify_tls13_signature(
@@ -121,7 +159,12 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signature, &self.algorithms)
+        verify_tls13_signature_with_raw_key(
+            message,
+            &public_key(certificate)?,
+            signature,
+            &self.algorithms,
+        )
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -278,14 +278,16 @@ impl<'de> Deserializer<'de> for ValueDeserializer<'_> {
     fn deserialize_enum<V: Visitor<'de>>(
         self,
         name: &'static str,
-        _: &'static [&'static str],
+        variants: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Error> {
         if name == BY_KIND {
             let variant = MapDeserializer::new(once((self.kind(), self)));
             visitor.visit_enum(MapAccessDeserializer::new(variant))
         } else {
-            visitor.visit_enum(StrDeserializer::new(self.text().unwrap_or_default()))
+            let word = self.text().unwrap_or_default();
+            let variant = variants.iter().find(|one| one.eq_ignore_ascii_case(word));
+            visitor.visit_enum(StrDeserializer::new(variant.copied().unwrap_or(word)))
         }
     }
 

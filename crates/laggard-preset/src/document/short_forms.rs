@@ -31,9 +31,9 @@ impl DocumentTree {
             && let Some(replication) = self.entry(cluster, "replication")
             && let Some(protocol) = self
                 .word(replication)
-                .filter(|word| PROTOCOLS.contains(word))
+                .map(str::to_lowercase)
+                .filter(|word| PROTOCOLS.contains(&word.as_str()))
         {
-            let protocol = protocol.to_owned();
             let defaults = self.add_map(replication, BTreeMap::new());
             let section = self.add_map(replication, [(protocol, defaults)].into());
             self.replace_entry(cluster, "replication", section);
@@ -55,6 +55,11 @@ impl DocumentTree {
                 self.replace_entry(map, key, value);
             }
         }
+    }
+
+    /// Makes a scalar this text, also where an alias repeats it.
+    pub(crate) fn set_text(&mut self, scalar: LocatedValue, text: String) {
+        self.nodes[scalar.node].content = NodeContent::Scalar(Value::String(text));
     }
 
     fn entry(&self, map: LocatedValue, key: &str) -> Option<LocatedValue> {

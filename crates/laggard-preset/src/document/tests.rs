@@ -163,7 +163,6 @@ fn unsupported_yaml_is_refused_with_its_position() {
         refused(b"a: 1\nb: \xff\n"),
         "2:4 byte 0xff is not valid UTF-8"
     );
-    assert_eq!(refused(b"\xff\xfea\0:\0"), "`test.yaml` is UTF-16 text");
     assert_eq!(
         refused(b"\x7fELF\x02\x01\x01\0"),
         "1:1 the control character U+007F is not allowed"

@@ -99,7 +99,7 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn cache_use(&mut self, name: &str, at: PathRef) -> CacheUse {
-        if name == NO_CACHE {
+        if self.is_word(name, NO_CACHE) {
             CacheUse::Around
         } else {
             CacheUse::Through(self.cache_id(name, at))
@@ -218,7 +218,7 @@ impl PresetResolver<'_> {
     fn load_source(&mut self, name: &str, at: PathRef) -> LoadSource {
         match self.replica_or_word(name, &["primary", "route"], at) {
             Some(node) => LoadSource::Replica(node),
-            None if name == "primary" => LoadSource::Primary,
+            None if self.is_word(name, "primary") => LoadSource::Primary,
             None => LoadSource::Route,
         }
     }
@@ -226,7 +226,7 @@ impl PresetResolver<'_> {
     /// Returns the replica called `name`, or `None` if `name` is one of `words`. Any other name is
     /// an error. A word wins over a replica of the same name.
     fn replica_or_word(&mut self, name: &str, words: &[&str], at: PathRef) -> Option<NodeId> {
-        if words.contains(&name) {
+        if words.iter().any(|word| self.is_word(name, word)) {
             return None;
         }
         let node = self.replicas.find(name).map(NodeId::at);

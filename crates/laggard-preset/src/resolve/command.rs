@@ -122,7 +122,7 @@ impl PresetResolver<'_> {
                 "remove the step: a replica that was away catches up by itself",
             );
         }
-        if name == "all" {
+        if self.is_word(name, "all") {
             Command::Repair(None)
         } else {
             Command::Repair(Some(self.node(name, at)))

@@ -213,7 +213,7 @@ impl PresetResolver<'_> {
 }
 
 /// Returns the name of the step's client operation and its key, if the step has an operation.
-fn operation_key(step: &StepConfig) -> Option<(&'static str, &str)> {
+pub(super) fn operation_key(step: &StepConfig) -> Option<(&'static str, &str)> {
     if let Some(write) = &step.write {
         Some(("write", &write.key))
     } else if let Some(read) = &step.read {

@@ -36,7 +36,7 @@ impl PresetResolver<'_> {
             let name = step.cleanup.as_ref()?;
             let at = at.key("cleanup");
             self.require_ring(&at, "remove the step");
-            MemberChange::Cleanup((name != "all").then(|| self.node(name, &at)))
+            MemberChange::Cleanup((!self.is_word(name, "all")).then(|| self.node(name, &at)))
         };
 
         if self.settings.regions().is_some() {

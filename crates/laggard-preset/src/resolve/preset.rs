@@ -19,6 +19,7 @@ use laggard_sim::{
 use super::{
     LineMode, PresetResolver,
     resolver::{CacheLayout, NameTable},
+    similar_keys::mistyped_keys,
 };
 use crate::{
     document::{BorrowedPath, DocumentPath, DocumentTree, PathRef},
@@ -33,6 +34,7 @@ use crate::{
 /// The title of a preset that has none. It is not the name of the file, because a link, a saved run
 /// and `--set` keep only the text, and must arrive at the same title.
 const DEFAULT_TITLE: &str = "Untitled";
+const MAX_DOUBTS: usize = 10;
 
 /// Turns the YAML `text` of a preset into a scenario. `name` identifies the preset in errors.
 ///
@@ -111,6 +113,16 @@ fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, Documen
         remove_captions(&mut scenario);
     }
     Ok(scenario)
+}
+
+/// Returns the first warnings about parts that are probably mistyped, in the order of the file.
+fn doubts(preset: &Preset, document: &DocumentTree) -> Vec<String> {
+    let mut found = BTreeSet::from_iter(mistyped_keys(preset, document));
+    found.extend(document.cut_texts());
+    let first = found.into_iter().take(MAX_DOUBTS);
+    first
+        .map(|(line, warning)| format!("line {line}: {warning}"))
+        .collect()
 }
 
 fn phone_access(preset: &Preset) -> PhoneAccess {
@@ -236,7 +248,7 @@ impl PresetResolver<'_> {
             about,
             system: preset.system,
             caveat: self.caveat(preset),
-            doubts: Vec::new(),
+            doubts: doubts(preset, self.report.document),
             lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),

@@ -213,6 +213,18 @@ impl PresetResolver<'_> {
         KeyId(0)
     }
 
+    /// Returns true if `name` is `word`, also in another letter case unless something is called so.
+    pub(super) fn is_word(&self, name: &str, word: &str) -> bool {
+        let is_declared = || {
+            self.replicas
+                .find(name)
+                .or(self.partitions.find(name))
+                .or(self.caches.find(name))
+                .is_some()
+        };
+        name == word || (name.eq_ignore_ascii_case(word) && !is_declared())
+    }
+
     /// Reports a new name that is empty, too long, or not plain text.
     pub(crate) fn check_name(&mut self, what: &str, name: &str, at: PathRef) {
         if name.trim().is_empty() {

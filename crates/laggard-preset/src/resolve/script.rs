@@ -403,7 +403,7 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn heal(&mut self, name: &str, at: PathRef) -> Command {
-        if name == "all" {
+        if self.is_word(name, "all") {
             return Command::Heal(HealTarget::All);
         }
         if self.partitions.find(name).is_none() {

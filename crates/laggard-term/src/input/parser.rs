@@ -117,10 +117,7 @@ impl InputParser {
             && key.code != KeyCode::Esc
             && mem::take(&mut self.holds_esc)
         {
-            event = match key.code {
-                KeyCode::Char(_) => InputEvent::AfterEsc(key),
-                code => key_event(code, key.modifiers | KeyModifiers::ALT),
-            };
+            event = InputEvent::AfterEsc(key);
         }
         self.release_esc();
         self.events.push_back(event);

@@ -86,7 +86,6 @@ async fn a_key_with_several_forms_means_the_same_in_every_terminal() {
         ("ctrl+Left", KeyCode::Left, KeyModifiers::CONTROL),
         ("ctrl+Right", KeyCode::Right, KeyModifiers::CONTROL),
         ("shift+Right", KeyCode::Right, KeyModifiers::SHIFT),
-        ("alt+Delete", KeyCode::Delete, KeyModifiers::ALT),
         ("Home", KeyCode::Home, KeyModifiers::NONE),
         ("F1", KeyCode::F(1), KeyModifiers::NONE),
         ("application KP_Add", KeyCode::Char('+'), KeyModifiers::NONE),

@@ -79,7 +79,7 @@ fn key_sequences_are_parsed() {
             "Control-4",
             "Control-Space",
             "Esc x",
-            "Alt-Enter",
+            "Esc Enter",
         ],
     );
     check(
@@ -139,7 +139,7 @@ fn a_false_start_of_a_sequence_is_parsed_as_keys() {
         "\x1b]w\x1b]11w\x1b]12;",
         &["Esc ]", "w", "Esc ]", "1", "1", "w", "Esc ]", "1", "2", ";"],
     );
-    check("\x1b\x1b[A\x1b\x1b…w", &["Alt-Up", "Esc", "Esc", "w"]);
+    check("\x1b\x1b[A\x1b\x1b…w", &["Esc Up", "Esc", "Esc", "w"]);
     check(
         "\x1b\x1bw\x1b\x1b\x1bé",
         &["Esc", "Esc w", "Esc", "Esc", "Esc é"],
