@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use laggard::presets::builtin_text;
+use laggard_explain::cause::short_name;
 use laggard_preset::{RenderStyle, parse, schema::schema};
 use laggard_sim::scenario::Scenario;
 use laggard_testkit::{TestRng, expect_at_least, preset_names, rng, runs, scenario};
@@ -243,7 +244,7 @@ fn a_preset_with_a_warning_still_runs_and_says_it_once() {
 #[test]
 fn no_built_in_preset_has_a_warning() {
     for name in preset_names() {
-        let doubts = scenario(builtin_text(&name).expect("built in")).doubts;
+        let doubts = scenario(builtin_text(name).expect("built in")).doubts;
         assert_eq!(doubts, [""; 0], "{name}");
     }
 }
@@ -259,4 +260,11 @@ fn real_host_names_and_keys_fit() {
     );
     let printed = laggard(["run", "-"]).write_stdin(preset).printed_cleanly(0);
     assert!(printed.contains(host), "{printed}");
+    for (name, short) in [
+        (host, "…-10-0-12-34"),
+        ("db1.example.org", "db1"),
+        ("db.1", "db.1"),
+    ] {
+        assert_eq!(short_name(name), short);
+    }
 }

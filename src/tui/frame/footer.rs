@@ -237,6 +237,8 @@ impl<'a> Footer<'a> {
         };
         match Notice::of(ui, snapshot) {
             Some(Notice::Confirmation(_)) if is_redundant => None,
+            // The caption says it.
+            Some(Notice::Saved(_)) if is_redundant && !is_question => None,
             notice => notice,
         }
     }

@@ -34,7 +34,24 @@ pub fn short_value(value: &str) -> String {
 
 /// Shortens the name of a replica or a client for a sentence.
 pub fn short_name(name: &str) -> String {
-    clip(name, NAME_WIDTH, "…")
+    name_within(name, NAME_WIDTH)
+}
+
+/// Shortens a name to `width` columns. The hosts of a cluster differ at the end of their first
+/// label, so a host name keeps that end.
+pub fn name_within(name: &str, width: usize) -> String {
+    match name.split_once('.') {
+        Some((label, _))
+            if name.len() > width && name.is_ascii() && label.contains(char::is_alphabetic) =>
+        {
+            if label.len() <= width {
+                label.to_owned()
+            } else {
+                format!("…{}", &label[label.len() + 1 - width..])
+            }
+        }
+        _ => clip(name, width, "…"),
+    }
 }
 
 /// Looks up the names, values and writes of a run for sentences about one key. A value of that key

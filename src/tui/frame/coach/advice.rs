@@ -1,5 +1,6 @@
 //! One piece of advice, and the advice that several topics share.
 
+use laggard_explain::cause::name_within;
 use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, NodeStatus,
@@ -117,7 +118,7 @@ fn repair_words(action: Action, behind: &[NodeId], snapshot: &Snapshot) -> Strin
 }
 
 pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
-    clip_name(snapshot.view.replica_name(node))
+    name_within(snapshot.view.replica_name(node), NAME_WIDTH)
 }
 
 pub(super) fn clip_name(text: &str) -> String {
