@@ -8,6 +8,7 @@ mod binary;
 mod command_line;
 mod export;
 mod find;
+mod formulas;
 mod handout;
 mod homework;
 mod http;

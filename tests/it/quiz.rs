@@ -83,8 +83,7 @@ fn captured(pattern: &str, text: &str) -> Vec<String> {
 
 #[test]
 fn a_quiz_has_a_category_and_cases_with_feedback_and_a_picture_of_the_question() {
-    let xml = quiz("spare.yaml --cases 2");
-    assert_eq!(xml, quiz("spare.yaml --cases 2"));
+    let xml = quiz("spare.yaml --cases 2 --seed 0");
     assert_ne!(xml, quiz("spare.yaml --cases 2 --seed 1"));
     let mut shortened = xml.clone();
     for file in captured(r#""base64">([^<]+)<"#, &xml) {
@@ -99,8 +98,23 @@ fn a_quiz_has_a_category_and_cases_with_feedback_and_a_picture_of_the_question()
 }
 
 #[test]
+fn a_quiz_without_a_seed_draws_one_that_writes_it_again() {
+    let [first, second] = [(); 2].map(|()| {
+        let output = handout("spare.yaml --cases 2 --format moodle");
+        let note = String::from_utf8_lossy(&output.stderr);
+        let seed = captured(r"`--seed (\d+)`", &note).remove(0);
+        let again = handout(&format!(
+            "spare.yaml --cases 2 --format moodle --seed {seed}"
+        ));
+        assert!(again.stdout == output.stdout && again.stderr.is_empty());
+        seed
+    });
+    assert_ne!(first, second);
+}
+
+#[test]
 fn a_problem_with_few_cases_repeats_none_and_keeps_its_answers_balanced() {
-    let output = handout("spare.yaml --format moodle");
+    let output = handout("spare.yaml --format moodle --seed 0");
     let xml = String::from_utf8_lossy(&output.stdout);
     let texts = captured(r#"<questiontext format="html">\s*<text>(.+)</text>"#, &xml);
     assert_eq!(texts.iter().collect::<BTreeSet<_>>().len(), texts.len());
@@ -132,7 +146,7 @@ fn a_quiz_without_problems_or_with_the_wrong_options_is_refused() {
 #[ignore = "makes hundreds of questions"]
 fn a_large_quiz_is_written_as_files_that_php_accepts() {
     let folder = tempfile::tempdir().expect("a folder");
-    let output = laggard(["handout", "part2", "-o", "quiz.xml"])
+    let output = laggard(["handout", "part2", "--seed", "0", "-o", "quiz.xml"])
         .current_dir(&folder)
         .finish();
     let note = String::from_utf8_lossy(&output.stderr);

@@ -105,9 +105,12 @@ pub fn escape_xml(text: &str) -> String {
 }
 
 /// Returns `fields` as one row of CSV that ends with CR LF. A field is quoted if RFC 4180 requires
-/// it.
+/// it, and is written [`without_formulas`].
 pub fn csv_row(fields: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    let record: csv::StringRecord = fields.into_iter().collect();
+    let record: csv::StringRecord = fields
+        .into_iter()
+        .map(|field| without_formulas(field.as_ref()))
+        .collect();
     let mut writer = csv::WriterBuilder::new()
         .terminator(csv::Terminator::CRLF)
         .from_writer(Vec::new());
@@ -119,8 +122,16 @@ pub fn csv_row(fields: impl IntoIterator<Item = impl AsRef<str>>) -> String {
 }
 
 /// Puts `'` before text that a spreadsheet would evaluate as a formula. Text after a `;` counts
-/// too, because spreadsheets in many countries split lines there.
+/// too, because spreadsheets in many countries split lines there. A number such as `-1.5` stays as
+/// it is, and so does a sign on its own.
 pub fn without_formulas(cell: &str) -> String {
+    let unsigned = cell.strip_prefix(['+', '-']).unwrap_or(cell);
+    let is_number = unsigned
+        .chars()
+        .all(|c| c.is_ascii_digit() || " .,%".contains(c));
+    if is_number || cell.parse().is_ok_and(f64::is_finite) {
+        return cell.to_owned();
+    }
     cell.split(';')
         .map(defuse_formula)
         .collect::<Vec<_>>()
@@ -130,7 +141,7 @@ pub fn without_formulas(cell: &str) -> String {
 /// Puts an apostrophe before a text that a spreadsheet would take for a formula.
 fn defuse_formula(part: &str) -> String {
     let is_formula = part
-        .trim_start_matches([' ', '"'])
+        .trim_start_matches(|c: char| c.is_whitespace() || c == '"')
         .starts_with(['=', '+', '-', '@']);
     if is_formula {
         format!("'{part}")

@@ -1,7 +1,7 @@
 //! Writes the rows of `laggard grade` as a table, as CSV or as JSON. Students choose file names and texts, so no cell is trusted.
 
 use laggard_export::json_document;
-use laggard_support::text::{clip, csv_row, is_unsafe_to_show, without_formulas};
+use laggard_support::text::{clip, csv_row, is_unsafe_to_show};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -50,7 +50,7 @@ impl DataCell {
         match self {
             Self::Empty => String::new(),
             Self::Count(count) => count.to_string(),
-            Self::Text(text) => without_formulas(text),
+            Self::Text(text) => text.clone(),
         }
     }
 

@@ -1,6 +1,10 @@
 //! `laggard handout --format moodle`: the practice problems of some lessons as a question bank.
 
-use std::{path::Path, sync::Arc};
+use std::{
+    hash::{BuildHasher as _, RandomState},
+    path::Path,
+    sync::Arc,
+};
 
 use laggard_practice::{Problem, ProblemError};
 use laggard_preset::problem::quoted;
@@ -55,7 +59,7 @@ pub(super) fn quiz(args: &HandoutArgs, lessons: &[String]) -> CliResult<String> 
     };
     let title = list_title(&args.lesson).unwrap_or_else(|| first.scenario.title.clone());
     let wanted = usize::from(args.cases.unwrap_or(DEFAULT_CASES));
-    let seed = Seed(args.seed.value.unwrap_or_default());
+    let seed = Seed(args.seed.value.unwrap_or_else(draw_seed));
     let results = threads::map(&problems, thread_count(None), |item| {
         distinct_cases(&item.problem, item.scenario.lesson.as_ref(), wanted, seed)
     });
@@ -95,6 +99,17 @@ pub(super) fn quiz(args: &HandoutArgs, lessons: &[String]) -> CliResult<String> 
             Ok(whole)
         }
     }
+}
+
+/// Returns a seed that no student can guess, and prints it. The seed gives away the answers.
+fn draw_seed() -> u64 {
+    /// Twelve digits are too many to try, and few enough to copy.
+    const SEEDS: u64 = 1_000_000_000_000;
+    let seed = RandomState::new().hash_one(()) % SEEDS;
+    print_error(&format!(
+        "note: `--seed {seed}` writes this quiz again, with its answers, so keep that number secret"
+    ));
+    seed
 }
 
 /// Writes the files that follow `quiz.xml` as `quiz.2-of-3.xml` and `quiz.3-of-3.xml`.

@@ -53,7 +53,10 @@ const SUBCOMMANDS: &[Example] = &[
         "handout part1 --answers -o answers.html",
         "the answers to that part",
     ),
-    ("handout part1 -o quiz.xml", "a quiz for Moodle"),
+    (
+        "handout part1 -o quiz.xml",
+        "a quiz for Moodle, with a new seed",
+    ),
     ("new photo", "create photo.yaml"),
     ("new replica.py", "create a replica in Python"),
     ("check photo.yaml", "check a file of your own"),
