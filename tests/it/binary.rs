@@ -28,6 +28,20 @@ pub(crate) fn raw_command() -> process::Command {
     command
 }
 
+/// Returns the option that lets `grade` run a folder of programs on a system that cannot confine them.
+pub(crate) fn unconfined_if_needed() -> Option<&'static str> {
+    let confinement = laggard_program::Confinement::of_this_system();
+    confinement.is_none().then_some("--unconfined")
+}
+
+/// Removes the warning with which a report says what this system cannot deny to programs.
+pub(crate) fn without_confinement_warning(report: &str) -> String {
+    let warning = regex_lite::Regex::new(r"(\n\n)?warning: programs were [^\n]*(\n)?");
+    let warning = warning.expect("a pattern");
+    let replace = |found: &regex_lite::Captures<'_>| found.get(1).map_or("", |_| "\n");
+    warning.replace_all(report, replace).into_owned()
+}
+
 /// Runs a command, and waits for its end.
 pub(crate) trait RunToEnd {
     /// Returns the exit status and both streams, and checks nothing.

@@ -6,11 +6,12 @@ use laggard::{
     course::{lessons::lesson_name, parts::Part},
     presets::problems_of,
 };
-use laggard_practice::{Homework, LessonProblems, Syllabus, letter};
+use laggard_practice::{AnswerSheet, Homework, LessonProblems, Syllabus, letter};
 use laggard_sim::Seed;
-use laggard_testkit::built_in;
+use laggard_testkit::{built_in, for_draws, runs};
+use proptest::{prelude::any, prop_assert, sample::Index, test_runner::TestCaseError};
 
-use crate::binary::{RunToEnd as _, laggard};
+use crate::binary::{RunToEnd as _, laggard, unconfined_if_needed, without_confinement_warning};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -42,6 +43,7 @@ fn solved(lessons: &[String], student: &str) -> Homework {
 fn run_grade(arguments: &str, folder: &Path) -> Output {
     laggard(["grade", "--seed", "2027", "--format", "csv"])
         .args(arguments.split(' '))
+        .args(unconfined_if_needed())
         .current_dir(folder)
         .finish()
 }
@@ -166,6 +168,53 @@ fn every_file_of_a_folder_gets_a_row() {
 }
 
 #[test]
+fn a_stray_word_or_a_renamed_field_changes_no_mark_in_silence() {
+    let original = solved(&["lesson-conflicts".to_owned()], "Ann Lee");
+    let text = original.to_yaml();
+    let lines: Vec<&str> = text.lines().collect();
+    let field = regex_lite::Regex::new(r"(?:^ *(?:- )?|\{|, )([a-z]+):").expect("a pattern");
+    let draws = (0..lines.len(), any::<Index>(), 0..3_u8);
+    for_draws(runs(300, 3_000), &draws, |(index, place, change)| {
+        let mut line = lines[index].to_owned();
+        let fields: Vec<_> = field
+            .captures_iter(&line)
+            .filter_map(|found| found.get(1))
+            .collect();
+        let end = place.get(&fields).end();
+        // The name, the part and the texts of the choices are free text.
+        let is_free = ["student:", "part:", "    choices:"]
+            .iter()
+            .any(|name| line.starts_with(name));
+        match change {
+            0 => line.insert(end, 'x'),
+            1 if !is_free => line += " stray",
+            _ if index == 4 => line += "\n  - stray",
+            _ => line.insert_str(end, " stray"),
+        }
+        let mut changed = lines.clone();
+        changed[index] = &line;
+
+        let mut homework = original.clone();
+        let sheet = AnswerSheet::parse(changed.join("\n").as_bytes());
+        let Err(error) = sheet.and_then(|sheet| homework.fill_in(&sheet)) else {
+            return Err(TestCaseError::fail(format!("`{line}` was accepted")));
+        };
+        let question = index.saturating_sub(1) / 4;
+        let places = [
+            format!("line {}:", index + 1),
+            format!("line {}:", index + 2),
+            format!("question {question} is"),
+        ];
+        let error = error.to_string();
+        prop_assert!(
+            places.iter().any(|place| error.contains(place)),
+            "{line}: {error}"
+        );
+        Ok(())
+    });
+}
+
+#[test]
 fn a_folder_can_name_the_student() {
     let folder = tempfile::tempdir().expect("a folder");
     let ann = folder.path().join("ann");
@@ -203,6 +252,7 @@ fn with_class_list(homework: &str, list: &str, files: &[(&str, String)]) -> Stri
         folder.path(),
     );
     let report = String::from_utf8_lossy(&output.stderr).replace("\r\n", "\n");
+    let report = without_confinement_warning(&report);
     let list = String::from_utf8_lossy(&output.stdout);
     let list = list.replace('\r', "<CR>").replace('\u{feff}', "<BOM>");
     format!("{}\n{list}", report.replace('\\', "/"))

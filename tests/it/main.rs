@@ -5,6 +5,7 @@
 
 mod any_steps;
 mod binary;
+mod class_lists;
 mod command_line;
 mod export;
 mod find;
@@ -35,6 +36,8 @@ mod why;
 
 #[cfg(unix)]
 mod browser;
+#[cfg(target_os = "linux")]
+mod confinement;
 #[cfg(unix)]
 mod network;
 #[cfg(unix)]

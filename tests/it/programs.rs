@@ -6,7 +6,7 @@ use assert_cmd::Command;
 use laggard_program::TEMPLATE;
 use tempfile::TempDir;
 
-use crate::binary::{RunToEnd as _, laggard};
+use crate::binary::{RunToEnd as _, laggard, unconfined_if_needed, without_confinement_warning};
 
 /// A correct replica. Its `on_tick` begins on line 22.
 const GOSSIP: &str = "\
@@ -91,6 +91,9 @@ impl Folder {
     fn command(&self, arguments: &str) -> Command {
         let mut command = laggard(shell_words::split(arguments).expect("a command line"));
         command.current_dir(self.0.path());
+        if arguments.starts_with("grade") {
+            command.args(unconfined_if_needed());
+        }
         command
     }
 
@@ -104,7 +107,7 @@ impl Folder {
             let status = output.status.code().expect("an exit status");
             let _ = writeln!(text, "$ laggard {line}\n{errors}{results}[{status}]\n");
         }
-        text.replace("\r\n", "\n")
+        without_confinement_warning(&text.replace("\r\n", "\n"))
     }
 }
 

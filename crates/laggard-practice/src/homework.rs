@@ -3,6 +3,8 @@
 //! The file holds no solution and no secret. Grading makes the questions again from the student's
 //! name, the teacher's seed and the problems of the version in which the homework was begun.
 
+mod form;
+
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use laggard_preset::{
@@ -182,7 +184,7 @@ impl WrittenAnswer {
         let Some(answer) = &self.answer else {
             return Ok(None);
         };
-        let Some(text) = self.choices.get(&answer.to_lowercase()) else {
+        let Some(text) = self.choices.get(&answer.trim().to_lowercase()) else {
             let answer = answer.clone();
             return Err(SheetError::NoSuchChoice { number, answer });
         };
@@ -225,6 +227,7 @@ impl AnswerSheet {
         if let Some(version) = document.scalar_text(&DocumentPath::root().key("version")) {
             StoredVersion::parse(&version)?;
         }
+        form::check(&document)?;
         let sheet = document.read_at(&DocumentPath::root());
         let sheet = sheet.map_err(|error| SheetError::Damaged(error.to_string()))?;
         sheet.ok_or_else(empty)

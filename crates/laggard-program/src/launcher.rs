@@ -6,8 +6,7 @@ use std::{
     fs::{self, File},
     io::{self, Read as _},
     path::{self, Path, PathBuf},
-    process::{Command, Stdio},
-    sync::LazyLock,
+    process::{Child, Command, Stdio},
 };
 
 use laggard_sim::protocol::program::ProgramCall;
@@ -17,7 +16,11 @@ use laggard_support::{
 };
 use thiserror::Error;
 
-use crate::encoding::Encoding;
+use crate::{
+    encoding::Encoding,
+    interpreter::{Interpreter, python},
+    isolation::{Isolation, OwnFolder},
+};
 
 const START: &str = include_str!("runner/start.py");
 /// The names and the texts of the runner's modules. Each imports only earlier ones.
@@ -32,26 +35,13 @@ const MODULES: [[&str; 2]; 6] = [
 /// The largest Python file, in bytes.
 const MAX_SOURCE_BYTES: u64 = 1_000_000;
 
-/// A program and its first arguments.
-type CommandWords = &'static [&'static str];
-
-/// The usual names of Python. On Windows, `python3` may only open the Microsoft Store.
-const PYTHON_COMMANDS: &[CommandWords] = if cfg!(windows) {
-    &[&["py", "-3"], &["python"], &["python3"]]
-} else {
-    &[&["python3"], &["python"]]
-};
-
 const HOW_TO_INSTALL: &str = if cfg!(windows) {
-    "install it from python.org, or with `winget install Python.Python.3.13`"
+    "install it from python.org, or with `winget install Python.Python.3.15`"
 } else if cfg!(target_os = "macos") {
     "install it from python.org, or with `xcode-select --install`"
 } else {
     "install your system's package for it, for example with `sudo apt install python3`"
 };
-
-static PYTHON: LazyLock<Option<CommandWords>> =
-    LazyLock::new(|| PYTHON_COMMANDS.iter().copied().find(is_recent_python));
 
 /// The reason why a file cannot be used as a program.
 #[derive(Debug, Error)]
@@ -115,13 +105,30 @@ impl fmt::Display for LoadError {
 
 /// The way to start the processes of one program.
 #[derive(Debug)]
-pub(crate) enum Launcher {
-    /// The runner gets the file's text, so that saving the file does not change a run.
-    Python {
-        python: CommandWords,
-        greeting: serde_json::Value,
-    },
-    Executable(PathBuf),
+pub(crate) struct Launcher {
+    /// The absolute path of the program.
+    path: PathBuf,
+    /// What the runner gets if this is a Python file. It has the file's text, so that saving the
+    /// file does not change a run.
+    greeting: Option<serde_json::Value>,
+    /// It is `None` if the system starts the file as it is.
+    interpreter: Option<Interpreter>,
+    isolation: Option<Isolation>,
+}
+
+/// A new process, whose three streams are pipes.
+pub(crate) struct Launched {
+    pub(crate) child: Child,
+    /// The line that the process must answer before its first call.
+    pub(crate) greeting: Option<String>,
+    pub(crate) folder: Option<OwnFolder>,
+}
+
+/// The reason why a process has not started.
+pub(crate) enum LaunchError {
+    /// Its folder could not be made.
+    Folder(io::Error),
+    Spawn(io::Error),
 }
 
 /// Returns true if the name of `path` ends in `.py`, in any case.
@@ -130,7 +137,7 @@ pub fn is_python_file(path: &Path) -> bool {
 }
 
 impl Launcher {
-    pub(crate) fn of(path: &Path) -> Result<Self, LoadError> {
+    pub(crate) fn of(path: &Path, isolation: Option<Isolation>) -> Result<Self, LoadError> {
         let unreadable = |source: io::Error| match source.kind() {
             _ if is_pattern(path) => LoadError::NotAFile(path.into()),
             io::ErrorKind::NotFound => LoadError::Missing(path.into()),
@@ -146,7 +153,13 @@ impl Launcher {
         // A bare name would be searched in `PATH`.
         let absolute = path::absolute(path).map_err(unreadable)?;
         if !is_python_file(path) {
-            return Ok(Self::Executable(absolute));
+            let is_confined = isolation.as_ref().is_some_and(Isolation::is_confined);
+            return Ok(Self {
+                interpreter: is_confined.then(|| Interpreter::of_script(path)).flatten(),
+                path: absolute,
+                greeting: None,
+                isolation,
+            });
         }
 
         let mut bytes = Vec::new();
@@ -157,73 +170,89 @@ impl Launcher {
         }
         let text = decode(&bytes).map_err(|_| LoadError::NotUtf8(path.into()))?;
         let greeting = serde_json::json!({
-            "path": absolute.to_string_lossy(),
             "source": text,
             "modules": MODULES,
             "clock_start": ProgramCall::CLOCK_START,
             "has_texts": true,
         });
-        Ok(Self::Python {
-            python: PYTHON.ok_or(LoadError::NoPython)?,
-            greeting,
+        Ok(Self {
+            path: absolute,
+            greeting: Some(greeting),
+            interpreter: Some(python().ok_or(LoadError::NoPython)?),
+            isolation,
         })
     }
 
-    pub(crate) fn command(&self) -> Command {
-        match self {
-            Self::Executable(path) => Command::new(path),
-            Self::Python { python, .. } => {
-                let mut command = command_of(python);
-                // The order of a set of texts depends on the seed of their hashes.
-                command
-                    .args(["-B", "-c", START])
-                    .env("PYTHONHASHSEED", "0")
-                    .env("TZ", "UTC0")
-                    .env_remove("PYTHONOPTIMIZE")
-                    .env_remove("PYTHONWARNINGS");
-                command
-            }
+    pub(crate) fn launch(&self) -> Result<Launched, LaunchError> {
+        let isolation = self.isolation.as_ref();
+        let folder = isolation
+            .map(|isolation| isolation.make_folder(&self.path))
+            .transpose()
+            .map_err(LaunchError::Folder)?;
+        let path = folder.as_ref().map_or(&*self.path, OwnFolder::program);
+
+        // A compiled program is not started from its copy, because temporary folders often forbid that.
+        let mut command = self
+            .interpreter
+            .as_ref()
+            .map_or_else(|| Command::new(&self.path), Interpreter::command);
+        if let Some(folder) = &folder {
+            folder.enter(&mut command, self.interpreter.as_ref());
         }
+        if self.is_python() {
+            // The order of a set of texts depends on the seed of their hashes.
+            command
+                .args(["-B", "-c", START])
+                .env("PYTHONHASHSEED", "0")
+                .env("TZ", "UTC0")
+                .env_remove("PYTHONOPTIMIZE")
+                .env_remove("PYTHONWARNINGS");
+        } else if self.interpreter.is_some() {
+            command.arg(path);
+        }
+        command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
+
+        let greeting = self.greeting.clone().map(|mut greeting| {
+            greeting["path"] = path.to_string_lossy().into();
+            format!("{greeting}\n")
+        });
+        let child = match isolation.zip(folder.as_ref()) {
+            Some((isolation, folder)) => {
+                isolation.spawn(&mut command, &self.path, self.interpreter.as_ref(), folder)
+            }
+            None => command.spawn(),
+        };
+        Ok(Launched {
+            child: child.map_err(LaunchError::Spawn)?,
+            greeting,
+            folder,
+        })
+    }
+
+    pub(crate) fn is_python(&self) -> bool {
+        self.greeting.is_some()
+    }
+
+    pub(crate) fn isolation(&self) -> Option<&Isolation> {
+        self.isolation.as_ref()
     }
 
     pub(crate) fn encoding(&self) -> Encoding {
-        match self {
-            Self::Python { .. } => Encoding::Frames,
-            Self::Executable(_) => Encoding::JsonLines,
-        }
-    }
-
-    /// Returns the line that a new process must answer before its first call.
-    pub(crate) fn greeting(&self) -> Option<String> {
-        match self {
-            Self::Python { greeting, .. } => Some(format!("{greeting}\n")),
-            Self::Executable(_) => None,
+        if self.is_python() {
+            Encoding::Frames
+        } else {
+            Encoding::JsonLines
         }
     }
 
     pub(crate) fn omit_texts(&mut self) {
-        if let Self::Python { greeting, .. } = self {
+        if let Some(greeting) = &mut self.greeting {
             greeting["has_texts"] = false.into();
         }
     }
-}
-
-fn command_of(words: CommandWords) -> Command {
-    let mut command = Command::new(words[0]);
-    command.args(&words[1..]);
-    command
-}
-
-fn is_recent_python(words: &CommandWords) -> bool {
-    command_of(words)
-        .args([
-            "-S",
-            "-c",
-            "import sys; sys.exit(sys.version_info < (3, 9))",
-        ])
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status()
-        .is_ok_and(|status| status.success())
 }

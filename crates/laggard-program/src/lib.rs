@@ -1,5 +1,6 @@
 //! Runs a user's own code in child processes, as a [`Program`](laggard_sim::protocol::program::Program)
-//! for the simulation. There is no sandbox: the code has all the rights of the user.
+//! for the simulation. The code has all the rights of the user, unless it is loaded with an
+//! [`Isolation`].
 //!
 //! ```no_run
 //! use std::{path::Path, sync::Arc};
@@ -9,23 +10,31 @@
 //! ```
 //!
 //! ```text
-//! launcher  finds out how to start a file, and finds Python
-//! system    what the operating system says about a process
-//! encoding  the bytes of a call and of its result
-//! worker    one child process, and its pipes
-//! reuse     remembers the results that depend on neither time nor chance
-//! pool      gives each thread a process, and replaces those that fail
+//! launcher     finds out how to start a file
+//! interpreter  finds the real Python, or the interpreter of a script
+//! isolation    gives a process a folder of its own, and few variables
+//! confinement  has the kernel deny a process all else
+//! system       what the operating system says about a process
+//! encoding     the bytes of a call and of its result
+//! worker       one child process, and its pipes
+//! reuse        remembers the results that depend on neither time nor chance
+//! pool         gives each thread a process, and replaces those that fail
 //! ```
 
 #![warn(missing_docs)]
 
+mod confinement;
 mod encoding;
+mod interpreter;
+mod isolation;
 mod launcher;
 mod pool;
 mod reuse;
 mod system;
 mod worker;
 
+pub use confinement::{Confinement, is_read_only_container};
+pub use isolation::Isolation;
 pub use launcher::{LoadError, is_python_file};
 pub use pool::ChildProgram;
 pub use worker::end_all_processes;

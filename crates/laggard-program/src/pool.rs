@@ -6,6 +6,7 @@ use std::{array, collections::VecDeque, path::Path, sync::Mutex};
 use laggard_sim::protocol::program::{CallResult, Program, ProgramCall};
 
 use crate::{
+    isolation::Isolation,
     launcher::{Launcher, LoadError},
     reuse::{CallKey, ReusableResults},
     worker::{Worker, WorkerError, lock},
@@ -38,10 +39,23 @@ impl ChildProgram {
     /// # Errors
     /// Fails if the file cannot be read, or if it needs Python and none is installed.
     pub fn load(path: &Path) -> Result<Self, LoadError> {
+        Self::new(path, None)
+    }
+
+    /// Like [`load`](Self::load), for somebody else's program. Each of its processes runs in
+    /// `isolation`.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, or if it needs Python and none is installed.
+    pub fn load_isolated(path: &Path, isolation: Isolation) -> Result<Self, LoadError> {
+        Self::new(path, Some(isolation))
+    }
+
+    fn new(path: &Path, isolation: Option<Isolation>) -> Result<Self, LoadError> {
         let name = path.file_name().unwrap_or(path.as_os_str());
         Ok(Self {
             name: name.to_string_lossy().into_owned(),
-            launcher: Launcher::of(path)?,
+            launcher: Launcher::of(path, isolation)?,
             idle: Mutex::default(),
             reusable: Mutex::default(),
             failures: Mutex::default(),
@@ -96,9 +110,14 @@ impl ChildProgram {
             Some(worker) => worker.call(encoded),
             None => Worker::start(&self.launcher).and_then(|new| worker.insert(new).call(encoded)),
         };
-        let result = result.unwrap_or_else(WorkerError::into_result);
-        if result.error.is_some() {
-            *worker = None;
+        let mut result = result.unwrap_or_else(WorkerError::into_result);
+        if let Some(error) = &mut result.error {
+            if let Some(worker) = worker.take() {
+                error.text = worker.without_folder(&error.text);
+            }
+            if let Some(isolation) = self.launcher.isolation() {
+                isolation.explain(&mut error.text);
+            }
             self.remember_failure(encoded.to_vec(), result.clone());
         }
         result

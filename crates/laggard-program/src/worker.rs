@@ -3,7 +3,7 @@
 
 use std::{
     io::{self, BufReader, Read as _, Write as _},
-    process::{Child, ChildStderr, ChildStdin, ChildStdout, ExitStatus, Stdio},
+    process::{Child, ChildStderr, ChildStdin, ChildStdout, ExitStatus},
     sync::{
         Arc, Mutex, MutexGuard, PoisonError, Weak,
         atomic::{AtomicU64, Ordering},
@@ -17,7 +17,8 @@ use thiserror::Error;
 
 use crate::{
     encoding::{Encoding, ReadError},
-    launcher::Launcher,
+    isolation::OwnFolder,
+    launcher::{LaunchError, Launched, Launcher},
     system::{Ending, cpu_time_of_group, is_fault_of_file},
 };
 
@@ -95,6 +96,8 @@ pub(crate) struct Worker {
     shared: Arc<Shared>,
     /// The thread that reads standard error.
     listener: thread::JoinHandle<()>,
+    /// The path of the process's own folder, if it has one.
+    folder_name: Option<String>,
 }
 
 /// What a worker shares with the threads that watch its process.
@@ -102,6 +105,8 @@ pub(crate) struct Worker {
 struct Shared {
     /// `None` once the process has been ended, because its id may then be reused.
     child: Mutex<Option<Child>>,
+    /// The process's own folder, which is removed when the process ends.
+    folder: Mutex<Option<OwnFolder>>,
     /// Counts the beginnings and the ends of calls, so it is odd during a call.
     progress: AtomicU64,
     /// The limit because of which the process was ended.
@@ -112,19 +117,19 @@ struct Shared {
 
 impl Worker {
     pub(crate) fn start(launcher: &Launcher) -> Result<Self, WorkerError> {
-        let mut command = launcher.command();
-        command
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let mut child = command.spawn().map_err(|error| match launcher {
-            Launcher::Executable(_) if is_fault_of_file(&error) => {
+        let Launched {
+            mut child,
+            greeting,
+            folder,
+        } = launcher.launch().map_err(|error| match error {
+            LaunchError::Spawn(error) if !launcher.is_python() && is_fault_of_file(&error) => {
                 WorkerError::NotExecutable(error)
             }
-            _ => WorkerError::NotStarted(error.to_string()),
+            LaunchError::Spawn(error) | LaunchError::Folder(error) => {
+                WorkerError::NotStarted(error.to_string())
+            }
         })?;
+        let folder_name = folder.as_ref().map(OwnFolder::name);
         let group = child.id();
 
         let calls = child.stdin.take().expect("standard input is a pipe");
@@ -132,6 +137,7 @@ impl Worker {
         let complaints = child.stderr.take().expect("standard error is a pipe");
         let shared = Arc::new(Shared {
             child: Mutex::new(Some(child)),
+            folder: Mutex::new(folder),
             progress: AtomicU64::new(0),
             reached_limit: Mutex::default(),
             complaint: Mutex::default(),
@@ -150,8 +156,9 @@ impl Worker {
             results: BufReader::new(results),
             shared,
             listener,
+            folder_name,
         };
-        if let Some(greeting) = launcher.greeting()
+        if let Some(greeting) = greeting
             && let Err(error) = worker.call(greeting.as_bytes())
         {
             return Err(WorkerError::NotStarted(error.to_string()));
@@ -169,6 +176,14 @@ impl Worker {
             ReadError::TooLong => WorkerError::TooLong,
             ReadError::Malformed(why) => WorkerError::NotAResult(why),
         })
+    }
+
+    /// Returns `text` without the path of the process's own folder, which differs between runs.
+    pub(crate) fn without_folder(&self, text: &str) -> String {
+        match &self.folder_name {
+            Some(name) => text.replace(name, "."),
+            None => text.to_owned(),
+        }
     }
 
     fn exchange(&mut self, encoded: &[u8]) -> Result<CallResult, ReadError> {
@@ -224,7 +239,9 @@ impl Shared {
             let _ = kill_process_group(Pid::from_child(&child), Signal::KILL);
         }
         let _ = child.kill();
-        child.wait().ok()
+        let status = child.wait().ok();
+        *lock(&self.folder) = None;
+        status
     }
 }
 

@@ -7,14 +7,17 @@
 //! class_list  the platform's table           submission   finds each student's program
 //! table       formats the report             stage        plays one stage with one program
 //! report      prints all results             lab          gives programs their points
-//! result      the possible verdicts
+//! result      the possible verdicts          own_files    what a program gets a copy of
+//!                                            confinement  refuses to run programs unprotected
 //! ```
 
 mod class_list;
+mod confinement;
 mod feedback;
 mod files;
 mod homework;
 mod lab;
+mod own_files;
 mod report;
 mod result;
 mod sender;
@@ -75,6 +78,10 @@ enum GradeError {
         "`{0}` exists, and replacing it could erase earlier marks\nhelp: give -o another name, or use `--class-list {0}` if it is your class list"
     )]
     EarlierMarks(String),
+    #[error(
+        "a file for Canvas has only one column of marks, so `{0}` would lose its other columns\nhelp: give -o another name"
+    )]
+    ReplacesExport(String),
 }
 
 pub(super) fn grade(args: &GradeArgs) -> CliResult {
@@ -108,14 +115,17 @@ fn fill_class_list(list: &Path, args: &GradeArgs) -> CliResult {
     {
         return Err(GradeError::FormatOfClassList.into());
     }
-    let mut class = ClassList::read(list)?;
+    let heading = format!("{MARK_PREFIX}{}", lesson_name(&args.homework));
+    let mut class = ClassList::read(list, &heading)?;
     let mut mode = WriteMode::Replace;
     if let Some(output) = existing_output(args) {
         if !is_same_file(list, output) {
-            class = ClassList::read(output)
+            class = ClassList::read(output, &heading)
                 .ok()
                 .and_then(|earlier| class.with_marks_of(&earlier))
                 .ok_or_else(|| earlier_marks_error(output))?;
+        } else if class.leaves_out_columns() {
+            return Err(GradeError::ReplacesExport(printable(&output.to_string_lossy())).into());
         }
         mode = WriteMode::Update;
     } else if let Some(output) = args.output.file.path() {
@@ -130,7 +140,6 @@ fn fill_class_list(list: &Path, args: &GradeArgs) -> CliResult {
         print_error(&format!("\n{}", nothing_written_warning(output)));
         return Ok(EXIT_FAILED);
     }
-    let heading = format!("{MARK_PREFIX}{}", lesson_name(&args.homework));
     let notes = class.enter(&heading, &report.marks, report.maximum);
     print_error(&format!("\n{}", join(notes, "\n")));
     match args.output.file.path() {

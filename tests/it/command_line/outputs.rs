@@ -207,7 +207,7 @@ fn the_extension_implies_the_format_and_a_refused_command_keeps_the_file() {
 #[test]
 fn only_one_module_writes_output_files() {
     /// The others append to files, or choose names that none of the user's files has.
-    const WRITERS: [&str; 9] = [
+    const WRITERS: [&str; 10] = [
         "laggard-support/src/files",
         "laggard-support/src/log_file",
         "laggard-live/src/journal",
@@ -215,6 +215,7 @@ fn only_one_module_writes_output_files() {
         "laggard-search/src/sweep/shard_file",
         "laggard-postgres/src/hooks",
         "laggard-postgres/src/standbys/servers",
+        "laggard-program/src/isolation",
         "laggard-real/",
         "xtask/",
     ];

@@ -19,13 +19,13 @@ For `lab` and `lab-part2`, a submission is a program like those that --program
 runs, with its modules. It earns the points of each stage that it passes with
 its aimed stories, and with ten seeds and ten random stories, starting at --seed.
 In a folder, only .py files are run. Any preset with checks and without practice
-problems is a stage, and a .txt file can list several. There is no sandbox: the
-programs run with your permissions, so grade them in a container.
+problems is a stage, and a .txt file can list several. Each program runs in a
+folder of its own. On Linux, it is denied your files and the network.
 
 Examples:
   laggard grade part1 answers/ --seed 2027    grade every file in the folder
   laggard grade part1 answers/ --seed 2027 --class-list class.csv -o marks.csv
-  laggard grade part1 late/ --seed 2027 --class-list marks.csv -o marks.csv
+  laggard grade part1 late/ --seed 2027 --class-list class.csv -o marks.csv
   laggard grade lab replica.py                run the first part of the lab
   laggard grade my-stage.yaml replica.py      run a stage of your own
 
@@ -50,6 +50,9 @@ pub(crate) struct GradeArgs {
     /// Write a feedback sheet for each student's homework into this folder
     #[arg(long, value_name = "FOLDER")]
     pub(crate) sheets: Option<PathBuf>,
+    /// Let the programs use your files and the network. A system that cannot confine them needs this to grade several files
+    #[arg(long)]
+    pub(crate) unconfined: bool,
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,
 }

@@ -2,29 +2,34 @@
 //!
 //! Moodle translates its headings, so its tables are recognised by their cells.
 
+mod canvas;
+mod cells;
+mod layout;
 mod matcher;
+#[cfg(test)]
+mod reading_laws;
 
 use std::{collections::BTreeSet, path::Path};
 
-use csv::{ReaderBuilder, Terminator, WriterBuilder};
+use csv::{Terminator, WriterBuilder};
+use laggard_preset::document::MAX_BYTES;
 use laggard_support::{
     encoding::decode,
-    text::{join, pluralize},
+    text::{join, pluralize, without_formulas},
 };
 
 pub(super) use self::matcher::Matcher;
+use self::{cells::Cells, layout::Layout};
 use super::{
     files::read_submission,
     result::GradeResult,
-    sender::{Account, given_name_first, is_number, spelling, spellings, split_number},
+    sender::{Account, given_name_first, is_number, spelling, spellings},
     table::printable,
 };
 
 /// The beginning of the heading of each column of marks.
 pub(super) const MARK_PREFIX: &str = "laggard ";
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-/// The separators that Moodle offers. Canvas uses the last two. A tie goes to the later one.
-const DELIMITERS: [u8; 4] = *b":\t;,";
 /// The word "no" in common languages of Moodle.
 const NO: [&str; 18] = [
     "No",
@@ -57,6 +62,9 @@ grade or a feedback file after you downloaded the worksheet, unless you tick
 const NO_MAXIMUM_WARNING: &str = "warning: the worksheet has no maximum grade, so you must fill in \
     Moodle's grade column yourself";
 
+const NO_WORKSHEET: &str = "note: the list has no maximum grade such as 100.00, so it was not taken \
+    for Moodle's grading worksheet";
+
 /// The reason why a class list cannot be used.
 #[derive(Debug, thiserror::Error)]
 #[error(
@@ -76,6 +84,30 @@ enum TableError {
     NoStudents,
     #[error("row {number} has more cells than there are headings")]
     LongRow { number: usize },
+    #[error("row {number} has only one cell, but the headings must come first, without a title")]
+    Title { number: usize },
+    #[error("a quotation mark in row {number} is never closed")]
+    OpenQuote { number: usize },
+    #[error("it looks like a gradebook of Canvas, but row {number} lacks the heading `{heading}`")]
+    MissingHeading {
+        number: usize,
+        heading: &'static str,
+    },
+    #[error(
+        "row {number} has `{cell}` under `{heading}`, where a grading worksheet has a text like `{usual}`"
+    )]
+    OddCell {
+        number: usize,
+        heading: String,
+        cell: String,
+        usual: String,
+    },
+    #[error("its columns are not in the order in which {0} exports them")]
+    Reordered(&'static str),
+    #[error("Canvas has several assignments called `{0}`, so rename all but one")]
+    SeveralAssignments(String),
+    #[error("it is larger than 1 MiB, so remove the columns that you do not need")]
+    TooLarge,
 }
 
 /// The points that a student gets, with the student's row in the class list.
@@ -115,25 +147,6 @@ enum NoMark {
     SeveralAccounts,
 }
 
-#[derive(Debug, Clone, Copy)]
-enum Layout {
-    /// Canvas's gradebook, with the columns of the user's ID and of the section. The identifiers
-    /// precede the section, and a row without an ID describes the assignments.
-    ///
-    /// Source: Canvas's `lib/gradebook_exporter.rb` and `lib/gradebook_importer.rb`.
-    Canvas { id: usize, section: usize },
-    /// The offline grading worksheet of a Moodle assignment. Each row begins with a text such as
-    /// `Participant 4712`. Moodle imports only the grade, which precedes the maximum grade.
-    ///
-    /// Source: Moodle's `mod/assign/gradingtable.php` and
-    /// `mod/assign/feedback/offline/importgradeslib.php`.
-    Worksheet { maximum: Option<usize> },
-    /// Any other table with a heading and a row for each student, such as Moodle's gradebook.
-    ///
-    /// Source: Moodle's `grade/export/txt/grade_export_txt.php`.
-    Plain,
-}
-
 #[derive(Debug)]
 struct Student {
     row: usize,
@@ -150,51 +163,54 @@ struct Student {
 pub(super) struct ClassList {
     /// The heading and all other rows, which have the same length.
     rows: Vec<Vec<String>>,
+    /// The number of each row in the file, where blank rows count too.
+    numbers: Vec<usize>,
     students: Vec<Student>,
     layout: Layout,
+    /// The headings of the columns that were read, but will not be written.
+    left_out: Vec<String>,
     has_byte_order_mark: bool,
     delimiter: u8,
     terminator: Terminator,
 }
 
 impl ClassList {
-    pub(super) fn read(path: &Path) -> Result<Self, ClassListError> {
+    /// Reads a list that will get the column of marks `heading`.
+    pub(super) fn read(path: &Path, heading: &str) -> Result<Self, ClassListError> {
         let error = |reason: String| ClassListError {
             path: path.to_string_lossy().into_owned(),
             reason,
         };
         let bytes = read_submission(path).map_err(|source| error(source.to_string()))?;
-        decode(&bytes).map_err(|source| error(source.to_string()))?;
-        // The original is parsed, because it is written back with its own mark and line ends.
-        Self::parse(&String::from_utf8_lossy(&bytes)).map_err(|source| error(source.to_string()))
+        if bytes.len() > MAX_BYTES {
+            return Err(error(TableError::TooLarge.to_string()));
+        }
+        let text = decode(&bytes).map_err(|source| error(source.to_string()))?;
+        // UTF-8 is written back with its own mark and line ends. Without a mark, a spreadsheet would
+        // misread what was UTF-16.
+        let original = String::from_utf8(bytes.clone());
+        Self::parse(&original.unwrap_or_else(|_| format!("{BYTE_ORDER_MARK}{text}")))
+            .and_then(|list| list.narrowed_to(heading))
+            .map_err(|source| error(source.to_string()))
     }
 
     fn parse(text: &str) -> Result<Self, TableError> {
         let body = text.trim_start_matches(BYTE_ORDER_MARK);
-        let width_with = |delimiter: &u8| records(body, *delimiter).first().map(Vec::len);
-        let delimiter = DELIMITERS
-            .into_iter()
-            .max_by_key(width_with)
-            .unwrap_or(b',');
-        let mut rows = records(body, delimiter);
-        if rows.len() < 2 {
-            return Err(TableError::NoStudents);
-        }
-        let width = rows[0].len();
-        for (number, row) in (1..).zip(&mut rows) {
-            if row.len() > width {
-                return Err(TableError::LongRow { number });
-            }
-            row.resize(width, String::new());
-        }
-
-        let layout = Layout::of(&rows);
+        let cells = Cells::parse(body)?;
+        let layout = Layout::of(&cells)?;
+        let Cells {
+            rows,
+            numbers,
+            delimiter,
+        } = cells;
         let students = (1..rows.len()).filter_map(|row| Student::of(row, &rows, layout));
         let first_line = body.split('\n').next().unwrap_or_default();
         Ok(Self {
             students: students.collect(),
             rows,
+            numbers,
             layout,
+            left_out: Vec::new(),
             has_byte_order_mark: text.starts_with(BYTE_ORDER_MARK),
             delimiter,
             terminator: if first_line.ends_with('\r') {
@@ -213,7 +229,7 @@ impl ClassList {
     /// Returns the student's name, or else the first cell of the row, followed by the row's number.
     fn label(&self, row: usize) -> String {
         let cells = &self.rows[row];
-        let full_name = self.rows[0].iter().position(|cell| cell == "Full name");
+        let full_name = self.rows[0].iter().position(|cell| says(cell, "Full name"));
         let columns = match (self.layout, full_name) {
             (_, Some(column)) if !cells[column].is_empty() => column..column + 1,
             (Layout::Canvas { id, .. }, _) => 0..id,
@@ -222,7 +238,7 @@ impl ClassList {
             (Layout::Plain | Layout::Worksheet { .. }, _) => 0..1,
         };
         let cells = join(&cells[columns], " ");
-        format!("{} (row {})", printable(cells.trim()), row + 1)
+        format!("{} (row {})", printable(cells.trim()), self.numbers[row])
     }
 
     /// Fills the empty cells and the missing columns from the result of an `earlier` grading.
@@ -230,6 +246,9 @@ impl ClassList {
     pub(super) fn with_marks_of(mut self, earlier: &Self) -> Option<Self> {
         let headings = &earlier.rows[0];
         let is_marks = |column: usize| headings[column].starts_with(MARK_PREFIX);
+        if earlier.leaves_out_columns() {
+            return None;
+        }
         let first_marks = (0..headings.len()).find(|column| is_marks(*column))?;
         // The first cells identify a student. Later ones, such as totals, change between exports.
         let key_width = match self.layout {
@@ -240,7 +259,10 @@ impl ClassList {
         };
         let key_width = key_width.min(first_marks).min(self.rows[0].len());
 
-        for old in &earlier.rows[1..] {
+        for old in earlier.rows[1..]
+            .iter()
+            .filter(|row| earlier.layout.has_student(row))
+        {
             let matching_row = self.row_beginning_like(&old[..first_marks], key_width);
             for (index, cell) in old.iter().enumerate().filter(|(_, cell)| !cell.is_empty()) {
                 let mut is_kept = false;
@@ -250,7 +272,8 @@ impl ClassList {
                     if current.is_empty() {
                         current.clone_from(cell);
                     }
-                    is_kept = current == cell;
+                    let is_same_number = |number| hundredths(current) == Some(number);
+                    is_kept = current == cell || hundredths(cell).is_some_and(is_same_number);
                 }
                 if is_marks(index) && !is_kept {
                     return None;
@@ -291,6 +314,7 @@ impl ClassList {
     ) -> Vec<String> {
         let mut notes = self.mismatches(marks);
         notes.extend(self.escape_formulas());
+        notes.extend(self.rows_without_id());
 
         let column = self.find_or_add_column(heading);
         self.copy_imported_marks(column);
@@ -329,7 +353,8 @@ impl ClassList {
             self.rows[row][column] = points.to_string();
         }
         notes.push(format!(
-            "The column `{heading}` has marks out of {maximum} for {} of {}.",
+            "The column `{}` has marks out of {maximum} for {} of {}.",
+            printable(&self.rows[0][column]),
             self.rows_where(|student| !self.rows[student.row][column].is_empty())
                 .len(),
             pluralize(self.students.len() as u64, "student")
@@ -359,7 +384,7 @@ impl ClassList {
             ));
         }
         let earlier = printable(self.rows[row][column].trim());
-        let is_same = earlier == points.to_string() || hundredths(&earlier) == Some(100 * points);
+        let is_same = hundredths(&earlier) == Some(100 * points);
         if !earlier.is_empty() && !is_same {
             notes.push(format!(
                 "warning: the mark of {student} changes from {earlier} to {points}"
@@ -446,7 +471,7 @@ impl ClassList {
             return false;
         };
         let mut cells = self.rows[row][maximum_column + 1..].iter().take(2);
-        cells.any(|cell| NO.contains(&cell.as_str()))
+        cells.any(|cell| NO.iter().any(|no| says(cell, no)))
     }
 
     fn lock_warning(&self, entries: &[NewMark]) -> Option<String> {
@@ -480,6 +505,11 @@ impl ClassList {
                 Layout::Worksheet { .. } => "help: use the worksheet of the assignment that these files come from, with all groups and no filter".into(),
                 Layout::Canvas { .. } | Layout::Plain => "help: use the assignment's grading worksheet as the class list, because it identifies each student by a number".into(),
             });
+        } else if self.is_for_canvas()
+            && !self.leaves_out_columns()
+            && unmatched.clone().any(|mark| mark.rows.is_empty())
+        {
+            notes.push(canvas::EXPORT_ADVICE.into());
         } else if unmatched.any(|mark| mark.rows.len() > 1) {
             notes.push(
                 "help: name each of these files after the student's e-mail address or ID number"
@@ -506,7 +536,8 @@ impl ClassList {
 
     /// Returns the index of the column with this heading, which is added unless it exists.
     fn find_or_add_column(&mut self, heading: &str) -> usize {
-        if let Some(column) = self.rows[0].iter().position(|cell| cell == heading) {
+        let is_same = |cell: &String| says(self.layout.title(cell), self.layout.title(heading));
+        if let Some(column) = self.rows[0].iter().position(is_same) {
             return column;
         }
         self.rows[0].push(heading.to_owned());
@@ -526,14 +557,8 @@ impl ClassList {
     ) -> Option<String> {
         match self.layout {
             Layout::Plain if self.is_moodle_gradebook() => Some(gradebook_advice(maximum)),
-            Layout::Plain => None,
-            Layout::Canvas { .. } => {
-                let mut rows = self.rows.iter_mut();
-                if let Some(row) = rows.find(|row| row[0].trim() == "Points Possible") {
-                    row[column] = maximum.to_string();
-                }
-                None
-            }
+            Layout::Plain => layout::lists_participants(&self.rows).then(|| NO_WORKSHEET.into()),
+            Layout::Canvas { .. } => Some(self.complete_for_canvas(column, maximum)),
             Layout::Worksheet { maximum: None } => Some(NO_MAXIMUM_WARNING.into()),
             Layout::Worksheet {
                 maximum: Some(maximum_column),
@@ -557,10 +582,11 @@ impl ClassList {
             let grade = (full * points + maximum / 2).checked_div(maximum)?;
             let new = format!("{}{separator}{:02}", grade / 100, grade % 100);
             let old = std::mem::replace(&mut self.rows[row][maximum_column - 1], new.clone());
-            if hundredths(&old).is_some_and(|old| old != grade) {
+            if !old.trim().is_empty() && hundredths(&old) != Some(grade) {
                 let student = self.label(row);
                 lines.push(format!(
-                    "warning: the grade of {student} changes from {old} to {new}"
+                    "warning: the grade of {student} changes from {} to {new}",
+                    printable(&old)
                 ));
             }
         }
@@ -576,13 +602,16 @@ impl ClassList {
     /// Returns a warning for each changed cell.
     fn escape_formulas(&mut self) -> Vec<String> {
         let mut warnings = Vec::new();
-        for (number, row) in (1..).zip(&mut self.rows) {
-            for cell in row.iter_mut().filter(|cell| is_formula(cell)) {
-                warnings.push(format!(
-                    "warning: an apostrophe was put before `{}` in row {number}, so that a spreadsheet does not run it as a formula",
-                    printable(cell)
-                ));
-                cell.insert(0, '\'');
+        for (number, row) in self.numbers.iter().zip(&mut self.rows) {
+            for cell in row.iter_mut().filter(|cell| !is_literal(cell)) {
+                let escaped = without_formulas(cell);
+                if escaped != *cell {
+                    warnings.push(format!(
+                        "warning: an apostrophe was put before `{}` in row {number}, so that a spreadsheet does not run it as a formula",
+                        printable(cell)
+                    ));
+                    *cell = escaped;
+                }
             }
         }
         warnings
@@ -599,7 +628,7 @@ impl ClassList {
             .delimiter(self.delimiter)
             .terminator(self.terminator)
             .from_writer(Vec::from(start));
-        for row in &self.rows {
+        for row in self.rows.iter().filter(|row| !self.would_erase_mark(row)) {
             writer
                 .write_record(row)
                 .expect("the rows have the same length");
@@ -609,45 +638,13 @@ impl ClassList {
     }
 }
 
-impl Layout {
-    fn of(rows: &[Vec<String>]) -> Self {
-        /// A shorter text before a number is part of a student's ID, as in `s1234`.
-        const MIN_PARTICIPANT_BYTES: usize = 6;
-
-        let headings = &rows[0];
-        let body = &rows[1..];
-        let column = |heading: &str| headings.iter().position(|cell| cell == heading);
-        if matches!(headings[0].as_str(), "Student" | "LastName")
-            && let (Some(id), Some(section)) = (column("ID"), column("Section"))
-        {
-            return Self::Canvas { id, section };
-        }
-
-        let (participant, _) = split_number(&body[0][0]);
-        let lists_participants = participant.len() >= MIN_PARTICIPANT_BYTES
-            && body
-                .iter()
-                .all(|row| row[0].strip_prefix(participant).is_some_and(is_number));
-        let is_maximum = |column: &usize| {
-            let first = &body[0][*column];
-            hundredths(first).is_some() && body.iter().all(|row| row[*column] == *first)
-        };
-        // The grade and at least the status come between the identifier and the maximum.
-        let maximum = (3..headings.len()).rfind(is_maximum);
-        if lists_participants && (maximum.is_some() || headings[0] == "Identifier") {
-            return Self::Worksheet { maximum };
-        }
-        Self::Plain
-    }
-}
-
 impl Student {
     /// Returns the student in a row, or `None` if the row has another purpose.
     fn of(row: usize, table: &[Vec<String>], layout: Layout) -> Option<Self> {
         let headings = &table[0];
         let cells = &table[row];
         let end = match layout {
-            Layout::Canvas { id, .. } if cells[id].is_empty() => return None,
+            _ if !layout.has_student(cells) => return None,
             Layout::Canvas { section, .. } => section,
             Layout::Worksheet {
                 maximum: Some(maximum_column),
@@ -728,42 +725,29 @@ help: use the assignment's grading worksheet instead, or take care to:
     )
 }
 
-fn records(text: &str, delimiter: u8) -> Vec<Vec<String>> {
-    let reader = ReaderBuilder::new()
-        .has_headers(false)
-        .flexible(true)
-        .delimiter(delimiter)
-        .from_reader(text.as_bytes());
-    let records = reader.into_records();
-    let records = records.map(|record| record.expect("a flexible reader accepts any UTF-8 text"));
-    records
-        .map(|record| record.iter().map(str::to_owned).collect())
-        .collect()
-}
-
-/// Parses a grade such as `100.00` or `100,00` as a number of hundredths.
+/// Parses a grade such as `100.00`, `100,00` or `100` as a number of hundredths.
 fn hundredths(grade: &str) -> Option<usize> {
-    let (whole, fraction) = grade.split_once(['.', ','])?;
+    let grade = grade.trim();
+    let (whole, fraction) = grade.split_once(['.', ',']).unwrap_or((grade, ""));
+    if !is_number(&format!("{whole}{fraction}")) {
+        return None;
+    }
     let whole = usize::from(whole.parse::<u16>().ok()?);
-    let fraction = usize::from(format!("{fraction:0<2}").get(..2)?.parse::<u8>().ok()?);
-    let has_one_separator = grade.matches(|c: char| !c.is_ascii_digit()).count() == 1;
-    has_one_separator.then_some(100 * whole + fraction)
+    Some(100 * whole + format!("{fraction:0<2}")[..2].parse::<usize>().ok()?)
 }
 
-/// Returns true if a spreadsheet would compute something from this cell. That excludes a signed
-/// number, Moodle's `-` for a missing grade, and the `="text"` with which Canvas protects a name.
-fn is_formula(cell: &str) -> bool {
-    let cell = cell.trim_start();
-    if let Some(rest) = cell.strip_prefix(['+', '-']) {
-        return !rest
-            .chars()
-            .all(|c| c.is_ascii_digit() || " .,%".contains(c));
-    }
+/// Returns true if `cell` has these words, in any letter case.
+fn says(cell: &str, words: &str) -> bool {
+    let [cell, words] = [cell, words].map(str::to_lowercase);
+    cell.split_whitespace().eq(words.split_whitespace())
+}
+
+/// Returns true for the `="text"` with which Canvas protects a name. It computes nothing.
+fn is_literal(cell: &str) -> bool {
     let literal = cell
         .strip_prefix("=\"")
         .and_then(|rest| rest.strip_suffix('"'));
-    let is_literal = literal.is_some_and(|text| !text.contains('"'));
-    cell.starts_with(['=', '@']) && !is_literal
+    literal.is_some_and(|text| !text.contains(['"', ';']))
 }
 
 #[cfg(test)]

@@ -6,13 +6,15 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use laggard_program::{ChildProgram, LoadError};
-use laggard_support::{encoding::decode_lossy, files::is_pattern, text::join, threads};
+use laggard_program::{ChildProgram, Isolation, LoadError};
+use laggard_support::{encoding::decode_lossy, text::join, threads};
 
 use super::{
     class_list::{ClassList, Matcher, SubmissionMark},
+    confinement::choose_confinement,
     files::{SubmissionKind, read_submission},
     list_files,
+    own_files::own_files,
     report::Report,
     result::GradeResult,
     sender::{Sender, split_number},
@@ -26,7 +28,6 @@ use crate::{
         native::{
             args::GradeArgs, paths::expand_patterns, progress::progress_line, threads::thread_count,
         },
-        output::print_error,
     },
     course::lessons::lesson_name,
 };
@@ -38,10 +39,6 @@ const FIRST_COLUMNS: [&str; 7] = [
 const LAST_COLUMNS: [&str; 2] = ["reason", "command"];
 /// The columns that precede those of the stages in a terminal.
 const TEXT_COLUMNS: [&str; 4] = ["student", "result", "points", "passed"];
-
-const NO_SANDBOX: &str = "\
-warning: there is no sandbox, so these programs run with your permissions
-help: use a container to grade programs that you have not read";
 
 /// The result of one program.
 struct ProgramGrade<'a> {
@@ -69,13 +66,14 @@ pub(super) fn grade(
 ) -> CliResult<Report> {
     let paths = list_files(args, SubmissionKind::Program)?.into_paths();
     let files: Vec<LabFile> = paths.into_iter().map(LabFile::read).collect();
-    let submissions = group(&files, &expand_patterns(&args.submissions)?);
-    let is_single_file =
-        matches!(&args.submissions[..], [only] if !only.is_dir() && !is_pattern(only));
-    if !is_single_file {
-        print_error(NO_SANDBOX);
-    }
-    let grades = grade_all(&submissions, stages, args)?;
+    let arguments = expand_patterns(&args.submissions)?;
+    let submissions = group(&files, &arguments);
+    let (confinement, warning) = choose_confinement(args)?;
+    let isolation_of = |program: &LabFile, submission: &Submission<'_>| Isolation {
+        files: own_files(program, submission, &files, &arguments),
+        confinement,
+    };
+    let grades = grade_all(&submissions, stages, isolation_of, args)?;
 
     let matcher = class.map(|class| Matcher::new(class, files.iter().map(|file| &file.sender)));
     let names = column_names(stages);
@@ -94,6 +92,7 @@ pub(super) fn grade(
         notes.extend(several_programs_note(submission, grade, &grades));
     }
     notes.extend(identical_programs(&grades));
+    notes.extend(warning);
     Ok(Report {
         data,
         table: terminal_table(&names, &grades),
@@ -127,23 +126,29 @@ fn maximum(stages: &[GradingStage]) -> usize {
 fn grade_all<'a>(
     submissions: &[Submission<'a>],
     stages: &[GradingStage],
+    isolation_of: impl Fn(&LabFile, &Submission<'_>) -> Isolation,
     args: &GradeArgs,
 ) -> Result<Vec<ProgramGrade<'a>>, LoadError> {
-    let programs = submissions
+    let mut programs = Vec::new();
+    for submission in submissions {
+        for program in submission.programs.iter().flatten() {
+            programs.push((&program.path, isolation_of(program, submission)));
+        }
+    }
+    let tasks: Vec<_> = programs
         .iter()
-        .flat_map(|submission| submission.programs.iter().flatten());
-    let tasks: Vec<(&LabFile, &GradingStage)> = programs
-        .flat_map(|&program| stages.iter().map(move |stage| (program, stage)))
+        .flat_map(|program| stages.iter().map(move |stage| (program, stage)))
         .collect();
     let runs = tasks.iter().map(|(_, stage)| stage.runs.len() as u64);
     let progress = progress_line(0, runs.sum());
-    let results = threads::map(&tasks, thread_count(args.threads.value), |(file, stage)| {
+    let results = threads::map(&tasks, thread_count(args.threads.value), |task| {
+        let ((path, isolation), stage) = task;
         let mut runs_left = stage.runs.len() as u64;
         let after_run = || {
             runs_left -= 1;
             progress.inc(1);
         };
-        let grade = ChildProgram::load(&file.path)
+        let grade = ChildProgram::load_isolated(path, isolation.clone())
             .map(|program| stage.grade(program.without_texts(), MAX_STAGE_TIME, after_run));
         progress.inc(runs_left);
         grade

@@ -35,9 +35,9 @@ pub(super) struct LabFile {
     pub(super) sender: Sender,
     /// The text of a Python file. It is empty for any other file.
     code: String,
-    defines_replica: bool,
+    pub(super) defines_replica: bool,
     /// The first part of the name of each module that the code imports.
-    imports: BTreeSet<String>,
+    pub(super) imports: BTreeSet<String>,
 }
 
 /// The files of one student.
@@ -219,6 +219,7 @@ impl LabFile {
             defines_replica: code.lines().any(defines_replica),
             imports: code
                 .lines()
+                .flat_map(|line| line.split('#').next().unwrap_or(line).split([';', ':']))
                 .flat_map(imported_modules)
                 .map(str::to_owned)
                 .collect(),
@@ -226,7 +227,7 @@ impl LabFile {
         }
     }
 
-    fn folder(&self) -> &Path {
+    pub(super) fn folder(&self) -> &Path {
         self.path.parent().unwrap_or(&self.path)
     }
 
@@ -241,7 +242,7 @@ impl LabFile {
 
     /// Returns true if the code takes the class `Replica` from `other`. An import alone does not show
     /// that, because `other` may be named like a module of the standard library.
-    fn borrows_replica(&self, other: &Self) -> bool {
+    pub(super) fn borrows_replica(&self, other: &Self) -> bool {
         if !other.defines_replica || !self.imports(other) {
             return false;
         }
@@ -271,7 +272,7 @@ impl LabFile {
 }
 
 #[cfg(unix)]
-fn is_executable(path: &Path) -> bool {
+pub(super) fn is_executable(path: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt as _;
 
     path.metadata()
@@ -279,7 +280,7 @@ fn is_executable(path: &Path) -> bool {
 }
 
 #[cfg(not(unix))]
-fn is_executable(path: &Path) -> bool {
+pub(super) fn is_executable(path: &Path) -> bool {
     laggard_support::files::has_extension(path, &["exe", "com", "bat", "cmd"])
 }
 
@@ -298,8 +299,8 @@ fn defines_replica(line: &str) -> bool {
     }
 }
 
-fn imported_modules(line: &str) -> Vec<&str> {
-    match line.trim_start().split_once(' ') {
+fn imported_modules(statement: &str) -> Vec<&str> {
+    match statement.trim_start().split_once(' ') {
         Some(("from", rest)) => words(rest).into_iter().take(1).collect(),
         Some(("import", rest)) => rest
             .split(',')

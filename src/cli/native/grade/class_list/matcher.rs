@@ -62,7 +62,7 @@ impl<'a> Matcher<'a> {
         sender: &Sender,
     ) -> Option<Vec<usize>> {
         let class = self.class;
-        let cell = |student: &Student, column: usize| class.rows[student.row][column].as_str();
+        let cell = |student: &Student, column: usize| class.rows[student.row][column].trim();
         match (sender.account.as_ref()?, class.layout) {
             (Account::Moodle { participant, .. }, Layout::Worksheet { .. }) => {
                 Some(class.rows_where(|student| split_number(cell(student, 0)).1 == participant))
