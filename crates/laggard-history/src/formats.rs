@@ -2,10 +2,13 @@
 //!
 //! [`read()`] returns the operations, or the first error with its line, its column and advice. The
 //! numbers of bytes, events, nested brackets and digits are limited, so hostile files are safe.
+//! A reader uses every word and field, or names it as an [`IgnoredPart`], or refuses the file.
 //! [`build_history`] then interprets the operations by a model.
 
 mod edn;
 mod etcd;
+mod fields;
+mod ignored;
 mod jepsen;
 mod json;
 mod pair;
@@ -16,9 +19,9 @@ mod transaction;
 
 pub use edn::parse_value;
 pub use place::HistoryParseError;
-pub use read::{build_history, read};
+pub use read::{build_history, is_log, read};
 pub use recording::{
-    HistoryFormat, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory,
+    HistoryFormat, IgnoredPart, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory,
 };
 
 #[cfg(test)]

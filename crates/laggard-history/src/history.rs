@@ -10,6 +10,7 @@ mod operations;
 mod sort;
 mod term;
 
+pub(crate) use operations::is_read;
 pub use operations::{
     History, HistoryOutcome, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
     OutcomeCounts, Phase, RecordedOperation, SourceLines,

@@ -17,7 +17,7 @@ pub(crate) struct FigureArgs {
     pub(crate) size: Option<FigureSize>,
 
     /// The colours to use [default: auto]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, ignore_case = true)]
     pub(crate) theme: Option<ThemeArg>,
 
     /// Draw only the diagram, without the words and the frame around it

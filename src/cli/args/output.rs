@@ -31,7 +31,7 @@ pub(crate) struct OutputFileArg {
 #[derive(Debug, clap::Args)]
 pub(crate) struct OutputArgs<F: ValueEnum + Send + Sync + 'static = ReportFormat> {
     /// The format of the result [default: what the extension of -o implies, or else the first]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, ignore_case = true)]
     format: Option<F>,
     #[command(flatten)]
     pub(crate) file: OutputFileArg,

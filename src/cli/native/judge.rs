@@ -76,10 +76,12 @@ pub(super) fn judge(args: &JudgeArgs, output: JudgeFormat) -> CliResult {
             error,
         })
     };
-    let recording = laggard_history::formats::read(&bytes, args.input_format).map_err(malformed)?;
+    let mut recording =
+        laggard_history::formats::read(&bytes, args.input_format).map_err(malformed)?;
     drop(bytes);
     let format = recording.format;
     let skipped = recording.skipped;
+    let ignored = std::mem::take(&mut recording.ignored);
     let history =
         laggard_history::formats::build_history(recording, model, initial).map_err(malformed)?;
 
@@ -101,6 +103,7 @@ pub(super) fn judge(args: &JudgeArgs, output: JudgeFormat) -> CliResult {
         name,
         format,
         skipped,
+        ignored: &ignored,
         history: &history,
         verdict: &judged,
         budget,
@@ -115,7 +118,7 @@ pub(super) fn judge(args: &JudgeArgs, output: JudgeFormat) -> CliResult {
 
 /// Reads `--initial` as a value of the model, or as `any`.
 fn parse_initial(model: ObjectModel, text: &str) -> Result<InitialState, JudgeError> {
-    if text == "any" {
+    if text.eq_ignore_ascii_case("any") {
         return Ok(InitialState::Any);
     }
     let value = match (model, laggard_history::formats::parse_value(text)) {

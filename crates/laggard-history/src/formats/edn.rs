@@ -7,19 +7,26 @@ mod reader;
 
 pub(super) use reader::EdnReader;
 
+use laggard_support::text::join;
+
 use super::{
     HistoryFormat, RecordedHistory,
-    pair::{EventPairing, HistoryEvent, parse_phase},
+    fields::{Field, FieldCensus, Fields},
+    ignored::IgnoredParts,
+    pair::{EventPairing, HistoryEvent, check_rest, parse_phase},
     place::{Cursor, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
 use crate::history::HistoryValue;
 
 const FORMAT_HELP: &str = "an event is {:process 0, :type :invoke, :f :read, :value nil}";
+const VECTOR_FIELDS: [Field; 4] = [Field::Process, Field::Type, Field::F, Field::Value];
 
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut pairing = EventPairing::default();
     let mut skipped = 0;
+    let mut census = FieldCensus::default();
+    let mut ignored = IgnoredParts::default();
     let mut reader = EdnReader::new(Cursor::new(text));
     let opened = reader.open_history();
     loop {
@@ -46,13 +53,16 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             }
             break;
         };
-        match parse_event(form, position)? {
+        match parse_event(form, position, &mut census, &mut ignored)? {
             Some(event) => pairing.push(event)?,
             None => skipped += 1,
         }
     }
+    census.finish(&mut ignored)?;
+    let operations = pairing.finish();
     Ok(RecordedHistory {
-        operations: pairing.finish(),
+        ignored: ignored.finish(&operations),
+        operations,
         format: HistoryFormat::Edn,
         skipped,
     })
@@ -69,24 +79,29 @@ pub(super) fn client_process(process: &HistoryValue) -> Option<String> {
 }
 
 /// Parses one event. Returns `None` if it does not belong to a client.
-fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<HistoryEvent>> {
+fn parse_event(
+    form: HistoryValue,
+    position: LineColumn,
+    census: &mut FieldCensus,
+    ignored: &mut IgnoredParts,
+) -> ParseResult<Option<HistoryEvent>> {
     match form {
-        HistoryValue::Tagged(_, inner) => parse_event(*inner, position),
-        HistoryValue::Map(pairs) => EdnFields::from_map(pairs).event(position),
-        HistoryValue::List(members) if members.len() >= 4 => {
-            let mut members = members.into_iter();
-            let process = members.next();
-            let kind = members.next();
-            let function = members.next();
-            let value = members.next().unwrap_or_default();
-            EdnFields {
-                process,
-                kind,
-                function,
-                value,
-                ..EdnFields::default()
+        HistoryValue::Tagged(_, inner) => parse_event(*inner, position, census, ignored),
+        HistoryValue::Map(pairs) => {
+            let entries = pairs.into_iter().map(|(name, value)| match name {
+                HistoryValue::Symbol(name) | HistoryValue::Text(name) => (name, value),
+                other => (other.to_string(), value),
+            });
+            event(Fields::new(position, Field::OF_EVENT, entries)?, census)
+        }
+        HistoryValue::List(mut members) if members.len() >= VECTOR_FIELDS.len() => {
+            let rest = join(members.split_off(VECTOR_FIELDS.len()), " ");
+            let fields = Fields::of_known(position, VECTOR_FIELDS.into_iter().zip(members));
+            let event = event(fields, census)?;
+            if let Some(event) = &event {
+                check_rest(event.kind, &rest, position, ignored)?;
             }
-            .event(position)
+            Ok(event)
         }
         other => {
             let message = format!("this is not an event: {}", quoted(&other));
@@ -95,74 +110,55 @@ fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<H
     }
 }
 
-#[derive(Debug, Default)]
-struct EdnFields {
-    process: Option<HistoryValue>,
-    kind: Option<HistoryValue>,
-    function: Option<HistoryValue>,
-    value: HistoryValue,
-    key: Option<HistoryValue>,
-    index: Option<i64>,
-}
-
-impl EdnFields {
-    fn from_map(pairs: Vec<(HistoryValue, HistoryValue)>) -> Self {
-        let mut fields = Self::default();
-        for (name, value) in pairs {
-            let HistoryValue::Symbol(name) = name else {
-                continue;
-            };
-            match (&*name, value) {
-                (":process", value) => fields.process = Some(value),
-                (":type", value) => fields.kind = Some(value),
-                (":f", value) => fields.function = Some(value),
-                (":value", value) => fields.value = value,
-                (":key", value) if value != HistoryValue::Nil => fields.key = Some(value),
-                (":index", HistoryValue::Integer(index)) => fields.index = Some(index),
-                _ => {}
-            }
+fn event(
+    mut fields: Fields<HistoryValue>,
+    census: &mut FieldCensus,
+) -> ParseResult<Option<HistoryEvent>> {
+    let position = fields.position;
+    let value = fields.get(Field::Value).unwrap_or(&HistoryValue::Nil);
+    refuse_transaction(position, fields.get(Field::F), value)?;
+    let required = |field: Field| {
+        let missing =
+            || position.error(format!("this event has no :{}", field.name()), FORMAT_HELP);
+        fields.get(field).ok_or_else(missing)
+    };
+    let process = required(Field::Process)?;
+    let kind = required(Field::Type)?;
+    let function = required(Field::F)?;
+    let Some(process) = client_process(process) else {
+        // A word before a vector's process must not hide its event.
+        if matches!(process, HistoryValue::Symbol(_)) && kind.name().is_some() {
+            return Ok(None);
         }
-        fields
-    }
-
-    fn event(self, position: LineColumn) -> ParseResult<Option<HistoryEvent>> {
-        refuse_transaction(position, self.function.as_ref(), &self.value)?;
-        let missing = |what: &str| position.error(format!("this event has no {what}"), FORMAT_HELP);
-        let process = self.process.ok_or_else(|| missing(":process"))?;
-        let kind = self.kind.ok_or_else(|| missing(":type"))?;
-        let function = self.function.ok_or_else(|| missing(":f"))?;
-        let Some(process) = client_process(&process) else {
-            if let HistoryValue::Symbol(_) = process {
-                return Ok(None);
-            }
-            let message = format!(
-                "a process is a number or a name, and this is {}",
-                quoted(&process)
-            );
-            return Err(position.error(message, FORMAT_HELP));
-        };
-        let Some(kind) = kind.name().and_then(parse_phase) else {
-            let message = format!("no event has the type {}", quoted(&kind));
-            return Err(position.error(message, "the types are :invoke, :ok, :fail and :info"));
-        };
-        let Some(function) = function.name() else {
-            let message = format!("an operation has a name, and this is {}", quoted(&function));
-            return Err(position.error(message, "the name is a keyword: :f :read"));
-        };
-        let function = function.to_owned();
-        let Self {
-            key, value, index, ..
-        } = self;
-        Ok(Some(HistoryEvent {
-            position,
-            process,
-            kind,
-            function,
-            key,
-            value,
-            index,
-        }))
-    }
+        let message = format!(
+            "a process is a number or a string, and this is {}",
+            quoted(process)
+        );
+        return Err(position.error(message, FORMAT_HELP));
+    };
+    let Some(kind) = kind.name().and_then(parse_phase) else {
+        let message = format!("no event has the type {}", quoted(kind));
+        return Err(position.error(message, "the types are :invoke, :ok, :fail and :info"));
+    };
+    let Some(function) = function.name().map(str::to_ascii_lowercase) else {
+        let message = format!("an operation has a name, and this is {}", quoted(function));
+        return Err(position.error(message, "the name is a keyword: :f :read"));
+    };
+    census.count(&fields, Field::needed_by(kind, &function));
+    Ok(Some(HistoryEvent {
+        position,
+        process,
+        kind,
+        function,
+        key: fields
+            .take(Field::Key)
+            .filter(|key| *key != HistoryValue::Nil),
+        value: fields.take(Field::Value).unwrap_or_default(),
+        index: match fields.get(Field::Index) {
+            Some(HistoryValue::Integer(index)) => Some(*index),
+            _ => None,
+        },
+    }))
 }
 
 /// Parses a value that a user typed: as EDN if `text` is exactly one form, otherwise as a string.

@@ -11,6 +11,7 @@
 //! an error                       the writes of both branches, of unknown outcome
 //! ```
 
+mod names;
 mod report;
 
 use std::{
@@ -22,10 +23,10 @@ use report::{
     EtcdCall, EtcdRequest, EtcdTransaction, KeyEntry, KeyRange, StepResult, TransactionStep,
 };
 use serde::Deserialize as _;
-use serde_json::Value;
 
 use super::{
     HistoryFormat, MAX_EVENTS, RecordedHistory,
+    ignored::IgnoredParts,
     json::JsonReader,
     place::{LineColumn, ParseResult},
 };
@@ -35,11 +36,20 @@ const FORMAT_HELP: &str = r#"each program has its own "Input" and "Output", and 
 
 /// True if the text begins with one of porcupine's operations.
 pub(super) fn is_report(text: &str) -> bool {
-    matches!(JsonReader::new(text).next(), Ok(Some((_, first))) if first.contains_key("Call"))
+    let Ok(Some((_, first))) = JsonReader::new(text).next() else {
+        return false;
+    };
+    let has = |wanted: &str| {
+        first
+            .iter()
+            .any(|(name, _)| name.eq_ignore_ascii_case(wanted))
+    };
+    has("Call") && !has("process")
 }
 
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
-    let calls = read_calls(text)?;
+    let mut ignored = IgnoredParts::default();
+    let calls = read_calls(text, &mut ignored)?;
     let mut known = KnownKeys::default();
     for (_, call) in &calls {
         known.learn(call);
@@ -64,17 +74,19 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     }
     operations.sort_by_key(|operation| operation.invoked);
     Ok(RecordedHistory {
+        ignored: ignored.finish(&operations),
         operations,
         format: HistoryFormat::Etcd,
         skipped,
     })
 }
 
-fn read_calls(text: &str) -> ParseResult<Vec<(LineColumn, EtcdCall)>> {
+fn read_calls(text: &str, ignored: &mut IgnoredParts) -> ParseResult<Vec<(LineColumn, EtcdCall)>> {
     let mut objects = JsonReader::new(text);
     let mut calls = Vec::new();
     while let Some((position, object)) = objects.next()? {
-        let call = EtcdCall::deserialize(Value::Object(object)).map_err(|error| {
+        let object = names::known_fields(object, position, ignored)?;
+        let call = EtcdCall::deserialize(object).map_err(|error| {
             let why = shortened(&error.to_string().escape_debug().to_string());
             position.error(
                 format!("this is not an operation of etcd's robustness tests: {why}"),

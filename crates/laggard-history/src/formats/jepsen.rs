@@ -3,36 +3,46 @@
 //!
 //! ```text
 //! 2026-12-01 10:00:00,123{GMT}  INFO  [jepsen worker 0] jepsen.print: 0  :invoke  :write  3
-//!                                                                     │     │        │    └ value; the rest is left alone
+//!                                                                     │     │        │    └ value, and perhaps an error
 //!                                              a whole number, a blank ┘     │        └ operation
 //!                                            :invoke, :ok, :fail or :info ──┘
 //! ```
 //!
 //! A line with a keyword such as `:nemesis` in place of the process number does not belong to a
-//! client. Lines without a client's operation are skipped.
+//! client. Lines without a client's operation are skipped, unless they nearly have one.
+
+use strum::VariantArray as _;
 
 use super::{
     HistoryFormat, RecordedHistory,
     edn::EdnReader,
-    pair::{EventPairing, HistoryEvent, parse_phase},
-    place::{Cursor, LineColumn, ParseResult},
+    ignored::IgnoredParts,
+    pair::{EventPairing, HistoryEvent, check_rest, parse_phase},
+    place::{Cursor, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
-use crate::history::{HistoryValue, Phase};
+use crate::history::{HistoryValue, ObjectModel, Phase};
 
 const FORMAT_HELP: &str = "the line ends with `0 :invoke :write 3`; is it cut?";
 
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut pairing = EventPairing::default();
+    let mut ignored = IgnoredParts::default();
     let mut skipped = 0;
-    for (number, line) in (1..).zip(text.lines()) {
-        match parse_event(number, line)? {
+    // A carriage return alone ends an event too, but editors do not count it as a line.
+    let lines = (1..).zip(text.lines());
+    for (number, line) in
+        lines.flat_map(|(number, line)| line.split('\r').map(move |part| (number, part)))
+    {
+        match parse_event(number, line, &mut ignored)? {
             Some(event) => pairing.push(event)?,
-            None => skipped += 1,
+            None => skipped += usize::from(!line.trim().is_empty()),
         }
     }
+    let operations = pairing.finish();
     Ok(RecordedHistory {
-        operations: pairing.finish(),
+        ignored: ignored.finish(&operations),
+        operations,
         format: HistoryFormat::JepsenLog,
         skipped,
     })
@@ -40,13 +50,21 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
 
 /// True if the line has a client's operation.
 pub(super) fn has_operation(line: &str) -> bool {
-    find_event(line).is_some()
+    find_event(line).is_some_and(|(process, ..)| is_number(process))
 }
 
-/// Finds the first process number that is followed by an event type. Returns the process, the type
-/// and the offset after it, or `None` if the line has no event of a client.
+fn is_number(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+fn is_keyword(word: &str) -> bool {
+    word.trim_start_matches(['{', '[', '(']).starts_with(':')
+}
+
+/// Finds the first number or keyword that is followed by an event type. Returns this process, the
+/// type and the offset after it.
 fn find_event(line: &str) -> Option<(&str, Phase, usize)> {
-    let found = line.match_indices(':').find_map(|(colon, _)| {
+    line.match_indices(':').find_map(|(colon, _)| {
         let before = line[..colon].trim_end();
         let word = line[colon + 1..].split(char::is_whitespace).next()?;
         if before.len() == colon {
@@ -55,17 +73,23 @@ fn find_event(line: &str) -> Option<(&str, Phase, usize)> {
         }
         let kind = parse_phase(word)?;
         let process = before.rsplit(char::is_whitespace).next()?;
-        let is_number = !process.is_empty() && process.bytes().all(|byte| byte.is_ascii_digit());
-        (is_number || process.starts_with(':')).then_some((process, kind, colon + 1 + word.len()))
-    });
-    found.filter(|(process, ..)| !process.starts_with(':'))
+        let is_process = is_number(process) || process.starts_with(':');
+        is_process.then_some((process, kind, colon + 1 + word.len()))
+    })
 }
 
 /// `None` if the line has no client's operation.
-fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
+fn parse_event(
+    number: usize,
+    line: &str,
+    ignored: &mut IgnoredParts,
+) -> ParseResult<Option<HistoryEvent>> {
     let Some((process, kind, function_start)) = find_event(line) else {
-        return Ok(None);
+        return refuse_near_event(number, line).map(|()| None);
     };
+    if !is_number(process) {
+        return Ok(None);
+    }
     let position = LineColumn {
         line: number,
         column: 1,
@@ -73,14 +97,17 @@ fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
     let mut reader = EdnReader::new(Cursor::in_line(line, function_start, number));
     let function = match reader.next_form()? {
         Some(HistoryValue::Symbol(function)) if function.starts_with(':') => {
-            function[1..].to_owned()
+            function[1..].to_ascii_lowercase()
         }
         // A transaction may have nil, or nothing, in place of its operation.
         Some(HistoryValue::Nil) => {
             let value = reader.next_form().ok().flatten().unwrap_or_default();
             return refuse_transaction(position, None, &value).map(|()| None);
         }
-        Some(value) => return refuse_transaction(position, None, &value).map(|()| None),
+        Some(value) => {
+            refuse_transaction(position, None, &value)?;
+            return refuse_near_event(number, line).map(|()| None);
+        }
         None => {
             let message = "this line does not say which operation it is about";
             return Err(position.error(message, FORMAT_HELP));
@@ -90,14 +117,65 @@ fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
         return Err(position.error("this line ends before its value", FORMAT_HELP));
     };
     refuse_transaction(position, Some(&HistoryValue::text(&function)), &value)?;
-    let process = process.to_owned();
+    // An error is free text, so it need not be valid EDN.
+    let _ = reader.skip();
+    let cursor = reader.cursor;
+    check_rest(kind, cursor.rest().trim_end(), cursor.position, ignored)?;
     Ok(Some(HistoryEvent {
         position,
-        process,
+        process: process.to_owned(),
         kind,
         function,
         key: None,
         value,
         index: None,
     }))
+}
+
+/// Fails if a line without an event has one but for a single word. To skip it would lose an
+/// operation, or its outcome.
+fn refuse_near_event(number: usize, line: &str) -> ParseResult<()> {
+    let is_type = |word: &str| word.strip_prefix(':').and_then(parse_phase).is_some();
+    let is_name = |word: &str| {
+        let mut names = ObjectModel::VARIANTS.iter().flat_map(|one| one.functions());
+        names.any(|name| name.eq_ignore_ascii_case(word))
+    };
+    let is_operation = |word: &str| word.strip_prefix(':').is_some_and(is_name);
+
+    let mut last = [""; 4];
+    for word in line.split_whitespace() {
+        last.rotate_left(1);
+        last[3] = word;
+        let (stray, wanted) = match last {
+            // In a printed map, a keyword stands before each value.
+            [.., process, kind, function] if is_type(kind) && is_operation(function) => {
+                if is_keyword(process) {
+                    continue;
+                }
+                (process, "the number of a process")
+            }
+            [before, process, kind, function]
+                if is_number(process) && is_operation(function) && !is_keyword(before) =>
+            {
+                (kind, ":invoke, :ok, :fail or :info")
+            }
+            [.., process, kind, stray] if is_number(process) && is_type(kind) && is_name(stray) => {
+                (stray, "an operation with its colon")
+            }
+            [process, kind, stray, function]
+                if is_number(process) && is_type(kind) && is_operation(function) =>
+            {
+                (stray, "the operation")
+            }
+            _ => continue,
+        };
+        let offset = line.substr_range(stray).map_or(0, |range| range.start);
+        let message = match stray {
+            "" => format!("this event lacks {wanted}"),
+            _ => format!("this event has {} in place of {wanted}", quoted(stray)),
+        };
+        let position = Cursor::in_line(line, offset, number).position;
+        return Err(position.error(message, "an event is `0 :invoke :write 3`"));
+    }
+    Ok(())
 }

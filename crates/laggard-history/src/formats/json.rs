@@ -5,31 +5,38 @@
 //! outcome is unknown. Times may have any unit. Two operations that share an endpoint are
 //! concurrent.
 
-use serde_json::{Deserializer, Map, Value};
+mod objects;
+
+pub(super) use objects::JsonReader;
+use serde_json::Value;
 
 use super::{
     HistoryFormat, MAX_EVENTS, RecordedHistory,
     edn::client_process,
+    fields::{Field, FieldCensus, Fields},
+    ignored::IgnoredParts,
     pair::{EventPairing, HistoryEvent, parse_phase},
-    place::{Cursor, HistoryParseError, LineColumn, ParseResult, quoted},
+    place::{HistoryParseError, ParseResult, quoted},
     transaction::refuse_transaction,
 };
-use crate::history::{HistoryOutcome, HistoryValue, Phase, RecordedOperation, SourceLines};
+use crate::history::{
+    HistoryOutcome, HistoryValue, Phase, RecordedOperation, SourceLines, is_read,
+};
 
 const FORMAT_HELP: &str = r#"an event is {"process": 0, "type": "invoke", "f": "read", "value": null}, an operation {"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}"#;
-
-/// An object and its position.
-type LocatedObject = (LineColumn, Map<String, Value>);
 
 pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     let mut pairing = EventPairing::default();
     let mut operations: Vec<RecordedOperation> = Vec::new();
     let mut skipped = 0;
+    let mut census = FieldCensus::default();
     let mut objects = JsonReader::new(text);
     // True if the file has complete operations, false if it has events.
     let mut is_complete = None;
     while let Some((position, object)) = objects.next()? {
-        let has_start = object.contains_key("start");
+        let has_start = object
+            .iter()
+            .any(|(name, _)| name.eq_ignore_ascii_case(Field::Start.name()));
         if *is_complete.get_or_insert(has_start) != has_start {
             let message = "events and whole operations are mixed in this file";
             return Err(position.error(message, FORMAT_HELP));
@@ -38,134 +45,47 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             let message = format!("this history has more than {MAX_EVENTS} operations");
             return Err(position.error(message, "judge its keys, or its first part, alone"));
         }
-        let fields = JsonFields { position, object };
+        let defined = if has_start {
+            Field::OF_OPERATION
+        } else {
+            Field::OF_EVENT
+        };
+        let fields = Fields::new(position, defined, object)?;
         let Some(process) = fields.process()? else {
             skipped += 1;
             continue;
         };
-        refuse_transaction(position, Some(&fields.value("f")?), &fields.value("value")?)?;
+        refuse_transaction(
+            position,
+            Some(&fields.value(Field::F)?),
+            &fields.value(Field::Value)?,
+        )?;
         if has_start {
-            operations.push(fields.operation(process)?);
+            let operation = fields.operation(process)?;
+            census.count(&fields, &fields.needed_by(&operation));
+            operations.push(operation);
         } else {
-            pairing.push(fields.event(process)?)?;
+            let event = fields.event(process)?;
+            census.count(&fields, Field::needed_by(event.kind, &event.function));
+            pairing.push(event)?;
         }
     }
     if is_complete != Some(true) {
         operations = pairing.finish();
     }
+    let mut ignored = IgnoredParts::default();
+    census.finish(&mut ignored)?;
+    let ignored = ignored.finish(&operations);
     operations.sort_by_key(|operation| operation.invoked);
     Ok(RecordedHistory {
+        ignored,
         operations,
         format: HistoryFormat::Json,
         skipped,
     })
 }
 
-/// Reads the objects of a file one after another.
-pub(super) struct JsonReader<'a> {
-    cursor: Cursor<'a>,
-    /// The position of the array around them, if there is one.
-    array: Option<LineColumn>,
-    is_first: bool,
-}
-
-impl<'a> JsonReader<'a> {
-    pub(super) fn new(text: &'a str) -> Self {
-        let mut reader = Self {
-            cursor: Cursor::new(text),
-            array: None,
-            is_first: true,
-        };
-        reader.skip_blanks();
-        let position = reader.cursor.position;
-        reader.array = reader.cursor.skip_char('[').then_some(position);
-        reader
-    }
-
-    fn skip_blanks(&mut self) {
-        let rest = self.cursor.rest();
-        self.cursor.advance(rest.len() - rest.trim_start().len());
-    }
-
-    pub(super) fn next(&mut self) -> ParseResult<Option<LocatedObject>> {
-        self.skip_blanks();
-        if let Some(array) = self.array {
-            if self.cursor.skip_char(']') {
-                self.skip_blanks();
-                if self.cursor.is_at_end() {
-                    return Ok(None);
-                }
-                let position = self.cursor.position;
-                return Err(
-                    position.error("something follows the array", "a file holds one history")
-                );
-            }
-            if self.cursor.is_at_end() {
-                let message = "the file ends inside the array that begins here";
-                return Err(array.error(
-                    message,
-                    "the file is truncated: end it with ] or get the rest",
-                ));
-            }
-            if !self.is_first && !self.cursor.skip_char(',') {
-                return Err(self
-                    .cursor
-                    .position
-                    .error("a comma is missing here", FORMAT_HELP));
-            }
-            self.skip_blanks();
-        } else if self.cursor.is_at_end() {
-            return Ok(None);
-        }
-        self.is_first = false;
-        let position = self.cursor.position;
-        let mut values = Deserializer::from_str(self.cursor.rest()).into_iter::<Value>();
-        match values.next() {
-            Some(Ok(Value::Object(object))) => {
-                self.cursor.advance(values.byte_offset());
-                Ok(Some((position, object)))
-            }
-            Some(Ok(other)) => {
-                let message = format!("this is not an event: {}", quoted(&other));
-                Err(position.error(message, FORMAT_HELP))
-            }
-            Some(Err(error)) => Err(syntax_error(position, &error)),
-            None => Err(position.error("an event is missing here", FORMAT_HELP)),
-        }
-    }
-}
-
-/// Converts an error of the JSON parser, whose position is relative to `start`.
-fn syntax_error(start: LineColumn, error: &serde_json::Error) -> HistoryParseError {
-    let passed = if error.line() == 1 {
-        start.column - 1
-    } else {
-        0
-    };
-    let line = start.line + error.line().saturating_sub(1);
-    let position = LineColumn {
-        line,
-        column: passed + error.column().max(1),
-    };
-    let message = error.to_string();
-    let message = message
-        .split(" at line ")
-        .next()
-        .unwrap_or("it cannot be read");
-    let help = if error.is_eof() {
-        "the file is truncated: get the rest"
-    } else {
-        FORMAT_HELP
-    };
-    position.error(format!("this is not JSON: {message}"), help)
-}
-
-struct JsonFields {
-    position: LineColumn,
-    object: Map<String, Value>,
-}
-
-impl JsonFields {
+impl Fields<Value> {
     fn error(&self, message: impl Into<String>) -> HistoryParseError {
         self.position.error(message, FORMAT_HELP)
     }
@@ -173,17 +93,22 @@ impl JsonFields {
     /// Returns the name of the client process, or `None` for Jepsen's nemesis.
     fn process(&self) -> ParseResult<Option<String>> {
         let process = self
-            .object
-            .get("process")
+            .get(Field::Process)
             .ok_or_else(|| self.error("this has no \"process\""))?;
         let process = client_process(&self.to_history_value(process)?);
         let process = process.ok_or_else(|| self.error("a process is a number or a name"))?;
-        Ok(Some(process).filter(|process| process != "nemesis" && process != ":nemesis"))
+        let is_nemesis = process
+            .trim_start_matches(':')
+            .eq_ignore_ascii_case("nemesis");
+        Ok((!is_nemesis).then_some(process))
     }
 
-    fn name(&self, field: &str) -> ParseResult<String> {
-        match self.object.get(field) {
-            Some(Value::String(name)) => Ok(name.trim_start_matches(':').to_owned()),
+    /// Returns the word in `field`, in lower case.
+    fn name(&self, field: Field) -> ParseResult<String> {
+        let found = self.get(field);
+        let field = field.name();
+        match found {
+            Some(Value::String(name)) => Ok(name.trim_start_matches(':').to_ascii_lowercase()),
             Some(other) => Err(self.error(format!(
                 "{field:?} is a name in quotes, and this is {}",
                 quoted(other)
@@ -192,18 +117,17 @@ impl JsonFields {
         }
     }
 
-    fn value(&self, field: &str) -> ParseResult<HistoryValue> {
-        self.object
-            .get(field)
+    fn value(&self, field: Field) -> ParseResult<HistoryValue> {
+        self.get(field)
             .map_or(Ok(HistoryValue::Nil), |value| self.to_history_value(value))
     }
 
     fn key(&self) -> ParseResult<Option<HistoryValue>> {
-        Ok(Some(self.value("key")?).filter(|key| *key != HistoryValue::Nil))
+        Ok(Some(self.value(Field::Key)?).filter(|key| *key != HistoryValue::Nil))
     }
 
     fn event(&self, process: String) -> ParseResult<HistoryEvent> {
-        let kind = self.name("type")?;
+        let kind = self.name(Field::Type)?;
         let kind = parse_phase(&kind).ok_or_else(|| {
             let message = format!("no event has the type {}", quoted(&kind));
             self.position.error(
@@ -215,43 +139,39 @@ impl JsonFields {
             position: self.position,
             process,
             kind,
-            function: self.name("f")?,
+            function: self.name(Field::F)?,
             key: self.key()?,
-            value: self.value("value")?,
-            index: self.object.get("index").and_then(Value::as_i64),
+            value: self.value(Field::Value)?,
+            index: self.get(Field::Index).and_then(Value::as_i64),
         })
     }
 
     fn operation(&self, process: String) -> ParseResult<RecordedOperation> {
         let start = self
-            .moment("start")?
+            .moment(Field::Start)?
             .ok_or_else(|| self.error("this operation has no \"start\""))?;
-        let end = self.moment("end")?;
+        let end = self.moment(Field::End)?;
         if end.is_some_and(|end| end < start) {
             return Err(self.error("this operation ends before it starts"));
         }
-        let outcome = match self.object.get("type") {
-            Some(_) => match parse_phase(&self.name("type")?) {
-                Some(Phase::Return(outcome)) => outcome,
-                _ => {
-                    return Err(
-                        self.error(r#"a whole operation has the type "ok", "fail" or "info""#)
-                    );
-                }
-            },
-            None => end.map_or(HistoryOutcome::Unknown, |_| HistoryOutcome::Ok),
+        let outcome = if self.get(Field::Type).is_none() {
+            self.refuse_other_outcome()?;
+            end.map_or(HistoryOutcome::Unknown, |_| HistoryOutcome::Ok)
+        } else if let Some(Phase::Return(outcome)) = parse_phase(&self.name(Field::Type)?) {
+            outcome
+        } else {
+            return Err(self.error(r#"a whole operation has the type "ok", "fail" or "info""#));
         };
         if outcome == HistoryOutcome::Ok && end.is_none() {
             return Err(self.error("an operation that is \"ok\" has an \"end\""));
         }
-        let function = self.name("f")?;
-        let is_read = matches!(&*function, "read" | "get");
-        let value = self.value("value")?;
-        let result = self.value("result")?;
-        // A read has no argument: its `value` is the result.
+        let function = self.name(Field::F)?;
+        let value = self.value(Field::Value)?;
+        let result = self.value(Field::Result)?;
+        // A read needs no argument, so its `value` may be the result.
         let (argument, result) = match result {
-            HistoryValue::Nil if is_read => (HistoryValue::Nil, value),
-            result if is_read => (HistoryValue::Nil, result),
+            HistoryValue::Nil if is_read(&function) => (HistoryValue::Nil, value),
+            result if is_read(&function) && result == value => (HistoryValue::Nil, result),
             result => (value, result),
         };
         Ok(RecordedOperation {
@@ -274,13 +194,43 @@ impl JsonFields {
         })
     }
 
+    /// Fails if an unknown field says that an operation without a type did not succeed.
+    fn refuse_other_outcome(&self) -> ParseResult<()> {
+        let is_not_ok = |(_, value): &&(String, Value)| {
+            let phase = value.as_str().and_then(parse_phase);
+            phase.is_some_and(|phase| phase != Phase::Return(HistoryOutcome::Ok))
+        };
+        self.unknown
+            .iter()
+            .find(is_not_ok)
+            .map_or(Ok(()), |(name, value)| {
+                let message = format!("the field {} is unknown, but says {value}", quoted(name));
+                Err(self
+                    .position
+                    .error(message, r#"the outcome belongs in the field "type""#))
+            })
+    }
+
+    /// Returns the optional fields whose absence would change what `operation` says.
+    fn needed_by(&self, operation: &RecordedOperation) -> Vec<Field> {
+        let mut needed = vec![Field::Key];
+        if !operation.is_read() || operation.outcome == HistoryOutcome::Ok {
+            needed.push(Field::Value);
+        }
+        if self.get(Field::Type).is_none() {
+            needed.push(Field::End);
+        }
+        needed
+    }
+
     /// Returns the time in `field`, or `None` if it is missing or null.
-    fn moment(&self, field: &str) -> ParseResult<Option<u64>> {
-        match self.object.get(field) {
+    fn moment(&self, field: Field) -> ParseResult<Option<u64>> {
+        match self.get(field) {
             None | Some(Value::Null) => Ok(None),
             Some(value) => value.as_u64().map(Some).ok_or_else(|| {
                 self.error(format!(
-                    "{field:?} is a whole number, and this is {}",
+                    "{:?} is a whole number, and this is {}",
+                    field.name(),
                     quoted(value)
                 ))
             }),

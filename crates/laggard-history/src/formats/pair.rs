@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::{
+    ignored::IgnoredParts,
     place::{LineColumn, ParseResult, quoted},
     recording::MAX_EVENTS,
 };
@@ -30,15 +31,42 @@ pub(super) struct EventPairing {
     last_index: Option<i64>,
 }
 
-/// `invoke`, `ok`, `fail` or `info`.
+/// Reads `invoke`, `ok`, `fail` or `info`, in any letter case.
 pub(super) fn parse_phase(name: &str) -> Option<Phase> {
-    match name {
-        "invoke" => Some(Phase::Invoke),
-        "ok" => Some(Phase::Return(HistoryOutcome::Ok)),
-        "fail" => Some(Phase::Return(HistoryOutcome::Fail)),
-        "info" => Some(Phase::Return(HistoryOutcome::Unknown)),
-        _ => None,
+    let phases = [
+        ("invoke", Phase::Invoke),
+        ("ok", Phase::Return(HistoryOutcome::Ok)),
+        ("fail", Phase::Return(HistoryOutcome::Fail)),
+        ("info", Phase::Return(HistoryOutcome::Unknown)),
+    ];
+    let is_named = |(known, _): &(&str, Phase)| known.eq_ignore_ascii_case(name);
+    phases.into_iter().find(is_named).map(|(_, phase)| phase)
+}
+
+/// Accounts for the text `rest` after the value of an event whose parts have no names.
+///
+/// Jepsen prints an operation's error there, which is free text after `:fail` and `:info`. Anywhere
+/// else, the text may be the real value, as in `:ok :read x 1`.
+pub(super) fn check_rest(
+    phase: Phase,
+    rest: &str,
+    position: LineColumn,
+    ignored: &mut IgnoredParts,
+) -> ParseResult<()> {
+    match phase {
+        _ if rest.is_empty() => {}
+        Phase::Return(HistoryOutcome::Fail | HistoryOutcome::Unknown) => {}
+        Phase::Return(HistoryOutcome::Ok) if rest.trim_start_matches('[').starts_with(':') => {
+            let what = || format!("{} after a value", quoted(rest));
+            ignored.add("rest", position.line, what);
+        }
+        Phase::Invoke | Phase::Return(HistoryOutcome::Ok) => {
+            let message = format!("{} is left over after the value", quoted(rest));
+            let help = "an event has one value; write a key and its value as a pair, such as [x 1]";
+            return Err(position.error(message, help));
+        }
     }
+    Ok(())
 }
 
 impl EventPairing {

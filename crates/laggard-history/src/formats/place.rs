@@ -44,7 +44,10 @@ pub(super) fn quoted(text: &(impl Display + ?Sized)) -> String {
     let mut shown: String = text
         .chars()
         .take(MAX_CHARS)
-        .flat_map(char::escape_debug)
+        .map(|c| match c {
+            '"' | '\'' => c.to_string(),
+            _ => c.escape_debug().to_string(),
+        })
         .collect();
     if text.chars().nth(MAX_CHARS).is_some() {
         shown.push('…');

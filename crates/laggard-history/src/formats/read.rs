@@ -59,6 +59,12 @@ pub fn build_history(
     })
 }
 
+/// Returns true if `text` is meant as a Jepsen log, even one with mistakes.
+pub fn is_log(text: &str) -> bool {
+    !text.trim_start().starts_with(['(', '{', '#', ';'])
+        && text.lines().any(super::jepsen::has_operation)
+}
+
 fn start_of(line: usize) -> LineColumn {
     LineColumn { line, column: 1 }
 }
@@ -92,10 +98,10 @@ fn decode_text(bytes: &[u8]) -> ParseResult<Cow<'_, str>> {
 /// Otherwise, brackets followed by a quoted name mean JSON or an etcd report, and other brackets
 /// mean EDN.
 fn detect_format(text: &str) -> ParseResult<HistoryFormat> {
-    let start = text.trim_start();
-    if !start.starts_with(['(', '{', '#', ';']) && text.lines().any(super::jepsen::has_operation) {
+    if is_log(text) {
         return Ok(HistoryFormat::JepsenLog);
     }
+    let start = text.trim_start();
     if start.starts_with(['[', '(', '{', '#', ';']) {
         let inside = start.trim_start_matches(|c: char| c.is_whitespace() || "[({".contains(c));
         if !inside.starts_with('"') {

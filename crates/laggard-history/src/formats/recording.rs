@@ -22,6 +22,17 @@ pub struct RecordedHistory {
     pub format: HistoryFormat,
     /// How many events of the nemesis, other lines of a log, or requests to etcd were skipped.
     pub skipped: usize,
+    /// What the file has beyond its format, in the order of the file.
+    pub ignored: Vec<IgnoredPart>,
+}
+
+/// A part of a file that has no effect on the verdict.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IgnoredPart {
+    /// A phrase such as "the field `node`".
+    pub what: String,
+    /// The first line that has such a part, counted from 1.
+    pub line: usize,
 }
 
 /// The formats of recorded histories.

@@ -51,6 +51,13 @@ fn says(text: &str, place: (usize, usize), part: &str) {
     assert!(!error.help.is_empty());
 }
 
+/// Returns the ignored parts of a history, each after its line.
+fn ignored(text: &str) -> String {
+    let recording = read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}"));
+    let describe = |part: &IgnoredPart| format!("{}: {}", part.line, part.what);
+    laggard_support::text::join(recording.ignored.iter().map(describe), ", ")
+}
+
 const READ: [&str; 2] = ["0 write 3 -> 3 Ok", "1 read nil -> 3 Ok"];
 
 #[test]
@@ -79,6 +86,9 @@ fn every_format_tells_the_same_history() {
                INFO jepsen.util - :nemesis :info :start nil\n\
                2026-01-01 INFO [worker 1] jepsen.util: 1\t:ok\t:read\t3\n";
     assert_eq!(summary(log), READ);
+    for text in [log, &lines.replace('\n', " ; a comment\n")] {
+        assert_eq!(summary(&text.replace('\n', "\r")), READ);
+    }
     let json = r#"{"process": 0, "type": "invoke", "f": "write", "value": 3}
 {"process": 1, "type": "invoke", "f": "read", "value": null}
 {"process": 0, "type": "ok", "f": "write", "value": 3}
@@ -257,7 +267,9 @@ fn numbers_and_texts_keep_what_they_are() {
     for (text, shown) in [
         ("+7N", "7"),
         ("-0", "0"),
-        ("007", "7"),
+        ("007", "007"),
+        ("NIL", "nil"),
+        (r#""\ud83d\ude00""#, "\"😀\""),
         (
             "123456789012345678901234567890",
             "123456789012345678901234567890",
@@ -361,6 +373,90 @@ fn shuffled_and_cut_histories_say_where() {
     );
     says("", (1, 1), "empty");
     says("[]", (1, 1), "no client operation");
+}
+
+#[test]
+fn a_word_after_the_value_is_refused_unless_it_is_jepsens_error() {
+    says("0 :invoke :write x 1", (1, 20), "`1` is left over");
+    says("[0 :invoke :write x 1]", (1, 1), "`1` is left over");
+    says(
+        "1 :invoke :read nil\n1\t:ok\t:read\tx\t1",
+        (2, 15),
+        "left over",
+    );
+    for end in [":info :write 3 timed \"out", ":fail :write 3\t[:no-leader"] {
+        assert_eq!(ignored(&format!("0 :invoke :write 3\n0 {end}")), "");
+    }
+    let slow = "0 :invoke :write 3\n0 :ok :write 3 :slow";
+    assert_eq!(ignored(slow), "2: `:slow` after a value");
+}
+
+#[test]
+fn a_line_of_a_log_that_is_nearly_an_event_is_not_skipped() {
+    for (line, column, part) in [
+        ("P0 :ok :write 3", 1, "`P0` in place of the number"),
+        ("0 :done :write 3", 3, "`:done` in place of :invoke"),
+        ("0 :ok write 3", 7, "`write` in place of an operation"),
+    ] {
+        says(&format!("0 :invoke :write 3\n{line}"), (2, column), part);
+    }
+    let analysis = "0 :invoke :write 3\n{:type :ok :f :read :process 0 :f :read}\n:ok-count 3,";
+    assert_eq!(summary(analysis), ["0 write 3 -> nil Unknown"]);
+}
+
+#[test]
+fn an_unknown_field_is_named_unless_it_may_be_a_missing_one() {
+    let write =
+        |rest: &str| format!(r#"{{"process": 0, "f": "write", "start": 0, {rest}}}"#) + "\n";
+    let other_key = write(r#""end": 1, "value": 1, "register": "a", "time": 5"#);
+    assert_eq!(ignored(&other_key.repeat(2)), "1: the field `register`");
+    let keyed = write(r#""end": 1, "value": 1, "key": "a""#);
+    says(
+        &(keyed + &other_key),
+        (2, 1),
+        "unlike line 1, this has no field `key`",
+    );
+    says(
+        &write(r#""end": 1, "val": 1"#),
+        (1, 1),
+        "has a field `value`",
+    );
+    says(
+        &write(r#""end": 1, "value": 1, "status": "fail""#),
+        (1, 1),
+        "`status`",
+    );
+    says(
+        &write(r#""end": 1, "value": 1, "value": 2"#),
+        (1, 1),
+        "twice",
+    );
+    says(
+        "{:process 0 :type :ok :f :read :value 1 :value 2}",
+        (1, 1),
+        "twice",
+    );
+    let answered = write(r#""end": 1, "value": 1, "result": false"#);
+    assert_eq!(ignored(&answered), "1: the result `false` of `write`");
+    let key_as_argument = "0 :invoke :read x\n0 :ok :read 1";
+    assert_eq!(ignored(key_as_argument), "1: the argument `x` of a read");
+}
+
+#[test]
+fn keys_in_values_must_be_in_all_values() {
+    let text = "0 :invoke :read [1 nil]\n1 :invoke :write 5\n";
+    let message = not_understood(text, ObjectModel::Register);
+    assert!(
+        message.starts_with("line 2") && message.contains("no pair"),
+        "{message}"
+    );
+}
+
+#[test]
+fn half_of_a_character_is_refused() {
+    for escapes in [r"\ud83d", r"\ude00", r"\ud83d\u0041"] {
+        says(&format!("0 :invoke :write \"{escapes}\""), (1, 19), "half");
+    }
 }
 
 #[test]

@@ -15,7 +15,8 @@ pub(super) fn refuse_transaction(
 ) -> ParseResult<()> {
     let is_keyed =
         matches!(value, HistoryValue::List(tuple) if tuple.len() == 2 && is_transaction(&tuple[1]));
-    if function.and_then(HistoryValue::name) == Some("txn") || is_keyed || is_transaction(value) {
+    let name = function.and_then(HistoryValue::name).unwrap_or_default();
+    if name.eq_ignore_ascii_case("txn") || is_keyed || is_transaction(value) {
         let message = "this is a transaction, and the models here support only single operations";
         return Err(position.error(
             message,
@@ -29,7 +30,7 @@ pub(super) fn refuse_transaction(
 fn is_transaction(value: &HistoryValue) -> bool {
     let is_step = |step: &HistoryValue| {
         matches!(step, HistoryValue::List(parts)
-            if parts.len() == 3 && parts[0].name().is_some_and(|name| STEP_NAMES.contains(&name)))
+            if parts.len() == 3 && parts[0].name().is_some_and(|name| STEP_NAMES.iter().any(|step| step.eq_ignore_ascii_case(name))))
     };
     matches!(value, HistoryValue::List(steps) if !steps.is_empty() && steps.iter().all(is_step))
 }

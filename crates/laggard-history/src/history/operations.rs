@@ -81,6 +81,17 @@ pub struct RecordedOperation {
     pub lines: SourceLines,
 }
 
+impl RecordedOperation {
+    pub(crate) fn is_read(&self) -> bool {
+        is_read(&self.function)
+    }
+}
+
+/// Returns true if `function` is the name of a read in some model.
+pub(crate) fn is_read(function: &str) -> bool {
+    matches!(function, "read" | "get")
+}
+
 /// An operation on one object, with its argument or its result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ObjectAction<V = HistoryValue> {

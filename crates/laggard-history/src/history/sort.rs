@@ -41,6 +41,8 @@ impl History {
     ) -> Result<Self, UnsupportedOperation> {
         if has_keys_in_values(&recorded) {
             recorded.iter_mut().try_for_each(split_key)?;
+        } else if let Some(error) = missing_key(&recorded) {
+            return Err(error);
         }
         if let Some(error) = first_error(model, &recorded) {
             return Err(with_fitting_model(error, &recorded));
@@ -106,8 +108,11 @@ impl History {
 /// `[key nil]`, and a `cas` with `[key [old new]]` or `[key old new]`. A single read that is
 /// invoked without a value therefore rules out this form.
 fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
-    let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument)
-    {
+    recorded.iter().all(has_key_in_value)
+}
+
+fn has_key_in_value(operation: &RecordedOperation) -> bool {
+    let is_tuple = match (&*operation.function, &operation.argument) {
         ("cas", HistoryValue::List(tuple)) => match &**tuple {
             [_, HistoryValue::List(pair)] => pair.len() == 2,
             other => other.len() == 3,
@@ -115,9 +120,23 @@ fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
         (_, HistoryValue::List(tuple)) => tuple.len() == 2,
         _ => false,
     };
-    recorded
-        .iter()
-        .all(|operation| operation.key.is_none() && is_tuple(operation))
+    is_tuple && operation.key.is_none()
+}
+
+/// Returns an error if a read names its key as `[key nil]`, and another operation does not. All keys
+/// would then be taken for parts of the values of one object.
+fn missing_key(recorded: &[RecordedOperation]) -> Option<UnsupportedOperation> {
+    let keyed = recorded.iter().find(|operation| {
+        operation.is_read() && operation.key.is_none() && operation.argument.is_key_without_value()
+    })?;
+    let other = recorded.iter().find(|one| !has_key_in_value(one))?;
+    let message = format!(
+        "this operation is invoked with {}, which is no pair [key value] as on line {}",
+        other.argument.short(),
+        keyed.lines.invoked
+    );
+    let help = "give all operations their keys in the same way".to_owned();
+    Some(unsupported(other, message, help))
 }
 
 fn first_error(model: ObjectModel, recorded: &[RecordedOperation]) -> Option<UnsupportedOperation> {
@@ -195,8 +214,10 @@ fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
 fn key_mismatch(operation: &RecordedOperation, key: &HistoryValue) -> UnsupportedOperation {
     let shown = key.short();
     let returned = operation.result.short();
-    let message =
-        format!("this operation was invoked with the key {shown} and returned {returned}");
+    let line = operation.lines.returned.unwrap_or(operation.lines.invoked);
+    let message = format!(
+        "this operation was invoked with the key {shown} and returned {returned} on line {line}"
+    );
     let help = match &operation.result {
         HistoryValue::List(tuple)
             if tuple.first().is_some_and(|other| other.is_same_number(key)) =>

@@ -14,7 +14,8 @@ pub enum HistoryValue {
     Bool(bool),
     /// An integer that fits 64 bits.
     Integer(i64),
-    /// A number beyond 64 bits, a fraction or a decimal: as text, so that nothing is rounded.
+    /// A number beyond 64 bits, a fraction, a decimal, or digits with a leading 0: as text, so that
+    /// nothing is lost.
     Number(String),
     /// A string.
     Text(String),
@@ -62,7 +63,12 @@ impl HistoryValue {
         shortened(&self.to_string())
     }
 
-    /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`.
+    /// True for `[key nil]`, with which Jepsen invokes the read of a key.
+    pub(crate) fn is_key_without_value(&self) -> bool {
+        matches!(self, Self::List(tuple) if matches!(tuple[..], [_, Self::Nil]))
+    }
+
+    /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`, `1` and `01`.
     pub(crate) fn is_same_number(&self, other: &Self) -> bool {
         self != other && self.digits().is_some_and(|own| other.digits() == Some(own))
     }
@@ -70,7 +76,7 @@ impl HistoryValue {
     /// Returns the value as a number without a suffix or trailing zeros, if it looks like one.
     fn digits(&self) -> Option<String> {
         match self {
-            Self::Integer(number) => Some(number.to_string()),
+            Self::Integer(number) => Some(number.to_string().trim_start_matches('0').to_owned()),
             Self::Number(text) | Self::Text(text) => {
                 let text = text.trim_end_matches(['M', 'N']);
                 let is_fraction = text.contains('.');
@@ -82,7 +88,8 @@ impl HistoryValue {
                 let is_number = whole
                     .trim_start_matches('-')
                     .starts_with(|c: char| c.is_ascii_digit());
-                is_number.then(|| whole.to_owned())
+                let significant = whole.trim_start_matches('0');
+                is_number.then(|| significant.to_owned())
             }
             _ => None,
         }

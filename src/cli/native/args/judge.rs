@@ -71,15 +71,15 @@ pub(crate) struct JudgeArgs {
     pub(crate) history: String,
 
     /// The data type of a recorded history
-    #[arg(long, value_parser = one_of(&MODELS))]
+    #[arg(long, ignore_case = true, value_parser = one_of(&MODELS))]
     pub(crate) model: Option<ObjectModel>,
 
     /// The consistency model to check [default: all for an exercise, or else linearizable]
-    #[arg(long, value_parser = consistency_parser())]
+    #[arg(long, ignore_case = true, value_parser = consistency_parser())]
     pub(crate) consistency: Option<ConsistencyCheck>,
 
     /// The format of a recorded history
-    #[arg(long, value_name = "FORMAT", value_parser = one_of(&FORMATS), default_value = "auto")]
+    #[arg(long, value_name = "FORMAT", ignore_case = true, value_parser = one_of(&FORMATS), default_value = "auto")]
     pub(crate) input_format: FormatChoice,
 
     /// The initial value of every key of a recorded history, in EDN (3, "tea", #{1 2}); `any` lets
@@ -254,6 +254,8 @@ fn names<T>(all: Table<T>) -> impl Iterator<Item = PossibleValue> {
 }
 
 fn value_named<T: Copy>(all: Table<T>, name: &str) -> Option<T> {
-    let (value, ..) = all.iter().find(|(_, known, _)| *known == name)?;
+    let (value, ..) = all
+        .iter()
+        .find(|(_, known, _)| known.eq_ignore_ascii_case(name))?;
     Some(*value)
 }

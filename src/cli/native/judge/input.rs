@@ -7,7 +7,11 @@ use laggard_history::{
     formats::{self, MAX_BYTES},
 };
 use laggard_practice::exercise::{Exercise, MAX_EXERCISE_BYTES, clocks::ClockExercise};
-use laggard_support::{encoding::decode, io::read_input, text::quoted};
+use laggard_support::{
+    encoding::{decode, decode_lossy},
+    io::read_input,
+    text::quoted,
+};
 
 use crate::cli::{
     error::{CliError, CliResult},
@@ -87,7 +91,8 @@ pub(super) fn read(args: &JudgeArgs) -> CliResult<Input<'_>> {
         (Some(model), format) => {
             let may_be_exercise = model == ObjectModel::Register
                 && format.is_none()
-                && bytes.len() <= MAX_EXERCISE_BYTES;
+                // UTF-16 takes twice the room, after a mark of two bytes.
+                && bytes.len() <= 2 * MAX_EXERCISE_BYTES + 2;
             match may_be_exercise.then(read_exercise) {
                 Some(Ok(exercise)) => exercise,
                 Some(Err(_)) | None => return Ok(Input::Recorded { name, bytes, model }),
@@ -135,8 +140,7 @@ fn is_history(argument: &str) -> bool {
 }
 
 fn looks_recorded(bytes: &[u8]) -> bool {
-    let first = bytes
-        .iter()
-        .find(|byte| !byte.is_ascii_whitespace() && !b"[(".contains(byte));
-    first == Some(&b'{') || formats::read(bytes, None).is_ok()
+    let text = decode_lossy(bytes);
+    let inside = text.trim_start_matches(|c: char| c.is_whitespace() || "[(".contains(c));
+    inside.starts_with('{') || formats::is_log(&text) || formats::read(bytes, None).is_ok()
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use laggard_history::{
     History, ObjectHistory, OutcomeCounts,
-    formats::HistoryFormat,
+    formats::{HistoryFormat, IgnoredPart},
     linear::{Budget, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict, Witness},
     shortened_to,
 };
@@ -19,6 +19,8 @@ use crate::cli::error::exit_code;
 const MAX_KEYS: usize = 20;
 /// The number of a witness's operations that the report lists.
 const MAX_OPERATIONS: usize = 12;
+/// The number of ignored parts that the text names. JSON has all.
+const MAX_IGNORED: usize = 10;
 /// Longer values are shortened in the middle.
 const MAX_VALUE_LENGTH: usize = 100;
 
@@ -26,6 +28,7 @@ pub(super) struct JudgeReport<'a> {
     pub(super) name: &'a str,
     pub(super) format: HistoryFormat,
     pub(super) skipped: usize,
+    pub(super) ignored: &'a [IgnoredPart],
     pub(super) history: &'a History,
     pub(super) verdict: &'a HistoryVerdict,
     pub(super) budget: Budget,
@@ -86,7 +89,7 @@ impl JudgeReport<'_> {
         text
     }
 
-    /// Returns the lines that say what was read and skipped, with the caveat of the format.
+    /// Returns the lines that say what was read, skipped and ignored, with the caveat of the format.
     fn heading(&self) -> String {
         let OutcomeCounts {
             ok,
@@ -107,6 +110,14 @@ impl JudgeReport<'_> {
                 "that belong to no client"
             };
             let _ = write!(text, "; {} {which} skipped", self.skipped);
+        }
+        for (index, IgnoredPart { what, line }) in self.ignored.iter().enumerate() {
+            let _ = match index {
+                0 => write!(text, "; ignored: {what} (line {line})"),
+                1..MAX_IGNORED => write!(text, ", {what} (line {line})"),
+                MAX_IGNORED => write!(text, " and {} more", self.ignored.len() - index),
+                _ => break,
+            };
         }
         text.push('\n');
         if let Some(caveat) = self.format.caveat() {

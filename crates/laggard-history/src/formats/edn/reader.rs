@@ -34,7 +34,8 @@ impl<'a> EdnReader<'a> {
                 }
                 Some(';') => {
                     let rest = self.cursor.rest();
-                    self.cursor.advance(rest.find('\n').unwrap_or(rest.len()));
+                    self.cursor
+                        .advance(rest.find(['\n', '\r']).unwrap_or(rest.len()));
                 }
                 Some('#') if self.cursor.rest().starts_with("#_") => {
                     self.cursor.advance(2);
@@ -175,7 +176,7 @@ impl<'a> EdnReader<'a> {
         let token = self.token_text();
         let unsigned = token.strip_prefix(['+', '-']).unwrap_or(token);
         match token {
-            "nil" => Ok(HistoryValue::Nil),
+            _ if token.eq_ignore_ascii_case("nil") => Ok(HistoryValue::Nil),
             "true" => Ok(HistoryValue::Bool(true)),
             "false" => Ok(HistoryValue::Bool(false)),
             "" => {
@@ -218,17 +219,29 @@ impl<'a> EdnReader<'a> {
             Some('f') => return Ok('\u{c}'),
             Some(c @ ('"' | '\\' | '\'')) => return Ok(c),
             Some('u') => {
-                let code = self.cursor.rest().get(..4);
-                if let Some(code) = code.and_then(|code| u32::from_str_radix(code, 16).ok()) {
-                    self.cursor.advance(4);
-                    // Half of a surrogate pair is not a valid character.
-                    return Ok(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER));
+                if let Some(first) = self.code_unit("") {
+                    // A character beyond 16 bits has two escapes.
+                    let is_first_half = (0xd800..0xdc00).contains(&first);
+                    let second = is_first_half.then(|| self.code_unit("\\u")).flatten();
+                    let mut decoded = char::decode_utf16([first].into_iter().chain(second));
+                    return decoded.next().and_then(Result::ok).ok_or_else(|| {
+                        let help = r"a character beyond \uffff has two escapes, as in \ud83d\ude00";
+                        position.error("this escape is only half of a character", help)
+                    });
                 }
             }
             _ => {}
         }
         let help = r#"a text has \n, \t, \r, \", \\ and \u0041"#;
         Err(position.error("this is not a valid escape in EDN", help))
+    }
+
+    /// Reads `prefix` and four hexadecimal digits.
+    fn code_unit(&mut self, prefix: &str) -> Option<u16> {
+        let digits = self.cursor.rest().strip_prefix(prefix)?.get(..4)?;
+        let unit = u16::from_str_radix(digits, 16).ok()?;
+        self.cursor.advance(prefix.len() + digits.len());
+        Some(unit)
     }
 }
 
@@ -248,17 +261,13 @@ fn number(token: &str, unsigned: &str, position: LineColumn) -> ParseResult<Hist
     }
     let digits = unsigned.strip_suffix('N').unwrap_or(unsigned);
     if digits.bytes().all(|byte| byte.is_ascii_digit()) {
-        let negative = token.starts_with('-');
-        let digits = digits.trim_start_matches('0');
-        let digits = if digits.is_empty() { "0" } else { digits };
-        let signed = if negative && digits != "0" {
-            format!("-{digits}")
-        } else {
-            digits.to_owned()
-        };
-        return Ok(signed
-            .parse()
-            .map_or(HistoryValue::Number(signed), HistoryValue::Integer));
+        // In EDN, no other integer than 0 begins with 0.
+        if digits.len() > 1 && digits.starts_with('0') {
+            return Ok(HistoryValue::Number(token.to_owned()));
+        }
+        let signed = token.trim_start_matches('+').trim_end_matches('N');
+        let large = |_| HistoryValue::Number(signed.to_owned());
+        return Ok(signed.parse().map_or_else(large, HistoryValue::Integer));
     }
     let allowed = |byte: u8| byte.is_ascii_digit() || b".eE+-/MxXabcdfABCDF".contains(&byte);
     if unsigned.bytes().all(allowed) {

@@ -8,7 +8,6 @@ use crate::fnv::fnv1a_32;
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct EtcdCall {
-    #[serde(alias = "ClientID")]
     pub(super) client_id: u64,
     pub(super) input: EtcdRequest,
     pub(super) call: u64,

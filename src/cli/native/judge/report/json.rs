@@ -30,6 +30,8 @@ struct JudgeJson<'a> {
     operations: OutcomeCountsJson,
     /// The number of entries that the reader skipped.
     skipped: usize,
+    /// The parts of the file that have no effect on the verdict.
+    ignored: Vec<IgnoredJson<'a>>,
     /// The number of steps that the search took.
     steps: u64,
     /// The verdict on the whole history.
@@ -38,6 +40,14 @@ struct JudgeJson<'a> {
     keys: Vec<KeyJson<'a>>,
     /// The exit status of the program.
     exit: u8,
+}
+
+#[derive(Serialize)]
+struct IgnoredJson<'a> {
+    /// The part, in words.
+    what: &'a str,
+    /// The first line that has such a part.
+    line: usize,
 }
 
 #[derive(Serialize)]
@@ -56,6 +66,10 @@ impl<'a> JudgeJson<'a> {
         let keys = report
             .objects()
             .map(|(object, verdict)| KeyJson::new(object, verdict, report.budget));
+        let ignored = report.ignored.iter().map(|part| IgnoredJson {
+            what: &part.what,
+            line: part.line,
+        });
         Self {
             history: report.name,
             model: report.history.model.name(),
@@ -67,6 +81,7 @@ impl<'a> JudgeJson<'a> {
                 unknown: counts.unknown,
             },
             skipped: report.skipped,
+            ignored: ignored.collect(),
             steps: report.verdict.steps,
             verdict: report.verdict.overall().name(),
             keys: keys.collect(),

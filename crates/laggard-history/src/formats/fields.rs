@@ -1,0 +1,189 @@
+//! Sorts the fields of an event in EDN or JSON, and accounts for those that we do not know.
+//!
+//! An unknown field is usually a remark, which the report names. But if it only ever stands where
+//! a needed field is missing, it may be that field under another name, and the file is refused.
+
+use std::collections::BTreeMap;
+
+use strum::{EnumCount, IntoStaticStr};
+
+use super::{
+    ignored::IgnoredParts,
+    place::{LineColumn, ParseResult, quoted},
+};
+use crate::history::{HistoryOutcome, Phase, is_read};
+
+/// Jepsen defines these fields, and no verdict needs them.
+const UNNEEDED: [&str; 3] = ["time", "error", "exception"];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumCount, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum Field {
+    Process,
+    Type,
+    F,
+    Key,
+    Value,
+    Index,
+    Result,
+    Start,
+    End,
+}
+
+impl Field {
+    pub(super) const OF_EVENT: &[Self] = &[
+        Self::Process,
+        Self::Type,
+        Self::F,
+        Self::Key,
+        Self::Value,
+        Self::Index,
+    ];
+    pub(super) const OF_OPERATION: &[Self] = &[
+        Self::Process,
+        Self::Type,
+        Self::F,
+        Self::Key,
+        Self::Value,
+        Self::Index,
+        Self::Result,
+        Self::Start,
+        Self::End,
+    ];
+
+    pub(super) fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns the optional fields whose absence would change what such an event says.
+    pub(super) fn needed_by(phase: Phase, function: &str) -> &'static [Self] {
+        match (phase, is_read(function)) {
+            (Phase::Invoke, true) => &[Self::Key],
+            (Phase::Invoke, false) => &[Self::Key, Self::Value],
+            (Phase::Return(HistoryOutcome::Ok), true) => &[Self::Value],
+            (Phase::Return(_), _) => &[],
+        }
+    }
+}
+
+/// The fields of one event, whose values are `V`.
+pub(super) struct Fields<V> {
+    pub(super) position: LineColumn,
+    known: [Option<V>; Field::COUNT],
+    pub(super) unknown: Vec<(String, V)>,
+}
+
+impl<V> Fields<V> {
+    /// Sorts `entries` by their names, which may have any letter case and a leading colon.
+    pub(super) fn new(
+        position: LineColumn,
+        defined: &[Field],
+        entries: impl IntoIterator<Item = (String, V)>,
+    ) -> ParseResult<Self> {
+        let mut known = [const { None }; Field::COUNT];
+        let mut unknown = Vec::new();
+        for (name, value) in entries {
+            let is = |wanted: &str| name.trim_start_matches(':').eq_ignore_ascii_case(wanted);
+            if let Some(field) = defined.iter().find(|field| is(field.name())) {
+                if known[*field as usize].replace(value).is_some() {
+                    let message = format!("this has the field {} twice", quoted(&name));
+                    return Err(position.error(message, "remove one of them"));
+                }
+            } else if !UNNEEDED.into_iter().any(is) {
+                unknown.push((name, value));
+            }
+        }
+        Ok(Self {
+            position,
+            known,
+            unknown,
+        })
+    }
+
+    /// Creates the fields of an event that gives them by position.
+    pub(super) fn of_known(
+        position: LineColumn,
+        entries: impl IntoIterator<Item = (Field, V)>,
+    ) -> Self {
+        let mut known = [const { None }; Field::COUNT];
+        for (field, value) in entries {
+            known[field as usize] = Some(value);
+        }
+        Self {
+            position,
+            known,
+            unknown: Vec::new(),
+        }
+    }
+
+    pub(super) fn get(&self, field: Field) -> Option<&V> {
+        self.known[field as usize].as_ref()
+    }
+
+    pub(super) fn take(&mut self, field: Field) -> Option<V> {
+        self.known[field as usize].take()
+    }
+
+    fn has(&self, field: Field) -> bool {
+        self.get(field).is_some() || (field == Field::Value && self.get(Field::Result).is_some())
+    }
+}
+
+/// The fields that the events of a file have had so far.
+#[derive(Debug, Default)]
+pub(super) struct FieldCensus {
+    /// The first line that has each known field.
+    first_lines: [Option<usize>; Field::COUNT],
+    unknown: BTreeMap<String, UnknownField>,
+}
+
+#[derive(Debug)]
+struct UnknownField {
+    first: LineColumn,
+    /// The fields that all events with this one need and lack.
+    may_replace: Vec<Field>,
+}
+
+impl FieldCensus {
+    /// Counts the `fields` of an event that says something else without one of the `needed` ones.
+    pub(super) fn count<V>(&mut self, fields: &Fields<V>, needed: &[Field]) {
+        for field in [Field::Key, Field::Value, Field::End] {
+            if fields.has(field) {
+                self.first_lines[field as usize].get_or_insert(fields.position.line);
+            }
+        }
+        let is_missing = |field: &Field| needed.contains(field) && !fields.has(*field);
+        for (name, _) in &fields.unknown {
+            if let Some(earlier) = self.unknown.get_mut(name) {
+                earlier.may_replace.retain(is_missing);
+            } else {
+                let field = UnknownField {
+                    first: fields.position,
+                    may_replace: needed.iter().copied().filter(is_missing).collect(),
+                };
+                self.unknown.insert(name.clone(), field);
+            }
+        }
+    }
+
+    /// Adds the unknown fields to `ignored`, or fails at one that may be a needed field.
+    pub(super) fn finish(self, ignored: &mut IgnoredParts) -> ParseResult<()> {
+        let has_values = self.first_lines[Field::Value as usize].is_some();
+        for (name, UnknownField { first, may_replace }) in &self.unknown {
+            let replaced = may_replace.iter().find_map(|field| {
+                let line = self.first_lines[*field as usize]?;
+                Some((*field, format!("unlike line {line}, this has no")))
+            });
+            // A history may do without keys, but not without values.
+            let value = (!has_values).then(|| (Field::Value, "nothing in this file has a".into()));
+            if let Some((field, lack)) = replaced.or(value) {
+                let [name, field] = [name, field.name()].map(quoted);
+                let message = format!("the field {name} is unknown, and {lack} field {field}");
+                let help = format!("if {name} means {field}, rename it; otherwise add {field}");
+                return Err(first.error(message, &help));
+            }
+            ignored.add_field(name, first.line);
+        }
+        Ok(())
+    }
+}
