@@ -405,6 +405,101 @@ fn malformed_files_are_refused_with_their_place() {
 }
 
 #[test]
+fn the_first_line_and_json_name_what_was_ignored() {
+    let history = r#"{"process": "db-1.example.com", "f": "write", "register": "a", "value": 1, "start": 0, "end": 1}"#;
+    let printed = ends(3, &["-", "--model", "register"], history);
+    let heading = printed.lines().next().expect("a heading");
+    assert!(
+        heading.ends_with("; ignored: the field `register` (line 1)"),
+        "{printed}"
+    );
+    let json = ends(
+        3,
+        &["-", "--model", "register", "--format", "json"],
+        history,
+    );
+    assert!(
+        json.contains(r#""ignored":[{"what":"the field `register`","line":1}]"#),
+        "{json}"
+    );
+}
+
+#[test]
+fn a_leading_zero_makes_another_value() {
+    let history = "0 :invoke :write 007\n0 :ok :write 007\n0 :invoke :read nil\n0 :ok :read SAW\n";
+    for model in ["register", "kv"] {
+        for (exit, saw) in [(0, "007"), (1, "7")] {
+            ends(exit, &["-", "--model", model], &history.replace("SAW", saw));
+        }
+    }
+}
+
+#[test]
+fn the_values_of_options_may_have_any_letter_case() {
+    let options = "- --model register --consistency per-key --input-format jepsen-log --initial any --format json";
+    let judged = |spell: fn(&str) -> String| {
+        let word = |word: &str| {
+            if word.starts_with('-') {
+                word.to_owned()
+            } else {
+                spell(word)
+            }
+        };
+        let words: Vec<String> = options.split(' ').map(word).collect();
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        ends(0, &words, "0 :invoke :read nil\n0 :ok :read 7\n")
+    };
+    assert_eq!(judged(str::to_uppercase), judged(str::to_owned));
+}
+
+#[test]
+fn a_label_may_be_a_host_name() {
+    let hosts = [
+        "orders-db-2.cluster-c9akciq32rds.eu-central-1.rds.amazonaws.example.com",
+        "10.0.1.11",
+        "10.0.11.1",
+    ];
+    for text in [
+        "H0: W(x)1 / H1: R(x)1 / H2: R(x)1",
+        "H0: x.write(1) / H1: x.read() / H2: x.read() / H1: x:1 / H2: x:1 / H0: x:void",
+        "Process | Operation / H0 | W(x)1 / H1 | R(x)1 / H2 | R(x)1",
+        "H0: a / H1: b / H2: c / a -> b / initial: H0=4",
+        "u = {H0:1, H1:2} / v = {H2:1}",
+    ] {
+        let text = (0..3).fold(text.to_owned(), |text, n| {
+            text.replace(&format!("H{n}"), hosts[n])
+        });
+        let json = ends(0, &["-", "--format", "json"], &text);
+        assert!(
+            hosts
+                .iter()
+                .all(|host| json.contains(&format!("\"{host}\""))),
+            "{json}"
+        );
+        for format in ["text", "svg"] {
+            ends(0, &["-", "--format", format], &text);
+        }
+    }
+}
+
+#[test]
+fn no_row_of_a_diagram_swallows_another() {
+    for (text, part) in [
+        (
+            "Client 1: a / Node 1: b / Q: c / a -> c",
+            "are `Client 1` and `Node 1` the same",
+        ),
+        (
+            "P: a / Q: c / a -> c / initial: P=4, P=5",
+            "a second starting value",
+        ),
+    ] {
+        let printed = refused(&["-"], text.as_bytes());
+        assert!(printed.contains(part), "{printed}");
+    }
+}
+
+#[test]
 fn the_help_states_the_budgets_and_the_exit_status() {
     let help = ends(0, &["--help"], "");
     for part in [

@@ -79,6 +79,18 @@ impl<'a> Cursor<'a> {
         false
     }
 
+    /// Takes a name with dots or hyphens inside, such as `db-1.example.com`, if `follows` comes next.
+    /// Elsewhere these signs separate things.
+    pub(super) fn take_host_name(&mut self, follows: &[&str]) -> Option<String> {
+        self.attempt(|ahead| {
+            let is_joint = |c| c == '.' || c == '-';
+            let name = ahead.take_while(|c| c.is_alphanumeric() || c == '_' || is_joint(c));
+            let has_parts =
+                name.contains(is_joint) && name.split(is_joint).all(|it| !it.is_empty());
+            (has_parts && { *ahead }.eat(follows)).then_some(name)
+        })
+    }
+
     /// Returns a cursor whose row ends after the next `last`.
     pub(super) fn up_to(self, last: char) -> Self {
         let mut ahead = self;

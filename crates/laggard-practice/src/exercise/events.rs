@@ -11,14 +11,13 @@
 use std::ops::Range;
 
 use laggard_history::models::{Access, Interval};
+use laggard_sim::scenario::limits::MAX_NAME_LENGTH;
 
 use super::{
     cursor::Cursor,
     error::{Mistake, ReadResult},
     note::Note,
-    operation::{
-        ACKNOWLEDGEMENTS, MAX_LENGTH, Operation, head, is_in_name, name, operation, result,
-    },
+    operation::{ACKNOWLEDGEMENTS, Operation, head, is_in_name, name, operation, result},
     rows::{Document, Row, Time, label_identity, row_ranges, skip_separators},
 };
 
@@ -87,11 +86,14 @@ impl Events {
         let place = cursor.next_word();
         for _ in 0..2 {
             cursor.skip_spaces();
-            if cursor.is_at(head) || cursor.take_while(is_in_name).is_empty() {
+            let is_label = !cursor.is_at(head)
+                && (cursor.take_host_name(&[":"]).is_some()
+                    || !cursor.take_while(is_in_name).is_empty());
+            if !is_label {
                 break;
             }
             let label = cursor.spelling_from(place.start);
-            if label.chars().count() > MAX_LENGTH {
+            if label.chars().count() > MAX_NAME_LENGTH {
                 break;
             }
             let has_colon = cursor.eat(&[":"]);

@@ -22,7 +22,7 @@ use super::{
 pub(super) const NIL: &str = "NIL";
 /// The result of a read that the exercise asks for.
 pub(super) const ASKED: &str = "?";
-/// The limit on the characters of an operation, a label or a value.
+/// The limit on the characters of an operation or a value.
 pub(super) const MAX_LENGTH: usize = 60;
 
 const NIL_SPELLINGS: [&str; 5] = ["nil", "null", "none", "undefined", "⊥"];

@@ -6,12 +6,13 @@ use std::{
 };
 
 use laggard_history::models::{Access, Interval};
+use laggard_sim::scenario::limits::MAX_NAME_LENGTH;
 
 use super::{
     cursor::{Cursor, plain},
     error::{Mistake, ReadResult},
     note::Note,
-    operation::{ASKED, MAX_LENGTH, Operation, head, is_in_name, name, operation, result, value},
+    operation::{ASKED, Operation, head, is_in_name, name, operation, result, value},
 };
 
 /// Slides and word processors also end lines with the less usual of these.
@@ -195,12 +196,17 @@ impl Document {
 }
 
 /// Returns what the spellings of one label have in common, such as `P1` for `P₁`, `P_1` and `P 1`.
+/// Numbers stay apart, because `10.0.1.11` is not `10.0.11.1`.
 pub(super) fn label_identity(label: &str) -> String {
-    label
-        .chars()
-        .map(plain)
-        .filter(|c| c.is_alphanumeric())
-        .collect()
+    let label: String = label.chars().map(plain).collect();
+    let mut identity = String::new();
+    for part in label.split(|c: char| !c.is_alphanumeric()) {
+        if identity.ends_with(char::is_numeric) && part.starts_with(char::is_numeric) {
+            identity.push('.');
+        }
+        identity += part;
+    }
+    identity
 }
 
 /// Reads a whole row such as `time ---->`, which says only that rows go from left to right.
@@ -224,9 +230,9 @@ fn row(cursor: &mut Cursor<'_>, start: usize) -> ReadResult<Row> {
     let label_range = label_start..cursor.offset;
     if label
         .as_ref()
-        .is_some_and(|label| label.chars().count() > MAX_LENGTH)
+        .is_some_and(|label| label.chars().count() > MAX_NAME_LENGTH)
     {
-        return Err(Mistake::TooLarge(MAX_LENGTH, "characters in a label").at(label_range));
+        return Err(Mistake::TooLarge(MAX_NAME_LENGTH, "characters in a label").at(label_range));
     }
     let mut operations = Vec::new();
     skip_separators(cursor);
@@ -263,7 +269,9 @@ fn label_of_words(cursor: &mut Cursor<'_>, limit: usize) -> Option<String> {
         if is_setting || cursor.is_at(head) || !cursor.peek()?.is_alphanumeric() {
             return None;
         }
-        cursor.take_while(|c| is_in_name(c) || "{}".contains(c));
+        if cursor.take_host_name(&[":"]).is_none() {
+            cursor.take_while(|c| is_in_name(c) || "{}".contains(c));
+        }
         if cursor.eat(&["-"]) {
             cursor.take_while(char::is_numeric);
         }

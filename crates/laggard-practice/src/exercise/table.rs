@@ -11,15 +11,13 @@ mod grid;
 use std::ops::Range;
 
 use laggard_history::models::{Access, Interval};
-use laggard_sim::SharedSort as _;
+use laggard_sim::{SharedSort as _, scenario::limits::MAX_NAME_LENGTH};
 
 use super::{
     cursor::{Cursor, plain},
     error::{Mistake, ReadError, ReadResult},
     note::Note,
-    operation::{
-        ACKNOWLEDGEMENTS, MAX_LENGTH, Operation, access_of, is_number, name, operation, result,
-    },
+    operation::{ACKNOWLEDGEMENTS, Operation, access_of, name, operation, result},
     rows::{Document, Row, Time, row_ranges},
 };
 
@@ -64,7 +62,7 @@ const HEADINGS: [(Column, &str); 8] = [
 const UNITS: [(&str, u64); 4] = [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", BILLION)];
 const BILLION: u64 = 1_000_000_000;
 /// What is left of a border or of an empty cell.
-const BORDER_SIGNS: &str = " |-:+=`┌┬┐┼└┴┘";
+const BORDER_SIGNS: &str = " |-:+=`,;┌┬┐┼└┴┘";
 
 struct Table<'a> {
     text: &'a str,
@@ -117,7 +115,8 @@ pub(super) fn read(text: &str) -> Option<ReadResult<Document>> {
         delimiter: Delimiter::of(&text[heading.clone()]),
         columns: Vec::new(),
     };
-    let headings = table.delimiter.cells(text, heading.clone());
+    let mut headings = table.delimiter.cells(text, heading.clone());
+    while headings.pop_if(|cell| Range::is_empty(cell)).is_some() {}
     let roles = roles(text, &headings);
     // A first line without a border or a gap is more likely a caption than a heading.
     if headings.len() < 2 && matches!(table.delimiter, Delimiter::Gap) {
@@ -213,27 +212,43 @@ impl Delimiter {
         let sign = ['|', '│', '\t']
             .into_iter()
             .find(|sign| heading.contains(*sign));
-        sign.map_or(Self::Gap, Self::Sign)
+        // A spreadsheet saves a table with these, but they also separate the operations of a row.
+        let is_saved_with = |sign: &char| {
+            let cells = Self::Sign(*sign).cells(heading, 0..heading.len());
+            cells.len() > 1 && roles(heading, &cells).contains(&Some(Column::Operation))
+        };
+        sign.or_else(|| [';', ','].into_iter().find(is_saved_with))
+            .map_or(Self::Gap, Self::Sign)
     }
 
     /// Returns the bytes of each cell. A border at either end of the row begins no cell.
     fn cells(self, text: &str, row: Range<usize>) -> Vec<Range<usize>> {
-        let line = &text[row.clone()];
-        let delimiter = match self {
-            Self::Sign(sign) => sign.to_string(),
-            Self::Gap => "  ".to_owned(),
+        let line = &text[row];
+        let mut is_quoted = false;
+        let parts: Vec<&str> = match self {
+            Self::Sign(sign) => {
+                let ends_cell = |c| {
+                    is_quoted ^= c == '"';
+                    c == sign && !is_quoted
+                };
+                line.split(ends_cell).collect()
+            }
+            Self::Gap => line.split("  ").collect(),
         };
         let mut cells = Vec::new();
-        let mut start = row.start;
-        for cell in line.split(&delimiter) {
+        for cell in parts {
             let content = cell.trim_matches(|c| " `*".contains(plain(c)));
-            let first = start + cell.find(content).unwrap_or(0);
-            cells.push(first..first + content.len());
-            start += cell.len() + delimiter.len();
+            let unquoted = content
+                .strip_prefix('"')
+                .and_then(|it| it.strip_suffix('"'));
+            cells.extend(
+                text.substr_range(unquoted.unwrap_or(content))
+                    .map(Range::from),
+            );
         }
         match self {
             Self::Gap => cells.retain(|cell| !cell.is_empty()),
-            Self::Sign('\t') => {}
+            Self::Sign('\t' | ';' | ',') => {}
             Self::Sign(_) => {
                 cells.pop_if(|cell| Range::is_empty(cell));
                 if cells.first().is_some_and(Range::is_empty) {
@@ -317,7 +332,10 @@ impl Table<'_> {
     }
 
     fn entry(&self, row: Range<usize>) -> ReadResult<Entry> {
-        let cells = self.delimiter.cells(self.text, row.clone());
+        let mut cells = self.delimiter.cells(self.text, row.clone());
+        // A spreadsheet may add empty columns.
+        while cells.len() > self.columns.len() && cells.pop_if(|it| Range::is_empty(it)).is_some() {
+        }
         if cells.len() != self.columns.len() {
             return Err(Mistake::CellCount(self.columns.len()).at(row));
         }
@@ -417,12 +435,12 @@ impl Table<'_> {
 
 fn label(cursor: &mut Cursor<'_>) -> Option<String> {
     let start = cursor.offset;
-    cursor.take_while(|c| c.is_alphanumeric() || " _-".contains(c));
+    cursor.take_while(|c| c.is_alphanumeric() || " _-.".contains(c));
     let label = cursor.spelling_from(start);
-    if !label.starts_with(char::is_alphanumeric) || label.chars().count() > MAX_LENGTH {
+    if !label.starts_with(char::is_alphanumeric) || label.chars().count() > MAX_NAME_LENGTH {
         return None;
     }
-    Some(if is_number(&label) {
+    Some(if label.chars().all(char::is_numeric) {
         format!("P{label}")
     } else {
         label

@@ -4,6 +4,7 @@ mod doubts;
 mod notations;
 
 use laggard_history::models::{Access, ValueOperation};
+use laggard_sim::scenario::limits::MAX_NAME_LENGTH;
 use laggard_support::text::join;
 use laggard_testkit::{TestRng, expect_at_least, rng, runs};
 use rand::RngExt as _;
@@ -184,6 +185,14 @@ fn ambiguous_text_has_its_usual_meaning() {
             "Time|T1|T2 / t1|Wx1|Wy1 / t2|Ry0|Rx0",
             "0W(x)1 0R(y)0 1W(y)1 1R(x)0",
         ),
+        (
+            "Process,Op,,\nA,\"write(x,1)\",,\n,,,\nB,Rx1,,",
+            "0W(x)1 1R(x)1",
+        ),
+        (
+            "\"Op\";\"Result\"\n\"write(x,007)\";\nR(x);7",
+            "0W(x)007 1R(x)7",
+        ),
         ("Read() [30,40] 0", "0R(register)0"),
         ("Wx1\n----> time", "0W(x)1"),
         ("A x.write(1) B x.read() B x:1 B x.read()", "0W(x)1 1R(x)1"),
@@ -338,7 +347,7 @@ fn every_size_has_a_limit() {
         ("", "Wx1/", "", MAX_OPERATIONS),
         ("Wx1#", " ", "", MAX_EXERCISE_BYTES - 4),
         ("W(x)", "a", "", MAX_LENGTH - 4),
-        ("", "a", ": Wx1", MAX_LENGTH),
+        ("", "a", ": Wx1", MAX_NAME_LENGTH),
     ] {
         let read =
             |count| Exercise::read("test", &[before, &repeated.repeat(count), after].concat());

@@ -26,7 +26,7 @@ pub(super) enum Mistake {
     #[error("there is no process `{0}`")]
     UnknownProcess(String),
     #[error("are `{0}` and `{1}` the same process?")]
-    SameButForCase(String, String),
+    SimilarLabels(String, String),
     #[error("does `{1}` receive a message from `{0}`?")]
     PairedByName(String, String),
     #[error("`{0}` occurs twice")]
@@ -45,6 +45,8 @@ pub(super) enum Mistake {
     TwoInCut(String),
     #[error("this is not the starting value of a Lamport clock")]
     MalformedInitial,
+    #[error("this is a second starting value of a clock")]
+    SecondInitial,
     #[error("this is not a vector of whole numbers")]
     MalformedVector,
     #[error("this vector does not have the {0} counts that the first one has")]
@@ -90,7 +92,8 @@ impl Mistake {
                 "write `initial: P=4, Q=2` with the labels of the processes, or `initial: 4` for all\n\
                  vectors always start at 0, so list the earlier events of each process instead"
             }
-            Self::SameButForCase(..) => "if so, spell them alike; if not, give one another name",
+            Self::SecondInitial => "remove one; a value for all clocks must come first",
+            Self::SimilarLabels(..) => "if so, spell them alike; if not, give one another name",
             Self::PairedByName(..) => {
                 "if so, add the message as a row such as `s1 -> r1`; if not, give one another name"
             }

@@ -107,7 +107,7 @@ impl<'a> DiagramReader<'a> {
         }
         let mut others = processes.iter();
         if let Some(other) = others.find(|it| it.eq_ignore_ascii_case(&label.text)) {
-            return Mistake::SameButForCase(other.clone(), label.text.clone()).at(&label.range);
+            return Mistake::SimilarLabels(other.clone(), label.text.clone()).at(&label.range);
         }
         if processes.len() == MAX_PROCESSES {
             return Mistake::TooLarge(MAX_PROCESSES, "processes").at(&label.range);

@@ -1,6 +1,6 @@
 //! Reads the rows of an exercise on clocks, without looking up any name.
 
-use std::ops::Range;
+use std::{collections::BTreeMap, ops::Range};
 
 use super::error::{Mistake, ReadResult};
 use crate::exercise::{
@@ -44,6 +44,8 @@ pub(super) struct WrittenVector {
 #[derive(Default)]
 pub(super) struct Rows {
     pub(super) processes: Vec<(Name, Vec<WrittenEvent>)>,
+    /// The word before each label that has one, such as the `Client` of `Client A`.
+    kinds: BTreeMap<String, String>,
     pub(super) messages: Vec<[Name; 2]>,
     pub(super) cuts: Vec<Vec<Name>>,
     /// The events that a row such as `b?` asks about.
@@ -87,6 +89,7 @@ impl Rows {
             self.vectors.extend(list(row, vector)?);
             return Ok(());
         }
+        let first_word = name(&mut { row });
         let Some(label) = label(&mut row) else {
             if let Ok(events) = list(row, event)
                 && events.iter().all(|event| event.is_chosen)
@@ -115,15 +118,46 @@ impl Rows {
             };
             self.cuts.push(list(row, last_event)?);
         } else if is_one_of(&label, &["initial"]) {
-            let value = |row: &mut Cursor<'_>| {
-                let place = row.next_word();
-                count(row).ok_or((Mistake::MalformedInitial, place))
-            };
-            self.initial.extend(list(row, value)?);
+            self.read_initial(row)?;
         } else {
+            if let Some(kind) = first_word.filter(|word| word.range.end <= label.range.start) {
+                self.check_kind(&kind, &label)?;
+            }
             self.processes.push((label, list(row, event)?));
         }
         Ok(())
+    }
+
+    fn read_initial(&mut self, row: Cursor<'_>) -> ReadResult<()> {
+        let placed_value = |row: &mut Cursor<'_>| {
+            let place = row.next_word();
+            match count(row) {
+                Some(value) => Ok((value, place)),
+                None => Mistake::MalformedInitial.at(&place),
+            }
+        };
+        for ((process, value), place) in list(row, placed_value)? {
+            let is_replaced = |(earlier, _): &(Option<Name>, u32)| match (&process, earlier) {
+                (Some(own), Some(earlier)) => own.text == earlier.text,
+                (own, _) => own.is_none(),
+            };
+            if self.initial.iter().any(is_replaced) {
+                return Mistake::SecondInitial.at(&place);
+            }
+            self.initial.push((process, value));
+        }
+        Ok(())
+    }
+
+    /// Fails if labels such as `Client 1` and `Node 1` would become one process.
+    fn check_kind(&mut self, kind: &Name, label: &Name) -> ReadResult<()> {
+        let earlier = self.kinds.entry(label.text.clone());
+        let earlier = earlier.or_insert_with(|| kind.text.clone());
+        if earlier.eq_ignore_ascii_case(&kind.text) {
+            return Ok(());
+        }
+        let [one, other] = [&*earlier, &kind.text].map(|word| format!("{word} {}", label.text));
+        Mistake::SimilarLabels(one, other).at(&(kind.range.start..label.range.end))
     }
 }
 
@@ -157,7 +191,8 @@ fn list<T>(
 fn name(row: &mut Cursor<'_>) -> Option<Name> {
     row.skip_spaces();
     let start = row.offset;
-    let text = row.take_while(is_in_name).replace('"', "'");
+    let host = row.take_host_name(&[":", "="]);
+    let text = host.unwrap_or_else(|| row.take_while(is_in_name).replace('"', "'"));
     let range = start..row.offset;
     (!text.is_empty()).then_some(Name { text, range })
 }

@@ -175,7 +175,7 @@ fn an_error_points_at_its_text() {
         ),
         (
             "P: a / p: b",
-            Mistake::SameButForCase(name("P"), name("p")),
+            Mistake::SimilarLabels(name("P"), name("p")),
             "p",
         ),
         (
