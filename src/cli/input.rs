@@ -1,7 +1,7 @@
 //! Reads the presets, changes and times that a command line names.
 
 use std::{
-    io::{self, BufReader, ErrorKind},
+    io::{self, ErrorKind, Read as _},
     path::{Path, is_separator},
     sync::Arc,
 };
@@ -21,6 +21,7 @@ use laggard_sim::{
     units::{self, UnitError},
 };
 use laggard_support::{
+    encoding::decode_lossy,
     files::{has_extension, open_input, read_text},
     text::join,
 };
@@ -148,7 +149,10 @@ pub(super) fn is_journal(argument: &str) -> bool {
 
 /// Loads the run of a journal as a saved session.
 fn load_journal(path: &str) -> Result<Scenario, JournalReadError> {
-    let saved = SavedRun::read(BufReader::new(open_input(path.as_ref())?))?;
+    let mut bytes = Vec::new();
+    open_input(path.as_ref())?.read_to_end(&mut bytes)?;
+    // An invalid byte spoils only the checksum of its own line.
+    let saved = SavedRun::read(decode_lossy(&bytes).as_bytes())?;
     if let Some(warning) = saved.damage_warning() {
         print_error(&format!("warning: {warning}"));
     }

@@ -1,10 +1,10 @@
 //! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads
 //! no configuration, so the same input always gives the same output.
 
-use std::{cell::Cell, ops::ControlFlow, rc::Rc, sync::Arc};
+use std::{borrow::Cow, cell::Cell, ops::ControlFlow, rc::Rc, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_support::encoding::{EncodingError, decode};
+use laggard_support::encoding::{EncodingError, decode_lossy};
 use laggard_term::platform::for_each_line;
 
 use super::{
@@ -79,6 +79,17 @@ fn answer_with(mut repl: Repl) -> CliResult {
     })
 }
 
+/// Decodes a line, in which a stray byte only makes an unknown command. Fails at the first line of
+/// UTF-16, whose zero bytes are parts of characters, because later lines have no byte order mark.
+fn decode_line(line: &[u8]) -> Result<Cow<'_, str>, EncodingError> {
+    let text = decode_lossy(line);
+    if line.contains(&0) && !text.contains('\0') {
+        let before = String::new();
+        return Err(EncodingError { before });
+    }
+    Ok(text)
+}
+
 /// Passes each line of standard input to `answer`, which returns the work that is unsaved after it.
 /// The output is flushed before each line is read.
 pub(super) fn answer_lines(
@@ -90,7 +101,7 @@ pub(super) fn answer_lines(
     let last_save = LastSave::default();
     let pending = last_save.clone();
     let on_line = move |line: &[u8]| {
-        let next = match decode(line) {
+        let next = match decode_line(line) {
             Ok(line) => answer(&line),
             Err(error) => {
                 found.set(Some(error));

@@ -300,9 +300,9 @@ fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_o
         assert!(printed.contains(words), "no {words} in {printed}");
     }
     assert!(!printed.contains("no terminal"), "{printed}");
-    let (status, printed) = configured("config-binary", Some(&[0xff, 0xfe, 0, 1]), &[]);
+    let (status, printed) = configured("config-binary", Some(b"theme: caf\xe9\n"), &[]);
     assert!(
-        status == Some(2) && printed.contains("config.yaml` is UTF-16 text"),
+        status == Some(2) && printed.contains("byte 0xe9 is not valid UTF-8"),
         "{printed}"
     );
     let (status, printed) = configured("config-huge", Some(&vec![b'x'; 2 << 20]), &[]);

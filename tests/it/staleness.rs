@@ -242,6 +242,9 @@ Reply from 10.0.0.2: bytes=32 time=5ms TTL=64\r
 
     for column in [
         "rtt\n3\n7\n5\n",
+        "rtt\r3\r7\r5\r",
+        "My report;;\n;;\nrtt [MS];;\n3;;\n7;;\n5;;\n",
+        "3 ms\n7ms\n5 MS\n",
         "\"round trip (ms)\"\r\n\"3\"\r\n\"7\"\r\n\"5\"\r\n",
     ] {
         assert_eq!(
@@ -251,7 +254,76 @@ Reply from 10.0.0.2: bytes=32 time=5ms TTL=64\r
     }
     let damaged = parse("rtt\n3\nlost\n5\n").expect_err("a word among the numbers");
     assert!(damaged.to_string().contains("line 3"), "{damaged}");
-    assert_eq!(parse("3ms\n7\n5\n"), Err(LatencyError::UnknownFormat));
+}
+
+#[test]
+fn a_file_with_two_readings_is_refused_with_the_cause() {
+    let table = "Value Percentile TotalCount 1/(1-Percentile)\n1 0.0 1 1\n4 1.0 9 inf\n";
+    let export = include_str!("../../assets/latencies/otlp-js.json");
+    let nodetool = include_str!("../../assets/latencies/cassandra-proxyhistograms.txt");
+    for (text, part) in [
+        ("3ms\n7\n5\n".to_owned(), "the unit in line 2 differs"),
+        ("rtt\n#N/A\n5\n".to_owned(), "line 2 has `#N/A`"),
+        ("rtt (us)\n3\n".to_owned(), "the unit of the file is us"),
+        ("3,5\n7\n".to_owned(), "line 1 has `3,5` in place of one"),
+        (
+            format!("Thread Stats\nDetailed Percentile spectrum:\n{table}---\n"),
+            "looks like wrk2",
+        ),
+        (table.repeat(2), "a second table begins in line 4"),
+        (nodetool.repeat(2), "a second table begins in line 12"),
+        (
+            format!("{export}\n{export}\n"),
+            "second export begins in line 2; one is enough",
+        ),
+        (
+            export.replace("[0,600,", "[600,"),
+            "do not fit its bounds or its count",
+        ),
+        (
+            export.replace("[137,", "["),
+            "do not fit its bounds or its count",
+        ),
+    ] {
+        let error = Measurement::parse(&text, Some(LatencyUnit::Ms), None).expect_err(&text);
+        assert!(error.to_string().contains(part), "{error}");
+    }
+}
+
+#[test]
+fn a_note_names_what_was_ignored_or_taken_together() {
+    let ping = "64 bytes from a: seq=0 ttl=64 time=3,5 ms\nsee you\n64 bytes from b: seq=0 ttl=64 time=5 ms\n";
+    let report = report(
+        "--trials 1000 --file",
+        &[&temporary_file("two-hosts.txt", ping)],
+    );
+    for note in [
+        "Ignored: `see you` (line 2).",
+        "The replies of 2 hosts are taken together.",
+    ] {
+        assert!(
+            report["notes"]
+                .as_array()
+                .expect("notes")
+                .contains(&note.into()),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn the_values_of_options_may_have_any_letter_case() {
+    for [option, value] in [
+        ["--fit", "lnkd-ssd"],
+        ["--file ping.txt --unit", "ms"],
+        ["--fit wan --after", "5ms"],
+    ] {
+        let options = format!("--trials 1000 {option}");
+        assert_eq!(
+            report(&options, &[&value.to_uppercase()]),
+            report(&options, &[value])
+        );
+    }
 }
 
 #[test]

@@ -84,7 +84,11 @@ pub(super) fn staleness(args: &StalenessArgs, format: ReportFormat) -> CliResult
 fn from_fit(args: &StalenessArgs) -> CliResult<StalenessReport> {
     let fit = PUBLISHED_FITS
         .iter()
-        .find(|fit| Some(fit.name) == args.fit.as_deref())
+        .find(|fit| {
+            args.fit
+                .as_ref()
+                .is_some_and(|name| name.eq_ignore_ascii_case(fit.name))
+        })
         .ok_or(StalenessError::NoLatencies)?;
     let report = from_models(&[fit.model(args.replicas.into())], args)?;
     Ok(StalenessReport {

@@ -31,34 +31,45 @@ fn preset(name: &str) -> &'static str {
     builtin_text(name).expect("built in")
 }
 
-/// Asserts that a command treats the file `name`, which is also its standard input, in the same way
-/// if it has a byte order mark and CRLF, and that it refuses UTF-16. Returns the output.
+/// Returns `text` as Notepad saves it, as PowerShell's `>` writes it, and in big-endian UTF-16.
+fn windows_forms(text: &str) -> [Vec<u8>; 3] {
+    let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    let units = || windows.encode_utf16();
+    [
+        windows.as_bytes().to_vec(),
+        units().flat_map(u16::to_le_bytes).collect(),
+        units().flat_map(u16::to_be_bytes).collect(),
+    ]
+}
+
+/// Runs a command in a folder with the file `name`. A file called `input` is its standard input.
+fn run_on(arguments: &str, name: &str, bytes: &[u8]) -> Outcome {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::create_dir(folder.path().join("laggard")).expect("a folder");
+    let input = fs::File::open(file(folder.path(), name, bytes)).expect("a file");
+    let input = if name == "input" {
+        input.into()
+    } else {
+        Stdio::null()
+    };
+    let (status, printed) = run_in(folder.path(), arguments, input);
+    let place = folder.path().to_str().expect("UTF-8");
+    (status, printed.replace(place, ""))
+}
+
+/// Asserts that a command treats each of the [`windows_forms`] of a file like the plain one. Returns
+/// the output.
 #[track_caller]
 fn assert_any_editor_will_do(arguments: &str, name: &str, text: &str) -> String {
-    let run = |bytes: &[u8]| {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::create_dir(folder.path().join("laggard")).expect("a folder");
-        let input = fs::File::open(file(folder.path(), name, bytes)).expect("a file");
-        let (status, printed) = run_in(folder.path(), arguments, input.into());
-        let place = folder.path().to_str().expect("UTF-8");
-        (status, printed.replace(place, ""))
-    };
-    let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-    let plain = run(text.as_bytes());
-    assert_eq!(run(windows.as_bytes()), plain, "{arguments}");
-
-    let utf16: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let (status, printed) = run(&utf16);
-    assert_ne!(status, Some(0), "{arguments}: {printed}");
-    assert!(
-        printed.contains("save it as UTF-8"),
-        "{arguments}: {printed}"
-    );
+    let plain = run_on(arguments, name, text.as_bytes());
+    for bytes in windows_forms(text) {
+        assert_eq!(run_on(arguments, name, &bytes), plain, "{arguments}");
+    }
     plain.1
 }
 
 #[test]
-fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
+fn every_kind_of_input_may_be_saved_as_windows_saves_it() {
     let story = preset("favorite-color");
     let scenario = scenario(story);
     let journal = encode_journal(&Timeline::new(scenario.into(), Seed(1))).expect("a journal");
@@ -70,10 +81,10 @@ fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
         ("run A.JOURNAL", "A.JOURNAL", &journal),
         ("lesson LIST.TXT --linear", "LIST.TXT", "quorum\ncap\n"),
         ("handout list.txt", "list.txt", "lag\n"),
-        ("favorite-color --linear", "input", "status\nw\n"),
-        ("play --linear", "input", "1\n"),
         ("judge a.edn --model set", "a.edn", history),
         ("judge - --model set", "input", history),
+        ("judge a.txt", "a.txt", "P1: W(x)é\nP2: R(x)é\n"),
+        ("judge a.txt", "a.txt", "P: a b\nQ: c\na → c\n"),
         (
             "staleness --file a.csv --unit ms --trials 1000",
             "a.csv",
@@ -85,10 +96,46 @@ fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
     }
 }
 
+/// Line mode answers each line before it reads the next, so it cannot decode its input as a whole.
 #[test]
-fn a_mistake_is_reported_in_the_same_way_with_a_byte_order_mark_and_crlf() {
+fn line_mode_takes_a_byte_order_mark_and_crlf_and_names_utf_16_as_the_cause() {
+    for (arguments, text) in [
+        ("favorite-color --linear", "status\nw\n"),
+        ("play --linear", "1\n"),
+    ] {
+        let run = |bytes: &[u8]| run_on(arguments, "input", bytes);
+        let [notepad, utf_16 @ ..] = windows_forms(text);
+        assert_eq!(run(&notepad), run(text.as_bytes()), "{arguments}");
+        for (status, printed) in utf_16.map(|bytes| run(&bytes)) {
+            assert!(
+                status == Some(2) && printed.contains("save it as UTF-8"),
+                "{printed}"
+            );
+        }
+    }
+}
+
+#[test]
+fn windows_1252_is_refused_as_such() {
+    for (arguments, name, bytes) in [
+        ("check a.yaml", "a.yaml", &b"title: caf\xe9\n"[..]),
+        ("judge a.txt", "a.txt", b"P1: W(x)\xe9\n"),
+        (
+            "judge a.txt --model kv",
+            "a.txt",
+            b"0 :invoke :put \"\xe9\"\n",
+        ),
+    ] {
+        let (status, printed) = run_on(arguments, name, bytes);
+        assert!(status == Some(2) && printed.contains("UTF-8"), "{printed}");
+    }
+}
+
+#[test]
+fn a_mistake_is_reported_in_the_same_way_however_its_file_is_saved() {
     for (arguments, name, text) in [
         ("check a.yaml", "a.yaml", "title: a\nclustre: {}\n"),
+        ("judge a.edn", "a.edn", "{:process 0}\n"),
         ("quorum", "laggard/config.yaml", "# mine\ntheme: ligth\n"),
         ("quorum", "laggard/config.yaml", "# nothing yet\n"),
         ("grade lag a.yaml", "a.yaml", "student: ann\n"),
@@ -101,7 +148,7 @@ fn a_mistake_is_reported_in_the_same_way_with_a_byte_order_mark_and_crlf() {
 
 #[test]
 #[ignore = "needs Python"]
-fn a_program_may_have_a_byte_order_mark_and_crlf() {
+fn a_program_may_be_saved_as_windows_saves_it() {
     assert_any_editor_will_do(
         "run lab-1 --program A.PY",
         "A.PY",
@@ -142,7 +189,7 @@ fn a_folder_or_a_pattern_stands_for_its_files() {
 }
 
 #[test]
-fn shards_may_be_named_by_a_pattern_and_have_a_byte_order_mark_and_crlf() {
+fn shards_may_be_named_by_a_pattern_and_saved_as_windows_saves_them() {
     let root = tempfile::tempdir().expect("a folder");
     let run = |arguments: &str| run_in(root.path(), arguments, Stdio::null());
     assert_eq!(
@@ -153,13 +200,19 @@ fn shards_may_be_named_by_a_pattern_and_have_a_byte_order_mark_and_crlf() {
     assert_eq!(plain.0, Some(0), "{}", plain.1);
 
     let results = root.path().join("results");
-    for entry in fs::read_dir(&results).expect("a folder") {
+    let shards = fs::read_dir(&results).expect("a folder").map(|entry| {
         let path = entry.expect("a file").path();
         let text = fs::read_to_string(&path).expect("text");
-        fs::write(path, format!("\u{feff}{}", text.replace('\n', "\r\n"))).expect("a file");
-    }
+        (path, windows_forms(&text))
+    });
+    let shards: Vec<_> = shards.collect();
     file(&results, "desktop.ini", "");
-    assert_eq!(run("sweep merge results/*"), plain);
+    for form in 0..3 {
+        for (path, forms) in &shards {
+            fs::write(path, &forms[form]).expect("a file");
+        }
+        assert_eq!(run("sweep merge results/*"), plain, "form {form}");
+    }
 }
 
 #[test]

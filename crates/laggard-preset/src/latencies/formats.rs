@@ -4,8 +4,8 @@
 use FormatSupport::{Read, Refused};
 
 use super::{
-    FormatError, hdr_histogram, open_telemetry, prometheus,
-    series::{LatencySeries, data_lines},
+    FormatError, IgnoredText, column, hdr_histogram, open_telemetry, ping, prometheus,
+    series::{LatencySeries, data_lines, is_number},
     tool_output,
 };
 
@@ -14,7 +14,7 @@ use super::{
 pub struct LatencyFormat {
     /// The name of the format in messages, such as `pgbench --log`.
     pub name: &'static str,
-    /// Returns true if a text looks like this format.
+    /// Returns true if a text, which is given in lower case, looks like this format.
     pub(super) matches: fn(&str) -> bool,
     /// Whether files of this format can be used.
     pub support: FormatSupport,
@@ -25,8 +25,8 @@ pub struct LatencyFormat {
 pub enum FormatSupport {
     /// The format is supported.
     Read {
-        /// Parses the text of a file into its series.
-        read: fn(&str) -> Result<Vec<LatencySeries>, FormatError>,
+        /// Parses the text of a file into its series, and collects what it does not use.
+        read: fn(&str, &mut IgnoredText) -> Result<Vec<LatencySeries>, FormatError>,
         /// A warning that applies to every file of this format, or an empty string.
         caveat: &'static str,
     },
@@ -41,22 +41,31 @@ pub enum FormatSupport {
 
 const SINCE_START: &str =
     "Counters usually accumulate from the start of the process, so they mix good and bad days.";
+const HEY: &str = "`hey -o csv`: column 1 without its heading, in seconds";
 const WHOLE_TRANSACTION: &str =
     "Each time is a whole transaction, which may include several round trips.";
 
 /// All known formats. A file has the first format that matches its text.
-pub static FORMATS: [LatencyFormat; 20] = [
+pub static FORMATS: [LatencyFormat; 21] = [
     LatencyFormat {
         name: "HdrHistogram log",
-        matches: |text| text.contains(hdr_histogram::LOG_MARK),
+        matches: |text| text.contains(&hdr_histogram::LOG_MARK.to_ascii_lowercase()),
         support: Read {
             read: hdr_histogram::read_log,
             caveat: "",
         },
     },
     LatencyFormat {
+        name: "wrk2",
+        matches: |text| text.contains("thread stats") && text.contains("percentile spectrum"),
+        support: Refused {
+            why: "its quantiles include the time for which requests waited to be sent",
+            instead: HEY,
+        },
+    },
+    LatencyFormat {
         name: "HdrHistogram percentiles",
-        matches: |text| text.contains("TotalCount") && text.contains("1/(1-Percentile)"),
+        matches: |text| text.contains("totalcount") && text.contains("1/(1-percentile)"),
         support: Read {
             read: hdr_histogram::read_table,
             caveat: "",
@@ -64,7 +73,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "Prometheus query",
-        matches: |text| text.contains("\"resultType\""),
+        matches: |text| text.contains("\"resulttype\""),
         support: Read {
             read: prometheus::read_json,
             caveat: SINCE_START,
@@ -72,7 +81,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "OpenTelemetry JSON",
-        matches: |text| text.contains("\"resourceMetrics\""),
+        matches: |text| text.contains("\"resourcemetrics\""),
         support: Read {
             read: open_telemetry::read_export,
             caveat: SINCE_START,
@@ -80,7 +89,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "Prometheus text",
-        matches: |text| text.contains("_bucket{") || text.contains("# TYPE "),
+        matches: |text| text.contains("_bucket{") || text.contains("# type "),
         support: Read {
             read: prometheus::read_text,
             caveat: SINCE_START,
@@ -97,15 +106,15 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "ping",
-        matches: |text| text.contains("icmp_seq") || text.lines().any(tool_output::is_ping_reply),
+        matches: |text| text.contains("icmp_seq") || text.lines().any(ping::is_reply),
         support: Read {
-            read: tool_output::read_ping,
+            read: ping::read_ping,
             caveat: "",
         },
     },
     LatencyFormat {
         name: "redis-benchmark --csv",
-        matches: |text| text.contains("\"test\",\"rps\",\"avg_latency_ms\""),
+        matches: |text| text.contains("avg_latency_ms"),
         support: Read {
             read: tool_output::read_redis_benchmark,
             caveat: "Its measurements are capped at 3 s and include time spent waiting for its \
@@ -114,7 +123,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "sysbench --histogram",
-        matches: |text| text.contains("Latency histogram (values are in milliseconds)"),
+        matches: |text| text.contains("latency histogram (values are in milliseconds)"),
         support: Read {
             read: tool_output::read_sysbench,
             caveat: WHOLE_TRANSACTION,
@@ -122,7 +131,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "nodetool tablehistograms",
-        matches: |text| text.contains("Percentile") && text.contains("SSTables"),
+        matches: |text| text.contains("percentile") && text.contains("sstables"),
         support: Refused {
             why: "it times the disk and the memory of one node, not a link",
             instead: "`nodetool proxyhistograms`, or `ping` between the nodes",
@@ -165,7 +174,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "MariaDB query_response_time",
-        matches: |text| first_row(text) == ["TIME", "COUNT", "TOTAL"],
+        matches: |text| first_row(text) == ["time", "count", "total"],
         support: Refused {
             why: "it times queries inside the server, not a link",
             instead: "`sysbench --histogram`, or `ping` between the servers",
@@ -173,20 +182,17 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "wrk",
-        matches: |text| text.contains("Thread Stats"),
+        matches: |text| text.contains("thread stats"),
         support: Refused {
             why: "its quantiles include values for requests that it never sent",
-            instead: "`hey -o csv`: column 1 without its heading, in seconds",
+            instead: HEY,
         },
     },
     LatencyFormat {
         name: "fping -C",
-        matches: |text| {
-            text.lines()
-                .any(|line| tool_output::fping_line(line).is_some())
-        },
+        matches: |text| text.lines().any(|line| ping::fping_line(line).is_some()),
         support: Read {
-            read: tool_output::read_fping,
+            read: ping::read_fping,
             caveat: "",
         },
     },
@@ -210,12 +216,9 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "one number a line",
-        matches: |text| {
-            let first = tool_output::column_cells(text).next();
-            first.is_some_and(|(_, cell)| cell.parse::<f64>().is_ok())
-        },
+        matches: column::is_column,
         support: Read {
-            read: tool_output::read_numbers,
+            read: column::read_numbers,
             caveat: "",
         },
     },
@@ -231,9 +234,7 @@ fn first_row(text: &str) -> Vec<&str> {
 
 /// Returns true if the first row has only numbers.
 fn is_numeric(text: &str) -> bool {
-    first_row(text)
-        .iter()
-        .all(|word| word.parse::<f64>().is_ok())
+    first_row(text).iter().all(|word| is_number(word))
 }
 
 /// Returns true if `word` looks like a Unix time in seconds, which has had ten digits since 2001.

@@ -6,8 +6,10 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
 use super::{
-    FormatError,
-    series::{LatencyBucket, LatencySeries, ReadResult, data_lines, parse_amount},
+    FormatError, IgnoredText,
+    series::{
+        LatencyBucket, LatencySeries, ReadResult, data_lines, has_text, is_number, parse_amount,
+    },
 };
 use crate::file::LatencyUnit;
 
@@ -25,22 +27,32 @@ const MAX_BUCKETS: usize = 1_000_000;
 type BucketCounts = BTreeMap<(u64, u64), u64>;
 
 /// Reads a log. Each tag becomes one series, in which all its intervals are added up.
-pub(super) fn read_log(text: &str) -> ReadResult {
+pub(super) fn read_log(text: &str, ignored: &mut IgnoredText) -> ReadResult {
     let mut tags: BTreeMap<&str, BucketCounts> = BTreeMap::new();
     let mut total_bytes = 0;
     let mut total_buckets = 0;
     for (number, line) in data_lines(text) {
-        let Some(start) = line.find(LOG_MARK) else {
-            continue;
-        };
-        let tag = line
-            .strip_prefix("Tag=")
-            .and_then(|rest| rest.split(',').next())
-            .unwrap_or("untagged");
         let damaged = || FormatError::DamagedHistogram(number);
+        let cells: Vec<&str> = line.split(',').map(str::trim).collect();
+        let (tag, times, packed) = match &cells[..] {
+            _ if has_text(line, "starttimestamp") => continue,
+            [tag, times @ .., packed] if times.len() == 3 => match tag.split_once('=') {
+                Some((key, tag)) if key.eq_ignore_ascii_case("tag") => (tag, times, *packed),
+                _ => return Err(FormatError::unknown_text(tag, number)),
+            },
+            [times @ .., packed] if times.len() == 3 => ("untagged", times, *packed),
+            [_] if !line.contains(LOG_MARK) => {
+                ignored.add(line, number);
+                continue;
+            }
+            _ => return Err(damaged()),
+        };
+        if let Some(time) = times.iter().find(|time| !is_number(time)) {
+            return Err(FormatError::unknown_text(time, number));
+        }
         let counts = tags.entry(tag).or_default();
         let buckets_before = counts.len();
-        let interval = unpack(&line[start..]).ok_or_else(damaged)?;
+        let interval = unpack(packed).ok_or_else(damaged)?;
         for (bounds, amount) in read_interval(&interval).ok_or_else(damaged)? {
             let count = counts.entry(bounds).or_default();
             *count = count.checked_add(amount).ok_or_else(damaged)?;
@@ -82,7 +94,8 @@ fn series_of_counts(name: &str, counts: BucketCounts) -> Result<LatencySeries, F
 
 /// Decodes and decompresses one interval. Its zlib stream follows a header of eight bytes.
 fn unpack(base64: &str) -> Option<Vec<u8>> {
-    let compressed = STANDARD.decode(base64).ok()?;
+    let compressed = STANDARD.decode(base64).ok();
+    let compressed = compressed.filter(|_| base64.starts_with(LOG_MARK))?;
     decompress_to_vec_zlib_with_limit(compressed.get(8..)?, MAX_INTERVAL_BYTES).ok()
 }
 
@@ -142,21 +155,38 @@ fn read_varint(bytes: &mut impl Iterator<Item = u8>) -> Option<u64> {
 
 /// Reads a table of percentiles. Each row has a latency, the share of values up to that latency,
 /// and their count. Only the tables of the load tester vegeta name their unit.
-pub(super) fn read_table(text: &str) -> ReadResult {
+pub(super) fn read_table(text: &str, ignored: &mut IgnoredText) -> ReadResult {
+    const HEADINGS: [&str; 4] = ["value", "percentile", "totalcount", "1/(1-percentile)"];
+
     let mut quantiles = Vec::new();
     let mut count = 0.0;
-    let rows = data_lines(text)
-        .skip_while(|(_, line)| !line.contains("TotalCount"))
-        .skip(1);
-    for (number, line) in rows {
-        let mut cells = line.split([' ', '\t', ',']).filter(|cell| !cell.is_empty());
-        let mut next = || parse_amount(cells.next().unwrap_or_default(), number);
-        let value = next()?;
-        let share = next()?;
-        quantiles.push((share, value));
-        count = next()?;
+    let mut unit = None;
+    let mut has_heading = false;
+    for (number, line) in data_lines(text) {
+        let cells = line.split(|c: char| c.is_whitespace() || ",;\"".contains(c));
+        let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+        let is_complete = matches!(quantiles[..], [.., (1.0, _)]);
+        if has_text(line, HEADINGS[2]) {
+            if std::mem::replace(&mut has_heading, true) {
+                return Err(FormatError::SecondTable(number));
+            }
+            let heading = cells.join(" ").to_ascii_lowercase();
+            unit = heading.starts_with("value(ms)").then_some(LatencyUnit::Ms);
+            if heading.replacen("value(ms)", "value", 1) != HEADINGS.join(" ") {
+                return Err(FormatError::unknown_text(line, number));
+            }
+        } else if !has_heading || is_complete && !cells.iter().all(|cell| is_number(cell)) {
+            ignored.add(line, number);
+        } else if !cells.is_empty() {
+            let cell = |index: usize| parse_amount(cells.get(index).unwrap_or(&""), number);
+            quantiles.push((cell(1)?, cell(0)?));
+            count = cell(2)?;
+            // The last row has no fourth number, or an infinite one.
+            if cells.len() > HEADINGS.len() || !cells.iter().all(|cell| is_number(cell)) {
+                return Err(FormatError::unknown_text(line, number));
+            }
+        }
     }
-    let unit = text.contains("Value(ms)").then_some(LatencyUnit::Ms);
     let mut series = LatencySeries::from_quantiles("", unit, &quantiles)?;
     series.count = Some(count);
     Ok(vec![series])

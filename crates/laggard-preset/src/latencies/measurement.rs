@@ -12,7 +12,7 @@ use laggard_support::{
 use thiserror::Error;
 
 use super::{
-    FormatError,
+    FormatError, IgnoredText,
     formats::{FORMATS, FormatSupport},
     series::{BucketPosition, LatencyRange, LatencySeries},
     tool_output::WITHOUT_QUEUE,
@@ -26,6 +26,8 @@ const MAX_FILE_MIB: usize = 32;
 /// The longest plausible latency. A longer one suggests that the unit is wrong.
 const MAX_LATENCY: SimDuration = SimDuration::secs(24 * 60 * 60);
 const MAX_LISTED_SERIES: usize = 20;
+/// This leaves room for the longest host name in a label of a metric.
+const MAX_SHOWN_NAME: usize = 400;
 
 /// A unit in which a file may state its latencies.
 #[derive(Clone, Copy)]
@@ -117,12 +119,15 @@ pub enum OptionSyntax {
     Yaml,
 }
 
-/// Parses `ns`, `us`, `ms` or `s`.
+/// Parses `ns`, `us`, `ms` or `s`, in any letter case.
 ///
 /// # Errors
 /// Fails for any other text.
 pub fn parse_unit(symbol: &str) -> Result<LatencyUnit, UnknownUnit> {
-    let info = UNITS.iter().find(|info| info.symbol == symbol);
+    let symbol = &symbol.replace(['µ', 'μ'], "u");
+    let info = UNITS
+        .iter()
+        .find(|info| info.symbol.eq_ignore_ascii_case(symbol));
     info.map(|info| info.unit).ok_or(UnknownUnit)
 }
 
@@ -159,9 +164,10 @@ impl Measurement {
         unit: Option<LatencyUnit>,
         series: Option<&str>,
     ) -> Result<Self, LatencyError> {
+        let lower_case = text.to_ascii_lowercase();
         let known = FORMATS
             .iter()
-            .find(|format| (format.matches)(text))
+            .find(|format| (format.matches)(&lower_case))
             .ok_or(LatencyError::UnknownFormat)?;
         let format = known.name;
         let (read, caveat) = match known.support {
@@ -175,7 +181,8 @@ impl Measurement {
             }
         };
         let damaged = |why| LatencyError::Damaged { format, why };
-        let mut all = read(text).map_err(damaged)?;
+        let mut ignored = IgnoredText::default();
+        let mut all = read(text, &mut ignored).map_err(damaged)?;
         all.retain(|series| !series.buckets.is_empty());
         if all.is_empty() {
             return Err(damaged(FormatError::NoLatencies));
@@ -183,6 +190,7 @@ impl Measurement {
 
         let mut series = choose_series(all, series)?;
         convert_to_nanos(&mut series, unit)?;
+        series.notes.extend(ignored.note());
         if series.max().high.is_infinite() {
             let longest = SimDuration::from_nanos_f64(series.max().low);
             series.notes.push(format!(
@@ -294,7 +302,7 @@ fn describe_range(range: LatencyRange) -> String {
 fn printable(name: &str) -> String {
     name.chars()
         .filter(|letter| !is_unsafe_to_show(*letter))
-        .take(200)
+        .take(MAX_SHOWN_NAME)
         .collect()
 }
 

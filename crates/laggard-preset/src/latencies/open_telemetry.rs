@@ -4,14 +4,67 @@
 use serde_json::Value;
 
 use super::{
-    FormatError,
+    FormatError, IgnoredText,
+    json_fields::{self, ObjectFields},
     series::{LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name},
 };
 use crate::file::LatencyUnit;
 
-pub(super) fn read_export(text: &str) -> ReadResult {
-    let export: Value = serde_json::from_str(text)
-        .map_err(|error| FormatError::InvalidExport(error.to_string()))?;
+const FIELDS: [ObjectFields; 10] = [
+    ObjectFields {
+        of: "",
+        needed: "resourceMetrics",
+        unneeded: "",
+    },
+    ObjectFields {
+        of: "resourceMetrics",
+        needed: "scopeMetrics",
+        unneeded: "resource schemaUrl",
+    },
+    ObjectFields {
+        of: "scopeMetrics",
+        needed: "metrics",
+        unneeded: "scope schemaUrl",
+    },
+    ObjectFields {
+        of: "metrics",
+        needed: "name unit histogram|exponentialHistogram|sum|gauge|summary",
+        unneeded: "description metadata",
+    },
+    ObjectFields {
+        of: "histogram",
+        needed: "dataPoints",
+        unneeded: "aggregationTemporality",
+    },
+    ObjectFields {
+        of: "exponentialHistogram",
+        needed: "dataPoints",
+        unneeded: "aggregationTemporality",
+    },
+    ObjectFields {
+        of: "histogram.dataPoints",
+        needed: "attributes count bucketCounts explicitBounds min max",
+        unneeded: "startTimeUnixNano timeUnixNano sum exemplars flags",
+    },
+    ObjectFields {
+        of: "exponentialHistogram.dataPoints",
+        needed: "attributes count scale zeroCount positive min max",
+        unneeded: "startTimeUnixNano timeUnixNano sum exemplars flags negative zeroThreshold",
+    },
+    ObjectFields {
+        of: "positive",
+        needed: "offset bucketCounts",
+        unneeded: "",
+    },
+    ObjectFields {
+        of: "attributes",
+        needed: "key value",
+        unneeded: "",
+    },
+];
+
+pub(super) fn read_export(text: &str, ignored: &mut IgnoredText) -> ReadResult {
+    let export = json_fields::parse(text, &FIELDS, ignored)?;
     let scopes = json_items(&export["resourceMetrics"])
         .iter()
         .flat_map(|resource| json_items(&resource["scopeMetrics"]));
@@ -30,11 +83,22 @@ pub(super) fn read_export(text: &str) -> ReadResult {
             let labels: Vec<String> = json_items(&point["attributes"]).iter().map(label).collect();
             let name = labelled_name(metric["name"].as_str().unwrap_or_default(), &labels);
             let mut read = LatencySeries::from_buckets(&name, unit, buckets)?;
+            if !is_whole(&read, point) {
+                return Err(FormatError::UnevenBuckets(name));
+            }
             narrow_ends(&mut read.buckets, point);
             series.push(read);
         }
     }
     Ok(series)
+}
+
+/// Returns true if `series` has all the values that its `point` counts. A point may have no buckets.
+fn is_whole(series: &LatencySeries, point: &Value) -> bool {
+    let counts = json_items(&point["bucketCounts"]).len();
+    let fits_bounds = counts == 0 || counts == json_items(&point["explicitBounds"]).len() + 1;
+    let count = json_number(&point["count"]);
+    fits_bounds && (series.buckets.is_empty() || count.is_none() || count == series.count)
 }
 
 /// Formats an attribute as `key=value`.
@@ -50,9 +114,10 @@ fn label(attribute: &Value) -> String {
     )
 }
 
-/// Reads a numeric field. OTLP may leave out a field whose value is zero.
+/// Reads a numeric field. OTLP may leave out a field whose value is zero. Anything else than a
+/// number becomes NaN, which no bucket accepts.
 fn number(value: &Value) -> f64 {
-    json_number(value).unwrap_or(0.0)
+    json_number(value).unwrap_or(if value.is_null() { 0.0 } else { f64::NAN })
 }
 
 fn explicit_buckets(point: &Value) -> Vec<LatencyBucket> {

@@ -7,13 +7,37 @@ use laggard_sim::SharedSort;
 use serde_json::Value;
 
 use super::{
-    FormatError,
+    FormatError, IgnoredText,
+    json_fields::{self, ObjectFields},
     series::{
-        LatencyBucket, LatencySeries, ReadResult, data_lines, json_items, json_number,
+        LatencyBucket, LatencySeries, ReadResult, data_lines, is_number, json_items, json_number,
         labelled_name,
     },
 };
-use crate::file::LatencyUnit;
+use crate::{file::LatencyUnit, problem::quoted};
+
+const FIELDS: [ObjectFields; 4] = [
+    ObjectFields {
+        of: "",
+        needed: "data",
+        unneeded: "status errorType error warnings infos",
+    },
+    ObjectFields {
+        of: "data",
+        needed: "resultType result",
+        unneeded: "stats",
+    },
+    ObjectFields {
+        of: "result",
+        needed: "metric value|histogram|values|histograms",
+        unneeded: "",
+    },
+    ObjectFields {
+        of: "histogram",
+        needed: "buckets",
+        unneeded: "count sum",
+    },
+];
 
 /// A bucket of a classic histogram.
 struct CumulativeBucket {
@@ -25,19 +49,50 @@ struct CumulativeBucket {
 /// The buckets of each series, by the name of the series.
 type ClassicHistograms = BTreeMap<String, Vec<CumulativeBucket>>;
 
-pub(super) fn read_text(text: &str) -> ReadResult {
+pub(super) fn read_text(text: &str, ignored: &mut IgnoredText) -> ReadResult {
     let mut histograms = ClassicHistograms::new();
     for (number, line) in data_lines(text) {
-        let Some((name, rest)) = line.split_once("_bucket{") else {
+        let has_edge = ["{le=", ",le=", " le="]
+            .iter()
+            .any(|label| line.contains(label));
+        if !has_edge && !line.contains("_bucket{") {
+            if !is_sample(line) {
+                ignored.add(line, number);
+            }
             continue;
-        };
-        let (labels, bucket) = parse_bucket(rest).ok_or(FormatError::InvalidBucket(number))?;
+        }
+        let invalid = || FormatError::InvalidBucket(number);
+        let (name, rest) = line.split_once('{').ok_or_else(invalid)?;
+        let name = name
+            .trim_end()
+            .strip_suffix("_bucket")
+            .filter(|name| is_name(name));
+        let (name, (labels, bucket)) = name.zip(parse_bucket(rest)).ok_or_else(invalid)?;
         histograms
             .entry(labelled_name(name, &labels))
             .or_default()
             .push(bucket);
     }
     classic_series(histograms)
+}
+
+fn is_name(word: &str) -> bool {
+    !word.contains(char::is_whitespace)
+}
+
+/// Returns true if `line` has a value of some metric. Only those of buckets are needed.
+fn is_sample(line: &str) -> bool {
+    let (name, rest) = line.split_at(line.find(['{', ' ', '\t']).unwrap_or(0));
+    let without_exemplar = rest.split(" # {").next().unwrap_or(rest);
+    let after_labels = without_exemplar.rsplit('}').next().unwrap_or(rest);
+    (!name.is_empty() || rest.starts_with('{')) && sample_value(after_labels).is_some()
+}
+
+/// Reads the end of a line, which has a value, and perhaps a time and an exemplar.
+fn sample_value(text: &str) -> Option<f64> {
+    let mut words = text.split('#').next()?.split_whitespace();
+    let value = words.next()?.parse().ok()?;
+    (words.next().is_none_or(is_number) && words.next().is_none()).then_some(value)
 }
 
 /// Parses `job="web",le="0.5"} 400` into the labels other than `le`, and the bucket.
@@ -49,12 +104,12 @@ fn parse_bucket(mut rest: &str) -> Option<(Vec<String>, CumulativeBucket)> {
         if let Some(count) = rest.strip_prefix('}') {
             let bucket = CumulativeBucket {
                 upper_edge: upper_edge?,
-                count: count.split_whitespace().next()?.parse().ok()?,
+                count: sample_value(count)?,
             };
             return Some((labels, bucket));
         }
 
-        let (label, after_quote) = rest.split_once("=\"")?;
+        let (label, after_quote) = rest.split_once("=\"").filter(|(label, _)| is_name(label))?;
         let end = find_closing_quote(after_quote)?;
         let value = &after_quote[..end];
         if label == "le" {
@@ -78,9 +133,8 @@ fn find_closing_quote(text: &str) -> Option<usize> {
     None
 }
 
-pub(super) fn read_json(text: &str) -> ReadResult {
-    let response: Value =
-        serde_json::from_str(text).map_err(|error| FormatError::InvalidJson(error.to_string()))?;
+pub(super) fn read_json(text: &str, ignored: &mut IgnoredText) -> ReadResult {
+    let response = json_fields::parse(text, &FIELDS, ignored)?;
     if response["data"]["resultType"] != "vector" {
         return Err(FormatError::NotAVector);
     }
@@ -94,6 +148,14 @@ pub(super) fn read_json(text: &str) -> ReadResult {
         {
             let bucket = CumulativeBucket { upper_edge, count };
             classic.entry(name).or_default().push(bucket);
+        } else if result.get("histogram").is_none() {
+            let metric = result["metric"]["__name__"].as_str().unwrap_or_default();
+            if metric.ends_with("_bucket") || result["metric"].get("le").is_some() {
+                return Err(FormatError::IncompleteBucket(name));
+            }
+            if !metric.ends_with("_sum") && !metric.ends_with("_count") {
+                ignored.push(format!("the series {}", quoted(&name)));
+            }
         } else if !is_about_sizes(&name) {
             series.push(native_series(&name, &result["histogram"][1])?);
         }
@@ -130,12 +192,14 @@ fn native_series(name: &str, histogram: &Value) -> Result<LatencySeries, FormatE
     LatencySeries::from_buckets(name, unit_of(name), buckets)
 }
 
-/// Converts the classic histograms. A histogram with a single bucket is skipped, because a native
+/// Converts the classic histograms. A histogram with only the bucket up to infinity is skipped, because a native
 /// histogram looks like that in the classic format.
 fn classic_series(histograms: ClassicHistograms) -> ReadResult {
     histograms
         .into_iter()
-        .filter(|(name, buckets)| buckets.len() > 1 && !is_about_sizes(name))
+        .filter(|(name, buckets)| {
+            buckets.iter().any(|bucket| bucket.upper_edge.is_finite()) && !is_about_sizes(name)
+        })
         .map(|(name, buckets)| from_cumulative(name, buckets))
         .collect()
 }

@@ -226,19 +226,40 @@ pub(super) fn buckets_of_values(mut values: Vec<f64>) -> Vec<LatencyBucket> {
         .collect()
 }
 
-/// Returns the trimmed lines that are neither blank nor comments, with their line numbers.
-pub(super) fn data_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+/// Returns the trimmed lines that are not blank, with their line numbers. A spreadsheet on a Mac may
+/// end them with a carriage return alone.
+pub(super) fn filled_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let lines = text.lines().flat_map(|line| line.split('\r'));
     (1..)
-        .zip(text.lines().map(str::trim))
-        .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
+        .zip(lines.map(str::trim))
+        .filter(|(_, line)| !line.is_empty())
+}
+
+/// Returns the [`filled_lines`] that are not comments.
+pub(super) fn data_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    filled_lines(text).filter(|(_, line)| !line.starts_with('#'))
+}
+
+/// Returns true if `line` has `part` in any letter case.
+pub(super) fn has_text(line: &str, part: &str) -> bool {
+    let mut windows = line.as_bytes().windows(part.len());
+    windows.any(|window| window.eq_ignore_ascii_case(part.as_bytes()))
 }
 
 /// Parses a finite, non-negative number. `line` is the line number that an error reports.
 pub(super) fn parse_amount(word: &str, line: usize) -> Result<f64, FormatError> {
     match word.parse::<f64>() {
         Ok(amount) if amount.is_finite() && amount >= 0.0 => Ok(amount),
-        _ => Err(FormatError::InvalidNumber(line)),
+        _ => Err(FormatError::InvalidNumber {
+            line,
+            text: word.to_owned(),
+        }),
     }
+}
+
+/// Returns true if `word` is a number of any kind.
+pub(super) fn is_number(word: &str) -> bool {
+    word.parse::<f64>().is_ok()
 }
 
 /// Reads a JSON number, which may also be written as a string.

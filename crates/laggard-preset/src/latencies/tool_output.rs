@@ -1,131 +1,28 @@
-//! Reads plain lists of numbers and the text output of `ping`, `fping`, `pgbench`, `sysbench`,
-//! `redis-benchmark` and `nodetool`.
+//! Reads the output of `pgbench`, `sysbench`, `redis-benchmark` and `nodetool`.
 
 use laggard_sim::SharedSort;
 
 use super::{
-    FormatError,
+    FormatError, IgnoredText,
     series::{
-        LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, parse_amount,
+        LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, has_text,
+        is_number, parse_amount,
     },
 };
 use crate::file::LatencyUnit::{Ms, Us};
 
 /// The series of `pgbench --rate` that is read if the user names none.
 pub(super) const WITHOUT_QUEUE: &str = "without-queue";
-/// What the `ping` of Windows prints instead of a time, because it counts whole milliseconds.
-const BELOW_ONE_MILLISECOND: &str = " time<1ms";
-
-/// Returns the cells of a single column with their line numbers, without quotes and without the
-/// heading, if there is one.
-pub(super) fn column_cells(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    let mut cells = data_lines(text)
-        .map(|(number, line)| (number, line.trim_matches('"')))
-        .peekable();
-    cells.next_if(|(_, cell)| cell.starts_with(char::is_alphabetic));
-    cells
-}
-
-pub(super) fn read_numbers(text: &str) -> ReadResult {
-    let values = column_cells(text)
-        .map(|(number, line)| parse_amount(line, number))
-        .collect::<Result<_, _>>()?;
-    let series = LatencySeries::from_buckets("", None, buckets_of_values(values))?;
-    Ok(vec![series])
-}
-
-/// Returns true for the report of one answer, as `BusyBox` and Windows print it.
-pub(super) fn is_ping_reply(line: &str) -> bool {
-    let names_sender = line.contains(" bytes from ") || line.starts_with("Reply from ");
-    names_sender && (line.contains(" time=") || line.contains(BELOW_ONE_MILLISECOND))
-}
-
-pub(super) fn read_ping(text: &str) -> ReadResult {
-    let mut values = Vec::new();
-    let mut below_one: u32 = 0;
-    for (number, line) in data_lines(text).filter(|(_, line)| !line.contains("DUP!")) {
-        if let Some((_, time)) = line.split_once(" time=") {
-            let millis = time.split([' ', 'm']).next().unwrap_or_default();
-            values.push(parse_amount(millis, number)?);
-        } else if line.contains(BELOW_ONE_MILLISECOND) {
-            below_one += 1;
-        }
-    }
-    let answered = values.len() + below_one as usize;
-    let mut buckets = buckets_of_values(values);
-    buckets.push(LatencyBucket::new(0.0, 1.0, below_one.into()));
-    let mut series = LatencySeries::from_buckets("", Some(Ms), buckets)?;
-    if let Some(note) = lost_pings_note(text, answered) {
-        series.notes.push(note);
-    }
-    Ok(vec![series])
-}
-
-/// Returns a warning unless the summaries of `ping` show that every ping was answered.
-fn lost_pings_note(text: &str, answered: usize) -> Option<String> {
-    let sent = text
-        .lines()
-        .filter_map(pings_sent)
-        .reduce(usize::saturating_add);
-    let Some(sent) = sent else {
-        return Some("The summary of ping is missing, so lost pings are not counted.".to_owned());
-    };
-    match sent.saturating_sub(answered) {
-        0 => None,
-        lost => Some(format!(
-            "{lost} of {sent} pings got no answer. They are not included in the figures."
-        )),
-    }
-}
-
-/// Returns the number of pings that were sent, if `line` is the summary of `ping`.
-fn pings_sent(line: &str) -> Option<usize> {
-    let (sent, _) = match line.trim().strip_prefix("Packets: Sent = ") {
-        Some(windows_summary) => windows_summary.split_once(',')?,
-        None => line.split_once(" packets transmitted")?,
-    };
-    sent.parse().ok()
-}
-
-/// Splits a line such as `host : 4.38 - 25.7` into the host and the times.
-pub(super) fn fping_line(line: &str) -> Option<(&str, &str)> {
-    let is_time = |word: &str| word == "-" || word.parse::<f64>().is_ok();
-    line.split_once(" : ")
-        .filter(|(_, times)| times.split_whitespace().all(is_time))
-}
-
-/// Reads one series for each host. A `-` stands for a ping that took longer than `fping` waited.
-pub(super) fn read_fping(text: &str) -> ReadResult {
-    let mut series = Vec::new();
-    for (number, line) in data_lines(text) {
-        let Some((host, times)) = fping_line(line) else {
-            continue;
-        };
-        let mut values = Vec::new();
-        let mut unanswered = 0.0;
-        for word in times.split_whitespace() {
-            if word == "-" {
-                unanswered += 1.0;
-            } else {
-                values.push(parse_amount(word, number)?);
-            }
-        }
-
-        let mut buckets = buckets_of_values(values);
-        if let Some(longest) = buckets.last().map(|bucket| bucket.range.high) {
-            buckets.push(LatencyBucket::new(longest, f64::INFINITY, unanswered));
-        }
-        series.push(LatencySeries::from_buckets(host.trim(), Some(Ms), buckets)?);
-    }
-    Ok(series)
-}
+/// What `pgbench` writes in place of the duration of a transaction that did not succeed.
+const FAILURES: [&str; 4] = ["skipped", "failed", "serialization", "deadlock"];
 
 /// Reads a transaction log. Column 3 is the duration of a transaction. With `--rate`, that includes
 /// column 7, the time spent in pgbench's own queue.
-pub(super) fn read_pgbench(text: &str) -> ReadResult {
+pub(super) fn read_pgbench(text: &str, _: &mut IgnoredText) -> ReadResult {
     let mut whole = Vec::new();
     let mut without_queue = Vec::new();
     let mut left_out = 0;
+    let mut first_row = None;
     for (number, line) in data_lines(text) {
         let columns: Vec<&str> = line.split_whitespace().collect();
         if !(6..=8).contains(&columns.len()) {
@@ -134,7 +31,18 @@ pub(super) fn read_pgbench(text: &str) -> ReadResult {
                 columns: columns.len(),
             });
         }
-        if ["skipped", "failed", "serialization", "deadlock"].contains(&columns[2]) {
+        check_width(
+            *first_row.get_or_insert((number, columns.len())),
+            number,
+            columns.len(),
+        )?;
+        for column in columns[..2].iter().chain(&columns[3..]) {
+            parse_amount(column, number)?;
+        }
+        if FAILURES
+            .iter()
+            .any(|word| word.eq_ignore_ascii_case(columns[2]))
+        {
             left_out += 1;
             continue;
         }
@@ -162,35 +70,126 @@ pub(super) fn read_pgbench(text: &str) -> ReadResult {
     Ok(all)
 }
 
-/// Reads a histogram whose lines have a latency, a bar and a count: `2.810 |******** 2`.
-pub(super) fn read_sysbench(text: &str) -> ReadResult {
+/// Fails unless a row has as many columns as the table's first line, which comes with its number.
+fn check_width(
+    (first, columns): (usize, usize),
+    line: usize,
+    found: usize,
+) -> Result<(), FormatError> {
+    if found == columns {
+        return Ok(());
+    }
+    Err(FormatError::UnevenRow {
+        line,
+        first,
+        columns,
+    })
+}
+
+/// Reads a histogram whose lines have a latency, a bar and a count: `2.810 |******** 2`. The report
+/// around it is not needed.
+pub(super) fn read_sysbench(text: &str, ignored: &mut IgnoredText) -> ReadResult {
     let mut buckets = Vec::new();
+    let mut since_row = Vec::new();
+    let mut tables = 0;
     for (number, line) in data_lines(text) {
-        if let Some((value, bar)) = line.split_once(" |") {
-            let value = parse_amount(value, number)?;
-            let count = parse_amount(bar.trim_start_matches(['*', ' ']), number)?;
-            buckets.push(LatencyBucket::new(value, value, count));
+        if let Some((value, bar)) = line.split_once('|') {
+            let value = parse_amount(value.trim_end(), number)?;
+            let count = bar.trim_start_matches(|c: char| c == '*' || c.is_whitespace());
+            buckets.push(LatencyBucket::new(
+                value,
+                value,
+                parse_amount(count, number)?,
+            ));
+            for (number, line) in since_row.drain(..) {
+                ignored.add(line, number);
+            }
+        } else if has_text(line, "latency histogram") {
+            tables += 1;
+            if tables > 1 {
+                return Err(FormatError::SecondTable(number));
+            }
+        } else if !buckets.is_empty() {
+            since_row.push((number, line));
         }
     }
     Ok(vec![LatencySeries::from_buckets("", Some(Ms), buckets)?])
 }
 
-/// Reads one series from each row. The columns are name, rate, mean, minimum, p50, p95, p99 and
-/// maximum.
-pub(super) fn read_redis_benchmark(text: &str) -> ReadResult {
-    const SHARES: [f64; 5] = [0.0, 0.5, 0.95, 0.99, 1.0];
+/// Reads one series from each row. It finds the columns by their headings, and takes the separator
+/// that a spreadsheet may have chosen.
+pub(super) fn read_redis_benchmark(text: &str, ignored: &mut IgnoredText) -> ReadResult {
+    const QUANTILES: [(f64, &str); 5] = [
+        (0.0, "min_latency_ms"),
+        (0.5, "p50_latency_ms"),
+        (0.95, "p95_latency_ms"),
+        (0.99, "p99_latency_ms"),
+        (1.0, "max_latency_ms"),
+    ];
+    const NAME: &str = "test";
+    const UNNEEDED: [&str; 2] = ["rps", "avg_latency_ms"];
+
+    let is_heading = |line: &str| has_text(line, UNNEEDED[1]);
+    let mut lines = data_lines(text);
+    let mut above_or_heading = |(number, line): &(usize, &str)| {
+        if !is_heading(line) {
+            ignored.add(line, *number);
+        }
+        is_heading(line)
+    };
+    let (first, heading) = lines
+        .find(&mut above_or_heading)
+        .ok_or(FormatError::NoLatencies)?;
+    let separator = (*b";\t|")
+        .into_iter()
+        .find(|sign| heading.as_bytes().contains(sign));
+    let mut format = csv::ReaderBuilder::new();
+    format
+        .has_headers(false)
+        .delimiter(separator.unwrap_or(b','));
+    let cells = |line: &str| -> Vec<String> {
+        let record = format
+            .from_reader(line.as_bytes())
+            .into_records()
+            .flatten()
+            .next();
+        let cells = record.iter().flatten();
+        cells
+            .map(|cell| cell.trim_matches([' ', '\u{a0}', '"']).to_owned())
+            .collect()
+    };
+
+    let headings = cells(&heading.to_ascii_lowercase());
+    let column = |name: &'static str| {
+        let index = headings.iter().position(|heading| heading == name);
+        index.ok_or(FormatError::MissingColumn(first, name))
+    };
+    let mut defined = UNNEEDED.into_iter().flat_map(column).collect::<Vec<_>>();
+    for name in QUANTILES.map(|(_, name)| name).into_iter().chain([NAME]) {
+        defined.push(column(name)?);
+    }
+    for (index, heading) in headings.iter().enumerate() {
+        if !defined.contains(&index) && !heading.is_empty() {
+            ignored.add(heading, first);
+        }
+    }
 
     let mut series = Vec::new();
-    for (number, line) in data_lines(text) {
-        if !line.starts_with('"') || line.starts_with("\"test\"") {
-            continue;
+    for (number, line) in lines.filter(|(_, line)| !is_heading(line)) {
+        let cells = cells(line);
+        match cells.iter().filter(|cell| !cell.is_empty()).count() {
+            0 => continue,
+            1 => {
+                ignored.add(line, number);
+                continue;
+            }
+            _ => check_width((first, headings.len()), number, cells.len())?,
         }
-        let mut cells = line.trim_matches('"').split("\",\"");
-        let name = cells.next().unwrap_or_default();
         let mut quantiles = Vec::new();
-        for (share, cell) in SHARES.into_iter().zip(cells.skip(2)) {
-            quantiles.push((share, parse_amount(cell, number)?));
+        for (share, name) in QUANTILES {
+            quantiles.push((share, parse_amount(&cells[column(name)?], number)?));
         }
+        let name = &cells[column(NAME)?];
         series.push(LatencySeries::from_quantiles(name, Some(Ms), &quantiles)?);
     }
     Ok(series)
@@ -198,38 +197,59 @@ pub(super) fn read_redis_benchmark(text: &str) -> ReadResult {
 
 /// Reads a table with a column for each kind of request and a row for each quantile. A column of
 /// zeros has no measurements and is skipped.
-pub(super) fn read_proxy_histograms(text: &str) -> ReadResult {
-    let header = text
-        .lines()
-        .find_map(|line| line.trim().strip_prefix("Percentile"))
-        .unwrap_or_default();
-    let names = header
-        .split_terminator("Latency")
-        .map(|name| name.trim().to_lowercase().replace(' ', "-"));
+pub(super) fn read_proxy_histograms(text: &str, ignored: &mut IgnoredText) -> ReadResult {
+    const TITLE: &str = "proxy histograms";
+
+    let text = text.to_ascii_lowercase();
+    let mut lines = data_lines(&text);
+    for (number, line) in lines.by_ref() {
+        if line != TITLE {
+            ignored.add(line, number);
+        }
+        if line.contains(TITLE) {
+            break;
+        }
+    }
+    let (first, heading) = lines.next().ok_or(FormatError::NoLatencies)?;
+    let names = heading
+        .strip_prefix("percentile")
+        .and_then(|rest| rest.strip_suffix("latency"));
+    let names = names.ok_or_else(|| FormatError::unknown_text(heading, first))?;
+    let names: Vec<&str> = names.split("latency").collect();
 
     let mut rows: Vec<(f64, Vec<f64>)> = Vec::new();
-    for (number, line) in data_lines(text) {
-        let (label, values) = line.split_once(char::is_whitespace).unwrap_or_default();
+    for (number, line) in lines {
+        let mut words = line.split_whitespace();
+        let label = words.next().unwrap_or_default();
         let share = match (label, label.strip_suffix('%')) {
-            ("Min", _) => 0.0,
-            ("Max", _) => 1.0,
+            ("min", _) => 0.0,
+            ("max", _) => 1.0,
             (_, Some(percent)) => parse_amount(percent, number)? / 100.0,
-            _ => continue,
+            _ if line.contains(TITLE) => return Err(FormatError::SecondTable(number)),
+            _ if line.split_whitespace().all(|word| word == "(micros)") => continue,
+            _ if rows.is_empty() || words.any(is_number) => {
+                return Err(FormatError::unknown_text(line, number));
+            }
+            _ => {
+                ignored.add(line, number);
+                continue;
+            }
         };
-        let values = values
-            .split_whitespace()
-            .map(|word| parse_amount(word, number));
-        rows.push((share, values.collect::<Result<_, _>>()?));
+        let values = words.map(|word| parse_amount(word, number));
+        let values: Vec<f64> = values.collect::<Result<_, _>>()?;
+        check_width((first, names.len() + 1), number, values.len() + 1)?;
+        rows.push((share, values));
     }
     rows.shared_sort_by(|(one, _), (other, _)| one.total_cmp(other));
 
     let mut series = Vec::new();
-    for (column, name) in names.take(16).enumerate() {
+    for (column, name) in names.iter().enumerate() {
         let quantiles: Vec<(f64, f64)> = rows
             .iter()
-            .filter_map(|(share, values)| Some((*share, *values.get(column)?)))
+            .map(|(share, values)| (*share, values[column]))
             .collect();
         if quantiles.iter().any(|(_, value)| *value > 0.0) {
+            let name = name.split_whitespace().collect::<Vec<_>>().join("-");
             series.push(LatencySeries::from_quantiles(&name, Some(Us), &quantiles)?);
         }
     }

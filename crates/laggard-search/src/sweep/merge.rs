@@ -7,8 +7,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use encoding_rs::{Decoder, UTF_8};
 use laggard_support::{
-    encoding::decode,
+    encoding::EncodingError,
     files::{has_extension, list_folder, open_input},
 };
 use thiserror::Error;
@@ -76,13 +77,15 @@ pub struct ShardSet {
 
 /// Reads the rows of one shard. It opens the file only to fill its buffer, because there may be
 /// more shards than a process may have open files.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 struct ShardReader {
     path: PathBuf,
     chunk: u64,
     /// The position in the file after the buffer.
     offset: u64,
-    buffer: Vec<u8>,
+    /// Follows a byte order mark, and keeps a character that the end of a chunk has cut.
+    decoder: Decoder,
+    buffer: String,
     /// The number of bytes in the buffer that have already been read.
     consumed: usize,
     /// The number of the line that was last requested, counted from 1.
@@ -141,14 +144,7 @@ impl ShardSet {
         }
 
         let chunk = (ALL_BUFFERS / count).max(MIN_BUFFER);
-        let reader = |path| ShardReader {
-            path,
-            chunk,
-            offset: 0,
-            buffer: Vec::new(),
-            consumed: 0,
-            line: 0,
-        };
+        let reader = |path| ShardReader::new(path, chunk);
         let mut set = Self {
             seeds,
             variants: Vec::new(),
@@ -156,7 +152,7 @@ impl ShardSet {
             readers: files.into_values().map(reader).collect(),
         };
 
-        let mut first = set.reader_of(seeds.first).clone();
+        let mut first = reader(set.reader_of(seeds.first).path.clone());
         while let Some((_, settings)) = first
             .next_row()?
             .filter(|(row, _)| row.seed.0 == seeds.first)
@@ -206,6 +202,18 @@ impl ShardSet {
 }
 
 impl ShardReader {
+    fn new(path: PathBuf, chunk: u64) -> Self {
+        Self {
+            path,
+            chunk,
+            offset: 0,
+            decoder: UTF_8.new_decoder(),
+            buffer: String::new(),
+            consumed: 0,
+            line: 0,
+        }
+    }
+
     fn damaged(&self) -> MergeError {
         MergeError::Damaged(self.path.clone(), self.line)
     }
@@ -215,10 +223,8 @@ impl ShardReader {
         self.line += 1;
         loop {
             let rest = &self.buffer[self.consumed..];
-            if let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
-                let line = decode(&rest[..=end]).map_err(|error| {
-                    MergeError::Unreadable(self.path.clone(), io::Error::other(error))
-                })?;
+            if let Some(end) = rest.find('\n') {
+                let line = [rest[..end].trim_end_matches('\r'), "\n"].concat();
                 let row = parse_row(line.as_bytes()).ok_or_else(|| self.damaged())?;
                 self.consumed += end + 1;
                 return Ok(Some(row));
@@ -242,7 +248,17 @@ impl ShardReader {
         self.buffer.drain(..std::mem::take(&mut self.consumed));
         let mut file = open_input(&self.path)?;
         file.seek(SeekFrom::Start(self.offset))?;
-        let added = file.take(self.chunk).read_to_end(&mut self.buffer)?;
+        let mut bytes = Vec::new();
+        let added = file.take(self.chunk).read_to_end(&mut bytes)?;
+        let room = self.decoder.max_utf8_buffer_length(added);
+        self.buffer.reserve(room.ok_or(io::ErrorKind::OutOfMemory)?);
+        let (.., has_errors) = self
+            .decoder
+            .decode_to_string(&bytes, &mut self.buffer, false);
+        if has_errors {
+            let before = String::new();
+            return Err(io::Error::other(EncodingError { before }));
+        }
         self.offset += added as u64;
         Ok(added)
     }

@@ -39,7 +39,7 @@ pub(crate) struct StalenessArgs {
     #[arg(long, group = "latencies", conflicts_with = "set")]
     pub(crate) file: Option<PathBuf>,
     /// Take the latencies from a fitted distribution published by Bailis et al.
-    #[arg(long, group = "latencies", conflicts_with = "set", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
+    #[arg(long, group = "latencies", conflicts_with = "set", value_name = "NAME", ignore_case = true, value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(crate) fit: Option<String>,
 
     /// The unit of the times, if the file does not specify one: ns, us, ms or s
@@ -69,7 +69,7 @@ pub(crate) struct StalenessArgs {
 
     /// How long after a write is acknowledged the reads begin, such as 0s,10ms [default: until the
     /// target probability is reached]
-    #[arg(long, value_name = "TIMES", value_delimiter = ',', value_parser = |text: &str| parse_duration(text).map(SimDuration))]
+    #[arg(long, value_name = "TIMES", value_delimiter = ',', value_parser = |text: &str| parse_duration(&text.to_ascii_lowercase()).map(SimDuration))]
     pub(crate) after: Vec<SimDuration>,
     /// The target probability of a fresh read; also used as the percentile for latencies
     #[arg(long, value_name = "SHARE", default_value = "99.9%", value_parser = chance)]
