@@ -32,6 +32,7 @@ mod rewind;
 mod staleness;
 mod stored;
 mod stored_homework;
+mod whole_input;
 mod why;
 
 #[cfg(unix)]
