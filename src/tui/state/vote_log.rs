@@ -4,7 +4,7 @@ use std::{mem, sync::Arc};
 
 use laggard_live::class::participants::{ClassState, RoundId, RoundResult};
 use laggard_sim::scenario::PredictionChoice;
-use laggard_support::text::{csv_row, without_formulas};
+use laggard_support::text::csv_row;
 use serde::{Deserialize, Serialize};
 
 use super::question::{Votes, correct_choice, to_votes};
@@ -140,11 +140,11 @@ impl VoteLog {
                     None => "",
                 };
                 table += &csv_row([
-                    without_formulas(&round.title),
-                    without_formulas(&round.question),
+                    round.title.clone(),
+                    round.question.to_string(),
                     round.number.to_string(),
                     choice.letter.to_string(),
-                    without_formulas(&choice.text),
+                    choice.text.to_string(),
                     correct.to_owned(),
                     round.phones[index].to_string(),
                     round.hands[index].to_string(),

@@ -71,15 +71,15 @@ pub(crate) struct JudgeArgs {
     pub(crate) history: String,
 
     /// The data type of a recorded history
-    #[arg(long, ignore_case = true, value_parser = one_of(&MODELS))]
+    #[arg(long, value_parser = one_of(&MODELS))]
     pub(crate) model: Option<ObjectModel>,
 
     /// The consistency model to check [default: all for an exercise, or else linearizable]
-    #[arg(long, ignore_case = true, value_parser = consistency_parser())]
+    #[arg(long, value_parser = consistency_parser())]
     pub(crate) consistency: Option<ConsistencyCheck>,
 
     /// The format of a recorded history
-    #[arg(long, value_name = "FORMAT", ignore_case = true, value_parser = one_of(&FORMATS), default_value = "auto")]
+    #[arg(long, value_name = "FORMAT", value_parser = one_of(&FORMATS), default_value = "auto")]
     pub(crate) input_format: FormatChoice,
 
     /// The initial value of every key of a recorded history, in EDN (3, "tea", #{1 2}); `any` lets

@@ -39,7 +39,7 @@ pub(crate) struct StalenessArgs {
     #[arg(long, group = "latencies", conflicts_with = "set")]
     pub(crate) file: Option<PathBuf>,
     /// Take the latencies from a fitted distribution published by Bailis et al.
-    #[arg(long, group = "latencies", conflicts_with = "set", value_name = "NAME", ignore_case = true, value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
+    #[arg(long, group = "latencies", conflicts_with = "set", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(crate) fit: Option<String>,
 
     /// The unit of the times, if the file does not specify one: ns, us, ms or s
