@@ -248,7 +248,7 @@ fn a_phone_that_leaves_and_rejoins_is_a_new_client() {
     assert_eq!(server.ask("GET /state", "").1.matches("@ada").count(), 1);
     let history = server.ask("GET /history?format=csv", "").1;
     assert!(
-        history.contains(",@ada,") && history.contains(",@ada#2,"),
+        history.contains(",'@ada,") && history.contains(",'@ada#2,"),
         "{history}"
     );
     assert_eq!(
@@ -261,7 +261,7 @@ fn a_phone_that_leaves_and_rejoins_is_a_new_client() {
         server
             .ask("GET /history?format=csv", "")
             .1
-            .contains(",@ada#3,")
+            .contains(",'@ada#3,")
     );
     let third = server.join("𠮷野");
     assert_eq!(read(&third), 200);

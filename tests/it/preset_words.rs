@@ -170,6 +170,8 @@ fn a_value_is_a_number_only_if_it_prints_as_it_was_written() {
         ("+4912345", r#""+4912345""#),
         ("007", r#""007""#),
         ("-0", r#""-0""#),
+        ("1.50", r#""1.50""#),
+        ("TRUE", r#""TRUE""#),
         ("-7", "-7"),
     ] {
         let preset = format!(

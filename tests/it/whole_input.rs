@@ -41,7 +41,11 @@ fn changes(marked: &str) -> (String, Vec<Change>) {
     let mut text = String::new();
     let mut changes = Vec::new();
     for (index, part) in marked.split(['«', '»']).enumerate() {
-        for found in word_or_gap.find_iter(part).filter(|_| index % 2 == 0) {
+        if index % 2 == 1 {
+            text.push_str(part);
+            continue;
+        }
+        for found in word_or_gap.find_iter(part) {
             let start = text.len() + found.start();
             let is_gap = found.as_str().trim().is_empty();
             let before = &part[..found.start()];

@@ -84,7 +84,7 @@ pub(crate) async fn attach_session(
     if service.snapshot().playhead.is_in_past() {
         return Err(CallError::InPast.into());
     }
-    let (session, _guard) = if header == NEW_SESSION {
+    let (session, _guard) = if header.eq_ignore_ascii_case(NEW_SESSION) {
         begin_session(&service, address).await?
     } else {
         resume_session(&service, &header)?
@@ -92,7 +92,9 @@ pub(crate) async fn attach_session(
 
     request.extensions_mut().insert(session.clone());
     let mut response = next.run(request).await;
-    if header == NEW_SESSION && client_named(&service.snapshot().view, &session.name).is_none() {
+    if header.eq_ignore_ascii_case(NEW_SESSION)
+        && client_named(&service.snapshot().view, &session.name).is_none()
+    {
         // The request never reached the cluster.
         service.class.end_session(&session.name);
     } else if let Ok(secret) = HeaderValue::from_str(&session.secret) {

@@ -223,13 +223,30 @@ pub(crate) fn json_error_text(error: &serde_json::Error) -> String {
 }
 
 fn parse_object(body: &[u8]) -> HttpResult<JsonObject> {
-    serde_json::from_slice(body).map_err(|error| {
+    let object: JsonObject = serde_json::from_slice(body).map_err(|error| {
         let advice = r#"Send one, such as {"favorite_color":"green"}."#;
         HttpError::bad_request(
             format!("That is not a JSON object{}.", json_error_text(&error)),
             advice,
         )
-    })
+    })?;
+    if object.values().any(loses_digits) {
+        let detail = "A number of this size would lose digits.";
+        return Err(HttpError::bad_request(detail, "Send it as a string."));
+    }
+    Ok(object)
+}
+
+/// Returns true if `json` has a number that was too large to be read as an integer.
+fn loses_digits(json: &Json) -> bool {
+    match json {
+        Json::Number(number) => {
+            number.is_f64() && number.as_f64().is_some_and(|number| number.abs() >= 9e18)
+        }
+        Json::Array(items) => items.iter().any(loses_digits),
+        Json::Object(members) => members.values().any(loses_digits),
+        Json::Null | Json::Bool(_) | Json::String(_) => false,
+    }
 }
 
 fn value_to_object(value: &Value) -> HttpResult<JsonObject> {
@@ -312,6 +329,12 @@ mod tests {
 
     /// Tests the cases of RFC 7396, appendix A, in which both the original and the patch are
     /// objects.
+    #[test]
+    fn a_number_that_would_lose_digits_is_refused() {
+        assert!(parse_object(br#"{"a":[{"id":123456789012345678901}]}"#).is_err());
+        assert!(parse_object(br#"{"id":18446744073709551615,"price":1.5}"#).is_ok());
+    }
+
     #[test]
     fn a_patch_merges_as_the_standard_says() {
         for (held, patch, result) in [

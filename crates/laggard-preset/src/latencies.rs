@@ -19,11 +19,13 @@ mod preset_text;
 mod prometheus;
 mod series;
 mod tool_output;
+mod units;
 
 pub use format_error::FormatError;
 pub use formats::{FORMATS, FormatSupport, LatencyFormat};
 pub use ignored::IgnoredText;
-pub use measurement::{LatencyError, Measurement, OptionSyntax, UnknownUnit, parse_unit};
+pub use measurement::{LatencyError, Measurement, OptionSyntax};
 pub(crate) use preset_text::expand_document;
 pub use preset_text::{ExpandError, ExpandedText, expand_change, expand_preset};
 pub use series::{BucketPosition, LatencyRange, LatencySeries};
+pub use units::{UnknownUnit, parse_unit};

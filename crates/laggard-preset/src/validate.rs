@@ -411,11 +411,6 @@ impl SchemaValidator<'_, '_> {
     ) -> Option<&'static str> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
         match content {
-            NodeContent::Scalar(Value::Bool(_) | Value::Number(_))
-                if forms.iter().any(SchemaAlternative::is_value) =>
-            {
-                Some("put it in quotes if it is text")
-            }
             NodeContent::Scalar(Value::Null)
                 if takes("string") && self.has_comment_as_value(path) =>
             {

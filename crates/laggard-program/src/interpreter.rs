@@ -10,10 +10,8 @@ use std::{
     io::{BufRead as _, BufReader, Read as _},
     path::{Path, PathBuf},
     process::{Command, Stdio},
-    sync::{LazyLock, Mutex},
+    sync::{LazyLock, Mutex, PoisonError},
 };
-
-use crate::worker::lock;
 
 /// The usual names of Python. On Windows, `python3` may only open the Microsoft Store.
 const PYTHON_COMMANDS: &[&[&str]] = if cfg!(windows) {
@@ -31,6 +29,7 @@ if sys.version_info < (3, 9):
     sys.exit(1)
 paths = [sys.executable, site.getuserbase(), sys.executable, *filter(None, sys.path)]
 paths += [os.path.join(sys.prefix, "pyvenv.cfg"), os.path.join(sys.base_prefix, "lib")]
+paths.append(os.path.join(sys.base_prefix, "share", "zoneinfo"))
 sys.stdout.buffer.write("\0".join(paths).encode("utf-8", "replace"))
 "#;
 
@@ -101,7 +100,8 @@ impl Interpreter {
             }
             _ => Self::of_file(file),
         };
-        lock(&KNOWN).entry(file).or_insert_with_key(ask).clone()
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        known.entry(file).or_insert_with_key(ask).clone()
     }
 
     fn of_python(command: &mut Command) -> Option<Self> {

@@ -13,8 +13,8 @@ use super::{
 };
 use crate::history::{HistoryOutcome, Phase, is_read};
 
-/// Jepsen defines these fields, and no verdict needs them.
-const UNNEEDED: [&str; 3] = ["time", "error", "exception"];
+/// Jepsen defines these fields. No verdict needs them, as long as `type` has the outcome.
+const ERRORS: [&str; 2] = ["error", "exception"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, EnumCount, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
@@ -83,15 +83,18 @@ impl<V> Fields<V> {
         let mut known = [const { None }; Field::COUNT];
         let mut unknown = Vec::new();
         for (name, value) in entries {
-            let is = |wanted: &str| name.trim_start_matches(':').eq_ignore_ascii_case(wanted);
+            let is = |wanted: &str| is_called(&name, wanted);
             if let Some(field) = defined.iter().find(|field| is(field.name())) {
                 if known[*field as usize].replace(value).is_some() {
                     let message = format!("this has the field {} twice", quoted(&name));
                     return Err(position.error(message, "remove one of them"));
                 }
-            } else if !UNNEEDED.into_iter().any(is) {
+            } else if !is("time") {
                 unknown.push((name, value));
             }
+        }
+        if known[Field::Type as usize].is_some() {
+            unknown.retain(|(name, _)| !ERRORS.iter().any(|error| is_called(name, error)));
         }
         Ok(Self {
             position,
@@ -127,6 +130,10 @@ impl<V> Fields<V> {
     fn has(&self, field: Field) -> bool {
         self.get(field).is_some() || (field == Field::Value && self.get(Field::Result).is_some())
     }
+}
+
+fn is_called(name: &str, wanted: &str) -> bool {
+    name.trim_start_matches(':').eq_ignore_ascii_case(wanted)
 }
 
 /// The fields that the events of a file have had so far.

@@ -162,6 +162,11 @@ fn refuse_near_event(number: usize, line: &str) -> ParseResult<()> {
             [.., process, kind, stray] if is_number(process) && is_type(kind) && is_name(stray) => {
                 (stray, "an operation with its colon")
             }
+            [.., process, kind, function]
+                if is_number(process) && parse_phase(kind).is_some() && is_name(function) =>
+            {
+                (kind, ":invoke, :ok, :fail or :info")
+            }
             [process, kind, stray, function]
                 if is_number(process) && is_type(kind) && is_operation(function) =>
             {

@@ -521,3 +521,10 @@ fn no_mangled_file_makes_a_reader_panic() {
         }
     }
 }
+
+#[test]
+fn an_error_without_a_type_is_named_and_an_event_without_colons_is_refused() {
+    let write = r#"{"process":0,"f":"write","value":1,"start":0,"end":1,"error":"timeout"}"#;
+    assert!(ignored(write).contains("error"), "{}", ignored(write));
+    assert!(refused("0 :invoke :write 1\n0 :ok :write 1\n1 invoke read nil").contains("invoke"));
+}

@@ -85,9 +85,10 @@ pub(super) fn row_ranges(text: &str) -> Vec<Range<usize>> {
         let mut start = line_start;
         loop {
             let offset = start - line_start;
-            let comment = rest
-                .match_indices('#')
-                .find(|(at, _)| !is_cell(offset + at));
+            let comment = rest.match_indices('#').find(|(at, _)| {
+                // In `C#`, the sign belongs to the value.
+                !is_cell(offset + at) && !rest[..*at].ends_with(char::is_alphabetic)
+            });
             let (content, comment) = rest.split_at(comment.map_or(rest.len(), |(at, _)| at));
             let mut row_start = start;
             for row in content.split('/') {

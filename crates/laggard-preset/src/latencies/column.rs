@@ -70,10 +70,11 @@ fn cells(text: &str) -> impl Iterator<Item = (usize, &str)> {
         .filter(|(_, cell)| !cell.is_empty() && !is_comment(cell))
 }
 
-/// A spreadsheet's errors, such as `#N/A` and `#DIV/0!`, are no comments.
+/// A spreadsheet's errors, such as `#N/A`, `#DIV/0!` and `#####`, are no comments.
 fn is_comment(cell: &str) -> bool {
     let is_error = cell == "#N/A" || cell.ends_with(['!', '?']) && !cell.contains(' ');
-    cell.starts_with('#') && !is_error
+    let is_too_wide = cell.len() >= 3 && cell.bytes().all(|byte| byte == b'#');
+    cell.starts_with('#') && !is_error && !is_too_wide
 }
 
 fn is_heading(cell: &str) -> bool {

@@ -94,8 +94,10 @@ fn series_of_counts(name: &str, counts: BucketCounts) -> Result<LatencySeries, F
 
 /// Decodes and decompresses one interval. Its zlib stream follows a header of eight bytes.
 fn unpack(base64: &str) -> Option<Vec<u8>> {
-    let compressed = STANDARD.decode(base64).ok();
-    let compressed = compressed.filter(|_| base64.starts_with(LOG_MARK))?;
+    if !base64.starts_with(LOG_MARK) {
+        return None;
+    }
+    let compressed = STANDARD.decode(base64).ok()?;
     decompress_to_vec_zlib_with_limit(compressed.get(8..)?, MAX_INTERVAL_BYTES).ok()
 }
 

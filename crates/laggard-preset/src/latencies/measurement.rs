@@ -9,13 +9,13 @@ use laggard_support::{
     io::{describe_io_error, read_input},
     text::is_unsafe_to_show,
 };
-use thiserror::Error;
 
 use super::{
     FormatError, IgnoredText,
     formats::{FORMATS, FormatSupport},
     series::{BucketPosition, LatencyRange, LatencySeries},
     tool_output::WITHOUT_QUEUE,
+    units::UNITS,
 };
 use crate::{
     file::LatencyUnit,
@@ -28,38 +28,6 @@ const MAX_LATENCY: SimDuration = SimDuration::secs(24 * 60 * 60);
 const MAX_LISTED_SERIES: usize = 20;
 /// This leaves room for the longest host name in a label of a metric.
 const MAX_SHOWN_NAME: usize = 400;
-
-/// A unit in which a file may state its latencies.
-#[derive(Clone, Copy)]
-struct UnitInfo {
-    unit: LatencyUnit,
-    symbol: &'static str,
-    /// The length of the unit in nanoseconds.
-    nanos: f64,
-}
-
-const UNITS: [UnitInfo; 4] = [
-    UnitInfo {
-        unit: LatencyUnit::Ns,
-        symbol: "ns",
-        nanos: 1.0,
-    },
-    UnitInfo {
-        unit: LatencyUnit::Us,
-        symbol: "us",
-        nanos: 1e3,
-    },
-    UnitInfo {
-        unit: LatencyUnit::Ms,
-        symbol: "ms",
-        nanos: 1e6,
-    },
-    UnitInfo {
-        unit: LatencyUnit::S,
-        symbol: "s",
-        nanos: 1e9,
-    },
-];
 
 /// One distribution of latencies that was read from a file.
 #[derive(Debug, Clone, PartialEq)]
@@ -105,11 +73,6 @@ pub enum LatencyError {
     TooLong,
 }
 
-/// The error of [`parse_unit`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-#[error("the unit must be ns, us, ms or s")]
-pub struct UnknownUnit;
-
 /// The syntax in which a help text shows options.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OptionSyntax {
@@ -117,18 +80,6 @@ pub enum OptionSyntax {
     Flags,
     /// As in a preset: `unit: us`.
     Yaml,
-}
-
-/// Parses `ns`, `us`, `ms` or `s`, in any letter case.
-///
-/// # Errors
-/// Fails for any other text.
-pub fn parse_unit(symbol: &str) -> Result<LatencyUnit, UnknownUnit> {
-    let symbol = &symbol.replace(['µ', 'μ'], "u");
-    let info = UNITS
-        .iter()
-        .find(|info| info.symbol.eq_ignore_ascii_case(symbol));
-    info.map(|info| info.unit).ok_or(UnknownUnit)
 }
 
 impl Measurement {

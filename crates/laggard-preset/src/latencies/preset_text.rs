@@ -12,8 +12,9 @@ use laggard_sim::{
 use thiserror::Error;
 
 use super::{
-    measurement::{LatencyError, Measurement, OptionSyntax, UnknownUnit, parse_unit},
+    measurement::{LatencyError, Measurement, OptionSyntax},
     series::{BucketPosition, LatencySeries},
+    units::{UnknownUnit, parse_unit},
 };
 use crate::{
     document::{DocumentPath, DocumentTree, MAX_BYTES},

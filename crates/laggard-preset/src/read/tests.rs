@@ -224,22 +224,6 @@ error: expected a list, found a map
   |
   = help: write it like this: `clients: [{name: ann, at: oslo}, {name: ben, at: lima}]`
 
-error: expected text or a whole number or a map, found `1.5`
- --> test.yaml:4:14
-  |
-4 | data: {cart: 1.5, b: true}
-  |              ^^^
-  |
-  = help: put it in quotes if it is text
-
-error: expected text or a whole number or a map, found `true`
- --> test.yaml:4:22
-  |
-4 | data: {cart: 1.5, b: true}
-  |                      ^^^^
-  |
-  = help: put it in quotes if it is text
-
 error: expected a map, found text
  --> test.yaml:5:10
   |

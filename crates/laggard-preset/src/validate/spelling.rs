@@ -1,8 +1,8 @@
 //! Reads two kinds of scalars as their author meant them, where YAML alone would not.
 //!
 //! - A word of a fixed list may have any letter case, as in `QUORUM`.
-//! - A key's value is a number only if that number prints as the same text, so `0x1F` and `+49` are
-//!   text.
+//! - A key's value is a number only if that number prints as the same text, so `0x1F`, `+49` and
+//!   `1.50` are text.
 
 use laggard_sim::data::Value as HeldValue;
 use serde_json::Value as Json;
@@ -54,7 +54,7 @@ fn find_changes(
         NodeContent::Scalar(Value::String(word)) if word.contains(char::is_uppercase) => {
             changes.extend(usual_word(word, &alternatives_of(schema)).map(|word| (value, word)));
         }
-        NodeContent::Scalar(Value::Number(number)) if number.is_i64() => {
+        NodeContent::Scalar(Value::Number(_) | Value::Bool(_)) => {
             let text = document.scalar_source(value);
             if matches!(HeldValue::parse(text), HeldValue::Text(_))
                 && alternatives_of(schema)

@@ -654,7 +654,10 @@ impl Student {
         let mut identifiers = BTreeSet::new();
         for (column, cell) in cells[..end].iter().enumerate() {
             let heading = headings[column].to_lowercase();
-            if heading.starts_with(MARK_PREFIX) || cell.trim().is_empty() {
+            if heading.starts_with(MARK_PREFIX)
+                || names_another_person(&heading)
+                || cell.trim().is_empty()
+            {
                 continue;
             }
             identifiers.insert(given_name_first(cell));
@@ -671,7 +674,7 @@ impl Student {
             let is_name = |part: &&str| {
                 part.contains(char::is_alphabetic) && !part.contains(|c: char| c.is_ascii_digit())
             };
-            if full_name.iter().all(is_name) {
+            if full_name.iter().all(is_name) && !names_another_person(&headings[column + 1]) {
                 identifiers.insert(full_name.join(" ").to_lowercase());
             }
         }
@@ -688,6 +691,24 @@ impl Student {
             identifiers,
         })
     }
+}
+
+/// Returns true for the heading of a column whose names are not those of the row's student.
+fn names_another_person(heading: &str) -> bool {
+    const ROLES: [&str; 10] = [
+        "advisor",
+        "buddy",
+        "grader",
+        "instructor",
+        "mentor",
+        "partner",
+        "reviewer",
+        "supervisor",
+        "teacher",
+        "tutor",
+    ];
+    let heading = heading.to_lowercase();
+    ROLES.iter().any(|role| heading.contains(role))
 }
 
 /// Returns the highest mark of the student in `row`, unless it could be too low or someone else's.
@@ -756,6 +777,15 @@ mod tests {
     use proptest::{collection::vec, option, prop_assert_eq};
 
     use super::*;
+
+    #[test]
+    fn the_name_of_a_partner_does_not_identify_a_row() {
+        let class = ClassList::parse("Name,Lab partner\nCy Roy,Ann Lee\nAnn Lee,Cy Roy").unwrap();
+        assert_eq!(
+            class.rows_where(|student| student.identifiers.contains("ann lee")),
+            [2]
+        );
+    }
 
     #[test]
     fn a_shorter_homework_is_scaled_by_its_own_length() {

@@ -142,7 +142,7 @@ fn a_join_needs_a_valid_unused_name_and_a_free_slot() {
         "two\nlines",
         "\u{202e}nna",
         "\u{200b}",
-        &"long".repeat(9),
+        &"long".repeat(64),
     ] {
         assert!(join(name).is_err(), "{name:?}");
     }

@@ -5,7 +5,7 @@
 
 use laggard_support::text::join;
 
-use super::{ClassList, Layout, TableError, printable, says};
+use super::{ClassList, Layout, TableError, layout::is_points_row, printable, says};
 
 pub(super) const EXPORT_ADVICE: &str = "help: use an export of Canvas's gradebook as the class list, \
     because an earlier result has only the students with a mark";
@@ -88,10 +88,6 @@ impl ClassList {
     pub(super) fn would_erase_mark(&self, row: &[String]) -> bool {
         self.is_for_canvas() && row.last().is_some_and(String::is_empty)
     }
-}
-
-pub(super) fn is_points_row(row: &[String]) -> bool {
-    row.iter().any(|cell| says(cell, "Points Possible"))
 }
 
 /// The row that says how marks are posted has no text but in the columns of marks.

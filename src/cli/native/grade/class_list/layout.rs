@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{TableError, canvas::is_points_row, cells::Cells, hundredths, says};
+use super::{TableError, cells::Cells, hundredths, says};
 use crate::cli::native::grade::sender::{is_number, split_number};
 
 /// A shorter text before a number is part of a student's ID, as in `s1234`.
@@ -157,4 +157,8 @@ fn most_common<'a>(texts: impl Iterator<Item = &'a str>) -> (&'a str, usize) {
     }
     let most = counts.into_iter().max_by_key(|(_, count)| *count);
     most.unwrap_or_default()
+}
+
+pub(super) fn is_points_row(row: &[String]) -> bool {
+    row.iter().any(|cell| says(cell, "Points Possible"))
 }
