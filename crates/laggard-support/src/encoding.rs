@@ -49,7 +49,14 @@ pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
 
 /// Returns the text, and true if a byte was not valid.
 fn decode_and_check(bytes: &[u8]) -> (Cow<'_, str>, bool) {
+    #[cfg(not(target_family = "wasm"))]
     let (text, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    // The library's tables would add 100 kB to the download of the web page.
+    #[cfg(target_family = "wasm")]
+    let (text, has_errors) = (
+        String::from_utf8_lossy(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes)),
+        str::from_utf8(bytes).is_err(),
+    );
     if !text.contains('\r') {
         return (text, has_errors);
     }
