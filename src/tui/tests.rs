@@ -82,7 +82,6 @@ mod sql;
 mod stage_laws;
 mod story;
 mod synonyms;
-mod tab_laws;
 mod topics;
 mod tour;
 mod traffic;

@@ -30,7 +30,7 @@ use crate::tui::{
     },
 };
 
-pub(crate) const MAX_KEYS: usize = 5;
+const MAX_KEYS: usize = 5;
 /// The columns between two keys.
 const GAP: u16 = 3;
 /// A narrower screen has shorter labels.

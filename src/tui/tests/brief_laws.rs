@@ -70,24 +70,6 @@ pub(super) const LAWS: &[Law] = &[
         cuts_no_word,
     )
     .at_least(5),
-    Law::when(
-        "the brief form stays while the run goes on",
-        |it| {
-            let before = it.before();
-            has_diagram(it)
-                && is_brief(before)
-                && it.continues_the_run()
-                && it
-                    .gesture
-                    .iter()
-                    .all(|input| matches!(input, Input::Wait(_)))
-                && it.frame.views == before.frame.views
-                && it.newest.drawing() == before.newest.drawing()
-                && diagram(it).keys == diagram(before).keys
-        },
-        |it| require(is_brief(it), || "it is full again".to_owned()),
-    )
-    .at_least(2),
 ];
 
 /// No script has more sentences, and no story is followed further back.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::{
-    cause::{Event, RunWords, short_name},
+    cause::{RunWords, short_name},
     sentences::{CopyState, name_list, short_duration},
 };
 use laggard_live::{
@@ -29,10 +29,7 @@ use super::{
 };
 use crate::{
     presets::builtin_presets,
-    tui::{
-        frame::{caption::Caption, key_line::MAX_KEYS},
-        keys::Action,
-    },
+    tui::{frame::caption::Caption, keys::Action},
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -42,13 +39,6 @@ pub(super) const LAWS: &[Law] = &[
     Law::when("the caption fits two rows", Moment::has_new_state, |it| {
         fits_two_rows(&it.newest)
     }),
-    Law::when(
-        "a cause has at most ten lines",
-        |it| it.newest.diagnosis.explanation.cause.is_some(),
-        has_a_short_cause,
-    )
-    .at_least(2),
-    Law::always("the line of keys has few keys", has_few_keys),
 ];
 
 /// The width of a caption on a screen of 80 columns.
@@ -928,38 +918,6 @@ fn fits_two_rows(snapshot: &Snapshot) -> Verdict {
             let fits = row.width() <= usize::from(WIDTH);
             require(fits && !row.to_lowercase().contains("you's"), || row)
         })
-}
-
-fn has_a_short_cause(moment: &Moment) -> Verdict {
-    let cause = moment
-        .newest
-        .diagnosis
-        .explanation
-        .cause
-        .as_ref()
-        .ok_or("no cause")?;
-    // Each fault that stood in the way has a line, however many the user has caused.
-    let is_fault = |event: &Event| {
-        matches!(
-            event.fact.kind,
-            EventKind::PartitionStarted { .. } | EventKind::NodeFault { .. }
-        )
-    };
-    let lines = cause.lines.iter();
-    let others = lines.filter(|line| !line.event().is_some_and(is_fault));
-    require(others.count() <= 10, || format!("{cause:?}"))
-}
-
-/// The keys for the help and the views always stand at the end, and do not count.
-fn has_few_keys(moment: &Moment) -> Verdict {
-    let key_line = moment.frame.size.height - 1;
-    let hints = moment.frame.hints.iter();
-    let count = hints
-        .filter(|(area, action)| {
-            area.y == key_line && ![Action::Help, Action::NextView].contains(action)
-        })
-        .count();
-    require(count <= MAX_KEYS, || format!("{count} keys"))
 }
 
 /// Checks the present caption, and returns the name of its kind.

@@ -1,49 +1,27 @@
-//! Laws of a row of cards: the rows of their keys, their events, and the mark of the acting client.
+//! Laws of a row of cards: the colours of their values, and the mark of the acting client.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{KeyId, NodeId, WriteId, action::Command, data::Value};
 use laggard_term::{platform::events::KeyCode, theme::ColourRole};
 use laggard_widgets::cluster::Layer;
-use ratatui::{
-    buffer::Cell,
-    layout::{Position, Rect},
-    style::Color,
-};
+use ratatui::{buffer::Cell, layout::Rect, style::Color};
 
 use super::{
     driver::Driver,
     traffic::MORE_TRAFFIC,
-    walk::{
-        Extra, Input, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised, require,
-        value_word,
-    },
+    walk::{Extra, Input, Law, Moment, Verdict, improvised, require, value_word},
 };
 use crate::tui::keys::KeyChord;
 
 pub(super) const LAWS: &[Law] = &[
-    Law::when(
-        "each touched key keeps its row on the cards",
-        |it| {
-            it.continues_the_row()
-                && it.has_spare_row()
-                && it.before().has_spare_row()
-                && it.shows_every_replica()
-        },
-        Moment::shows_the_touched_keys_in_their_rows,
-    ),
     Law::when(
         "a value keeps its colour",
         |it| it.continues_the_row() && it.frame.network.keys.len() > 1,
         Moment::keeps_the_colours,
     )
     .at_least(5),
-    Law::when(
-        "a card has one event, on at most half of it",
-        Moment::shows_row,
-        Moment::has_one_event_on_at_most_half_a_card,
-    ),
     Law::when(
         "the marked client acts",
         |it| {
@@ -61,17 +39,6 @@ impl Moment {
             && self.frame.size == before.frame.size
             && self.styles().theme == before.styles().theme
             && self.continues_the_run()
-    }
-
-    /// Returns true if the cards have room for one more key.
-    fn has_spare_row(&self) -> bool {
-        let cards = self.layer(Layer::Cards).unwrap_or_default();
-        self.frame.network.keys.len() < usize::from(cards.height)
-    }
-
-    /// Returns false in a large ring, which has cards only for the owners of one key.
-    fn shows_every_replica(&self) -> bool {
-        self.card_faces().len() == self.snapshot.view.replicas.len()
     }
 
     /// Returns the part of a card below its name.
@@ -98,18 +65,6 @@ impl Moment {
         });
         // A verdict may name a value that is also the name of a key.
         rows.min_by_key(|row| !self.text_of(*row).contains('='))
-    }
-
-    /// The script of a lesson chooses the key for each of its steps, so those do not count.
-    fn touched_keys(&self) -> BTreeSet<KeyId> {
-        let snapshot = &self.snapshot;
-        let operations = snapshot.operations.operations.iter();
-        operations
-            .filter(|operation| {
-                snapshot.scenario.lesson.is_none() || !self.is_scripted(operation.op)
-            })
-            .map(|operation| operation.key)
-            .collect()
     }
 
     /// Returns the fill of each write that a running owner shows beside its key.
@@ -140,46 +95,6 @@ impl Moment {
         fills
     }
 
-    fn shows_the_touched_keys_in_their_rows(&self) -> Verdict {
-        let before = self.before();
-        let touched = self.touched_keys();
-        require(
-            touched
-                .iter()
-                .all(|key| self.frame.network.keys.contains(key)),
-            || {
-                format!(
-                    "of {touched:?}, only {:?} are drawn",
-                    self.frame.network.keys
-                )
-            },
-        )?;
-        let mut kept = before.frame.network.keys.clone();
-        kept.retain(|key| self.frame.network.keys.contains(key));
-        require(self.frame.network.keys.starts_with(&kept), || {
-            "a key has changed its row".to_owned()
-        })?;
-        for (node, face) in self.card_faces() {
-            let rows = self
-                .frame
-                .network
-                .keys
-                .iter()
-                .filter_map(|key| self.row_of(node, *key));
-            // A narrow card may clip the long name and that beside an event, and the narrowest clip all.
-            let clipped = match face.width {
-                ..16 => self.frame.network.keys.len(),
-                16..24 => 2,
-                _ => 1,
-            };
-            let are_named = rows.clone().count() + clipped >= self.frame.network.keys.len();
-            require(are_named && rows.is_sorted_by_key(|row| row.y), || {
-                format!("the rows of {node} are wrong")
-            })?;
-        }
-        Ok(())
-    }
-
     /// Only a word that names a colour takes that colour from another value.
     fn keeps_the_colours(&self) -> Verdict {
         let before = self.before();
@@ -207,19 +122,6 @@ impl Moment {
             require(may_change || !has_changed, || {
                 format!("{write:?} has changed its colour")
             })?;
-        }
-        Ok(())
-    }
-
-    fn has_one_event_on_at_most_half_a_card(&self) -> Verdict {
-        let is_amber = |at: &Position| self.buffer[*at].bg == self.alarm();
-        for (_, card) in self.card_faces() {
-            let amber: Vec<Position> = card.positions().filter(is_amber).collect();
-            let is_one_band = amber.is_sorted_by(|upper, lower| lower.y <= upper.y + 1);
-            require(
-                is_one_band && 2 * amber.len() <= card.positions().count(),
-                || format!("the events cover too much of {card}"),
-            )?;
         }
         Ok(())
     }
@@ -266,14 +168,6 @@ impl Moment {
             format!("{name} has acted after {marked:?} and {key_line:?}")
         })
     }
-}
-
-#[test]
-fn an_event_that_shares_the_row_of_its_key_stays_off_the_edge() {
-    assert_laws_hold(
-        &Start::new(improvised(4, SYSTEMS[0], Extra::Nothing)),
-        r#"w W "1 key=qc" Enter : "traffic light" Enter W "1 key=qa" Enter a w c;"#,
-    );
 }
 
 #[test]

@@ -262,6 +262,13 @@ fn a_phone_has_three_replicas_and_its_clients_become_notes() {
     insta::assert_snapshot!(driver.text(40, 28));
 }
 
+/// The first of the textbook's stories has the picture before the wait.
+#[test]
+fn a_long_wait_keeps_the_earlier_rows_and_adds_only_the_arrivals() {
+    let mut driver = played("favorite-color", &[("w", 1), ("i3r ", 60)]);
+    insta::assert_snapshot!(driver.text(80, 24));
+}
+
 #[test]
 fn two_keys_are_both_shown() {
     let mut driver = played("favorite-color", &[("W1 key=x⏎ ", 1), ("W2 key=y⏎", 9)]);

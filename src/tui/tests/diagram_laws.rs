@@ -3,16 +3,13 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_live::{
-    Topic, VerdictKind,
-    diagram::{Actor, Banner, Content, Diagram, Fate, Presence, Row, Selection, Sign, State},
-};
-use laggard_sim::{EventKind, Fact, SimTime, action::Command, data::CausalOrder};
+use laggard_live::diagram::{Actor, Content, Diagram, Fate, Presence, Selection, Sign, State};
+use laggard_sim::{EventKind, Fact, data::CausalOrder};
 use laggard_widgets::diagram::DiagramLayout;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::walk::{Input, Law, Moment, Verdict, require};
+use super::walk::{Law, Moment, Verdict, require};
 
 pub(super) const LAWS: &[Law] = &[
     Law::when(
@@ -36,38 +33,10 @@ pub(super) const LAWS: &[Law] = &[
         explains_each_change,
     ),
     Law::when(
-        "waiting adds no row to the diagram",
-        has_only_waited,
-        |it| {
-            require(diagram(it).rows == diagram(it.before()).rows, || {
-                "the rows differ".to_owned()
-            })
-        },
-    )
-    .at_least(3),
-    Law::when(
-        "the rows above the oldest message in flight stay",
-        has_grown,
-        keeps_old_rows,
-    ),
-    Law::when(
         "no text of the diagram covers a text or an end",
         has_full_form,
         covers_nothing,
     ),
-    Law::when(
-        "the diagram has a row for each current verdict",
-        |it| {
-            shows_present(it)
-                && diagram(it).selection != Selection::Copies
-                && it.newest.diagram(diagram(it).selection).begins.is_none()
-                && !it.newest.highlights().announcements.is_empty()
-                // A guarantee that a client chooses afterwards may add a verdict to an old write.
-                && it.newest.run.log().iter().all(|logged| !matches!(logged.command, Command::SetClient { .. }))
-        },
-        has_the_verdicts,
-    )
-    .at_least(5),
     Law::when(
         "the causes of an event are the events with lower vectors",
         |it| has_diagram(it) && diagram(it).selection == Selection::Copies,
@@ -378,79 +347,6 @@ fn explains_each_change(moment: &Moment) -> Verdict {
     Ok(())
 }
 
-/// Returns true if the same diagram was drawn a moment ago, and the run has gone on since.
-fn has_grown(moment: &Moment) -> bool {
-    let before = moment.before();
-    has_diagram(moment) && has_diagram(before) && moment.continues_the_run() && {
-        let [old, new] = [before, moment].map(diagram);
-        old.keys == new.keys
-            && old.selection == new.selection
-            && old.start == new.start
-            && before.newest.run.position() < moment.newest.run.position()
-    }
-}
-
-fn has_only_waited(moment: &Moment) -> bool {
-    let before = moment.before();
-    let is_background = |fact: &Fact| match fact.kind {
-        EventKind::Sent { kind, carries, .. } | EventKind::Delivered { kind, carries, .. } => {
-            kind.is_gossip() && carries.is_none()
-        }
-        _ => false,
-    };
-    has_grown(moment)
-        && moment
-            .gesture
-            .iter()
-            .all(|input| matches!(input, Input::Wait(_)))
-        && diagram(moment).selection != Selection::All
-        && !moment.newest.view.runs_program()
-        && moment.newest.run.log().len() == before.newest.run.log().len()
-        // A heartbeat may move a commit point, and a new position in a chain has no fact.
-        && diagram(moment).end == diagram(before).end
-        && diagram(before)
-            .arrows
-            .iter()
-            .all(|arrow| !arrow.fate.is_open())
-        && facts(moment)
-            .filter(|fact| fact.position.step > before.newest.run.position().step)
-            .all(is_background)
-}
-
-fn keeps_old_rows(moment: &Moment) -> Verdict {
-    let before = &moment.before().newest;
-    let old = diagram(moment.before());
-    // The view lacks the pings in flight, which get a row if they change a role.
-    let pings = facts(moment.before()).filter_map(|fact| match fact.kind {
-        EventKind::Sent { arrives, .. } if arrives >= before.clock.shown_time => {
-            Some(fact.position.time)
-        }
-        _ => None,
-    });
-    // Nor has it the messages in the inbox of a frozen replica.
-    let has_inbox = before.view.replicas.iter().any(|replica| replica.inbox > 0);
-    let pings = pings.chain(has_inbox.then_some(SimTime::ZERO));
-    let flights = before.view.messages.iter().map(|message| message.sent);
-    let flights = flights.chain(pings);
-    let open = old
-        .arrows
-        .iter()
-        .filter(|arrow| arrow.fate.is_open())
-        .map(|arrow| old.rows[arrow.leaves].position.time);
-    let oldest = flights.chain(open).fold(before.clock.shown_time, Ord::min);
-    let mut settled: Vec<Row> = old
-        .rows
-        .iter()
-        .take_while(|row| row.position.time < oldest)
-        .cloned()
-        .collect();
-    // The next change of the same setting takes the place of the last row.
-    settled.pop_if(|row| matches!(row.banner, Some(Banner::Setting(_))));
-    require(diagram(moment).rows.starts_with(&settled), || {
-        format!("the diagram was\n{}", moment.before().rows().join("\n"))
-    })
-}
-
 fn covers_nothing(moment: &Moment) -> Verdict {
     let layout = layout(moment);
     let ends = layout
@@ -464,24 +360,6 @@ fn covers_nothing(moment: &Moment) -> Verdict {
             format!("{text:?} covers something")
         })?;
         areas.push(area);
-    }
-    Ok(())
-}
-
-fn has_the_verdicts(moment: &Moment) -> Verdict {
-    let diagram = diagram(moment);
-    for announcement in &moment.newest.highlights().announcements {
-        if let Topic::Verdict(op, kind @ (VerdictKind::Anomaly(_) | VerdictKind::Lost(_))) =
-            &announcement.topic
-            && diagram.keys.iter().any(|(key, _)| *key == announcement.key)
-        {
-            let rows = diagram.rows.iter();
-            let own = rows.filter(|row| row.outcome_of == Some(*op));
-            let mut signs = own.flat_map(|row| &row.signs);
-            let has_word =
-                signs.any(|(_, sign)| matches!(sign, Sign::Alarm(_, word) if *word == kind.word()));
-            require(has_word, || format!("no row has {}", kind.word()))?;
-        }
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! The Events tab: its table, its filter and its keys.
 
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
+use laggard_testkit::{built_in, scenario};
 use laggard_widgets::events::RunRows;
 
 use super::{
@@ -265,4 +266,20 @@ fn a_long_series_of_routine_events_is_folded_until_enter_is_pressed() {
     assert_eq!(driver.text(80, 24).matches(" stored ").count(), 5);
     driver.keys("⎋");
     driver.assert_shows(&[folded]);
+}
+
+#[test]
+fn the_columns_grow_for_long_levels_values_and_names_of_caches() {
+    let shop = "title: A shop
+cache: {instances: [first-web-server, second-web-server]}
+clients: [{name: ann, cache: first-web-server}]
+data: {price: 10}";
+    for preset in [
+        built_in("cosmos-levels"),
+        built_in("user-profile"),
+        scenario(shop),
+    ] {
+        let text = Driver::played(preset, "r|r|⇥⇥").text(200, 50);
+        assert!(text.contains(" read ") && !text.contains('…'), "{text}");
+    }
 }

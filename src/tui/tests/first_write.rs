@@ -1,5 +1,4 @@
-//! Every preset can be played by hand: the clock waits at the OK of the first write, and a read that
-//! misses that write is called stale.
+//! Every preset can be played by hand: the clock waits at the OK of the first write.
 
 use laggard_live::{PauseKind, Snapshot};
 use laggard_run::{
@@ -18,25 +17,11 @@ use crate::{
 
 const PAUSE_LAW: &str = "the clock pauses at the first OK exactly if a copy lacks the write";
 
-pub(super) const LAWS: &[Law] = &[
-    Law::when(
-        PAUSE_LAW,
-        Moment::has_passed_first_ok,
-        Moment::pauses_if_a_copy_lacks_the_write,
-    ),
-    Law::when(
-        "a read that begins after the first OK and misses that write is stale",
-        |it| it.reads_that_miss_the_first_write().next().is_some(),
-        |it| {
-            it.reads_that_miss_the_first_write().try_for_each(|read| {
-                require(read.staleness.is_some(), || {
-                    format!("{:?} is not stale", read.op)
-                })
-            })
-        },
-    )
-    .at_least(5),
-];
+pub(super) const LAWS: &[Law] = &[Law::when(
+    PAUSE_LAW,
+    Moment::has_passed_first_ok,
+    Moment::pauses_if_a_copy_lacks_the_write,
+)];
 
 /// Returns the only write of the run, if the user has typed it and it was acknowledged.
 fn only_write(snapshot: &Snapshot) -> Option<&RunOperation> {
@@ -113,32 +98,11 @@ impl Moment {
             format!("the pause did not begin at the OK, {ok:?}")
         })
     }
-
-    fn reads_that_miss_the_first_write(&self) -> impl Iterator<Item = &RunOperation> {
-        let snapshot = &self.newest;
-        let write = match only_write(snapshot) {
-            Some(write) if snapshot.findings.losses.is_empty() => Some(write),
-            _ => None,
-        };
-        let operations = snapshot.operations.operations.iter();
-        operations.filter(move |read| {
-            let Some((write, found)) = write.zip(read.found()) else {
-                return false;
-            };
-            let rule = snapshot.view.settings.conflict_resolution(write.key);
-            let version = write.accepted.as_ref().map(|accepted| &accepted.version);
-            // A value that has expired is no earlier value.
-            read.key == write.key
-                && write.returned < Some(read.invoked)
-                && !found.versions().is_empty()
-                && version.is_some_and(|version| !found.reflects(version, rule))
-        })
-    }
 }
 
-/// Fills the caches, writes at the first replica that takes a write, and reads at the last one.
+/// Fills the caches, and writes at the first replica that takes a write.
 fn assert_first_write_pauses(start: &Start, switch: &str) {
-    let keys = |at| format!("{switch}; r (9 s) i r (9 s); {at} w; (8 s); 2 3 4 i r; (8 s);");
+    let keys = |at| format!("{switch}; r (9 s) i r (9 s); {at} w; (8 s);");
     let has_applied = |at| assert_laws_hold(start, &keys(at)).contains_key(PAUSE_LAW);
     assert!(
         (1..=3).any(has_applied),

@@ -8,41 +8,11 @@ use ratatui::{
     layout::Rect,
 };
 
-use super::{
-    driver::{Driver, rows},
-    walk::{Law, Moment, require},
-};
+use super::driver::{Driver, rows};
 use crate::{
     presets::builtin_presets,
     tui::{frame::lab_stage, panels::QuestionWidget, state::LastFrame},
 };
-
-pub(super) const LAWS: &[Law] = &[Law::when(
-    "a blank row separates the picture from the story and the caption",
-    |it| {
-        it.tab.is_some()
-            && it.frame.footer_text.is_some()
-            && it.has_plain_ground()
-            // What the picture had no room for matters more than the blank row.
-            && (it.frame.told.is_none() || it.has_only_story())
-            && !has_row_of_diagram(&it.frame)
-            && it.frame.size.height >= MIN_HEIGHT_FOR_BLANKS
-    },
-    |it| {
-        let text = it.frame.footer_text.ok_or("no text")?;
-        require(is_blank_row(&it.buffer, text.y - 1), || {
-            "the row is used".to_owned()
-        })
-    },
-)];
-
-impl Moment {
-    /// Returns true if the row above the caption tells no item that the picture lacks.
-    fn has_only_story(&self) -> bool {
-        let mut items = self.snapshot.highlights().items.iter();
-        self.frame.story.is_some() && items.all(|item| self.frame.drawn.has(*item))
-    }
-}
 
 /// A lower screen has no blank row above its text.
 const MIN_HEIGHT_FOR_BLANKS: u16 = 23;

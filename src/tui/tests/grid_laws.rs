@@ -1,9 +1,7 @@
 //! Laws of the grid, the stack and the picture with a cache.
 
-use laggard_live::{Highlight, TraceSide, TraceStep, TraceTarget};
+use laggard_live::{Highlight, TraceSide, TraceTarget};
 use laggard_sim::{CacheId, cache::CacheMessageKind, data::KeyState};
-use laggard_term::theme::ColourRole;
-use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{
     layout::{Position, Rect},
     style::Color,
@@ -31,23 +29,6 @@ pub(super) const LAWS: &[Law] = &[
     )
     .at_least(2),
     Law::when(
-        "a grid keeps its cards, walls and flights apart",
-        |it| {
-            it.shows_cluster() && ClusterPicture::is_grid(&it.snapshot) && !it.snapshot.has_cache()
-        },
-        Moment::keeps_cards_walls_and_flights_apart,
-    ),
-    Law::when(
-        "the steps of a cache run downwards",
-        |it| it.shows_cache() && !it.snapshot.cache_trace().is_empty(),
-        Moment::has_steps_that_run_downwards,
-    ),
-    Law::when(
-        "no wire lies on a cache or on its store",
-        Moment::shows_cache,
-        Moment::keeps_wires_off_the_cards,
-    ),
-    Law::when(
         "each of several caches is a card that stays in its place",
         |it| it.shows_cache() && it.snapshot.shows_several_caches() && !it.hides_verdicts(),
         Moment::shows_each_cache_in_its_place,
@@ -58,9 +39,6 @@ pub(super) const LAWS: &[Law] = &[
         Moment::leads_only_own_steps_to_the_card,
     ),
 ];
-
-const WALL_SIGNS: &str = "┃━┛┓┫┗┏┣┻┳╋";
-const WIRE_SIGNS: &str = "─│╭╮╰╯▼◄";
 
 impl Moment {
     /// Returns true if a cache is drawn in a window that has room for its steps.
@@ -133,35 +111,6 @@ impl Moment {
         Ok(())
     }
 
-    fn is_wall(&self, at: Position) -> bool {
-        let cell = &self.buffer[at];
-        WALL_SIGNS.contains(cell.symbol()) && cell.fg == self.ink(ColourRole::Trouble)
-    }
-
-    /// The gaps of a grid hold no text, and no wall lies on a card or shares a row with a flight.
-    fn keeps_cards_walls_and_flights_apart(&self) -> Verdict {
-        let square = self.drawn_cards().map(|(_, card)| card).reduce(Rect::union);
-        for at in square.unwrap_or_default().positions() {
-            let cell = &self.buffer[at];
-            if self.frame.cards.iter().any(|card| card.contains(at)) {
-                require(!self.is_wall(at), || format!("a wall on a card at {at}"))?;
-            } else {
-                let is_text = cell.symbol().chars().any(char::is_alphanumeric);
-                let is_free = !is_text && cell.bg == Color::Reset;
-                require(is_free, || format!("text in a gap at {at}"))?;
-            }
-        }
-        for (_, card) in self.drawn_cards() {
-            let below = Rect::new(card.x, card.bottom(), card.width, 1).intersection(self.body());
-            let has_wall = below.positions().any(|at| self.is_wall(at));
-            let is_whole = below.positions().all(|at| self.is_wall(at));
-            require(is_whole || !has_wall, || {
-                format!("a broken wall at {below}")
-            })?;
-        }
-        Ok(())
-    }
-
     /// Each running replica with one value shows its version, whatever else its card shows.
     fn hides_no_version(&self) -> Verdict {
         let snapshot = &self.snapshot;
@@ -210,33 +159,6 @@ impl Moment {
         })
     }
 
-    /// Returns the first row in which a step's number is followed by its word or by its client.
-    fn row_of_step(&self, step: &TraceStep) -> Option<u16> {
-        let client = step.client.map(|client| self.snapshot.client_name(client));
-        let words = [step.word, client.as_deref().unwrap_or("watcher")];
-        // The shortest form of a step has only its trouble.
-        let words = words.into_iter().chain(step.progress.trouble());
-        let places = words.map(|word| self.find(&format!(" {} {word}", step.number)));
-        places.flatten().map(|at| at.y).min()
-    }
-
-    /// Every step is drawn, below the earlier steps of its side.
-    fn has_steps_that_run_downwards(&self) -> Verdict {
-        let steps = self.snapshot.cache_trace();
-        let sides = |cache| [TraceSide::Writer, TraceSide::Reader].map(|side| (cache, side));
-        for place in self.snapshot.drawn_caches().flat_map(sides) {
-            let mut above = None;
-            for step in steps.iter().filter(|step| (step.cache, step.side) == place) {
-                let row = self.row_of_step(step);
-                require(row > above, || {
-                    format!("step {} is out of order", step.number)
-                })?;
-                above = row;
-            }
-        }
-        Ok(())
-    }
-
     /// Returns the card of the cache, with its title and with a column on each side.
     fn cache_area(&self, cache: CacheId) -> Result<Rect, &str> {
         let name = self
@@ -252,28 +174,5 @@ impl Moment {
             right + 2 - name.x,
             bottom - name.y,
         ))
-    }
-
-    /// No wire or step lies on the cache or on a replica, and a free column is beside the cache.
-    fn keeps_wires_off_the_cards(&self) -> Verdict {
-        // The card of a replica without a copy has an outline.
-        let simulation = self.snapshot.run.simulation();
-        let keys = self.snapshot.shown_keys();
-        let is_owner = |node| keys.iter().all(|key| simulation.is_owner(node, *key));
-        let cards = self
-            .drawn_cards()
-            .filter(|(node, _)| is_owner(*node))
-            .map(|(_, card)| card);
-        let caches = self
-            .snapshot
-            .drawn_caches()
-            .map(|cache| self.cache_area(cache));
-        for card in cards.chain(caches.collect::<Result<Vec<_>, _>>()?) {
-            let has_wire = self
-                .text_of(card)
-                .contains(|sign| WIRE_SIGNS.contains(sign));
-            require(!has_wire, || format!("a wire lies on {card}"))?;
-        }
-        Ok(())
     }
 }

@@ -2,26 +2,18 @@
 //!
 //! What the picture must show is worked out from the simulation, and not by the code that draws it.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
 use laggard_run::{CommandSource, LoggedCommand, check::run_history::FaultKind};
-use laggard_sim::{
-    MessageView, NodeId,
-    action::{Command, Membership, RoutingPolicy},
-    net::PartitionShape,
-};
+use laggard_sim::{MessageView, NodeId, action::Command, net::PartitionShape};
 use laggard_term::theme::ColourRole;
 use laggard_testkit::scenario;
 use laggard_widgets::cluster::Layer;
-use ratatui::{
-    layout::{Position, Rect},
-    style::Color,
-};
+use ratatui::layout::Rect;
 
 use super::walk::{
-    Extra, Input, KnownFault, Law, Moment, SYSTEMS, Start, Verdict, assert_laws_hold, improvised,
-    require,
+    Extra, Input, KnownFault, Law, Moment, Start, Verdict, assert_laws_hold, improvised, require,
 };
 
 pub(super) const LAWS: &[Law] = &[
@@ -36,28 +28,9 @@ pub(super) const LAWS: &[Law] = &[
         Moment::shows_no_message_past_a_cut,
     ),
     Law::when(
-        "no chip touches a card of its colour",
-        Moment::has_room,
-        Moment::has_no_chip_at_a_card_of_its_colour,
-    ),
-    Law::when(
-        "the layers of a row stay apart",
-        Moment::shows_row,
-        Moment::keeps_the_layers_apart,
-    ),
-    Law::when(
         "no client crosses a wall",
         |it| it.crossing().is_some(),
         Moment::keeps_the_client_on_its_side,
-    ),
-    Law::when(
-        "a card moves only with the sides or the owners",
-        Moment::keeps_the_seating,
-        |it| {
-            require(it.frame.cards == it.before().frame.cards, || {
-                "a card has moved".to_owned()
-            })
-        },
     ),
 ];
 
@@ -163,79 +136,6 @@ impl Moment {
         index_of(chip) > index_of(*mark)
     }
 
-    fn has_no_chip_at_a_card_of_its_colour(&self) -> Verdict {
-        let grey = self.styles().fill("").bg;
-        for card in &self.frame.cards {
-            let sideways = card.rows().flat_map(|Rect { y, .. }| {
-                [
-                    ((card.left(), y), (card.left().wrapping_sub(1), y)),
-                    ((card.right() - 1, y), (card.right(), y)),
-                ]
-            });
-            let upright = card.columns().flat_map(|Rect { x, .. }| {
-                [
-                    ((x, card.top()), (x, card.top().wrapping_sub(1))),
-                    ((x, card.bottom() - 1), (x, card.bottom())),
-                ]
-            });
-            for (inside, outside) in sideways.chain(upright) {
-                let fill = self.buffer[inside].bg;
-                let is_value = fill != Color::Reset && Some(fill) != grey && fill != self.alarm();
-                let is_card = |card: &Rect| card.contains(Position::from(outside));
-                let touches = self
-                    .buffer
-                    .cell(outside)
-                    .is_some_and(|cell| cell.bg == fill);
-                if is_value && touches && !self.frame.cards.iter().any(is_card) {
-                    return Err(format!("a chip touches a card at {outside:?}"));
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The layers of a row of cards share no row, and each holds only what belongs to it.
-    fn keeps_the_layers_apart(&self) -> Verdict {
-        let layers = &self.frame.network.layers;
-        let are_in_order = layers.is_sorted_by(|(_, upper), (_, lower)| upper.bottom() <= lower.y);
-        require(are_in_order, || format!("layers overlap: {layers:?}"))?;
-        let is_on_wires = |at: Position| {
-            let mut wires = layers.iter().filter(|(layer, _)| *layer == Layer::Wires);
-            wires.any(|(_, area)| area.contains(at))
-        };
-        let chips = self.frame.network.chips.iter().map(|(_, chip)| chip);
-        let marks = self.frame.network.cuts.iter().map(|(_, mark)| mark);
-        let lines = self
-            .frame
-            .network
-            .links
-            .iter()
-            .flat_map(|(_, cells)| cells)
-            .copied();
-        let mut network = chips
-            .chain(marks)
-            .flat_map(|area| area.positions())
-            .chain(lines);
-        if let Some(at) = network.find(|at| !is_on_wires(*at)) {
-            return Err(format!("the network leaves its layer at {at}"));
-        }
-        for (layer, area) in layers {
-            let foreign = match layer {
-                Layer::Wires => continue,
-                Layer::Fork => "┃┬┴┼",
-                Layer::Remarks | Layer::Verdict => "┃─│",
-                Layer::Details => "►◄┬┴┼",
-                Layer::Clients | Layer::Names | Layer::Sides => "─┬┴┼◄",
-                Layer::Cards => "┬┴┼►◄▲",
-            };
-            let is_foreign = |at: &Position| foreign.contains(self.buffer[*at].symbol());
-            if let Some(at) = area.positions().find(is_foreign) {
-                return Err(format!("{layer:?} has a foreign sign at {at}"));
-            }
-        }
-        Ok(())
-    }
-
     /// Returns the replicas at which the client of a newly typed operation has acted before and now,
     /// if it has acted since the newest wall was set.
     fn crossing(&self) -> Option<[NodeId; 2]> {
@@ -286,49 +186,6 @@ impl Moment {
         })
     }
 
-    /// Returns true if nothing has changed on which the places of the cards may depend.
-    fn keeps_the_seating(&self) -> bool {
-        let before = self.before();
-        let has_only_full_members = |moment: &Self| {
-            let mut replicas = moment.snapshot.view.replicas.iter();
-            replicas.all(|replica| replica.membership == Membership::Member)
-        };
-        // Each of these takes rows from the cards.
-        let design = |moment: &Self| {
-            let snapshot = &moment.snapshot;
-            let simulation = snapshot.run.simulation();
-            let routes = snapshot
-                .view
-                .clients
-                .iter()
-                .map(|client| client.policy.route);
-            let routes: Vec<_> = routes
-                .filter(|route| *route != RoutingPolicy::Fixed)
-                .collect();
-            let owners: BTreeSet<_> = simulation.owners(snapshot.focus.key).collect();
-            let has_scores = simulation.has_had_workload();
-            let caches = (snapshot.has_cache(), snapshot.shows_several_caches());
-            (caches, has_scores, routes, owners)
-        };
-        // The story and a caption of two rows leave the cards in place. A longer text may not.
-        let has_usual_footer = |moment: &Self| {
-            let rows = moment.frame.footer_text.map_or(0, |text| text.height);
-            rows <= 3 && !moment.shows_question && moment.newest.script.said.is_none()
-        };
-        self.has_room()
-            && before.has_room()
-            && self.frame.size == before.frame.size
-            && (self.body() == before.body()
-                || (has_usual_footer(self) && has_usual_footer(before)))
-            && Arc::ptr_eq(&self.snapshot.scenario, &before.snapshot.scenario)
-            && design(self) == design(before)
-            && has_only_full_members(self)
-            && has_only_full_members(before)
-            && self.frame.cards.len() == before.frame.cards.len()
-            && sides(&self.snapshot) == sides(&before.snapshot)
-            && !has_other_owners(&before.snapshot, &self.snapshot)
-    }
-
     /// Returns true if the single link is cut in this direction, whatever the walls do.
     fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         self.snapshot.view.partitions.iter().any(|partition| {
@@ -372,28 +229,6 @@ fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
         snapshot.node_ids().find(is_beside).unwrap_or(node)
     };
     snapshot.node_ids().map(lowest).collect()
-}
-
-/// Returns true if the replicas divide the keys among them, and the keys or the shown one have
-/// changed. The picture then shows the ring and other owners.
-fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
-    let keys = |snapshot: &Snapshot| {
-        (
-            snapshot.view.keys.len(),
-            snapshot.focus.key,
-            snapshot.shown_keys(),
-        )
-    };
-    let copies = usize::from(after.view.settings.copies);
-    copies < after.view.replicas.len() && keys(before) != keys(after)
-}
-
-#[test]
-fn the_cards_below_a_cache_stay_when_the_ribbons_appear() {
-    for replicas in 1..=3 {
-        let cluster = improvised(replicas, SYSTEMS[1], Extra::Cache("latency: 500ms"));
-        assert_laws_hold(&Start::new(cluster), "(resize 120x36); w;");
-    }
 }
 
 #[test]

@@ -17,6 +17,7 @@ use super::{
     driver::{Driver, favourite_colour},
     members::on_ring,
     state,
+    walk::{Extra, SYSTEMS, improvised},
     zones::three_zones,
 };
 
@@ -234,6 +235,19 @@ fn the_screen_looks_right() {
             play().picture(width, height)
         );
     }
+}
+
+#[test]
+fn each_touched_key_keeps_its_row_and_its_event_stays_off_the_edge() {
+    let cluster = improvised(4, SYSTEMS[0], Extra::Nothing);
+    let keys = "wW1 key=qc⏎:traffic light⏎W1 key=qa⏎awc";
+    insta::assert_snapshot!(Driver::played(cluster, keys).text(80, 24));
+}
+
+#[test]
+fn a_grid_keeps_its_cards_walls_and_flights_apart() {
+    let cluster = improvised(9, SYSTEMS[1], Extra::Nothing);
+    insta::assert_snapshot!(Driver::played(cluster, "3pw1w").text(80, 24));
 }
 
 #[test]

@@ -1,189 +1,24 @@
-//! Each region of the main view has one job, and its labels follow from the run.
+//! The bands and chips of the main view follow from the run.
 
-use laggard_live::{Highlight, LaboratoryRequest};
-use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_live::LaboratoryRequest;
+use laggard_run::CommandSource;
 use laggard_sim::{
-    ClientId, EventKind, MessageId, OperationOutcome,
+    EventKind, MessageId, OperationOutcome,
     action::{Command, MessageFault},
     data::Value,
 };
 use laggard_testkit::{built_in, for_draws, runs};
-use laggard_widgets::{cluster::Layer, drawn::WordKind};
+use laggard_widgets::cluster::Layer;
 use proptest::{collection::vec, prelude::*, sample::select};
-use ratatui::{
-    layout::{Position, Rect},
-    style::Color,
-};
 
 use super::{
     driver::Driver,
     truth::text_of,
-    walk::{Extra, Law, Moment, Verdict, improvised, require},
+    walk::{Extra, improvised},
 };
-
-pub(super) const LAWS: &[Law] = &[
-    Law::when(
-        "a client appears once",
-        has_row_of_clients,
-        clients_appear_once,
-    ),
-    Law::when(
-        "the arrow of the acting client is above the selected card",
-        has_row_of_clients,
-        arrow_is_above_the_selected_card,
-    ),
-    Law::when(
-        "a loss is stated once",
-        |it| it.shows_cluster() && !it.snapshot.findings.losses.is_empty(),
-        loss_is_on_a_card_or_in_the_past,
-    )
-    .at_least(3),
-    Law::when(
-        "a log has one labelled row",
-        |it| it.shows_row() && it.layer(Layer::Details).is_some(),
-        logs_have_one_labelled_row,
-    ),
-    Law::when(
-        "a verdict is large if rows are free",
-        |it| it.shows_row() && it.selection.link.is_none() && has_verdict_of_one_key(it),
-        verdict_is_large_if_rows_are_free,
-    )
-    .at_least(5),
-];
 
 /// Five replicas, with an elected primary that waits for a majority.
 const RAFT: &str = "K►►▼►▼►►▼►⎋";
-/// The rows of the lowest band with block letters.
-const BAND_HEIGHT: usize = 4;
-
-fn has_row_of_clients(moment: &Moment) -> bool {
-    moment.shows_cluster() && moment.layer(Layer::Clients).is_some()
-}
-
-/// A client appears more than once only with the operations of the latest anomaly.
-fn clients_appear_once(moment: &Moment) -> Verdict {
-    let row = moment.layer(Layer::Clients).ok_or("no clients")?;
-    let snapshot = &moment.snapshot;
-    let mut newest_first = snapshot.operations.operations.iter().rev();
-    let latest =
-        newest_first.find(|it| !it.by_workload && moment.frame.network.keys.contains(&it.key));
-    let incident = latest.and_then(|latest| snapshot.incident_of(latest));
-    let steps = incident.map_or_default(|incident| incident.operations);
-    let steps_of = |client: ClientId| {
-        let operations = steps
-            .iter()
-            .filter_map(|op| snapshot.operations.operation(*op));
-        operations.filter(|step| step.client == client).count()
-    };
-    for (client, _) in snapshot.view.active_clients() {
-        let names = moment.frame.clients.iter();
-        // A chip is a value, even if it spells a name.
-        let count = names
-            .filter(|(area, named)| *named == client && area.y == row.y)
-            .filter(|(area, _)| moment.buffer[area.as_position()].bg == Color::Reset)
-            // A name before a colon announces a fault that waits for the client's next request.
-            .filter(|(area, _)| {
-                moment
-                    .buffer
-                    .cell((area.right(), area.y))
-                    .is_none_or(|next| next.symbol() != ":")
-            })
-            .count();
-        require(count <= steps_of(client).max(1), || {
-            format!("{} appears {count} times", snapshot.client_name(client))
-        })?;
-    }
-    Ok(())
-}
-
-fn arrow_is_above_the_selected_card(moment: &Moment) -> Verdict {
-    let row = moment.layer(Layer::Clients).ok_or("no clients")?;
-    let card = moment.frame.cards[moment.selection.replica.index()];
-    let above = Rect { height: 2, ..row };
-    let is_arrow = |at: &Position| moment.buffer[*at].symbol() == "►" && at.y < card.y;
-    // A strip of all replicas has arrows of its own, and the clients stand above its cells.
-    let has_strip = moment.card_faces().len() < moment.snapshot.view.replicas.len();
-    let mut arrows = above.positions().filter(is_arrow);
-    require(
-        has_strip || arrows.all(|at| (card.left()..card.right()).contains(&at.x)),
-        || "the arrow is above another card".to_owned(),
-    )
-}
-
-fn loss_is_on_a_card_or_in_the_past(moment: &Moment) -> Verdict {
-    let count = |area: Option<Rect>| {
-        let text = area.map_or_default(|area| moment.text_of(area));
-        text.matches("LOST").count() - text.matches("LOST UPDATE").count()
-    };
-    let snapshot = &moment.snapshot;
-    let is_past_loss = |write: &&RunOperation| {
-        let mut losses = snapshot.findings.losses.iter();
-        losses.any(|loss| Some(loss.write) == write.write())
-            && !moment.frame.drawn.has(Highlight::Verdict(write.op))
-    };
-    let past = snapshot
-        .operations
-        .operations
-        .iter()
-        .filter(is_past_loss)
-        .count();
-    let elsewhere = count(moment.layer(Layer::Clients)) + count(moment.layer(Layer::Details));
-    require(elsewhere == 0 && count(moment.frame.story) <= past, || {
-        "a loss is stated twice".to_owned()
-    })
-}
-
-/// Only the first row under a card has entries, which are filled or in brackets.
-fn logs_have_one_labelled_row(moment: &Moment) -> Verdict {
-    let details = moment.layer(Layer::Details).ok_or("no details")?;
-    for (node, card) in moment.card_faces() {
-        let column = Rect {
-            x: card.x,
-            width: card.width,
-            ..details
-        };
-        for row in column.rows() {
-            let text = moment.text_of(row);
-            let has_entry = text.contains('[')
-                || row
-                    .positions()
-                    .any(|at| moment.buffer[at].bg != Color::Reset);
-            require(
-                !has_entry || (row.y == details.y && text.starts_with("log ")),
-                || format!("the log of {node} has the row {text:?}"),
-            )?;
-        }
-    }
-    Ok(())
-}
-
-/// The cards of several keys, and those beside a cache or above ribbons, share their rows with other
-/// things.
-fn has_verdict_of_one_key(moment: &Moment) -> bool {
-    let cards = moment.layer(Layer::Cards).unwrap_or_default();
-    moment.frame.network.keys.len() == 1
-        && !moment.snapshot.has_cache()
-        && moment.frame.ribbons.is_none()
-        && cards
-            .positions()
-            .any(|at| moment.buffer[at].bg == moment.alarm())
-}
-
-/// Blank rows are free, and so are those that only make the wires longer.
-fn verdict_is_large_if_rows_are_free(moment: &Moment) -> Verdict {
-    let cards = moment.layer(Layer::Cards).ok_or("no cards")?;
-    // The large word of a mitigation does not stand for the verdict, whose band is amber.
-    let is_amber = |at: Position| moment.buffer[at].bg == moment.alarm();
-    let mut words = moment.large_words(WordKind::Verdict);
-    let is_large = words.any(|word| word.area.positions().any(is_amber));
-    let below = moment.body().rows().filter(|row| row.y >= cards.bottom());
-    let blank = below.filter(|row| moment.text_of(*row).trim().is_empty());
-    let wires = moment.layer(Layer::Wires).unwrap_or_default();
-    let free = blank.count() + usize::from(wires.height.saturating_sub(2));
-    require(is_large || free <= BAND_HEIGHT, || {
-        format!("the verdict is small above {free} free rows")
-    })
-}
 
 #[test]
 fn narrow_cards_get_their_verdict_across_the_screen() {

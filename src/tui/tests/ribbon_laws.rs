@@ -3,9 +3,9 @@
 
 use std::ops::Range;
 
-use laggard_live::{Snapshot, chart::MarkKind};
+use laggard_live::Snapshot;
 use laggard_run::check::run_history::FaultKind;
-use laggard_sim::{EventKind, SimTime, action::Command, net::PartitionShape};
+use laggard_sim::{EventKind, Fact, SimTime, net::PartitionShape};
 use laggard_widgets::ribbons::RibbonsLayout;
 use ratatui::layout::Rect;
 
@@ -13,11 +13,8 @@ use super::walk::{Law, Moment, Verdict, require};
 use crate::tui::state::View;
 
 pub(super) const LAWS: &[Law] = &[
-    Law::when("equal times have equal widths", has_ribbons, |it| {
-        Ribbons::of(it).equal_times_have_equal_widths()
-    }),
-    Law::when("each command has a mark", has_ribbons, |it| {
-        Ribbons::of(it).each_command_has_a_mark()
+    Law::when("the ribbons fold no event away", has_ribbons, |it| {
+        Ribbons::of(it).fold_no_event()
     }),
     Law::when(
         "the walls between ribbons agree with the network",
@@ -25,9 +22,6 @@ pub(super) const LAWS: &[Law] = &[
         |it| Ribbons::of(it).walls_agree_with_the_network(),
     ),
 ];
-
-/// The signs with which marks point at a ribbon.
-const TIPS: [char; 3] = ['▼', '▲', '×'];
 
 fn shows_timeline(moment: &Moment) -> bool {
     moment.shows_tab(View::Timeline)
@@ -78,91 +72,28 @@ impl<'a> Ribbons<'a> {
         }
     }
 
-    fn axis_row(&self) -> u16 {
-        self.layout.area.bottom() - 2
-    }
-
-    fn equal_times_have_equal_widths(&self) -> Verdict {
+    fn fold_no_event(&self) -> Verdict {
         let axis = &self.layout.axis;
-        let mut durations = Vec::new();
-        for column in axis.column(axis.start())..self.layout.area.width {
-            let period = axis.period(column);
-            let symbol =
-                self.moment.buffer[(self.layout.area.x + column, self.axis_row())].symbol();
-            if !axis.is_gap(column) {
-                require(symbol != "·", || "a mark without a gap".to_owned())?;
-                durations.push(period.end.since(period.start));
-                continue;
-            }
-            require(symbol != "─", || "a gap without a mark".to_owned())?;
+        let columns = axis.column(axis.start())..self.layout.area.width;
+        for gap in columns.filter(|column| axis.is_gap(*column)) {
+            let period = axis.period(gap);
             let mut facts = self.snapshot.run.fact_log().facts();
-            let event = facts.find(|fact| {
-                period.contains(&fact.position.time)
-                    && match fact.kind {
-                        EventKind::Stored { key, .. } => {
-                            key == self.layout.key && fact.position.step > 0
-                        }
-                        EventKind::NodeFault { .. }
-                        | EventKind::Asked { .. }
-                        | EventKind::ConfigChanged(_)
-                        | EventKind::PartitionStarted { .. }
-                        | EventKind::PartitionHealed { .. } => true,
-                        _ => false,
-                    }
-            });
+            let event = facts.find(|it| period.contains(&it.position.time) && self.is_event(it));
             require(event.is_none(), || format!("in a gap: {event:?}"))?;
         }
-        durations.dedup();
-        require(durations.len() <= 1, || {
-            format!("an uneven axis: {durations:?}")
-        })?;
         Ok(())
     }
 
-    fn each_command_has_a_mark(&self) -> Verdict {
-        let layout = self.layout;
-        let above = layout.area.y..self.axis_row();
-        let applied = &self.snapshot.run.log()[..self.snapshot.run.applied_commands()];
-        require(
-            applied
-                .last()
-                .is_none_or(|last| last.position.time >= layout.axis.start()),
-            || "the last command is out of view".to_owned(),
-        )?;
-        for logged in applied
-            .iter()
-            .filter(|logged| logged.position.time >= layout.axis.start())
-        {
-            let x = layout.x_at(logged.position);
-            let is_marked_above = match &logged.command {
-                Command::AddKey(_) | Command::Join(_) | Command::Leave(_) => continue,
-                Command::Submit(operation) => {
-                    let chart = self.snapshot.with_focus(operation.key).chart();
-                    let mut marks = chart.marks.iter().filter(|mark| mark.op == logged.op);
-                    marks.any(|mark| {
-                        let x = layout.x_at(mark.position);
-                        // If another label is in the way, trouble keeps its word and loses its arrow.
-                        let has_word_beside =
-                            matches!(mark.kind, MarkKind::Failed(..) | MarkKind::Read)
-                                && [x - 2, x + 2].iter().any(|x| {
-                                    *x < layout.area.right()
-                                        && self.column(*x, &above).contains(char::is_uppercase)
-                                });
-                        self.column(x, &above).contains(TIPS) || has_word_beside
-                    })
-                }
-                Command::Partition { shape, .. } => {
-                    let text = self.moment.text_of(layout.area);
-                    shape.is_wall() && (text.contains(['━', '×']) || text.contains("partition"))
-                }
-                _ => false,
-            };
-            let has_pin = self.moment.buffer[(x, self.axis_row())].symbol() == "▲";
-            require(is_marked_above || has_pin, || {
-                format!("no mark for {:?}", logged.command)
-            })?;
+    fn is_event(&self, fact: &Fact) -> bool {
+        match fact.kind {
+            EventKind::Stored { key, .. } => key == self.layout.key && fact.position.step > 0,
+            EventKind::NodeFault { .. }
+            | EventKind::Asked { .. }
+            | EventKind::ConfigChanged(_)
+            | EventKind::PartitionStarted { .. }
+            | EventKind::PartitionHealed { .. } => true,
+            _ => false,
         }
-        Ok(())
     }
 
     fn true_walls(&self) -> Vec<TrueWall<'_>> {

@@ -14,7 +14,10 @@ use laggard_testkit::{UnlessHalted as _, built_in, scenario};
 use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{buffer::Buffer, layout::Rect, style::Color, widgets::StatefulWidget};
 
-use super::driver::{Driver, rows};
+use super::{
+    driver::{Driver, rows},
+    walk::{Extra, SYSTEMS, improvised},
+};
 use crate::tui::state::{Ui, View};
 
 fn layout(driver: &Driver) -> RibbonsLayout {
@@ -163,9 +166,13 @@ fn ribbons_stand_under_the_cards_only_on_a_tall_screen() {
 
 #[test]
 fn the_ribbons_appear_with_the_first_operation_and_move_no_card() {
-    for design in ["", ":primary⏎", ":quorum⏎", "K►►⎋"] {
+    let opening = built_in("favorite-color");
+    let cached = |replicas| improvised(replicas, SYSTEMS[1], Extra::Cache("latency: 500ms"));
+    let designs = ["", ":primary⏎", ":quorum⏎", "K►►⎋"].map(|keys| (opening.clone(), keys));
+    let below_cache = [1, 2, 3].map(|replicas| (cached(replicas), ""));
+    for (preset, design) in designs.into_iter().chain(below_cache) {
         for (width, height) in [(120, 36), (150, 44), (200, 50)] {
-            let mut driver = Driver::built_in("favorite-color");
+            let mut driver = Driver::new(preset.clone());
             driver.keys(design);
             driver.buffer(width, height);
             assert_eq!(driver.ui.frame.ribbons, None, "{design}");

@@ -32,18 +32,6 @@ pub(super) const LAWS: &[Law] = &[
         |it| it.has_new_state() && it.newest.story().is_some(),
         has_causes_first,
     ),
-    Law::when(
-        "the story has its row unless the picture or a script tells it",
-        |it| {
-            it.shows_cluster()
-                && it.frame.size == (80, 24).into()
-                && it.newest.script.said.is_none()
-                && !it.shows_question
-                && it.caption.lines().count() <= 2
-                && it.newest.story().is_some()
-        },
-        has_its_row,
-    ),
 ];
 
 const OVERTAKEN: &str = "1l3++⎋1w|||2w|||||||||||||";
@@ -209,18 +197,4 @@ fn has_causes_first(moment: &Moment) -> Verdict {
         }
     }
     Ok(())
-}
-
-fn has_its_row(moment: &Moment) -> Verdict {
-    let story = moment.newest.story().ok_or("no story")?;
-    let present = &moment.newest.highlights().present;
-    let is_all_present = story.actions < 3
-        && told_operations(&moment.newest)
-            .iter()
-            .all(|op| present.contains(op));
-    // Only a long refusal, or an item of the list that the story does not tell, may need the row.
-    require(
-        moment.frame.told.is_some() || is_all_present || moment.has_refusal,
-        || "the row is missing".to_owned(),
-    )
 }

@@ -1,23 +1,19 @@
 //! One thing has one name in every view.
 
+use std::fs;
+
 use laggard_explain::sentences::ending_text;
 use laggard_live::caption::CaptionKind;
+use laggard_testkit::repository;
 
 use super::walk::{Law, Moment, Verdict, require};
 
-pub(super) const LAWS: &[Law] = &[
-    Law::when(
-        "no tab uses a second name for a thing",
-        has_only_own_words,
-        uses_no_second_name,
-    ),
-    Law::when(
-        "the caption names a failure by its outcome",
-        |it| it.has_new_state() && matches!(it.newest.caption().kind, CaptionKind::Failed(_)),
-        names_the_failure,
-    )
-    .at_least(5),
-];
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "the caption names a failure by its outcome",
+    |it| it.has_new_state() && matches!(it.newest.caption().kind, CaptionKind::Failed(_)),
+    names_the_failure,
+)
+.at_least(5)];
 
 /// The name of each thing, and the words that must not stand for it.
 const NAMES: [(&str, &[&str]); 12] = [
@@ -38,36 +34,23 @@ const NAMES: [(&str, &[&str]); 12] = [
     ("primary", &["master"]),
 ];
 
-/// A field of a server's report, an error of Redis, an order to an operator, which is not a crash of
-/// the machine, and the setting by which an update spreads from replica to replica.
-const OTHER_TERMS: [&str; 4] = [
-    "_master",
-    "masterdown",
-    "killed the database",
-    "propagation: gossip",
-];
+/// The setting by which an update spreads from replica to replica, and the name of a test's program.
+const OTHER_TERMS: [&str; 3] = ["spread by gossip", "[direct] gossip", "running(gossip"];
 
-/// A script, a search and the help may introduce a thing by an everyday word.
-fn has_only_own_words(moment: &Moment) -> bool {
-    moment.tab.is_some() && !moment.newest.is_told_by_script() && !moment.has_definition
-}
-
-fn uses_no_second_name(moment: &Moment) -> Verdict {
-    let mut text = moment.rows().join("\n").to_lowercase();
-    for term in OTHER_TERMS {
-        text = text.replace(term, "");
+#[test]
+fn no_stored_picture_uses_a_second_name_for_a_thing() {
+    let folder = repository().join("src/tui/tests/snapshots");
+    for entry in fs::read_dir(folder).expect("the stored pictures") {
+        let path = entry.expect("an entry").path();
+        let mut text = fs::read_to_string(&path).expect("text").to_lowercase();
+        for term in OTHER_TERMS {
+            text = text.replace(term, "");
+        }
+        for (name, synonyms) in NAMES {
+            let used = synonyms.iter().find(|word| text.contains(**word));
+            assert_eq!(used, None, "{} must say {name:?}", path.display());
+        }
     }
-    if moment.newest.has_cache() {
-        // An entry that differs from its store is outdated even if it lacks no acknowledged write.
-        text = text.replace("outdated", "");
-    }
-    // The author of a preset chooses its title, its names and its values.
-    let preset = moment.newest.scenario.text.to_lowercase();
-    NAMES.iter().try_for_each(|(name, synonyms)| {
-        let mut used = synonyms.iter().filter(|word| text.contains(**word));
-        let used = used.find(|word| !preset.contains(**word));
-        require(used.is_none(), || format!("{used:?} stands for {name:?}"))
-    })
 }
 
 fn names_the_failure(moment: &Moment) -> Verdict {

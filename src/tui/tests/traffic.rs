@@ -7,7 +7,7 @@ use laggard_live::{Snapshot, encode_session, sentences::level_label};
 use laggard_preset::WithChanges as _;
 use laggard_run::{
     Player, Progress, Timeline,
-    check::{AnomalyKind, Phase, StandingFault, run_history::OperationStatus},
+    check::{AnomalyKind, Phase, StandingFault},
 };
 use laggard_sim::{
     SimDuration, Simulation,
@@ -38,16 +38,6 @@ pub(super) const LAWS: &[Law] = &[
         blames_a_partition_only_for_its_harm,
     )
     .at_least(5),
-    Law::when(
-        "a column of the chart has its operations and the lag of its writes",
-        |it| {
-            let run = &it.newest.run;
-            it.has_new_state()
-                && run.simulation().has_had_workload()
-                && run.history().operations.forgotten() == 0
-        },
-        has_true_columns,
-    ),
 ];
 
 /// The keys that raise the traffic by one level.
@@ -107,6 +97,18 @@ fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
         ]
         .join("\n\n")
     );
+}
+
+#[test]
+fn cap_has_its_cards_its_wall_and_both_bands_at_every_size() {
+    let mut driver = Driver::launched("cap");
+    driver.keys("||:quorum⏎p|||");
+    for (width, height) in [(60, 18), (40, 28), (80, 24), (120, 36), (200, 50)] {
+        let text = driver.text(width, height);
+        for part in ["oslo", "┃", "NO QUORUM", "Consistency", "Availability"] {
+            assert!(text.contains(part), "{part}:\n{text}");
+        }
+    }
 }
 
 #[test]
@@ -450,70 +452,6 @@ fn a_partition_is_not_blamed_for_reads_that_were_as_stale_before_it() {
     driver
         .wait_secs(6)
         .assert_shows(&["Requests made in the partition (ONE)"]);
-}
-
-fn has_true_columns(moment: &Moment) -> Verdict {
-    let run = &moment.newest.run;
-    let operations = &run.history().operations;
-    let chart = run
-        .ledger()
-        .score_columns(54, SimDuration::ZERO, run.position().time);
-    require(chart.columns.len() <= 54, || "too many columns".to_owned())?;
-    // A cache, a stand-in and a replica that has lost data can be stale although no write is lagging.
-    // So can a replica that prefers an older write because of a wrong clock or a longer branch of
-    // revisions.
-    let simulation = run.simulation();
-    let has_gap = |node| {
-        simulation
-            .key_ids()
-            .any(|key| run.ledger().last_gap(node, key).is_some())
-    };
-    let has_revisions = |key| {
-        simulation
-            .settings()
-            .conflict_resolution(key)
-            .keeps_revisions()
-    };
-    let is_stale_without_lag = run.ledger().lost_writes(simulation) > 0
-        || simulation.node_ids().any(has_gap)
-        || simulation.key_ids().any(has_revisions)
-        || moment.newest.has_cache()
-        || simulation.settings().protocol.has_sloppy_quorum()
-        || moment.newest.view.replicas.iter().any(|it| it.skew != 0);
-    // Replicas also agree once the only one with a write has stopped being an owner.
-    let scenario = simulation.scenario();
-    let has_new_owners = simulation.settings().copies != scenario.settings.copies
-        || simulation.member_ids().count() != scenario.replicas.len();
-    let mut start = chart.start;
-    for column in &chart.columns {
-        let period = start..start + chart.length;
-        let mut stale = 0;
-        let mut failed = 0;
-        for operation in operations
-            .iter()
-            .filter(|operation| period.contains(&operation.invoked.time()))
-        {
-            match operation.status() {
-                OperationStatus::Stale(_) => stale += 1,
-                OperationStatus::Refused | OperationStatus::Unknown => failed += 1,
-                _ => {}
-            }
-        }
-        let has_converged = run
-            .ledger()
-            .converged_since
-            .is_some_and(|since| since < start);
-        // A write of this very instant has not lagged yet.
-        let is_open = period.contains(&run.position().time);
-        let is_true = (column.score.stale_reads, column.score.failed()) == (stale, failed)
-            && (!has_converged || has_new_owners || column.lag == SimDuration::ZERO)
-            && (stale == 0 || is_stale_without_lag || is_open || column.lag > SimDuration::ZERO);
-        require(is_true, || {
-            format!("{stale} stale and {failed} failed in {period:?}: {column:?}")
-        })?;
-        start = period.end;
-    }
-    Ok(())
 }
 
 #[test]

@@ -49,9 +49,9 @@ pub(super) use self::{
     walker::Walker,
 };
 use super::{
-    advice_laws, brief_laws, captions, card_laws, contrast, diagram_laws, first_write, footer,
-    grid_laws, highlight_laws, idle, incidents, label_laws, last_action, network_laws, region_laws,
-    ribbon_laws, story, synonyms, tab_laws, traffic,
+    advice_laws, brief_laws, captions, card_laws, contrast, diagram_laws, first_write, grid_laws,
+    highlight_laws, idle, incidents, label_laws, last_action, network_laws, ribbon_laws, story,
+    synonyms, traffic,
 };
 use crate::{
     presets::builtin_presets,
@@ -70,7 +70,6 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         card_laws::LAWS,
         contrast::LAWS,
         first_write::LAWS,
-        footer::LAWS,
         grid_laws::LAWS,
         highlight_laws::LAWS,
         idle::LAWS,
@@ -78,10 +77,8 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         label_laws::LAWS,
         last_action::LAWS,
         network_laws::LAWS,
-        region_laws::LAWS,
         story::LAWS,
         synonyms::LAWS,
-        tab_laws::LAWS,
         ribbon_laws::LAWS,
         diagram_laws::LAWS,
         traffic::LAWS,

@@ -5,7 +5,7 @@ use std::{cell::OnceCell, iter::successors, rc::Rc, sync::Arc};
 use laggard_live::Snapshot;
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
-    KeyId, NodeId, OperationId,
+    KeyId, NodeId,
     data::{KeyState, Value},
     scenario::Drawing,
 };
@@ -20,8 +20,8 @@ use laggard_widgets::{
 };
 use ratatui::{
     buffer::Buffer,
-    layout::{Position, Rect, Size},
-    style::{Color, Modifier},
+    layout::{Rect, Size},
+    style::Color,
 };
 
 use super::{input::Input, known_faults::KnownFault};
@@ -31,8 +31,7 @@ use crate::tui::{
         notice,
     },
     keys::KeyChord,
-    panels::QuestionWidget,
-    state::{LastFrame, Overlay, Selection, SidePanel, StatusLine, SummaryPage, View},
+    state::{LastFrame, Overlay, Selection, SidePanel, SummaryPage, View},
     tests::{
         captions::caption,
         driver::{Driver, rows},
@@ -63,10 +62,6 @@ pub(crate) struct Moment {
     pub(crate) has_refusal: bool,
     /// True if the caption says at what the laboratory has stopped.
     pub(crate) has_finding: bool,
-    /// True if the footer explains a term that was searched for.
-    pub(crate) has_definition: bool,
-    /// True if a question with its choices takes the place of the caption.
-    pub(crate) shows_question: bool,
     /// The rows of the caption on a screen of 80 columns.
     pub(crate) caption: String,
     /// The advice that the caption on the screen gives.
@@ -96,12 +91,10 @@ impl Moment {
             || ui.summary_page != SummaryPage::Hidden
             || ui.views.join.is_open;
         let is_behind_page = matches!(ui.overlay, Overlay::Choice(kind, _) if kind.is_page());
-        let shows_question = QuestionWidget::of(ui, &newest).is_some();
         let advice = shown_advice(driver, &buffer);
         Self {
             gesture,
             advice,
-            shows_question,
             snapshot: Arc::new(ui.picture_throttle.shown(&newest).clone()),
             newest: Arc::clone(&newest),
             buffer,
@@ -112,7 +105,6 @@ impl Moment {
             is_behind_page,
             has_finding: notice::finding(ui, &newest).is_some(),
             has_refusal: driver.refusal().is_some(),
-            has_definition: matches!(ui.status.line, Some(StatusLine::Definition(_))),
             caption: caption(driver),
             exposed: None,
             theme: ui.theme,
@@ -174,12 +166,6 @@ impl Moment {
         };
         let new = new.iter();
         new.filter(|logged| matches!(logged.cause, CommandSource::Key(_)))
-    }
-
-    /// Returns true if the script has submitted an operation.
-    pub(crate) fn is_scripted(&self, op: OperationId) -> bool {
-        let logged = self.newest.run.logged_op(op);
-        logged.is_some_and(|logged| matches!(logged.cause, CommandSource::Script(_)))
     }
 
     /// Returns true if only cards, chips and bands have a background colour.
@@ -299,20 +285,9 @@ impl Moment {
         }
     }
 
-    /// Returns the fill of a band that announces trouble.
-    pub(crate) fn alarm(&self) -> Color {
-        self.styles().alarm().bg.expect("a theme with fills")
-    }
-
     /// Returns the colour of text and lines with this role.
     pub(crate) fn ink(&self, role: ColourRole) -> Color {
         self.styles().style(role).fg.expect("a theme with colours")
-    }
-
-    pub(crate) fn is_block_letter(&self, at: Position) -> bool {
-        let cell = &self.buffer[at];
-        let is_inverted = cell.modifier.contains(Modifier::REVERSED) && cell.bg != Color::Reset;
-        matches!(cell.symbol(), "▀" | "▄") || (is_inverted && cell.symbol() == " ")
     }
 }
 

@@ -9,10 +9,9 @@ pub(super) fn all() -> Vec<(Start, String)> {
     let plain = |replicas, system| Start::new(improvised(replicas, system, Extra::Nothing));
     let cache_race = "; r; (1 s); i w; (1 s); (1 s); i r; (1 s); w; (1 s); (1 s); i r; (3 s);";
     let stories = vec![
-        // A fork, and four sides.
+        // Forks.
         (plain(3, one), "; 1 w; i 3 w; (1 s); 2 p; (1 s); P; (6 s);"),
         (plain(4, quorum), "; 1 w; 1 w; Right w; (1 s); 1 p;"),
-        (plain(6, quorum), "; 1 p; 3 p; p; 2 p; p; w;"),
         (
             plain(6, quorum),
             r#"; 1 w; 2 w; (2 s); ,; 1 w; W "red key=color" Enter;"#,
@@ -22,10 +21,7 @@ pub(super) fn all() -> Vec<(Start, String)> {
             plain(3, quorum),
             "; w; (3 s); r; (3 s); (resize 120x36); (resize 200x50);",
         ),
-        (
-            plain(5, quorum),
-            "; 1 p; 2 p; 1 w; (9 s); (resize 200x50); Tab; Tab; Tab; Tab; r; (9 s);",
-        ),
+        (plain(5, quorum), "; 1 p; 2 p; 1 w; (9 s); r; (9 s);"),
         // More cuts than there is room for, and a second key.
         (
             plain(5, one),
@@ -47,12 +43,12 @@ pub(super) fn all() -> Vec<(Start, String)> {
         (plain(3, one), "Tab; 1 w; 1 r; 2 r; 1 l 3 x Esc; w; (3 s);"),
         (
             plain(3, primary),
-            "; 1 l 3 +×2 Esc; 1 w; Space (1 s); i 2 r; 3 r; (resize 80x30) Tab; (resize 80x31); Tab; (resize 80x32); K; (resize 80x33); Esc e; (resize 80x34); Esc d; (resize 80x35);",
+            "; 1 l 3 +×2 Esc; 1 w; Space (1 s); i 2 r; 3 r; Tab; Tab; K; Esc e; Esc d;",
         ),
-        // The diagram while nothing happens, with clocks, and in its past.
+        // The diagram with every message, with clocks, and in its past.
         (
             plain(3, primary),
-            "Tab; w; (9 s); (9 s); (1 s); (1 s); (1 s); m; w; (1 s); Up; Up Enter; Esc m;",
+            "Tab; w; (9 s); m; w; (1 s); Up; Up Enter; Esc m;",
         ),
         (
             plain(3, one),
@@ -148,6 +144,8 @@ fn of_the_opening() -> Vec<(Start, &'static str)> {
             opening(),
             r#": "hints" Enter 3 c 1 w; (5 s); 3 C; (1 s); (1 s); (9 s);"#,
         ),
+        // A page without a tab.
+        (opening(), r#": "join" Enter (resize 104x34);"#),
         // Clients on both sides of a wall.
         (opening(), "; 1 p; w; r; 2 w; r; 3 r; 1 r; w; 2 r; 1 r;"),
     ]

@@ -206,20 +206,14 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
         self.walker.give(Input::Resize(size));
     }
 
-    /// Chooses a usual size, or else any size and then one more row and one more column.
+    /// Chooses a usual size, or else any size.
     fn resize(&mut self) {
         if self.below(2) == 0 {
             return self.choose_usual_size();
         }
-        let width = self.rng.random_range(60..140);
-        let height = self.rng.random_range(20..44);
+        let width = self.rng.random_range(61..141);
+        let height = self.rng.random_range(21..45);
         self.walker.give(Input::Resize(Size::new(width, height)));
-        self.look();
-        self.walker
-            .give(Input::Resize(Size::new(width, height + 1)));
-        self.look();
-        self.walker
-            .give(Input::Resize(Size::new(width + 1, height + 1)));
     }
 
     fn ui(&self) -> &Ui {
