@@ -33,6 +33,11 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The gate compares with an old commit to tell which scripts are new.
+          fetch-depth: 0
+      # The checkout belongs to another user than the container's, so Git would refuse to read it.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-node@v4
         with:
           node-version: 26
@@ -40,7 +45,7 @@ jobs:
         with:
           python-version: "3.15"
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'servers'
+        if: matrix.part == 'gate' || matrix.part == 'servers'
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
