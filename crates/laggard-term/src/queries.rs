@@ -1,8 +1,8 @@
 //! Asks the terminal whether its background is light or dark, and how wide it draws box characters.
 //!
 //! The program never waits for an answer. It paints its own background until it knows the
-//! terminal's. The answers may come in any order, because GNU screen gives one itself and passes the
-//! other query on.
+//! terminal's. The answers may come in any order, because GNU screen 4.9.0 gives one itself and
+//! passes the other query on.
 
 use crate::{
     input::{BACKGROUND_QUERY, InputEvent, InputStream, WIDTH_QUERY},

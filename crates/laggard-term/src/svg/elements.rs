@@ -437,8 +437,8 @@ impl<'a> CellRun<'a> {
 pub(super) struct DefaultColours {
     pub(super) foreground: &'static str,
     pub(super) background: &'static str,
-    /// Dim text has a colour and no opacity, because Impress applies the opacity of a group twice,
-    /// and cuts off the tops of translucent letters.
+    /// Dim text has a colour and no opacity, because Impress 7.4.7 applies the opacity of a group
+    /// twice, and cuts off the tops of translucent letters.
     dim: &'static str,
 }
 
