@@ -442,7 +442,7 @@ impl RealCluster for Redis<'_> {
             NodeFault::Restart => {
                 if !self.processes[node.index()].is_empty() {
                     // As in the model, a restart cuts the wait for the replicas short.
-                    // `SHUTDOWN NOW` would only join that wait.
+                    // In Redis 8.8.0, `SHUTDOWN NOW` would only join that wait.
                     if self.policy.durability != Durability::Off {
                         send_command(self.address(node), &["SAVE"]);
                     }
