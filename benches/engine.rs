@@ -418,7 +418,7 @@ impl Subject for Watched {
                     &*snapshot.view,
                     &*snapshot.focus.convergence,
                     &*snapshot.findings.losses,
-                    &*snapshot.recent.dropped_messages,
+                    snapshot.dropped_messages(),
                 ));
                 self.looked = wall_time();
             }

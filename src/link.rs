@@ -132,7 +132,7 @@ impl RunLink {
     /// Fails if the session cannot be saved.
     pub fn to_moment(snapshot: &Snapshot) -> Result<Self, EncodeSessionError> {
         let scenario = &snapshot.scenario;
-        let session = saved::encode_session(&snapshot.run)?;
+        let session = saved::encode_session(snapshot.run())?;
 
         let (setup, steps) = session.split_at(saved::base_preset(&scenario.text).len());
         let moment = steps

@@ -247,7 +247,7 @@ mod tests {
                 from = heading.position;
             }
             check_figure(&whole, from, width, &story);
-            let middle = SimTime(whole.run.position().time.as_nanos() / 3);
+            let middle = SimTime(whole.run().position().time.as_nanos() / 3);
             check_figure(&whole, RunPosition::end_of_instant(middle), width, &story);
         }
     }

@@ -549,5 +549,5 @@ fn has_moving_parts(snapshot: &Snapshot) -> bool {
             .iter()
             .any(|message| !message.is_held)
         || !snapshot.view.messages.is_empty()
-        || !snapshot.recent.dropped_messages.is_empty()
+        || !snapshot.dropped_messages().is_empty()
 }

@@ -64,7 +64,7 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> EventTex
     let now = snapshot.view.position;
     let mut text = String::new();
     let mut since = step;
-    if now.step < step || snapshot.run.generation() != generation {
+    if now.step < step || snapshot.run().generation() != generation {
         let sentence =
             "the run moved to another moment, or its past has changed; fetch the state again";
         text += &format_event("rewind", now, sentence);
@@ -91,7 +91,7 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> EventTex
 
     let until = EventCursor {
         step: now.step,
-        generation: snapshot.run.generation(),
+        generation: snapshot.run().generation(),
     };
     EventText {
         text: text.into(),

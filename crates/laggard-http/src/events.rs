@@ -30,7 +30,7 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
         .and_then(|id| id.to_str().ok()?.parse().ok());
     let start = EventCursor {
         step: last.unwrap_or(snapshot.view.position.step),
-        generation: snapshot.run.generation(),
+        generation: snapshot.run().generation(),
     };
     let EventText {
         text: missed,

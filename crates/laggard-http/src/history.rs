@@ -38,7 +38,7 @@ pub(crate) async fn history(
     let _turn = service.replay_lock.lock().await;
     let snapshot = service.handle.fresh_snapshot().await;
     let replay =
-        move || ExportedRun::from_timeline(&snapshot.run, format)?.text(format, key.as_deref());
+        move || ExportedRun::from_timeline(snapshot.run(), format)?.text(format, key.as_deref());
     let text = spawn_blocking(replay).await.map_err(|_| {
         let detail = "The session could not be run again.";
         HttpError::new(StatusCode::INTERNAL_SERVER_ERROR, detail, "Report this.")

@@ -60,8 +60,8 @@ fn metrics_text(snapshot: &Snapshot) -> String {
 }
 
 fn write_consistency(text: &mut MetricsText, snapshot: &Snapshot) {
-    let ledger = snapshot.run.ledger();
-    let writes = ledger.time_to_consistency(snapshot.run.simulation());
+    let ledger = snapshot.run().ledger();
+    let writes = ledger.time_to_consistency(snapshot.run().simulation());
     text.begin(
         "time_to_consistency_seconds",
         "How long recent writes took until every replica had them, or a superseding write.",

@@ -130,12 +130,16 @@ pub use snapshot::{
     question_outcome::correct_answer,
     repairs::ComingRepair,
     replies::OutdatedReply,
+    servers::{Belief, CommitState},
     severed::SeveredCopy,
+    sql_status::SqlStatus,
     step_focus::{Endpoints, StepFocus},
     story::{OperationPart, Story, StoryEntry},
     suggested_values::{format_typed, next_value, offered_values, suggest_values, traffic_values},
+    traffic::Measurements,
     verdict::{Verdict, VerdictKind},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
+    writes::ShownWrite,
 };
 pub use speed::Speed;
 pub use story_check::StoryNotice;

@@ -25,6 +25,7 @@ pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
 pub(crate) mod highlight;
 mod incident;
+mod messages;
 pub(crate) mod mitigation;
 mod on_demand;
 mod playhead;
@@ -38,15 +39,18 @@ pub(crate) mod replicas;
 pub(crate) mod replies;
 mod rest;
 mod script;
+pub(crate) mod servers;
 mod session;
 pub(crate) mod severed;
 pub(crate) mod sides;
+pub(crate) mod sql_status;
 pub(crate) mod step_focus;
 pub(crate) mod story;
 pub(crate) mod suggested_values;
-mod traffic;
+pub(crate) mod traffic;
 pub(crate) mod verdict;
 pub(crate) mod wait;
+pub(crate) mod writes;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -108,6 +112,9 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 /// A snapshot that is taken without a laboratory, such as that of an exported picture, has a
 /// stopped clock and no diagnosis.
 ///
+/// While the script asks a question, the methods leave out what would answer it: the verdicts, the
+/// future, and the value of [one replica](Self::hidden_replica) or [cache](Self::hidden_cache).
+///
 /// # Limits
 ///
 /// - It cannot change the run. Send a [`LaboratoryRequest`](crate::LaboratoryRequest) instead, and
@@ -121,8 +128,8 @@ const MAX_REPLAYED_STEPS: u64 = 100_000;
 ///   therefore wait for another, but the laboratory never does.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// A copy of the run, with its playhead at this instant.
-    pub run: Arc<Timeline>,
+    /// See [`Self::run`].
+    pub(crate) run: Arc<Timeline>,
     /// The scenario of the run.
     pub scenario: Arc<Scenario>,
     /// The seed of the run.
@@ -191,6 +198,12 @@ pub enum ComparisonKind {
 }
 
 impl Snapshot {
+    /// Returns a copy of the run, with its playhead at this instant. It hides nothing, so Clippy
+    /// refuses this method in a widget.
+    pub fn run(&self) -> &Arc<Timeline> {
+        &self.run
+    }
+
     /// Describes the flood of messages at which the run has stopped, if it has.
     pub fn flood(&self) -> Option<Flood> {
         self.run.simulation().flood()
@@ -317,14 +330,13 @@ impl Snapshot {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the history of the focused key on this branch, including the part after the
-    /// playhead.
+    /// Returns the history of the focused key on this branch, up to [`Self::shown_end`].
     pub fn chart(&self) -> Arc<KeyChart> {
         let detail = self.detail();
         // The chart draws a message only if later events show that it mattered. So if the future is
         // hidden, chart a run that ends at the playhead.
         let position = self.run.position();
-        let hides_future = self.run.is_in_past() && !self.playhead.is_in_past();
+        let hides_future = self.run.is_in_past() && !self.shows_future();
         if hides_future && position.step <= MAX_REPLAYED_STEPS && self.run.pruned().is_none() {
             let mut past = self.run.restarted();
             past.replay_to(&self.run, position);
@@ -454,12 +466,7 @@ impl Snapshot {
     /// Returns true if a replica hides its value of the focused key from readers, because that value
     /// is not committed. It is false during a question.
     pub fn hides_uncommitted(&self, node: NodeId) -> bool {
-        !self.script.has_question()
-            && self
-                .run
-                .simulation()
-                .committed_state(node, self.focus.key)
-                .is_some()
+        !self.script.has_question() && self.committed_state(node, self.focus.key).is_some()
     }
 
     /// Returns the replica whose value would give away the answer to the current question. This is

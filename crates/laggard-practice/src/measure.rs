@@ -98,7 +98,7 @@ fn latest_event(replica: &Value, snapshot: &Snapshot) -> Result<ClockedEvent, Mi
 fn vector(event: &ClockedEvent, snapshot: &Snapshot) -> Value {
     let mut entries = Mapping::new();
     let mut counts = Vec::new();
-    for node in snapshot.run.simulation().node_ids() {
+    for node in snapshot.run().simulation().node_ids() {
         let count = event.vector.get(node);
         entries.insert(snapshot.view.replica_name(node).into(), count.into());
         counts.push(count.to_string());

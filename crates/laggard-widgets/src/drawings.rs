@@ -72,7 +72,9 @@ impl ScriptDrawing {
                 items = told.unwrap_or_default();
                 lines
             }
-            Drawing::Metrics => Some(TimeChart::of_all(snapshot, styles).lines(area.as_size())),
+            Drawing::Metrics => snapshot
+                .measurements()
+                .map(|it| TimeChart::of_all(snapshot, it, styles).lines(area.as_size())),
         };
         let Some(lines) = lines else {
             return Self::notice(absence_text(snapshot.drawing()), snapshot, styles, area);

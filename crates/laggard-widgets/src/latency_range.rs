@@ -23,7 +23,7 @@ impl LatencyRange {
     /// Returns the range that the links have when their delays are scaled to `percent`.
     pub fn at_percent(percent: u32, snapshot: &Snapshot) -> Self {
         let mut delays = Vec::new();
-        for profile in snapshot.run.simulation().network().profiles() {
+        for profile in snapshot.network().profiles() {
             match &profile.delay {
                 LatencyDistribution::Uniform { min, max } => delays.extend([*min, *max]),
                 other => delays.push(other.typical()),

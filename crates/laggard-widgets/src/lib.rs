@@ -36,4 +36,3 @@ pub mod ribbons;
 pub mod role_label;
 pub mod scale;
 pub mod spacing;
-pub mod sql_status;

@@ -12,8 +12,8 @@ mod distribution;
 pub(crate) mod over_time;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::Snapshot;
-use laggard_run::check::{Score, TimeToConsistency};
+use laggard_live::{Measurements, Snapshot};
+use laggard_run::check::{Divergence, Score, TimeToConsistency};
 use laggard_sim::{SimDuration, SimTime, percentile};
 use laggard_support::text::pluralize;
 use laggard_term::{
@@ -61,9 +61,12 @@ pub struct Metrics<'a> {
 
 impl Widget for Metrics<'_> {
     fn render(self, mut area: Rect, buffer: &mut Buffer) {
-        let run = &self.snapshot.run;
-        let writes = run.ledger().time_to_consistency(run.simulation());
-        let consistency = self.consistency_facts(&writes);
+        let Some(measured) = self.snapshot.measurements() else {
+            let note = self.styles.span("hidden for the question", ColourRole::Dim);
+            return note.render(area, buffer);
+        };
+        let writes = measured.time_to_consistency();
+        let consistency = self.consistency_facts(&writes, measured);
         if writes.times.len() >= MIN_WRITES_FOR_DISTRIBUTION
             && area.width >= MIN_CHART_WIDTH + GAP + DISTRIBUTION_SIZE.width
         {
@@ -81,17 +84,17 @@ impl Widget for Metrics<'_> {
             // The number of these facts changes with every write, and the chart must hold still.
             let rows = area.height.saturating_sub(FULL_HEIGHT).min(2);
             below.resize(rows.into(), Line::default());
-            TimeChart::of_all(self.snapshot, self.styles)
+            TimeChart::of_all(self.snapshot, measured, self.styles)
         } else {
             lines = self.count_lines(&score, area.width);
             lines.push(Line::default());
-            if let Some(text) = self.divergence_text() {
+            if let Some(text) = Self::divergence_text(measured.divergence()) {
                 below.extend(flow(
                     &[self.styles.span(text, ColourRole::Text)],
                     area.width,
                 ));
             }
-            TimeChart::of_lag(self.snapshot, self.styles)
+            TimeChart::of_lag(self.snapshot, measured, self.styles)
         };
         let height = area.height.saturating_sub(cells(lines.len() + below.len()));
         lines.extend(chart.lines(Size::new(area.width, height)));
@@ -118,7 +121,7 @@ impl Metrics<'_> {
     }
 
     fn has_bands(&self) -> bool {
-        self.snapshot.run.simulation().has_had_workload()
+        self.snapshot.has_had_workload()
             || self.snapshot.score().operations() >= MIN_OPERATIONS_FOR_CHART
     }
 
@@ -168,7 +171,11 @@ impl Metrics<'_> {
 
     /// Returns a heading and the facts about the time to consistency, the most important first.
     /// Returns nothing before the first write.
-    fn consistency_facts(&self, writes: &TimeToConsistency) -> Vec<Span<'static>> {
+    fn consistency_facts(
+        &self,
+        writes: &TimeToConsistency,
+        measured: Measurements<'_>,
+    ) -> Vec<Span<'static>> {
         let mut facts = Vec::new();
         let upper = if writes.times.len() < MIN_WRITES_FOR_P99 {
             ("slowest", 100)
@@ -180,7 +187,7 @@ impl Metrics<'_> {
                 facts.push(format!("{name} {}", short_duration(time)));
             }
         }
-        if self.is_slower_than_lag(writes) {
+        if self.is_slower_than_lag(writes, measured) {
             facts.push("(conflicts prolong it)".into());
         }
         for (count, fate) in [
@@ -205,25 +212,19 @@ impl Metrics<'_> {
 
     /// Returns true if a write has taken longer than any replica has lagged. The loser of a conflict
     /// causes no lag, but it completes only when a later write supersedes it.
-    fn is_slower_than_lag(&self, writes: &TimeToConsistency) -> bool {
+    fn is_slower_than_lag(&self, writes: &TimeToConsistency, measured: Measurements<'_>) -> bool {
         let snapshot = self.snapshot;
         let rule = snapshot
             .view
             .settings
             .conflict_resolution(snapshot.focus.key);
-        let chart =
-            snapshot
-                .run
-                .ledger()
-                .score_columns(2, SimDuration::ZERO, snapshot.clock.shown_time);
+        let chart = measured.periods(2, SimDuration::ZERO);
         let lag = chart.columns.iter().map(|column| column.lag).max();
         rule.uses_timestamps() && writes.times.last().copied() > lag
     }
 
     /// Says since when the replicas differ, or how long they did so last.
-    fn divergence_text(&self) -> Option<String> {
-        let run = &self.snapshot.run;
-        let divergence = run.ledger().divergence;
+    fn divergence_text(divergence: Divergence) -> Option<String> {
         // An idle screen is not drawn again, so it must not state a time that grows.
         if let Some(since) = divergence.since {
             let start = short_duration(since.since(SimTime::ZERO));

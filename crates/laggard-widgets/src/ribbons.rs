@@ -29,7 +29,7 @@ use laggard_live::{
     Highlight, Snapshot,
     chart::{Cut, Holding, KeyChart},
 };
-use laggard_sim::{NodeId, RunPosition, SharedSort, net::PartitionShape};
+use laggard_sim::{NodeId, SharedSort, net::PartitionShape};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -51,7 +51,7 @@ use commands::Named;
 use grid::{Content, Grid};
 use rows::{Lane, Rows};
 pub use scene::RibbonsLayout;
-use scene::{Scene, shown_position};
+use scene::Scene;
 pub use time_row::{TimeRow, TimeRowLayout};
 
 const MIN_AXIS_WIDTH: u16 = 12;
@@ -108,17 +108,6 @@ impl<'a> Ribbons<'a> {
         self
     }
 
-    /// Returns the last position that may be shown. During a question this is the playhead, because
-    /// the future would give away the answer.
-    fn end(&self) -> RunPosition {
-        let playhead = shown_position(self.snapshot);
-        if self.snapshot.script.has_question() || !self.snapshot.playhead.is_in_past() {
-            playhead
-        } else {
-            self.snapshot.playhead.branch_end
-        }
-    }
-
     /// Returns the replicas from top to bottom, sorted by the sides of the latest partition.
     ///
     /// If there are fewer than two rows per replica, replicas without a copy of the key are left
@@ -126,18 +115,16 @@ impl<'a> Ribbons<'a> {
     fn replicas(&self, chart: &KeyChart, height: u16) -> Vec<NodeId> {
         let mut nodes: Vec<NodeId> = self.snapshot.node_ids().collect();
         if 2 * nodes.len() > usize::from(height) {
-            let simulation = self.snapshot.run.simulation();
             let has_value =
                 |holding: &Holding| holding.held.as_ref().is_some_and(|held| !held.is_empty());
             nodes.retain(|node| {
-                simulation.is_owner(*node, self.snapshot.focus.key)
-                    || chart.holdings[node.index()].iter().any(has_value)
+                self.snapshot.is_owner(*node) || chart.holdings[node.index()].iter().any(has_value)
             });
         }
         // Sort only if each replica has its own row. Otherwise several replicas share a ribbon with
         // a name like `1–4`, which requires their original order.
         if nodes.len() <= usize::from(height) {
-            let end = self.end();
+            let end = self.snapshot.shown_end();
             for cut in chart.cuts.iter().filter(|cut| cut.from.step <= end.step) {
                 sort_by_side(&mut nodes, &cut.shape);
             }
@@ -150,7 +137,7 @@ impl<'a> Ribbons<'a> {
     fn rows(&self, chart: &KeyChart, room: Range<u16>) -> Rows {
         let height = room.end - room.start;
         let mut nodes = self.replicas(chart, height);
-        let end = self.end();
+        let end = self.snapshot.shown_end();
         let first_entry = chart.caches[0]
             .iter()
             .find(|holding| holding.held.is_some());
@@ -180,7 +167,7 @@ impl<'a> Ribbons<'a> {
 
     /// Returns the partitions with sides that have begun, oldest first.
     fn walls<'c>(&self, chart: &'c KeyChart) -> impl DoubleEndedIterator<Item = &'c Cut> {
-        let end = self.end();
+        let end = self.snapshot.shown_end();
         chart
             .cuts
             .iter()
@@ -236,7 +223,7 @@ impl<'a> Ribbons<'a> {
     /// Returns the list of the links that are cut at the playhead. It is empty if there is none, or if
     /// the strip has no row to spare.
     fn cut_links(&self, chart: &KeyChart, area: Rect) -> String {
-        let now = self.snapshot.run.position().step;
+        let now = self.snapshot.view.position.step;
         let standing = chart
             .cuts
             .iter()
@@ -327,7 +314,7 @@ impl StatefulWidget for Ribbons<'_> {
             },
             key: snapshot.focus.key,
             items: Vec::new(),
-            axis: window::axis(snapshot, self.end(), &chart, plot.width),
+            axis: window::axis(snapshot, self.snapshot.shown_end(), &chart, plot.width),
             rows,
         };
         let [_, legend_area] = Layout::vertical([Length(layout.area.height), Fill(1)]).areas(area);
@@ -336,7 +323,7 @@ impl StatefulWidget for Ribbons<'_> {
             styles: self.styles,
             chart: &chart,
             layout: &layout,
-            end: self.end(),
+            end: self.snapshot.shown_end(),
             hidden: snapshot
                 .hidden_cache()
                 .map(KeyChart::cache_node)
@@ -411,15 +398,8 @@ fn draw_note(scene: Scene<'_>, notes: Vec<String>, grid: &mut Grid<'_>) {
 
 /// Returns the note that says how long the replicas have differed.
 fn disagreement_note(scene: Scene<'_>) -> Option<String> {
-    if scene.snapshot.script.has_question() {
-        return None;
-    }
     let now = scene.playhead();
-    let last = scene
-        .chart
-        .disagreements
-        .iter()
-        .rfind(|period| period.from.is_none_or(|from| from.step <= now.step))?;
+    let last = scene.snapshot.last_disagreement(scene.chart)?;
     let from = last.from?.time;
     let (verb, to) = match last.to {
         Some(to) if to.step > now.step => ("have differed", now.time),

@@ -251,7 +251,7 @@ fn still_svg(export: &PictureExport, args: &ExportArgs) -> CliResult<String> {
         });
     }
     export.check_screen_size()?;
-    let time = snapshot.run.position().time;
+    let time = snapshot.run().position().time;
     let header = SvgHeader {
         title: &format!("laggard: {}, {} at {time}", export.title(), view.name()),
         description: Some(&cluster_paragraph(&snapshot)),

@@ -55,7 +55,7 @@ pub(super) fn sample_requests(server: &ServerInfo, snapshot: &Snapshot) -> Strin
         takes_put
             && *node != writer
             && !snapshot
-                .run
+                .run()
                 .simulation()
                 .held(*node, snapshot.focus.key)
                 .is_empty()

@@ -71,7 +71,7 @@ impl Ui {
     /// Cuts the selected replica off, or moves it to another side.
     pub(super) fn change_side(&mut self, snapshot: &Snapshot) -> ActionResult {
         let node = self.selection.replica;
-        let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+        let applied = &snapshot.run().log()[..snapshot.run().applied_commands()];
         let is_repeated = self.last_crossing == Some((node, applied.len()))
             && applied
                 .last()
@@ -141,7 +141,7 @@ impl Ui {
         if policy.is_none_or(|policy| policy.monitors().is_none()) {
             return Ok(self.promote_by(PromotionMethod::Hand, snapshot));
         }
-        let platform = Platform::of(snapshot.run.simulation().scenario());
+        let platform = Platform::of(snapshot.run().simulation().scenario());
         let entries = PROMOTIONS.map(|(method, label, effect)| {
             let text = match FIX_TABLE.monitored_promotion(method, platform) {
                 Some(command) => format!("{effect} ({command})"),

@@ -86,7 +86,7 @@ impl Ui {
     /// or has overridden settings.
     fn restart_command(&self, snapshot: &Snapshot) -> Option<String> {
         let mut given = snapshot
-            .run
+            .run()
             .log()
             .iter()
             .take(snapshot.playhead.commands.so_far);

@@ -328,7 +328,7 @@ impl Ui {
                 said,
                 is_paused: !snapshot.clock.is_running(),
                 phones: script.phones,
-                generation: snapshot.run.generation(),
+                generation: snapshot.run().generation(),
                 colours: self.colours_for_phones(snapshot),
                 bars,
             });

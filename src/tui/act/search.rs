@@ -102,11 +102,9 @@ impl Ui {
 /// Returns the reason why the laboratory would refuse `request`.
 fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
     use LaboratoryRequest as Request;
+    let timeline = snapshot.run();
     let Snapshot {
-        run: timeline,
-        session,
-        script,
-        ..
+        session, script, ..
     } = snapshot;
     match request {
         Request::Execute(..) | Request::Play | Request::Step | Request::RunThrough(_)
@@ -143,7 +141,7 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
 fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
     if let Some(attempt) = &snapshot.session.goal_attempt {
         require(
-            attempt.allows_command(&snapshot.run),
+            attempt.allows_command(snapshot.run()),
             "the goal allows no further action",
         )?;
     }
@@ -151,7 +149,7 @@ fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
     if snapshot.view.runs_program() {
         return Ok(());
     }
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     // A single command can be checked without copying the simulation.
     if commands.len() == 1 {
         return simulation.check_call(commands).map_err(refusal);

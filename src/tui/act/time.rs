@@ -89,7 +89,7 @@ impl Ui {
 
     /// Lists the branches.
     pub(super) fn open_branches(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.run.branches().is_empty() {
+        if snapshot.run().branches().is_empty() {
             return Err(Refusal::NoBranches);
         }
         let entries = [

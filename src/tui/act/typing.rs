@@ -198,7 +198,7 @@ impl Ui {
             }
             ListChoice::Verdicts => self.open_verdicts(snapshot),
             ListChoice::Replay => [
-                LaboratoryRequest::Seek(snapshot.run.beginning()),
+                LaboratoryRequest::Seek(snapshot.run().beginning()),
                 LaboratoryRequest::Play,
             ]
             .map(Effect::Request)

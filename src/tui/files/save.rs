@@ -85,12 +85,12 @@ pub(crate) struct SessionFile {
 impl SessionFile {
     pub(super) fn new(snapshot: &Snapshot, options: &UiOptions) -> Result<Self, SaveError> {
         let scenario = &snapshot.scenario;
-        let (ending, text) = match encode_session(&snapshot.run) {
+        let (ending, text) = match encode_session(snapshot.run()) {
             Ok(preset) => ("yaml", preset),
             Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
             Err(error) => (
                 JOURNAL_EXTENSION,
-                encode_journal(&snapshot.run).map_err(|_| error)?,
+                encode_journal(snapshot.run()).map_err(|_| error)?,
             ),
         };
         Ok(Self {

@@ -160,7 +160,7 @@ impl<'a> Caption<'a> {
     fn of_opening(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         let story = opening_story(&snapshot.scenario)?;
         let is_quiet = snapshot.caption().kind == CaptionKind::Start
-            || snapshot.run.simulation().workload_running();
+            || snapshot.run().simulation().workload_running();
         let is_untouched = coach::is_before_script(snapshot) && is_quiet;
         is_untouched.then(|| Self {
             layout: CaptionLayout::Story,
@@ -428,7 +428,7 @@ fn fault_scores(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<Hea
         latest,
         CaptionKind::Partitioned | CaptionKind::Healed | CaptionKind::Fault(..)
     );
-    if !is_fault || ui.view != View::Metrics || !snapshot.run.simulation().has_had_workload() {
+    if !is_fault || ui.view != View::Metrics || !snapshot.run().simulation().has_had_workload() {
         return None;
     }
     ui.picture_throttle
@@ -486,7 +486,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     // explanation.
     if latest.is_anomaly()
         || matches!(latest, CaptionKind::Busy { .. })
-        || snapshot.run.simulation().workload_running()
+        || snapshot.run().simulation().workload_running()
     {
         return None;
     }

@@ -18,7 +18,7 @@ mod sql;
 
 use laggard_explain::sentences::{mid_sentence, possessive};
 use laggard_explain::{EventCategory, diagnosis::RepairPlan, stage::is_stage};
-use laggard_live::{Snapshot, caption::CaptionKind};
+use laggard_live::{Snapshot, SqlStatus, caption::CaptionKind};
 use laggard_run::{CommandSource, LoggedCommand, check::Loss};
 use laggard_sim::{
     NodeId,
@@ -26,7 +26,6 @@ use laggard_sim::{
     client_name,
 };
 use laggard_support::text::{clip, pluralize};
-use laggard_widgets::sql_status::SqlStatus;
 
 pub(crate) use self::advice::Advice;
 #[cfg(test)]
@@ -96,7 +95,7 @@ pub(crate) fn conclusion(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
 /// Offers another client while the user's last two commands are writes of one client at two replicas,
 /// the second of which had not received the first. The user has probably expected a conflict.
 pub(crate) fn second_writer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    let [.., earlier, later] = &snapshot.run.log()[..snapshot.run.applied_commands()] else {
+    let [.., earlier, later] = &snapshot.run().log()[..snapshot.run().applied_commands()] else {
         return None;
     };
     let typed_write = |logged: &LoggedCommand| {
@@ -109,7 +108,7 @@ pub(crate) fn second_writer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let first = typed_write(earlier)?;
     let second = typed_write(later)?;
     let node = *second.contacts.first()?;
-    let record = snapshot.run.ledger().record(second.key, first.write()?)?;
+    let record = snapshot.run().ledger().record(second.key, first.write()?)?;
     let had_first = record
         .reflected(node)
         .is_some_and(|since| since < second.invoked.time());
@@ -119,7 +118,7 @@ pub(crate) fn second_writer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         && first.contacts.first() != Some(&node)
         && !had_first;
     let is_one_client = [first.client, second.client] == [ui.selection.client; 2]
-        && !snapshot.run.simulation().is_keyboard(second.client);
+        && !snapshot.run().simulation().is_keyboard(second.client);
     let next = ui.selection.next_client(snapshot);
     if !could_conflict || !is_one_client || snapshot.is_behind_wall(next.id(snapshot), node) {
         return None;
@@ -143,7 +142,7 @@ pub(crate) fn after_missed_stale_read(
     let read = recent.next()?;
     let write = recent.next()?;
     let is_typed = |op| {
-        let logged = snapshot.run.logged_op(op);
+        let logged = snapshot.run().logged_op(op);
         logged.is_some_and(|logged| matches!(logged.cause, CommandSource::Key(_)))
     };
     let last_fault = snapshot.operations.faults.last();
@@ -156,7 +155,7 @@ pub(crate) fn after_missed_stale_read(
     }
 
     let node = snapshot.replica_of_operation(read)?;
-    let record = snapshot.run.ledger().record(read.key, write.write()?)?;
+    let record = snapshot.run().ledger().record(read.key, write.write()?)?;
     let arrived = record.reflected(node)?;
     // Holding the clock helps only if the write needs no time to be acknowledged.
     let written = write.invoked.time();
@@ -187,7 +186,7 @@ fn is_at_rest(ui: &Ui, snapshot: &Snapshot) -> bool {
         || snapshot.view.runs_program()
         || snapshot.comparison.is_some();
     let has_other_clients =
-        ui.options.server.is_some() || snapshot.run.simulation().workload_running();
+        ui.options.server.is_some() || snapshot.run().simulation().workload_running();
     !is_guided
         && !has_other_clients
         && !snapshot.playhead.is_in_past()
@@ -207,7 +206,7 @@ pub(crate) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
 }
 
 pub(crate) fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    if ui.exercise.is_active() || snapshot.run.halt().is_some() {
+    if ui.exercise.is_active() || snapshot.run().halt().is_some() {
         return None;
     }
     if is_before_script(snapshot)
@@ -273,7 +272,7 @@ fn asks_waiting_client(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
         return false;
     };
     matches!(advice.action, Action::Write | Action::Read)
-        && snapshot.run.simulation().is_waiting(client)
+        && snapshot.run().simulation().is_waiting(client)
 }
 
 /// Suggests the explanation while a stale read is the newest event.
@@ -298,9 +297,9 @@ fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// Returns true if the preset has a script, and nothing has happened yet.
 pub(crate) fn is_before_script(snapshot: &Snapshot) -> bool {
     // A program and a workload cause events by themselves.
-    let is_busy = snapshot.view.runs_program() || snapshot.run.simulation().workload_running();
+    let is_busy = snapshot.view.runs_program() || snapshot.run().simulation().workload_running();
     let is_untouched =
-        snapshot.recent.events.is_empty() || (is_busy && snapshot.run.applied_commands() == 0);
+        snapshot.recent.events.is_empty() || (is_busy && snapshot.run().applied_commands() == 0);
     snapshot.script.next == 0 && snapshot.script.steps > 0 && is_untouched
 }
 
@@ -311,7 +310,7 @@ pub(crate) fn is_within_script(snapshot: &Snapshot) -> bool {
 
 /// Suggests bringing the selected replica back up.
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let recovery = snapshot.run.simulation().recovery(ui.selection.replica)?;
+    let recovery = snapshot.run().simulation().recovery(ui.selection.replica)?;
     Some(repair(&recovery, snapshot))
 }
 
@@ -341,7 +340,7 @@ fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if slow.is_some_and(|slow| slow.round_trip > timeout) {
         return Some(Advice::new(Action::Settings, "set a longer timeout").remedy());
     }
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     let mut replicas = snapshot.present_replicas().into_iter();
     let recovery = replicas.find_map(|node| simulation.recovery(node))?;
     Some(repair(&recovery, snapshot))
@@ -424,7 +423,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// Returns true if a link has lost a write for `node`, so that it may not catch up soon.
 fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
     let mut in_flight = snapshot.view.messages.iter();
-    let mut dropped = snapshot.recent.dropped_messages.iter();
+    let mut dropped = snapshot.dropped_messages().iter();
     in_flight.any(|message| {
         message.to == node
             && message.is_lost()
@@ -435,7 +434,7 @@ fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
 /// Says how the selected client can merge the siblings that its replica holds.
 fn about_siblings(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let node = ui.selection.replica;
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     let siblings = simulation.held(node, snapshot.focus.key).versions();
     let last = snapshot.operations.operations.last()?;
     if siblings.len() < 2 || !snapshot.view.is_up(node) || !last.answer.as_ref()?.is_ok() {
@@ -507,11 +506,11 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// Returns true once the user has done something that the tour does not ask for, and so needs no idea
 /// for the next experiment.
 fn has_left_tour(snapshot: &Snapshot) -> bool {
-    let log = snapshot.run.log();
+    let log = snapshot.run().log();
     if snapshot.comparison.is_some()
         || snapshot.session.restarts.first_scenario.is_some()
         || log.len() > MAX_TOUR_COMMANDS
-        || !snapshot.run.branches().is_empty()
+        || !snapshot.run().branches().is_empty()
     {
         return true;
     }

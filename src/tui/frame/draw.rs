@@ -478,7 +478,7 @@ impl<'a> Canvas<'a> {
     /// Draws the score of a run with a workload in the last row of `area`. Returns the rows above it.
     fn draw_score(&mut self, area: Rect) -> Rect {
         let snapshot = self.ui.picture_throttle.shown(self.snapshot);
-        if !snapshot.run.simulation().has_had_workload() || area.height <= MIN_CARD_HEIGHT {
+        if !snapshot.run().simulation().has_had_workload() || area.height <= MIN_CARD_HEIGHT {
             return area;
         }
         let [rest, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
@@ -832,9 +832,9 @@ fn has_history(snapshot: &Snapshot) -> bool {
                 | Command::Join(_)
         )
     };
-    let mut log = snapshot.run.log().iter();
+    let mut log = snapshot.run().log().iter();
     !snapshot.operations.operations.is_empty()
-        || snapshot.run.pruned().is_some()
+        || snapshot.run().pruned().is_some()
         || log.any(|logged| !is_setting(&logged.command))
 }
 

@@ -113,7 +113,7 @@ fn heading(
 /// Returns the time at which `part` ends, after that of its first row if the run has earlier ones.
 pub(crate) fn times(snapshot: &Snapshot, part: &DiagramPart) -> String {
     let text = |time: SimTime| clock_text(time.since(SimTime::ZERO));
-    let end = text(snapshot.run.position().time);
+    let end = text(snapshot.run().position().time);
     match part.begins {
         Some(begins) => format!("{} to {end}", text(begins)),
         None => end,

@@ -161,16 +161,16 @@ impl<'a> Header<'a> {
     /// Says that the replicas differ in keys that are not shown. Under a workload they always do.
     fn other_keys_note(&self) -> Option<String> {
         let snapshot = self.snapshot;
-        if snapshot.script.has_question() || snapshot.run.simulation().workload_running() {
+        if snapshot.script.has_question() || snapshot.run().simulation().workload_running() {
             return None;
         }
         let others = snapshot
-            .run
+            .run()
             .simulation()
             .key_ids()
             .filter(|key| *key != snapshot.focus.key && !self.drawn_keys.contains(key));
         match others
-            .filter(|key| snapshot.run.ledger().differs(*key))
+            .filter(|key| snapshot.run().ledger().differs(*key))
             .count()
         {
             0 => None,

@@ -568,7 +568,7 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 snapshot,
             );
         }
-        View::Metrics if snapshot.run.simulation().workload_running() => {
+        View::Metrics if snapshot.run().simulation().workload_running() => {
             let fault = if snapshot.view.partitions.is_empty() {
                 Action::Isolate
             } else {
@@ -619,7 +619,8 @@ fn add_advised_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot, latest: Cap
 fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let latest = snapshot.caption().kind;
     let has_several_keys = snapshot.view.keys.len() > 1;
-    let has_workload = snapshot.clock.is_running() && snapshot.run.simulation().workload_running();
+    let has_workload =
+        snapshot.clock.is_running() && snapshot.run().simulation().workload_running();
     let is_busy = has_workload || snapshot.is_busy();
     if is_busy {
         hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);

@@ -124,7 +124,7 @@ impl PageWidget<'_> {
     fn render_header(&self, area: Rect, buffer: &mut Buffer) {
         let mut status = Line::from(self.styles.span(&self.page.status, ColourRole::Dim));
         if let Some(snapshot) = &self.game.snapshot {
-            let time = time_text(snapshot.run.position().time);
+            let time = time_text(snapshot.run().position().time);
             status.push_span(self.styles.span(format!("  {time}"), ColourRole::Title));
         }
         let [left, right] = Layout::horizontal([Fill(1), Length(cells(status.width()))])
@@ -200,9 +200,9 @@ impl PageWidget<'_> {
     /// Draws the picture. Below it, draws the last events and any moves that the picture does not
     /// show on a wire.
     fn render_cluster(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
-        let keys = snapshot.run.simulation().key_ids().collect();
+        let keys = snapshot.run().simulation().key_ids().collect();
         let mut picture = ClusterPicture::new(snapshot, self.styles).keys(keys);
-        let mut moves = self.page.moves(&snapshot.run);
+        let mut moves = self.page.moves(snapshot.run());
         let noted = moves.iter().rposition(|played| played.on_wire.is_some());
         if let Some((message, note)) = noted.and_then(|index| moves[index].on_wire.as_ref()) {
             picture = picture.message_note(*message, format!("{MOVE_LABEL}{note}"));
@@ -231,7 +231,7 @@ impl PageWidget<'_> {
         let rows = usize::from(below.height).saturating_sub(lines.len());
         // A verdict describes the last event itself, so a few rows of the log would only repeat it.
         if self.page.is_turn() || self.game.is_animating() || rows > EVENT_ROWS.into() {
-            let log = self.page.log_until(snapshot.run.position());
+            let log = self.page.log_until(snapshot.run().position());
             lines.extend(wrapper.last_entries(&log, rows));
         }
         Text::from(lines).render(below, buffer);

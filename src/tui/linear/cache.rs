@@ -42,11 +42,9 @@ fn describe_entry(cache: CacheId, snapshot: &Snapshot) -> String {
         line.push_str(", DOWN");
     }
     // Writing to a String cannot fail.
-    if let Some(stale) = snapshot.cache_staleness(cache, key)
-        && !snapshot.script.has_question()
-    {
+    if let Some(stale) = snapshot.cache_staleness(cache, key) {
         let _ = write!(line, ", STALE by {}", pluralize(stale.versions, "version"));
-    } else if snapshot.is_cache_wrong(cache, key) && !snapshot.script.has_question() {
+    } else if snapshot.is_cache_wrong(cache, key) {
         line.push_str(", OUTDATED");
     }
     if let Some(expires) = entry.and_then(|entry| entry.expires) {

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 use laggard_explain::sentences::{client_cut_clause, list_text};
 use laggard_live::{
     AutoPause, ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest,
-    Notification, ReplicaFreshness, Snapshot,
+    Notification, ReplicaFreshness, Snapshot, SqlStatus,
     sentences::{GOAL_MISSED, goal_reached, promotion_text},
 };
 use laggard_preset::settings::{Choice, Section, Setting, TABLE, client::guarantee_setting};
@@ -15,7 +15,6 @@ use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 use laggard_widgets::{
     members::{is_future_owner, membership_words},
     outage_label::OutageLabel,
-    sql_status::SqlStatus,
 };
 
 use super::{
@@ -93,7 +92,7 @@ pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
         "Client: {}. To change a setting, type for example set read your writes on.",
         snapshot.client_name(client)
     ));
-    let tallies = snapshot.run.ledger().guarantee_tallies(client);
+    let tallies = snapshot.run().ledger().guarantee_tallies(client);
     for &setting in TABLE
         .iter()
         .filter(|setting| setting.section == Section::Client)

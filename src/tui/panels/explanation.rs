@@ -216,7 +216,7 @@ impl<'a> ExplanationPanel<'a> {
                     continue;
                 }
                 Some(Role::Context) if omission >= Omission::Context => continue,
-                _ if step.position() > self.snapshot.run.position() => {
+                _ if step.position() > self.snapshot.run().position() => {
                     ("○", ColourRole::Dim, ColourRole::Dim)
                 }
                 Some(Role::Trouble) => ("×", ColourRole::Trouble, ColourRole::Text),

@@ -264,7 +264,7 @@ mod tests {
             .subject
             .as_ref()
             .expect("a subject");
-        let mut search = FixSearch::new(&snapshot.run, subject);
+        let mut search = FixSearch::new(snapshot.run(), subject);
         let mut chosen = None;
         while !search.is_over() {
             search.work(&mut 100);

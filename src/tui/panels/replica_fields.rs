@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use laggard_explain::sentences::{
     VERSION_NUMBERS_NOTE, guarantee_text, short_duration, values_text,
 };
-use laggard_live::{ReplicaFreshness, Snapshot};
+use laggard_live::{ReplicaFreshness, Snapshot, SqlStatus};
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
     UpstreamView, WriteId,
@@ -21,7 +21,6 @@ use laggard_widgets::{
     members::membership_words,
     outage_label::{OutageLabel, describe_messages},
     role_label::RoleLabel,
-    sql_status::SqlStatus,
 };
 
 use crate::tui::state::{Effect, Ui, describe_tally};
@@ -606,7 +605,10 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
         return;
     };
     let policy = &client.policy;
-    let tallies = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
+    let tallies = snapshot
+        .run()
+        .ledger()
+        .guarantee_tallies(ui.selection.client);
     if tallies.iter().any(|tally| tally.checks > 0) {
         fields.add(
             "session",

@@ -100,7 +100,7 @@ impl RestartPlan {
         snapshot: &Snapshot,
         source: CommandSource,
     ) -> Self {
-        scenario.seed = snapshot.run.seed();
+        scenario.seed = snapshot.run().seed();
         let scenario = with_copies_of(&changes, Arc::new(scenario));
         let mut trial = Simulation::new(Arc::clone(&scenario), scenario.seed);
         let mut commands = Vec::new();
@@ -191,8 +191,8 @@ fn change_label(command: &Command, snapshot: &Snapshot) -> String {
 /// Returns the latest command for each setting that has been changed so far.
 fn changed_settings(snapshot: &Snapshot, scenario: &Scenario) -> Vec<Command> {
     let mut changes: Vec<Command> = Vec::new();
-    let applied = snapshot.run.applied_commands();
-    for logged in snapshot.run.log().iter().take(applied) {
+    let applied = snapshot.run().applied_commands();
+    for logged in snapshot.run().log().iter().take(applied) {
         if matches!(logged.command, Command::Set(_) | Command::SetLink { .. }) {
             changes.retain(|earlier| !logged.command.replaces(earlier));
             changes.push(logged.command.clone());

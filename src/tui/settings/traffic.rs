@@ -21,7 +21,7 @@ pub(crate) fn with_clients(change: &Command, snapshot: &Snapshot) -> Vec<Command
     };
     // The clients of phones and of HTTP speak for themselves.
     let mut guests = Vec::new();
-    for logged in snapshot.run.log() {
+    for logged in snapshot.run().log() {
         if let Command::Join(client) = &logged.command
             && is_remote(&logged.cause)
         {
@@ -35,7 +35,7 @@ pub(crate) fn with_clients(change: &Command, snapshot: &Snapshot) -> Vec<Command
             .into_iter()
             .filter(|key| *key != snapshot.focus.key),
     );
-    start(level, keys, &guests, snapshot.run.simulation())
+    start(level, keys, &guests, snapshot.run().simulation())
 }
 
 /// Returns true for a request over HTTP, whose source is named like no key of the screen.
@@ -48,7 +48,7 @@ fn is_remote(source: &CommandSource) -> bool {
 
 /// Returns the commands that give a `new` run the traffic of the present one.
 pub(super) fn carry_over(snapshot: &Snapshot, new: &Simulation) -> Vec<Command> {
-    match snapshot.run.simulation().traffic() {
+    match snapshot.run().simulation().traffic() {
         Some(traffic) => start(traffic.level, vec![new.scenario().focus], &[], new),
         None => Vec::new(),
     }

@@ -26,7 +26,7 @@ pub(crate) enum Requester {
 impl Requester {
     /// Returns a client that is not in the run yet.
     pub(super) fn newcomer(snapshot: &Snapshot) -> Self {
-        let name = free_names(snapshot.run.simulation()).next();
+        let name = free_names(snapshot.run().simulation()).next();
         Self::New(name.unwrap_or_default().into())
     }
 

@@ -1,12 +1,11 @@
 //! The tasks that an administrator can perform on the selected SQL server now.
 
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, SqlStatus};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{AdminOrder, AdminTask as Task, Command},
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
 };
-use laggard_widgets::sql_status::SqlStatus;
 
 use super::{ListChoice, ListEntry};
 
@@ -114,7 +113,7 @@ pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry>
         .filter(leads)
         .map(|other| Some(other.node))
         .collect();
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
 
     let mut entries = Vec::new();
     for (task, label, effect) in TASKS {

@@ -42,8 +42,8 @@ impl ChangedSettings {
     /// Returns the changed settings of `snapshot`, which are the `known` ones unless a command has
     /// changed a setting since.
     pub(crate) fn of(snapshot: &Snapshot, known: Option<&Self>) -> Self {
-        let generation = snapshot.run.generation();
-        let log = &snapshot.run.log()[..snapshot.run.applied_commands()];
+        let generation = snapshot.run().generation();
+        let log = &snapshot.run().log()[..snapshot.run().applied_commands()];
         let list = match known {
             Some(known)
                 if Arc::ptr_eq(&known.scenario, &snapshot.scenario)
@@ -83,7 +83,7 @@ fn find_changes(snapshot: &Snapshot, log: &[LoggedCommand]) -> Vec<ChangedSettin
         .iter()
         .any(|logged| changes_setting(logged) && !is_scripted(logged));
     // A long run forgets its first commands.
-    if !has_change_by_hand && first_scenario.is_none() && snapshot.run.pruned().is_none() {
+    if !has_change_by_hand && first_scenario.is_none() && snapshot.run().pruned().is_none() {
         return Vec::new();
     }
 

@@ -1,7 +1,7 @@
 //! Turns actions on the cluster into commands, or refuses them.
 
 use laggard_explain::sentences::ratio;
-use laggard_live::{Snapshot, next_value, sentences::Refusal};
+use laggard_live::{Snapshot, SqlStatus, next_value, sentences::Refusal};
 use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{
     NodeId,
@@ -13,7 +13,7 @@ use laggard_sim::{
     protocol::{primary::MemberRole, sql::SqlRole},
     scenario::DatabaseSystem,
 };
-use laggard_widgets::{latency_range::LatencyRange, sql_status::SqlStatus};
+use laggard_widgets::latency_range::LatencyRange;
 
 use super::{Selection, refusal};
 use crate::tui::keys::{self, Action};
@@ -56,7 +56,7 @@ impl CommandPlan {
         ]
         .map(Command::Set);
         let is_new = settings.write_level != Quorum || settings.read_level != Quorum;
-        let is_accepted = snapshot.run.simulation().check_call(&commands).is_ok();
+        let is_accepted = snapshot.run().simulation().check_call(&commands).is_ok();
         (is_new && is_accepted).then(|| Self {
             commands: commands.into(),
             confirmation: "writes and reads wait for a quorum".into(),

@@ -72,7 +72,7 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     snapshot
-        .run
+        .run()
         .branches()
         .iter()
         .enumerate()

@@ -42,10 +42,10 @@ impl PictureThrottle {
 }
 
 fn is_busy(snapshot: &Snapshot) -> bool {
-    let now = snapshot.run.position().time;
+    let now = snapshot.run().position().time;
     let mut operations = snapshot.operations.operations.iter().rev();
     let earlier = operations.nth(MAX_UNTHROTTLED_OPERATIONS);
-    snapshot.run.simulation().workload_running()
+    snapshot.run().simulation().workload_running()
         && earlier.is_some_and(|operation| {
             now.since(operation.invoked.time()) < snapshot.clock.speed.virtual_span(HOLD)
         })
@@ -54,9 +54,9 @@ fn is_busy(snapshot: &Snapshot) -> bool {
 /// Returns true if `held` may still be shown in place of `newest`. After any command, and while the
 /// clock is paused, the picture shows the present.
 fn can_show_instead(held: &Snapshot, newest: &Snapshot) -> bool {
-    let then = held.run.position().time;
-    let now = newest.run.position().time;
-    let is_same_run = newest.run.generation() == held.run.generation()
+    let then = held.run().position().time;
+    let now = newest.run().position().time;
+    let is_same_run = newest.run().generation() == held.run().generation()
         && newest.playhead.commands == held.playhead.commands;
     let is_recent = then <= now && now.since(then) < newest.clock.speed.virtual_span(HOLD);
     newest.clock.is_running() && is_same_run && is_recent && newest.focus.key == held.focus.key

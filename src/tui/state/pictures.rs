@@ -53,7 +53,7 @@ pub(super) fn suits(drawing: Drawing, snapshot: &Snapshot) -> bool {
     let has_gossip = is_leaderless && settings.anti_entropy.is_periodic();
     match drawing {
         Drawing::LamportClocks | Drawing::VectorClocks => {
-            !snapshot.run.simulation().has_had_workload()
+            !snapshot.run().simulation().has_had_workload()
         }
         Drawing::VersionVectors => is_leaderless && !settings.is_crdt(snapshot.focus.key),
         Drawing::Merge => is_leaderless,

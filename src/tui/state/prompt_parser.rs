@@ -224,7 +224,7 @@ fn version_with(value: &Value, key: KeyId, snapshot: &Snapshot) -> Option<WriteI
     }
     let operations = snapshot.operations.operations.iter();
     let written = operations.filter_map(|operation| Some(&*operation.accepted.as_ref()?.version));
-    let earlier = written.chain(snapshot.run.ledger().initial_version(key));
+    let earlier = written.chain(snapshot.run().ledger().initial_version(key));
     versions.extend(earlier.map(|version| (false, version)));
     versions
         .into_iter()

@@ -69,7 +69,7 @@ impl Selection {
     /// client stands in for one that this run lacks.
     pub(crate) fn in_other_run(&self, other: &Snapshot, main_run: &Snapshot) -> Self {
         let client = main_run.view.clients.get(self.client.index());
-        let client = client.and_then(|client| other.run.simulation().client_named(&client.name));
+        let client = client.and_then(|client| other.run().simulation().client_named(&client.name));
         Self {
             replica: self.replica_in(other, main_run).unwrap_or_default(),
             client: client.unwrap_or_default(),
@@ -104,7 +104,7 @@ impl Selection {
         let Some(name) = &self.newcomer else {
             return Requester::Existing(self.client);
         };
-        let joined = snapshot.run.simulation().client_named(name);
+        let joined = snapshot.run().simulation().client_named(name);
         joined.map_or_else(|| Requester::New(Arc::clone(name)), Requester::Existing)
     }
 
@@ -156,7 +156,8 @@ impl Selection {
     pub(crate) fn acting_client(&self, snapshot: &Snapshot) -> Option<ActingClient> {
         let client = self.client_at(self.target(), snapshot);
         let id = client.id(snapshot);
-        if snapshot.run.simulation().is_keyboard(id) && clients_after(id, snapshot).next().is_none()
+        if snapshot.run().simulation().is_keyboard(id)
+            && clients_after(id, snapshot).next().is_none()
         {
             return None;
         }

@@ -287,7 +287,8 @@ impl Ui {
     /// Returns the values that a row accepts now, from left to right.
     pub(crate) fn setting_choices(&self, row: SettingRow, snapshot: &Snapshot) -> Vec<RowChoice> {
         let mut choices = row.all_choices(self, snapshot);
-        let accepts = |commands: &[Command]| snapshot.run.simulation().check_call(commands).is_ok();
+        let accepts =
+            |commands: &[Command]| snapshot.run().simulation().check_call(commands).is_ok();
         choices.retain(|choice| match &choice.change {
             Some(RowChange::Command(command)) => {
                 // Traffic cannot be checked alone, because `with_clients` adds the commands that it

@@ -93,7 +93,7 @@ impl StatusArea {
     /// Returns true if the last key gave a command other than a read or a write, and nothing notable has
     /// happened since.
     pub(crate) fn confirms_latest_event(&self, snapshot: &Snapshot) -> bool {
-        let Some(latest) = snapshot.run.log().last() else {
+        let Some(latest) = snapshot.run().log().last() else {
             return false;
         };
         matches!(self.line, Some(StatusLine::Executed(_)))
@@ -160,7 +160,7 @@ impl StatusArea {
     }
 
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        self.position = snapshot.run.position();
+        self.position = snapshot.run().position();
         if self.replay_warnings != snapshot.session.replay_warnings {
             let new = snapshot.session.replay_warnings.clone();
             let old = std::mem::replace(&mut self.replay_warnings, new);

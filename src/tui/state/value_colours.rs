@@ -106,7 +106,7 @@ fn has_colour(value: &Value) -> bool {
 
 /// Returns the distinct values that the replicas and the caches hold, the newest first.
 fn held_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     if key.index() >= simulation.keys().len() {
         return Vec::new();
     }
@@ -130,7 +130,7 @@ fn held_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
 /// Returns the latest values of the focused key if it is a counter or a set, the newest first. No
 /// write has these values, but the ribbons show them.
 fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     if !simulation.settings().kind(snapshot.focus.key).is_crdt() {
         return Vec::new();
     }
@@ -149,7 +149,7 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
 
 /// Returns the values of the last writes, the newest first, and then the initial value.
 fn recent_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
-    let ledger = snapshot.run.ledger();
+    let ledger = snapshot.run().ledger();
     let mut values: Vec<&Value> = ledger
         .records(key)
         .map(|record| &record.version.value)

@@ -19,7 +19,7 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
             .iter()
             .map(|verdict| verdict_entry(verdict, glyphs, snapshot)),
     );
-    let anomalies = snapshot.run.known_anomalies();
+    let anomalies = snapshot.run().known_anomalies();
     if anomalies.count() > 0 {
         entries.push(ListEntry::heading(
             "Anomalies of this branch, the newest first",

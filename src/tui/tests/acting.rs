@@ -147,7 +147,7 @@ proptest! {
             wandering.keys(&format!("{detour}{digit}{look}{command}·"));
             let one = direct.snapshot();
 let other = wandering.snapshot();
-            prop_assert_eq!(one.run.log(), other.run.log());
+            prop_assert_eq!(one.run().log(), other.run().log());
             prop_assert_eq!(one.view.position, other.view.position);
         }
     }
@@ -177,7 +177,7 @@ proptest! {
                 chosen = chosen_in(&driver);
             }
             let has_joined = after.view.clients.len() > before.view.clients.len();
-            let given = after.run.log()[before.playhead.commands.total..].last();
+            let given = after.run().log()[before.playhead.commands.total..].last();
             if let Some(Command::Submit(operation)) = given.map(|logged| &logged.command) {
                 prop_assert_eq!((operation.client, operation.node), (marked.id, Some(marked.node)));
                 let is_elsewhere = |client| {

@@ -69,7 +69,7 @@ fn the_advice_leads_through_the_first_minute() {
     }
     walk(&mut driver, &[("", "Press w to")]);
     driver.keys("w");
-    assert_eq!(driver.snapshot().run.branches().len(), 1);
+    assert_eq!(driver.snapshot().run().branches().len(), 1);
     assert_eq!(advice(&driver), "");
 }
 

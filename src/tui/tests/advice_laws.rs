@@ -37,7 +37,7 @@ const PATIENCE: SimDuration = SimDuration::secs(300);
 
 /// Returns a copy of the run in which time has passed without a command.
 fn later(snapshot: &Snapshot) -> Timeline {
-    let mut run = snapshot.run.copy(None);
+    let mut run = snapshot.run().copy(None);
     run.advance_to(run.position().time + PATIENCE)
         .unless_halted();
     run
@@ -80,7 +80,7 @@ impl Moment {
         }
 
         let node = advice.select.unwrap_or(self.before().selection.replica);
-        let last = after.run.log().last().map(|logged| &logged.command);
+        let last = after.run().log().last().map(|logged| &logged.command);
         let is_done = match advice.action {
             Action::Write | Action::Read => matches!(last, Some(Command::Submit(operation))
                 if (operation.action == KeyOperation::Read) == (advice.action == Action::Read)
@@ -102,7 +102,7 @@ impl Moment {
 
 fn announces_the_first_repair(snapshot: &Snapshot) -> Verdict {
     let announced = snapshot.coming_repair().ok_or("no repair")?;
-    let mut run = snapshot.run.copy(None);
+    let mut run = snapshot.run().copy(None);
     let start = run.position();
     run.advance_to(start.time + announced.arrives_in)
         .unless_halted();

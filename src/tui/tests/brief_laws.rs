@@ -58,7 +58,7 @@ pub(super) const LAWS: &[Law] = &[
         |it| {
             is_brief(it)
                 && shows_present(it)
-                && it.newest.run.fact_log().complete_since().step == 0
+                && it.newest.run().fact_log().complete_since().step == 0
                 && it.newest.diagram(diagram(it).selection).begins.is_none()
         },
         counts_everything,
@@ -166,7 +166,7 @@ fn keeps_what_is_pinned(moment: &Moment) -> Verdict {
             .iter()
             .map(|version| version.id)
             .chain(missed);
-        let records = writes.filter_map(|write| snapshot.run.ledger().record(read.key, write));
+        let records = writes.filter_map(|write| snapshot.run().ledger().record(read.key, write));
         operations.extend(records.map(|record| record.op));
     }
     let is_write = |op| diagram.operations.get(&op).is_some_and(|it| !it.is_read);
@@ -361,7 +361,7 @@ fn counts_everything(moment: &Moment) -> Verdict {
         .map(laggard_live::diagram::brief::Tally::requests)
         .sum::<u64>()
         + others;
-    let facts = moment.newest.run.fact_log().facts();
+    let facts = moment.newest.run().fact_log().facts();
     let asked = facts
         .filter(|fact| matches!(fact.kind, EventKind::Asked { .. }))
         .count();
@@ -452,7 +452,7 @@ fn the_brief_form_keeps_its_laws_at_each_step_of_the_presets_and_lessons() {
                 look(walker);
             }
             for _ in 0..MAX_STEPS {
-                if walker.driver.snapshot().run.position().step > 0 {
+                if walker.driver.snapshot().run().position().step > 0 {
                     walker.give(Input::Key(KeyChord::Key(KeyCode::Up)));
                     look(walker);
                 }

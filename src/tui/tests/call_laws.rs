@@ -344,7 +344,7 @@ fn enter_goes_to_the_chosen_call_and_n_leads_back() {
         screen.buffer(40, 12);
         screen.assert_shows(&[call.handler, "changed", "go there"]);
         screen.keys("⏎");
-        assert_eq!(screen.snapshot().run.position(), call.position);
+        assert_eq!(screen.snapshot().run().position(), call.position);
         assert_eq!(screen.ui.selection.replica, call.node);
         go_to_ending(&mut screen);
         assert_eq!(explained_calls(&mut screen), calls);
@@ -388,7 +388,7 @@ fn down_shows_every_change_of_a_call_that_does_not_fit_and_up_leads_back() {
 fn a_click_opens_a_call_and_a_second_click_goes_there() {
     let mut screen = ended(&with_program(built_in("lab-9"), Register::Regular));
     let calls = explained_calls(&mut screen);
-    let failure = screen.snapshot().run.position();
+    let failure = screen.snapshot().run().position();
     screen.buffer(120, 36);
     let (_, index) = screen.ui.frame.call_rows[1];
     for position in [failure, calls[index].position] {
@@ -396,7 +396,7 @@ fn a_click_opens_a_call_and_a_second_click_goes_there() {
         let mut rows = screen.ui.frame.call_rows.iter();
         let (row, _) = *rows.find(|(_, it)| *it == index).expect("a row");
         screen.mouse(MouseEventKind::Down(MouseButton::Left), row.x, row.y);
-        assert_eq!(screen.snapshot().run.position(), position);
+        assert_eq!(screen.snapshot().run().position(), position);
     }
     assert_eq!(screen.ui.selection.replica, calls[index].node);
 }
@@ -414,7 +414,7 @@ fn a_stale_read_by_hand_has_its_calls_on_the_screen_and_in_why() {
             .map(|call| call.handler)
             .eq(["on_write", "on_read"])
     );
-    let text = why_text(&mut screen.snapshot().run.copy(None), "last-read").unwrap_or_default();
+    let text = why_text(&mut screen.snapshot().run().copy(None), "last-read").unwrap_or_default();
     assert!(
         calls.iter().all(|call| text.contains(&call.headline)),
         "{text}"

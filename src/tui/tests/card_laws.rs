@@ -69,7 +69,7 @@ impl Moment {
 
     /// Returns the fill of each write that a running owner shows beside its key.
     fn fills(&self) -> BTreeMap<(WriteId, Value), Color> {
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let mut fills = BTreeMap::new();
         for &key in &self.frame.network.keys {
             for node in simulation

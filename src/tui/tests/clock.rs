@@ -50,7 +50,7 @@ fn is_typed(logged: &LoggedCommand) -> bool {
 
 /// Returns the times of the writes that were typed on this branch.
 fn write_times(snapshot: &Snapshot) -> Vec<SimTime> {
-    let log = snapshot.run.log().iter();
+    let log = snapshot.run().log().iter();
     log.filter(|logged| is_typed(logged) && is_write(&logged.command))
         .map(|logged| logged.position.time)
         .collect()
@@ -169,7 +169,7 @@ fn a_fault_that_prevents_agreement_ends_g_and_leaves_the_clock_running() {
 #[test]
 fn a_setting_and_the_command_of_a_program_do_not_end_a_pause() {
     let mut driver = played("w2r+");
-    let write = driver.snapshot().run.log()[0].command.clone();
+    let write = driver.snapshot().run().log()[0].command.clone();
     driver.execute(write);
     assert_eq!(driver.snapshot().playhead.commands.total, 4);
     assert_eq!(driver.snapshot().clock.pause(), Some(PauseKind::Automatic));
@@ -237,15 +237,15 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
     let mut driver = played(" w2w3w");
     let typed = driver.snapshot();
     driver.keys("uu:redo⏎:redo⏎");
-    assert_eq!(driver.snapshot().run.log(), typed.run.log());
+    assert_eq!(driver.snapshot().run().log(), typed.run().log());
 
-    let text = encode_session(&typed.run);
+    let text = encode_session(typed.run());
     let text = text.expect("a session");
     let session = scenario(&text);
     driver.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
     let positions = |snapshot: &Snapshot| -> Vec<_> {
         snapshot
-            .run
+            .run()
             .log()
             .iter()
             .map(|logged| logged.position)
@@ -274,14 +274,14 @@ fn cluster(which: usize) -> Driver {
 
 /// Returns true if a write or a fault was typed between two snapshots.
 fn has_typed_write_or_fault(before: &Snapshot, after: &Snapshot) -> bool {
-    let applied = &after.run.log()[..after.playhead.commands.so_far];
+    let applied = &after.run().log()[..after.playhead.commands.so_far];
     let new = applied
         .get(before.playhead.commands.so_far..)
         .unwrap_or_default();
     // After a step back, the running clock replays commands that were typed earlier.
     let unseen = new
         .iter()
-        .filter(|logged| !before.run.log().contains(logged));
+        .filter(|logged| !before.run().log().contains(logged));
     unseen.filter(|logged| is_typed(logged)).any(|logged| {
         let is_fault = matches!(
             logged.command,

@@ -114,7 +114,7 @@ fn each_preset_fits_at_its_end_and_at_its_last_anomaly() {
         assert!(fits(&mut driver), "{}", driver.text(80, 24));
         let anomalies: Vec<_> = driver
             .snapshot()
-            .run
+            .run()
             .known_anomalies()
             .positions()
             .collect();
@@ -297,7 +297,10 @@ fn the_arrow_keys_choose_each_row_in_turn_and_take_the_playhead_there() {
         driver.keys(key);
         let layout = layout(&mut driver);
         assert_eq!((layout.chosen, &layout.diagram), (Some(row), &diagram));
-        assert_eq!(driver.snapshot().run.position(), diagram.rows[row].position);
+        assert_eq!(
+            driver.snapshot().run().position(),
+            diagram.rows[row].position
+        );
     }
     driver.keys("►►►◄");
     assert_eq!(driver.ui.selection.replica, NodeId(1));

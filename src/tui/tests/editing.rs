@@ -310,7 +310,7 @@ fn a_click_picks_a_link_for_the_wheel_or_opens_a_message() {
     assert!(!driver.snapshot().clock.is_running());
     driver.keys("drop⏎");
     let snapshot = driver.snapshot();
-    let last = &snapshot.run.log().last().expect("a command").command;
+    let last = &snapshot.run().log().last().expect("a command").command;
     assert!(matches!(last, Command::Message { id, .. } if *id == message));
 }
 
@@ -340,18 +340,18 @@ fn press_and_check(driver: &mut Driver, key: char) -> Result<(), TestCaseError> 
     let before = driver.snapshot();
     driver.keys(&key.to_string());
     let after = driver.snapshot();
-    let given = &after.run.log()[before.playhead.commands.total..];
+    let given = &after.run().log()[before.playhead.commands.total..];
     // Time passes between two writes, and an undo does not take that back.
     if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());
     }
     driver.request(laggard_live::LaboratoryRequest::Undo);
     let undone = driver.snapshot();
-    prop_assert_eq!(undone.run.log(), before.run.log());
+    prop_assert_eq!(undone.run().log(), before.run().log());
     prop_assert_eq!(state(&undone), state(&before));
     driver.request(laggard_live::LaboratoryRequest::Redo);
     let redone = driver.snapshot();
-    prop_assert_eq!(redone.run.log(), after.run.log());
+    prop_assert_eq!(redone.run().log(), after.run().log());
     prop_assert_eq!(state(&redone), state(&after));
     Ok(())
 }
@@ -389,7 +389,7 @@ proptest! {
         }
         driver.frame();
         let end = driver.snapshot();
-        let saved = encode_session(&end.run)?;
+        let saved = encode_session(end.run())?;
         let link = RunLink::parse(&RunLink::to_moment(&end)?.to_string())?;
         for text in [saved, link.preset_text()?.expect("a moment")] {
             let again = replayed(&text, end.view.position);

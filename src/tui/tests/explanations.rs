@@ -330,7 +330,7 @@ fn a_small_screen_has_room_for_the_whole_story_and_the_first_fix() {
         for _ in &scenario.script {
             if driver
                 .snapshot()
-                .run
+                .run()
                 .ledger()
                 .anomalies()
                 .iter()

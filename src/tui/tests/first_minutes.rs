@@ -54,7 +54,7 @@ fn a_script_begins_the_same_whatever_the_user_did_before() {
             );
             assert!(!snapshot.script.changed_by_user, "{name} after {keys}");
             assert_eq!(
-                snapshot.run.branches().len(),
+                snapshot.run().branches().len(),
                 branches,
                 "{name} after {keys}: the user's run is kept"
             );
@@ -74,7 +74,8 @@ fn a_script_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_setting
     let mut driver = Driver::new(preset("favorite-color", 1));
     driver.keys("=n");
     assert!(
-        driver.snapshot().view.latency_percent > 100 && driver.snapshot().run.branches().is_empty()
+        driver.snapshot().view.latency_percent > 100
+            && driver.snapshot().run().branches().is_empty()
     );
 }
 

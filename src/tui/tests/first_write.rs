@@ -29,7 +29,7 @@ fn only_write(snapshot: &Snapshot) -> Option<&RunOperation> {
     let mut writes = operations.filter(|operation| !operation.act.is_read());
     let write = writes.next()?;
     let is_typed = matches!(
-        snapshot.run.logged_op(write.op)?.cause,
+        snapshot.run().logged_op(write.op)?.cause,
         CommandSource::Key(_)
     );
     let is_ok = write.answer.as_ref().is_some_and(OperationOutcome::is_ok);
@@ -41,7 +41,7 @@ impl Moment {
     /// it by less than the countdown.
     fn has_passed_first_ok(&self) -> bool {
         let [before, after] = [&self.before().newest, &self.newest];
-        let is_undisturbed = after.run.log().iter().all(|logged| {
+        let is_undisturbed = after.run().log().iter().all(|logged| {
             matches!(
                 logged.command,
                 Command::Submit(_)
@@ -74,7 +74,7 @@ impl Moment {
         let write = only_write(&self.newest).ok_or("no write")?;
         let version = &write.accepted.as_ref().ok_or("no version")?.version;
         let ok = write.returned.ok_or("no OK")?.position;
-        let mut run = self.newest.run.copy(None);
+        let mut run = self.newest.run().copy(None);
         run.seek(ok);
         let simulation = run.simulation();
         let rule = simulation.settings().conflict_resolution(write.key);
@@ -94,7 +94,7 @@ impl Moment {
         require(has_paused == is_lacking, || {
             format!("a copy lacks the write: {is_lacking}; the clock has paused: {has_paused}")
         })?;
-        require(!has_paused || self.newest.run.position() == ok, || {
+        require(!has_paused || self.newest.run().position() == ok, || {
             format!("the pause did not begin at the OK, {ok:?}")
         })
     }

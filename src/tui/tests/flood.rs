@@ -21,7 +21,7 @@ data: {x: 1}",
 }
 
 fn position(driver: &Driver) -> RunPosition {
-    driver.snapshot().run.position()
+    driver.snapshot().run().position()
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn a_flood_pauses_the_run_which_can_be_rewound_saved_and_changed() {
     assert_eq!(position(&driver), stopped_at);
 
     let shown = driver.snapshot();
-    let saved = encode_session(&shown.run);
+    let saved = encode_session(shown.run());
     let again = laggard_run::run(&Arc::new(scenario(&saved.expect("a preset"))), shown.seed);
     assert_eq!(again.timeline.simulation().flood(), shown.flood());
 

@@ -32,7 +32,8 @@ fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
     ]);
     driver.keys("Pg");
     driver.wait_secs(20).assert_shows(&["1 LOST", "max 22 s"]);
-    let run = &driver.snapshot().run;
+    let snapshot = driver.snapshot();
+    let run = snapshot.run();
     let writes = run.ledger().time_to_consistency(run.simulation());
     assert_eq!((writes.times.len(), writes.disappeared), (1, 1));
 }
@@ -44,7 +45,12 @@ fn a_countdown_follows_the_write_along_a_detour() {
     let caption = driver.text(80, 24);
     let read_at = driver.snapshot().view.position.time;
     driver.keys("g");
-    let agreed = driver.wait_secs(30).snapshot().run.ledger().converged_since;
+    let agreed = driver
+        .wait_secs(30)
+        .snapshot()
+        .run()
+        .ledger()
+        .converged_since;
     let took = agreed.expect("convergence").since(read_at);
     assert!(took < SimDuration::secs(21), "gossip beats the slow link");
     assert!(
@@ -61,7 +67,7 @@ fn the_strip_and_the_caption_agree_on_how_long_the_replicas_differed() {
     driver.wait_secs(10);
     let agreed = driver
         .snapshot()
-        .run
+        .run()
         .ledger()
         .converged_since
         .expect("convergence");

@@ -120,7 +120,7 @@ fn tells_each_item(moment: &Moment) -> Verdict {
 }
 
 fn has_the_standing_faults(snapshot: &Snapshot) -> Verdict {
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     let is_up = |node: NodeId| simulation.status(node) == NodeStatus::Up;
     let nodes = simulation.node_ids();
     let nodes: Vec<_> = nodes
@@ -163,8 +163,8 @@ fn has_the_standing_faults(snapshot: &Snapshot) -> Verdict {
 }
 
 fn has_only_true_verdicts(snapshot: &Snapshot) -> Verdict {
-    let ledger = snapshot.run.ledger();
-    let losses = ledger.losses(snapshot.run.simulation());
+    let ledger = snapshot.run().ledger();
+    let losses = ledger.losses(snapshot.run().simulation());
     let is_lost = |write| losses.iter().any(|loss| loss.write == write);
     let highlights = snapshot.highlights();
     for &item in &highlights.items {
@@ -208,9 +208,9 @@ fn has_the_latest_events(moment: &Moment) -> Verdict {
     let last_fault = snapshot.operations.faults.last().map(|it| it.position);
     let is_shown = |it: &&RunOperation| !it.by_workload && it.key == snapshot.focus.key;
     if let Some(latest) = snapshot.operations.operations.last().filter(is_shown) {
-        let has_just_ended = latest
-            .returned
-            .is_some_and(|end| end.position == snapshot.run.position() && Some(end) >= last_fault);
+        let has_just_ended = latest.returned.is_some_and(|end| {
+            end.position == snapshot.run().position() && Some(end) >= last_fault
+        });
         let has_failed = latest.answer.as_ref().is_some_and(|it| !it.is_ok());
         let is_stale = latest.staleness.is_some() && !has_question;
         expected.extend(
@@ -248,7 +248,7 @@ fn has_the_latest_events(moment: &Moment) -> Verdict {
 /// Returns true if the latest anomaly is a lost write of the focused key, and neither a write nor a
 /// new fault has followed. The losses of a workload are only counted.
 fn has_just_lost(snapshot: &Snapshot) -> bool {
-    let ledger = snapshot.run.ledger();
+    let ledger = snapshot.run().ledger();
     let Some(loss) = ledger.anomalies().iter().next_back() else {
         return false;
     };
@@ -262,7 +262,7 @@ fn has_just_lost(snapshot: &Snapshot) -> bool {
             .losses
             .iter()
             .any(|it| Some(it.write) == loss.write)
-        && !snapshot.run.simulation().has_had_workload()
+        && !snapshot.run().simulation().has_had_workload()
         && ledger.records(loss.key).all(|it| it.accepted.step <= step)
         && !faults.any(|it| it.position.position.step > step && is_new_fault(&it.kind))
 }

@@ -25,7 +25,7 @@ fn the_commit_point_moves_before_the_screen_rests() {
         let snapshot = driver.wait_secs(16).snapshot();
         assert!(snapshot.clock.is_idle);
         for node in snapshot.node_ids() {
-            let log = snapshot.run.simulation().log_view(node).expect("a log");
+            let log = snapshot.run().simulation().log_view(node).expect("a log");
             assert_eq!(log.committed, Some(writes));
         }
     }

@@ -152,7 +152,7 @@ fn is_confirmed_by_the_checkers(incident: &Incident, snapshot: &Snapshot) -> Ver
         && incident.premise.is_none_or(|premise| {
             incident.operations.contains(&premise) && operation(premise).invoked < witness.invoked
         });
-    let is_logged = |kind| snapshot.run.ledger().anomalies().count_of(kind) > 0;
+    let is_logged = |kind| snapshot.run().ledger().anomalies().count_of(kind) > 0;
     let is_confirmed = match incident.kind {
         IncidentKind::StaleRead => witness.staleness.is_some(),
         IncidentKind::Broken(guarantee) => is_logged(AnomalyKind::Broken(guarantee)),
@@ -190,7 +190,7 @@ cluster: {replicas: [{name: a, clock: {skew: +60s}}, b]}
 clients: [{name: ann, at: a}, {name: ben, at: b}]
 data: {color: blue}";
     let mut driver = Driver::played(laggard_testkit::scenario(preset), "w|||i2rwr");
-    assert_eq!(driver.snapshot().run.ledger().tally.stale_reads, 0);
+    assert_eq!(driver.snapshot().run().ledger().tally.stale_reads, 0);
     let text = driver.text(120, 36);
     let words = ["LOST", "WENT BACK", "STALE", "OUT OF ORDER"];
     assert_eq!(

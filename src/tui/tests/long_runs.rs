@@ -12,9 +12,9 @@ use super::driver::Driver;
 
 fn fast_forward(driver: &mut Driver, seconds: u64) {
     let span = SimDuration::secs(seconds);
-    let end = driver.snapshot().run.position().time + span;
+    let end = driver.snapshot().run().position().time + span;
     driver.request(LaboratoryRequest::Wait(span));
-    while driver.snapshot().run.position().time < end {
+    while driver.snapshot().run().position().time < end {
         driver.wait(100);
     }
 }
@@ -63,7 +63,7 @@ workload: {rate: 20/s, reads: 90%}",
         .as_ref()
         .expect("a subject");
     assert_eq!(
-        FixSearch::new(&snapshot.run, subject).report().stretch,
+        FixSearch::new(snapshot.run(), subject).report().stretch,
         None
     );
 }

@@ -93,7 +93,7 @@ fn the_ring_marks_exactly_the_owners_of_each_key_and_the_first_comes_after_its_p
     ] {
         let mut driver = opened(preset, keys);
         let snapshot = driver.snapshot();
-        let simulation = snapshot.run.simulation();
+        let simulation = snapshot.run().simulation();
         for (width, height) in [(80, 24), (120, 36)] {
             let text = driver.text(width, height);
             for key in simulation.key_ids() {

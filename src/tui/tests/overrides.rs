@@ -24,8 +24,8 @@ fn a_pasted_fix_plays_without_the_old_captions_and_survives_saving() {
     driver.assert_shows(&["Ben read green", "ends differently"]);
 
     let snapshot = driver.snapshot();
-    let saved = encode_session(&snapshot.run).expect("a session");
-    let journal = encode_journal(&snapshot.run).expect("a short run");
+    let saved = encode_session(snapshot.run()).expect("a session");
+    let journal = encode_journal(snapshot.run()).expect("a short run");
     let resumed = SavedRun::read(journal.as_bytes()).expect("a journal");
     for kept in [&scenario(&saved), &resumed.scenario] {
         assert_eq!(kept.settings, fixed.settings);

@@ -67,7 +67,7 @@ impl<'a> Picture<'a> {
     /// Returns what a replica's card must show, which leaves out the uncommitted writes that the
     /// replica hides from its readers.
     fn shown_state(&self, node: NodeId) -> KeyState {
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let key = self.snapshot.focus.key;
         let committed = simulation.committed_state(node, key);
         committed.unwrap_or_else(|| simulation.held(node, key).clone())
@@ -76,7 +76,7 @@ impl<'a> Picture<'a> {
     /// Returns the cards of running replicas that show one value, without their names.
     fn plain_cards(&self) -> Vec<(NodeId, Value, Rect)> {
         let snapshot = self.snapshot;
-        let simulation = snapshot.run.simulation();
+        let simulation = snapshot.run().simulation();
         let mut cards = Vec::new();
         for node in simulation.owners(snapshot.focus.key) {
             let card = self.cards[node.index()];

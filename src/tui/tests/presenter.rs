@@ -132,7 +132,7 @@ fn its_dot_and_b_pause_and_all_other_keys_are_as_ever() {
     }
     driver.keys("2w");
     assert_eq!(driver.ui.selection.replica.index(), 1);
-    assert!(!driver.snapshot().run.log().is_empty());
+    assert!(!driver.snapshot().run().log().is_empty());
     driver.keys("W.b⏎");
     assert!(
         driver

@@ -54,7 +54,7 @@ fn only_automatic_failover_replaces_a_crashed_primary() {
             );
             driver.keys("⎋||1c");
             let snapshot = driver.wait_secs(20).snapshot();
-            let mut primaries = snapshot.run.simulation().primaries();
+            let mut primaries = snapshot.run().simulation().primaries();
             assert_eq!(
                 primaries.any(|node| node != NodeId(0)),
                 is_replaced,

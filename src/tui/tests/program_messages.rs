@@ -88,7 +88,7 @@ fn election(keys: &str) -> Driver {
 /// Returns the text of each message that has been sent, and has neither arrived nor been dropped.
 fn outstanding(snapshot: &Snapshot) -> BTreeMap<MessageId, String> {
     let mut messages = BTreeMap::new();
-    for fact in snapshot.run.fact_log().facts() {
+    for fact in snapshot.run().fact_log().facts() {
         match &fact.kind {
             EventKind::Sent {
                 message, content, ..

@@ -30,7 +30,7 @@ pub(super) fn running(program: impl Program + 'static, keys: &str) -> Driver {
 }
 
 fn now(driver: &Driver) -> SimTime {
-    driver.snapshot().run.position().time
+    driver.snapshot().run().position().time
 }
 
 #[test]

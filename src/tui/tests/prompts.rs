@@ -422,7 +422,7 @@ fn every_prompt_refuses_an_unknown_or_repeated_field_wherever_it_stands() {
 fn a_conditional_write_takes_effect_exactly_if_the_primary_holds_the_old_value() {
     let mut driver = Driver::built_in("favorite-color");
     driver.keys("Wgreen if=blue⏎");
-    assert!(driver.refusal().is_some() && driver.snapshot().run.log().is_empty());
+    assert!(driver.refusal().is_some() && driver.snapshot().run().log().is_empty());
 
     let preset = "{title: T, cluster: {replication: {primary: {}}}, data: {color: blue}}";
     let mut driver = Driver::new(laggard_testkit::scenario(preset));

@@ -65,7 +65,10 @@ fn a_chip_of_a_counter_names_the_change_that_its_arrival_makes_even_in_a_pause()
         let receiver = message.expect("a message").to;
         let held = |driver: &Driver| {
             let snapshot = driver.snapshot();
-            let state = snapshot.run.simulation().held(receiver, snapshot.focus.key);
+            let state = snapshot
+                .run()
+                .simulation()
+                .held(receiver, snapshot.focus.key);
             state.as_crdt().expect("a counter").clone()
         };
         let old = held(&driver);
@@ -110,7 +113,7 @@ fn a_write_at_a_primary_names_the_followers_that_it_waited_for() {
             let is_ok = write.answer.as_ref().is_some_and(OperationOutcome::is_ok);
             let has_enough = write.answered.len() >= write.required.into();
             prop_assert!(!is_ok || has_enough, "{:?}", write);
-            let facts = || snapshot.run.fact_log().facts();
+            let facts = || snapshot.run().fact_log().facts();
             for node in write
                 .answered
                 .iter()
@@ -140,7 +143,7 @@ fn the_band_of_a_sloppy_write_names_its_stand_in() {
     let system = "leaderless: {n: 3, write: all, sloppy: true}";
     let mut driver = Driver::new(improvised(4, system, Extra::Nothing));
     let snapshot = driver.snapshot();
-    let owners = snapshot.run.simulation().owners(snapshot.focus.key);
+    let owners = snapshot.run().simulation().owners(snapshot.focus.key);
     let digits: Vec<usize> = owners.map(|node| node.index() + 1).collect();
     driver.keys(&format!("{}c{}w|||||·", digits[0], digits[1]));
     let text = driver.text(120, 36);

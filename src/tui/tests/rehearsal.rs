@@ -55,17 +55,17 @@ fn at_each_starting_time() -> impl Iterator<Item = Driver> {
 }
 
 fn now(driver: &Driver) -> SimTime {
-    driver.snapshot().run.position().time
+    driver.snapshot().run().position().time
 }
 
 fn anomalies(driver: &Driver) -> Vec<AnomalyKind> {
     let snapshot = driver.snapshot();
-    let anomalies = snapshot.run.ledger().anomalies().iter();
+    let anomalies = snapshot.run().ledger().anomalies().iter();
     anomalies.map(|anomaly| anomaly.kind).collect()
 }
 
 fn is_at_rest(snapshot: &Snapshot) -> bool {
-    let simulation = snapshot.run.simulation();
+    let simulation = snapshot.run().simulation();
     simulation.message_descriptions().next().is_none()
         && simulation.open_operations() == 0
         && snapshot.view.transfer.is_none()
@@ -81,12 +81,12 @@ fn converges_once_faults_end(driver: &mut Driver) -> bool {
     driver.execute(Command::Heal(HealTarget::All));
     let snapshot = driver.snapshot();
     for node in snapshot.node_ids() {
-        if let Some(recovery) = snapshot.run.simulation().recovery(node) {
+        if let Some(recovery) = snapshot.run().simulation().recovery(node) {
             driver.execute(recovery);
         }
     }
     talk(driver, 3_600_000);
-    driver.snapshot().run.simulation().converged()
+    driver.snapshot().run().simulation().converged()
 }
 
 #[test]

@@ -215,7 +215,7 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
     let mut driver = Driver::after(3, "||w|2r |p|| ");
     let anomaly = driver
         .snapshot()
-        .run
+        .run()
         .known_anomalies()
         .positions()
         .next()
@@ -410,7 +410,7 @@ fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
     assert!(visited.is_sorted(), "{visited:?}");
     assert_eq!(visited.last(), Some(&end));
     assert_eq!(driver.snapshot().playhead.branch_end, end);
-    for logged in driver.snapshot().run.log() {
+    for logged in driver.snapshot().run().log() {
         assert!(visited.iter().any(|at| at.time == logged.position.time));
     }
 }

@@ -207,7 +207,7 @@ fn after_a_step_back_the_script_continues_from_there() {
     let snapshot = driver.snapshot();
     assert_eq!((next(&driver), snapshot.view.position), (after, there));
     driver.assert_shows(&["Oslo has stored green"]);
-    assert!(snapshot.run.branches().is_empty(), "it is the same story");
+    assert!(snapshot.run().branches().is_empty(), "it is the same story");
     play_until(&mut driver, "Which color does he see?");
 }
 
@@ -261,12 +261,12 @@ fn undoing_a_step_of_the_script_rewinds_the_script() {
     let after = next(&driver);
     driver.keys("u");
     assert_eq!(
-        (next(&driver), driver.snapshot().run.log().len()),
+        (next(&driver), driver.snapshot().run().log().len()),
         (after - 2, 0)
     );
     play_until(&mut driver, "Oslo has stored green");
     assert_eq!(
-        (next(&driver), driver.snapshot().run.log().len()),
+        (next(&driver), driver.snapshot().run().log().len()),
         (after, 1)
     );
     // Undoing the user's own command leaves the script where it is.
@@ -321,7 +321,7 @@ fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
     assert!(driver.ui.on_action(Action::NextKey, &before).is_empty());
     driver.settle();
     assert!(
-        Arc::ptr_eq(&before.run, &driver.snapshot().run),
+        Arc::ptr_eq(before.run(), driver.snapshot().run()),
         "the same copy of the run answers"
     );
     assert_eq!(shown(&driver), "seat12b, bob at nyc");

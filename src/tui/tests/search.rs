@@ -314,7 +314,7 @@ fn a_word_of_the_glossary_only_explains_unless_it_names_a_setting_a_value_or_an_
         let driver = after("favorite-color", &format!(":{author}⏎"));
         let is_defined = matches!(driver.ui.status.line, Some(StatusLine::Definition(_)));
         assert!(
-            is_defined && driver.snapshot().run.log().is_empty(),
+            is_defined && driver.snapshot().run().log().is_empty(),
             "{author}"
         );
     }

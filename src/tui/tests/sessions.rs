@@ -16,7 +16,7 @@ const PRESET: &str = "{title: Small, clients: [{name: ann, at: a}], data: {x: 0}
 /// Returns what determines the shown run.
 fn run_of(driver: &Driver) -> String {
     let snapshot = driver.snapshot();
-    let log = snapshot.run.log().iter();
+    let log = snapshot.run().log().iter();
     let commands: Vec<_> = log
         .map(|logged| (logged.position, &logged.command))
         .collect();

@@ -116,7 +116,7 @@ fn nothing_happens_behind_the_open_panel() {
     for x in 0..80 {
         driver.mouse(MouseEventKind::Down(MouseButton::Left), x, y);
     }
-    assert!(driver.snapshot().clock.is_running() && driver.snapshot().run.log().is_empty());
+    assert!(driver.snapshot().clock.is_running() && driver.snapshot().run().log().is_empty());
     assert!(driver.ui.shows_settings());
     driver.keys("w");
     assert!(!driver.ui.shows_settings());
@@ -200,7 +200,7 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
         let new = driver.snapshot();
         // In a cluster with zones, the row adds a member to the run, and a new run does not keep that.
         if old
-            .run
+            .run()
             .log()
             .iter()
             .any(|logged| matches!(logged.command, Command::Members(_)))
@@ -216,7 +216,7 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
             let [before, after] = [&old, &new].map(|run| row.value_for(ClientId(0), run));
             assert_eq!(after, before, "{input}: {row:?}");
         }
-        for logged in new.run.log() {
+        for logged in new.run().log() {
             let is_setting = matches!(
                 logged.command,
                 Command::Set(_)
@@ -229,7 +229,7 @@ fn starting_over_keeps_the_settings_and_nothing_else_and_undo_takes_it_back() {
         }
         driver.keys("u");
         let restored = driver.snapshot();
-        assert_eq!(restored.run.log(), old.run.log(), "{input}");
+        assert_eq!(restored.run().log(), old.run().log(), "{input}");
         assert_eq!(values(&restored), values(&old), "{input}");
     }
 }

@@ -154,12 +154,12 @@ fn undo_returns_to_the_run_before_a_restart_and_redo_repeats_the_restart() {
 fn a_write_crosses_sixty_four_replicas_as_a_wave_and_the_saved_preset_is_short() {
     let driver = opened("favorite-color", "K⏎64⏎⎋w");
     let snapshot = driver.snapshot();
-    let network = snapshot.run.simulation().network();
+    let network = snapshot.run().simulation().network();
     let from_corner = |to| network.typical(NodeId(0), NodeId(to));
     let expected = [500, 1_000, 500, 750, 3_500, 5_000].map(SimDuration::millis);
     assert_eq!([1, 2, 8, 9, 7, 63].map(from_corner), expected);
 
-    let saved = encode_session(&snapshot.run).expect("a preset");
+    let saved = encode_session(snapshot.run()).expect("a preset");
     assert!(saved.len() < 1_500, "{saved}");
 }
 

@@ -179,14 +179,14 @@ fn check_culprit(failure: &StageFailure, run: &Timeline) {
 /// Checks that the cards, `e` and the Timeline are all about `failure`.
 fn check_picture(failure: &StageFailure, screen: &mut Driver) {
     let snapshot = screen.snapshot();
-    assert_eq!(snapshot.run.position(), failure.position);
+    assert_eq!(snapshot.run().position(), failure.position);
     assert!(failure.key.is_none_or(|key| key == snapshot.focus.key));
     assert!(
         failure
             .node
             .is_none_or(|node| node == screen.ui.selection.replica)
     );
-    check_culprit(failure, &snapshot.run);
+    check_culprit(failure, snapshot.run());
     if let Some(witness) = snapshot.stage_witness() {
         let text = screen.text(80, 24);
         let (picture, _) = text.split_once("NOT PASSED").expect("a caption");
@@ -203,7 +203,7 @@ fn check_picture(failure: &StageFailure, screen: &mut Driver) {
     screen.keys("e");
     assert_eq!(
         screen.snapshot().diagnosis.explanation.cause,
-        failure.explanation(&snapshot.run).cause
+        failure.explanation(snapshot.run()).cause
     );
     screen.keys("⎋⇥");
     screen.buffer(40, 28);

@@ -96,12 +96,12 @@ fn the_caption_names_a_late_copy_that_was_ignored() {
 
 /// Plays the run again, and returns true if `node` was fresh after it had stored a write.
 fn has_caught_up(snapshot: &Snapshot, node: NodeId) -> bool {
-    let mut rerun = snapshot.run.restarted();
-    let facts = snapshot.run.fact_log().facts();
+    let mut rerun = snapshot.run().restarted();
+    let facts = snapshot.run().fact_log().facts();
     let mut stores =
         facts.filter(|fact| matches!(fact.kind, EventKind::Stored { node: at, .. } if at == node));
     stores.any(|fact| {
-        rerun.replay_to(&snapshot.run, fact.position);
+        rerun.replay_to(snapshot.run(), fact.position);
         let simulation = rerun.simulation();
         let is_lost = |write: &_| {
             snapshot
@@ -133,12 +133,12 @@ fn has_only_true_consequences(moment: &Moment) -> Verdict {
     for entry in snapshot.story().ok_or("no story")?.entries {
         let is_true = match &entry {
             StoryEntry::Ignored(node, write) => {
-                let held = snapshot.run.simulation().held(*node, write.key);
+                let held = snapshot.run().simulation().held(*node, write.key);
                 !held.contains(&write.versions()[0])
             }
             StoryEntry::CaughtUp(nodes, _) => {
                 let has_forgotten =
-                    snapshot.run.fact_log().complete_since() > RunPosition::default();
+                    snapshot.run().fact_log().complete_since() > RunPosition::default();
                 has_forgotten || nodes.iter().all(|node| has_caught_up(snapshot, *node))
             }
             StoryEntry::Operation(..) | StoryEntry::Command(_) | StoryEntry::Promoted(..) => true,
@@ -166,7 +166,7 @@ fn told_operations(snapshot: &Snapshot) -> Vec<OperationId> {
 fn has_every_operation(moment: &Moment) -> Verdict {
     let snapshot = &moment.newest;
     let keys = snapshot.shown_keys();
-    let log = snapshot.run.log()[..snapshot.run.applied_commands()].iter();
+    let log = snapshot.run().log()[..snapshot.run().applied_commands()].iter();
     let submitted: Vec<OperationId> = log
         .filter(|logged| matches!(&logged.command, Command::Submit(it) if keys.contains(&it.key)))
         .map(|logged| logged.op)

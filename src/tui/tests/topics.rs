@@ -139,7 +139,11 @@ fn a_switch_or_a_value_takes_effect_at_once_and_any_other_setting_opens_its_row(
                 driver.keys(&format!(":{}⏎", row.name()));
                 assert!(driver.ui.shows_settings(), "{preset}: {row:?}");
                 assert_eq!(driver.ui.settings.chosen, row, "{preset}");
-                assert_eq!(driver.snapshot().run.log(), snapshot.run.log(), "{row:?}");
+                assert_eq!(
+                    driver.snapshot().run().log(),
+                    snapshot.run().log(),
+                    "{row:?}"
+                );
             }
         }
         for entry in sample(start().ui.search_index(&snapshot).into_entries(), 4) {
@@ -264,7 +268,7 @@ proptest! {
         prop_assert!(run.focus.convergence.converged());
         prop_assert_ne!(driver.values(), before);
 
-        let saved = encode_session(&run.run);
+        let saved = encode_session(run.run());
         let saved = saved.expect("a preset");
         prop_assert!(laggard_preset::parse("saved", saved.as_bytes()).is_ok(), "{saved}");
     }

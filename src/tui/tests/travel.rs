@@ -89,10 +89,10 @@ fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
         }
         let snapshot = driver.snapshot();
         assert_eq!(
-            snapshot.run.known_anomalies().iter().count() as u64,
+            snapshot.run().known_anomalies().iter().count() as u64,
             snapshot.anomaly_counts().total
         );
-        counts.push(snapshot.run.known_anomalies().iter().count());
+        counts.push(snapshot.run().known_anomalies().iter().count());
     }
     counts.dedup();
     assert!(counts.len() > 2, "{counts:?}");

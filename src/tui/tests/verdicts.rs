@@ -144,7 +144,7 @@ fn the_list_of_verdicts_stops_the_clock_at_an_anomaly() {
         driver.status()
     );
     let last = snapshot
-        .run
+        .run()
         .known_anomalies()
         .iter()
         .next_back()

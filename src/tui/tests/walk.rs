@@ -425,7 +425,7 @@ Type: W "7 key=x" Enter 2 r;
 fn goes_on_after_a_breach_and_reports_each_law_once() {
     let laws = [
         Law::always("nobody writes", |moment| {
-            require(moment.newest.run.log().is_empty(), || {
+            require(moment.newest.run().log().is_empty(), || {
                 "a command".to_owned()
             })
         }),

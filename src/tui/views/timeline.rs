@@ -110,7 +110,7 @@ impl Ui {
             .diagram
             .choices(snapshot, self.diagram_layout(snapshot).as_ref());
         let mut rows = rows.into_iter();
-        let past = diagram.rows_until(snapshot.run.position());
+        let past = diagram.rows_until(snapshot.run().position());
         let next = if is_down {
             rows.find(|row| *row >= chosen.map_or(past, |chosen| chosen + 1))
         } else {
@@ -118,7 +118,7 @@ impl Ui {
         };
         match next {
             Some(row) => self.choose_row(&diagram.rows[row]),
-            None if !is_down => vec![seek(snapshot.run.beginning())],
+            None if !is_down => vec![seek(snapshot.run().beginning())],
             None => self.go_to_end(snapshot),
         }
     }
@@ -164,7 +164,7 @@ impl Ui {
     }
 
     fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let playhead = snapshot.run.position();
+        let playhead = snapshot.run().position();
         let chart = snapshot.chart();
         let is_before = |event: &&ChartEvent| {
             event.position.step <= playhead.step && event.position != playhead
@@ -173,12 +173,12 @@ impl Ui {
             Some(event) => self.go_to_event(*event),
             // The chart of a busy run does not keep its older events.
             None if chart.is_thinned => vec![Effect::Request(LaboratoryRequest::StepBack)],
-            None => vec![seek(snapshot.run.beginning())],
+            None => vec![seek(snapshot.run().beginning())],
         }
     }
 
     fn go_to_next_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let playhead = snapshot.run.position();
+        let playhead = snapshot.run().position();
         let chart = snapshot.chart();
         match chart
             .events
@@ -234,7 +234,7 @@ impl Ui {
         let column = at.x.saturating_sub(layout.area.x);
         let period = layout.axis.period(column);
         let is_inside = |position: &RunPosition| period.contains(&position.time);
-        let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
+        let anomaly = snapshot.run().known_anomalies().positions().find(is_inside);
         let chart = snapshot.chart();
         let event = chart
             .events

@@ -585,7 +585,7 @@ fn nothing_that_a_student_types_reaches_the_run_unless_the_preset_shares_it() {
 
             // The screen draws what follows from the commands, and the notification.
             let snapshot = class.request(LaboratoryRequest::Frame);
-            let log = snapshot.run.log().iter();
+            let log = snapshot.run().log().iter();
             let commands: Vec<_> = log.map(|logged| (&logged.command, &logged.cause)).collect();
             let shown = format!("{commands:?} {:?}", snapshot.session.notification);
             assert!(

@@ -29,8 +29,11 @@ pub struct Exchange {
 
 impl Exchange {
     /// Returns the next exchange that changes the focused key at a replica. If the replicas of that
-    /// key agree, returns the next exchange of any kind.
+    /// key agree, returns the next exchange of any kind. It lies in the future, which a question hides.
     pub fn next(snapshot: &Snapshot) -> Option<Self> {
+        if snapshot.script.has_question() {
+            return None;
+        }
         let mut simulation = snapshot.run.simulation().clone();
         let mut watch = ExchangeWatch {
             key: snapshot.focus.key,

@@ -26,7 +26,11 @@ pub struct Merge {
 
 impl Merge {
     /// Returns the latest merge of two different states of the focused key, up to the playhead.
+    /// A question hides it.
     pub fn latest(snapshot: &Snapshot) -> Option<Self> {
+        if snapshot.script.has_question() {
+            return None;
+        }
         let chart = snapshot.chart();
         let playhead = snapshot.run.position();
         snapshot

@@ -211,7 +211,11 @@ enum StepOrder {
 
 impl Snapshot {
     /// Returns how far the entry of `key` in `cache` is behind, if it lacks an acknowledged write.
+    /// A question hides that.
     pub fn cache_staleness(&self, cache: CacheId, key: KeyId) -> Option<Staleness> {
+        if self.script.has_question() {
+            return None;
+        }
         let entry = self.view.cache_entry(cache, key)?;
         let simulation = self.run.simulation();
         self.run.ledger().staleness(key, &entry.value, simulation)
@@ -230,9 +234,10 @@ impl Snapshot {
     }
 
     /// Returns true if the entry of `key` in `cache` lacks an acknowledged write, or differs from
-    /// the value on which the store has settled.
+    /// the value on which the store has settled. A question hides that.
     pub fn is_cache_wrong(&self, cache: CacheId, key: KeyId) -> bool {
-        self.view.cache_entry(cache, key).is_some()
+        !self.script.has_question()
+            && self.view.cache_entry(cache, key).is_some()
             && (self.cache_staleness(cache, key).is_some()
                 || self.outdated_cache_entries().contains(&(cache, key)))
     }

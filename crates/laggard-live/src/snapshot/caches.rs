@@ -70,8 +70,7 @@ impl Snapshot {
 
     /// Returns the requests of the latest commands, the newest first.
     fn recent_requests(&self) -> impl Iterator<Item = &ClientOperation> {
-        let applied = self.run.log()[..self.run.applied_commands()].iter();
-        let recent = applied.rev().take(SEARCHED_COMMANDS);
+        let recent = self.past_commands().iter().rev().take(SEARCHED_COMMANDS);
         recent.filter_map(|logged| match &logged.command {
             Command::Submit(request) => Some(request),
             _ => None,

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_explain::cause::{Cause, CauseDepth};
-use laggard_sim::{EventKind, KeyId, RunPosition, action::Command};
+use laggard_sim::{EventKind, KeyId, RunPosition, action::Command, data::CausalOrder};
 
 use super::{
     Snapshot,
@@ -12,7 +12,8 @@ use super::{
     highlight::Highlight,
 };
 use crate::diagram::{
-    ClockedEvent, CommandWords, Diagram, DiagramPart, Recorder, Row, RunDiagram, Selection, Sign,
+    CausalPast, ClockedEvent, CommandWords, Diagram, DiagramPart, Recorder, Row, RunDiagram,
+    Selection, Sign,
     brief::{Brief, Line, Pins, Room, later_acts},
 };
 use crate::replayer::Detail;
@@ -104,6 +105,16 @@ impl Snapshot {
         }
     }
 
+    /// Returns what may have caused a row of `diagram`. During a question, the class finds that out.
+    pub fn causes_of(&self, diagram: &Diagram, row: usize) -> Option<CausalPast> {
+        (!self.script.has_question()).then(|| diagram.causal_past(row))
+    }
+
+    /// Returns how `event` relates to the `chosen` one. During a question, the class compares them.
+    pub fn order_of(&self, event: &ClockedEvent, chosen: &ClockedEvent) -> Option<CausalOrder> {
+        (!self.script.has_question()).then(|| event.relation(chosen))
+    }
+
     /// Returns the run as it was before the step of `row`, and caches it.
     #[must_use]
     pub fn before_row(&self, row: &Row) -> Self {
@@ -129,16 +140,9 @@ impl Snapshot {
     /// Returns the diagram of this branch. It includes what follows the playhead, unless that would
     /// give an answer away.
     pub fn diagram(&self, selection: Selection) -> RunDiagram {
-        let shows_future = self.playhead.is_in_past()
-            && !self.script.has_question()
-            && self.script.stage_failure().is_none();
-        let end = if shows_future {
-            self.playhead.branch_end
-        } else {
-            RunPosition {
-                time: self.clock.shown_time,
-                ..self.run.position()
-            }
+        let end = match self.script.stage_failure() {
+            Some(_) => self.shown_position(),
+            None => self.shown_end(),
         };
         let keys = match selection {
             Selection::Copies => vec![self.focus.key],

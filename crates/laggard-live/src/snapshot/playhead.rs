@@ -8,6 +8,8 @@ use laggard_sim::RunPosition;
 pub struct PlayheadView {
     /// Whether the playhead is at the end of the run.
     pub place: Playhead,
+    /// The first position that the run remembers.
+    pub beginning: RunPosition,
     /// The furthest position that this branch has reached.
     pub branch_end: RunPosition,
     /// The number of commands in the log.
@@ -40,6 +42,7 @@ impl PlayheadView {
             } else {
                 Playhead::AtEnd
             },
+            beginning: run.beginning(),
             branch_end: run.end(),
             commands: PlayheadCount {
                 so_far: run.applied_commands(),

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_explain::EventLine;
+use laggard_explain::{EventCategory, EventLine};
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, OperationOutcome,
@@ -10,6 +10,7 @@ use laggard_sim::{
 };
 
 use super::{
+    Snapshot,
     arrivals::Arrival,
     cache::SnapshotCache,
     client_messages::{ClientDrop, ConnectionEvent, connection_events},
@@ -18,6 +19,7 @@ use super::{
     on_demand::on_demand,
     severed::{SeveredCopy, severed_copies},
 };
+use crate::chart::{Disagreement, KeyChart};
 
 /// A dropped message stays in [`RecentView::dropped_messages`] for this long.
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
@@ -31,10 +33,10 @@ pub struct RecentView {
     pub events: Arc<[EventLine]>,
     /// The latest writes that replicas have stored or ignored, newest first.
     pub(crate) arrivals: Arc<[Arrival]>,
-    /// The recently dropped messages, newest first.
-    pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
-    /// The copies in flight that will not be accepted, because their sender has crashed.
-    pub severed_copies: LazyValue<Vec<SeveredCopy>>,
+    /// See [`Snapshot::dropped_messages`](super::Snapshot::dropped_messages).
+    pub(crate) dropped_messages: LazyValue<Vec<DroppedMessage>>,
+    /// See [`Snapshot::severed_copies`](super::Snapshot::severed_copies).
+    pub(crate) severed_copies: LazyValue<Vec<SeveredCopy>>,
     /// What has last happened between the client and the replica of each recent operation.
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
     /// See [`Self::mitigation_of`].
@@ -122,6 +124,33 @@ impl RecentView {
             return None;
         }
         self.mitigations.get(&operation.op)
+    }
+}
+
+impl Snapshot {
+    /// Returns the recent events, the oldest first, without those that would answer a question.
+    pub fn shown_events(&self) -> impl Iterator<Item = &EventLine> {
+        let hidden = self.hidden_replica();
+        let oldest_first = self.recent.events.iter().rev();
+        oldest_first.filter(move |event| match event.category {
+            EventCategory::WriteDiscarded
+            | EventCategory::Anomaly
+            | EventCategory::ProgramMessage
+            | EventCategory::RepeatedMessage => !self.script.has_question(),
+            EventCategory::MessageDropped => hidden.is_none(),
+            EventCategory::Stored => hidden.is_none() || event.node != hidden,
+            _ => true,
+        })
+    }
+
+    /// Returns the last period in `chart` in which the replicas differed. A question hides it.
+    pub fn last_disagreement<'a>(&self, chart: &'a KeyChart) -> Option<&'a Disagreement> {
+        if self.script.has_question() {
+            return None;
+        }
+        let now = self.run.position().step;
+        let mut periods = chart.disagreements.iter();
+        periods.rfind(|period| period.from.is_none_or(|from| from.step <= now))
     }
 }
 

@@ -53,9 +53,15 @@ impl Snapshot {
     /// Returns the state that a replica's card shows. This is what the replica holds, without the
     /// uncommitted writes that it hides from its readers.
     pub fn shown_state(&self, node: NodeId, key: KeyId) -> Cow<'_, KeyState> {
-        let simulation = self.run.simulation();
-        let committed = simulation.committed_state(node, key);
-        committed.map_or(Cow::Borrowed(simulation.held(node, key)), Cow::Owned)
+        let committed = self.committed_state(node, key);
+        committed.map_or(Cow::Borrowed(self.held(node, key)), Cow::Owned)
+    }
+
+    pub(super) fn committed_state(&self, node: NodeId, key: KeyId) -> Option<KeyState> {
+        if self.hides(node, key) {
+            return None;
+        }
+        self.run.simulation().committed_state(node, key)
     }
 
     /// Returns true if the replica or the cache that answered an operation has changed since.

@@ -72,4 +72,14 @@ impl Snapshot {
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         self.run.simulation().partitions().blocks(from, to)
     }
+
+    /// Returns the ids of all keys.
+    pub fn key_ids(&self) -> impl Iterator<Item = KeyId> + use<> {
+        self.run.simulation().key_ids()
+    }
+
+    /// Returns true if `node` is a replica of the focused key.
+    pub fn is_owner(&self, node: NodeId) -> bool {
+        self.run.simulation().is_owner(node, self.focus.key)
+    }
 }

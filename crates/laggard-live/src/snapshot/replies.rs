@@ -1,7 +1,7 @@
-//! Finds the replicas that have changed since they replied to a read.
+//! What the replies to a read say about it: which are outdated, and whether they missed a write.
 
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{EventKind, NodeId, WriteId, protocol::MessageKind};
+use laggard_sim::{EventKind, NodeId, OperationOutcome, WriteId, protocol::MessageKind};
 
 use super::{Snapshot, mitigation::SEARCHED_FACTS};
 
@@ -15,8 +15,12 @@ pub struct OutdatedReply {
 }
 
 impl Snapshot {
-    /// Returns the outdated replies among those that have counted for a recent `read`.
+    /// Returns the outdated replies among those that have counted for a recent `read`. A question
+    /// hides them.
     pub fn outdated_replies(&self, read: &RunOperation) -> Vec<OutdatedReply> {
+        if self.script.has_question() {
+            return Vec::new();
+        }
         let simulation = self.run.simulation();
         let recent = self.run.fact_log().facts().rev().take(SEARCHED_FACTS);
         recent
@@ -36,5 +40,17 @@ impl Snapshot {
             })
             .filter(|reply| reply.newest != simulation.held(reply.node, read.key).newest())
             .collect()
+    }
+
+    /// Returns true if both operations have succeeded, and no replica of the write answered the read.
+    /// A question hides that.
+    pub fn have_no_overlap(&self, write: &RunOperation, read: &RunOperation) -> bool {
+        matches!(read.answer, Some(OperationOutcome::Found(_)))
+            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+            && !write
+                .answered
+                .iter()
+                .any(|node| read.answered.contains(node))
+            && !self.script.has_question()
     }
 }

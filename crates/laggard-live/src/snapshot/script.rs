@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use laggard_explain::stage::{StageFailure, StageResult};
 use laggard_run::script::{JudgedChoice, LessonPrompt, StepPart};
-use laggard_sim::scenario::PhoneAccess;
+use laggard_sim::{action::Condition, scenario::PhoneAccess};
 
-use super::{playhead::PlayheadCount, step_focus::StepFocus};
+use super::{Snapshot, playhead::PlayheadCount, step_focus::StepFocus};
 
 /// The state of the preset's script.
 #[derive(Debug, Clone, Default)]
@@ -69,6 +69,17 @@ impl ScriptView {
     /// Returns the failure of a stage, while the playhead is at the moment that shows it.
     pub fn stage_failure(&self) -> Option<&StageFailure> {
         self.stage_ending.as_ref()?.failure().map(AsRef::as_ref)
+    }
+}
+
+impl Snapshot {
+    /// Returns the claim of the step that began last. A question hides it.
+    pub fn current_claim(&self) -> Option<&Condition> {
+        if self.script.has_question() {
+            return None;
+        }
+        let step = self.script.focus.as_ref()?.step;
+        self.scenario.script.get(step)?.claim.as_ref()
     }
 }
 

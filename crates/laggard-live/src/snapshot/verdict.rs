@@ -1,8 +1,11 @@
 //! The verdict on an operation. Every view takes it from here, so that one event has one word.
 
 use laggard_explain::sentences::{Failure, times_label};
-use laggard_run::check::{Anomaly, AnomalyKind, run_history::RunOperation};
-use laggard_sim::WriteId;
+use laggard_run::check::{
+    Anomalies, Anomaly, AnomalyKind,
+    run_history::{OperationStatus, RunOperation},
+};
+use laggard_sim::{OperationOutcome, WriteId};
 
 use super::{Snapshot, mitigation::Mitigation};
 use crate::incident::{Incident, IncidentKind};
@@ -65,6 +68,33 @@ impl Snapshot {
         events
             .max_by_key(|verdict| verdict.step)
             .or_else(|| self.verdict_on_result(operation))
+    }
+
+    /// Returns how an operation has ended. A question hides that if it has succeeded.
+    pub fn status_of<'a>(&self, operation: &'a RunOperation) -> Option<OperationStatus<'a>> {
+        let has_succeeded = operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok);
+        (!has_succeeded || !self.script.has_question()).then(|| operation.status())
+    }
+
+    /// Returns the anomalies up to the playhead. A question hides them.
+    pub fn past_anomalies(&self) -> Option<&Anomalies> {
+        (!self.script.has_question()).then(|| self.run.ledger().anomalies())
+    }
+
+    /// Returns the anomalies up to [`Self::shown_end`]. A question hides them.
+    pub fn shown_anomalies(&self) -> Option<&Anomalies> {
+        if self.shows_future() {
+            return Some(self.run.known_anomalies());
+        }
+        self.past_anomalies()
+    }
+
+    /// Returns true if an anomaly is about an operation of the workload, and not of a command.
+    pub fn is_by_workload(&self, anomaly: &Anomaly) -> bool {
+        self.run.is_by_workload(anomaly)
     }
 
     /// Returns true if the run has lost `write` for good.

@@ -103,8 +103,8 @@ fn millis(time: SimTime) -> u64 {
 
 /// Returns the run and the user's position in it as text, for comparisons.
 fn state(snapshot: &Snapshot) -> String {
+    let run = snapshot.run();
     let Snapshot {
-        run,
         script,
         clock,
         playhead,
@@ -207,7 +207,7 @@ fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
             (sentence, &[][..]),
             "{to}"
         );
-        assert!(snapshot.run.simulation().converged() && !snapshot.clock.is_running());
+        assert!(snapshot.run().simulation().converged() && !snapshot.clock.is_running());
     }
 }
 
@@ -368,7 +368,7 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
         handle(&mut laboratory, request);
     }
 
-    let text = encode_session(&laboratory.snapshot().run).expect("a session");
+    let text = encode_session(laboratory.snapshot().run()).expect("a session");
     let mut laboratory = open(&text);
     handle(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
     let before = state(&laboratory.snapshot());

@@ -4,8 +4,8 @@
 //! Ann wrote green at oslo · Ben read green at lima then read blue WENT BACK
 //! ```
 
-use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{ClientId, EventKind, NodeId, OperationId};
+use laggard_run::check::run_history::{FaultKind, RunOperation};
+use laggard_sim::{ClientId, NodeId, OperationId};
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
@@ -107,15 +107,10 @@ impl AnomalySteps {
         let mut first = Step::new(scene, earlier, names_keys)?;
         // Otherwise the earlier operation would seem to have happened behind the wall in the picture.
         let between = earlier.returned?.position..=witness.invoked.position;
-        let mut facts = snapshot
-            .run
-            .fact_log()
-            .facts()
-            .rev()
-            .take_while(|fact| fact.position >= *between.start());
-        if facts.any(|fact| {
-            between.contains(&fact.position)
-                && matches!(fact.kind, EventKind::PartitionStarted { .. })
+        let mut faults = snapshot.operations.faults.iter();
+        if faults.any(|fault| {
+            between.contains(&fault.position.position)
+                && matches!(fault.kind, FaultKind::Partition { .. })
         }) {
             first.place.content += " · new partition ·";
         }

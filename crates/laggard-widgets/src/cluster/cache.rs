@@ -316,9 +316,6 @@ impl<'a> CacheAndStore<'a> {
             };
         };
         let mut card = view.card_of_state(&entry.value);
-        if snapshot.script.has_question() {
-            return card;
-        }
         if let Some(stale) = snapshot.cache_staleness(cache, view.key()) {
             if stale.versions > 0 {
                 card.note.push(format!("{} behind", stale.versions));

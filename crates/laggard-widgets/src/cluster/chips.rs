@@ -14,7 +14,7 @@ use laggard_support::text::clip;
 use laggard_term::theme::Styles;
 use ratatui::text::Span;
 
-use super::key_view::{KeyView, colour_of, find_version};
+use super::key_view::{KeyView, colour_of};
 
 const MAX_VALUE_WIDTH: usize = 12;
 /// With more chips than this, the picture would be crowded, so only the most relevant are kept.
@@ -133,28 +133,27 @@ impl Waiting {
 pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip> {
     let waiting = Waiting::of(snapshot);
     let mut chips = Vec::new();
-    for message in &snapshot.view.messages {
+    for message in snapshot.shown_messages() {
         let note = match note {
             Some(note) if note.message == message.id => Some(note.text.clone()),
             _ => message.held_since().map(|_| "held".to_owned()),
         };
-        let payload = if note.is_none() && is_idle_repetition(snapshot, message) {
+        let payload = if note.is_none() && snapshot.is_idle_repetition(message) {
             Payload::Repetition
         } else {
             payload(message.kind, message.carries)
         };
         let is_shown = match payload {
-            // A reply to a read could give away the answer to a question.
-            Payload::Answer if snapshot.script.has_question() => false,
             _ if note.is_some() => true,
-            _ if is_severed(snapshot, message) => false,
+            _ if snapshot.is_severed(message) => false,
             // It would look like a surviving copy of a write that its sender may have lost.
             _ if !snapshot.view.is_up(message.from)
                 && snapshot.blocks(message.from, message.to) =>
             {
                 false
             }
-            Payload::Write => !is_redundant_resend(snapshot, message),
+            // The chip would suggest that the follower lacks the write.
+            Payload::Write => !snapshot.is_redundant_resend(message),
             Payload::Gossip | Payload::Repetition => true,
             // Only the program knows which of its messages matter.
             Payload::Signal(_) if message.kind == MessageKind::Program => true,
@@ -184,24 +183,6 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
     chips
 }
 
-/// Returns true for a program's repetition, unless it is about to bring a write for the first time.
-fn is_idle_repetition(snapshot: &Snapshot, message: &MessageView) -> bool {
-    let brings_write = || {
-        let version = message
-            .carries
-            .and_then(|write| find_version(snapshot, write));
-        !snapshot.blocks(message.from, message.to)
-            && snapshot.view.is_up(message.to)
-            && version.is_some_and(|version| {
-                !snapshot
-                    .run
-                    .simulation()
-                    .program_has_received(message.to, version)
-            })
-    };
-    message.is_repetition() && !brings_write()
-}
-
 /// Removes the anti-entropy that will change no replica, because it cannot get there or because its
 /// write arrives earlier. `chips` must be in the order of their arrival.
 fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
@@ -220,17 +201,6 @@ fn remove_redundant_gossip(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
     });
 }
 
-/// Returns true if a log is sent again to a follower that has the write already. The chip would
-/// suggest that the follower lacks it.
-fn is_redundant_resend(snapshot: &Snapshot, message: &MessageView) -> bool {
-    let is_log = snapshot.view.settings.protocol.leader_role().is_some()
-        && message.kind != MessageKind::Forward;
-    let record = || snapshot.run.ledger().find(message.carries?);
-    is_log
-        && !snapshot.script.has_question()
-        && record().is_some_and(|record| record.reflected(message.to).is_some())
-}
-
 /// If there are too many chips, keeps only the writes of the shown keys, the new messages of a program
 /// and the chips with a note.
 pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView]) {
@@ -244,7 +214,7 @@ pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView
         }
         let version = message
             .carries
-            .and_then(|write| find_version(&views[0].snapshot, write));
+            .and_then(|write| views[0].snapshot.version(write));
         let is_shown =
             version.is_some_and(|version| views.iter().any(|view| view.key() == version.key));
         (is_shown && message.kind != MessageKind::ReadReply) || chip.note.is_some()
@@ -285,10 +255,10 @@ fn payload(kind: MessageKind, carries: Option<WriteId>) -> Payload {
     }
 }
 
-/// Returns the messages with data that have just been dropped. A question hides them.
+/// Returns the messages with data that have just been dropped.
 pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &DroppedMessage> {
-    snapshot.recent.dropped_messages.iter().filter(|dropped| {
-        let matters = match payload(dropped.kind, dropped.carries) {
+    snapshot.dropped_messages().iter().filter(|dropped| {
+        match payload(dropped.kind, dropped.carries) {
             Payload::Write | Payload::Answer => true,
             // Periodic gossip that does not arrive has had no chip.
             Payload::Gossip => {
@@ -297,24 +267,8 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
             }
             Payload::Signal(_) => dropped.kind == MessageKind::Program,
             Payload::Repetition => false,
-        };
-        matters && !snapshot.script.has_question()
+        }
     })
-}
-
-/// Returns the copies that were dropped with their connection. A question hides their fate.
-pub(super) fn severed_copies(snapshot: &Snapshot) -> &[SeveredCopy] {
-    if snapshot.script.has_question() {
-        &[]
-    } else {
-        &snapshot.recent.severed_copies
-    }
-}
-
-pub(super) fn is_severed(snapshot: &Snapshot, message: &MessageView) -> bool {
-    severed_copies(snapshot)
-        .iter()
-        .any(|copy| copy.message.id == message.id)
 }
 
 impl Chip {
@@ -384,17 +338,16 @@ impl Chip {
             return grey(word);
         }
         let carried = self.message.carries;
-        let Some(version) = carried.and_then(|write| find_version(snapshot, write)) else {
+        let Some(version) = carried.and_then(|write| snapshot.version(write)) else {
             return grey(self.message.kind.name());
         };
         let Some(view) = views.iter().find(|view| view.key() == version.key) else {
             return grey(snapshot.view.key_name(version.key));
         };
 
-        let simulation = snapshot.run.simulation();
         let text = view.labels.short(&version.value, MAX_VALUE_WIDTH);
         if view.snapshot.view.settings.is_crdt(version.key) {
-            let state = simulation.carried_state(self.message.id, version.key);
+            let state = snapshot.carried_state(self.message.id, version.key);
             return match state.and_then(KeyState::as_crdt) {
                 Some(state) => self.label_of_state(state, view),
                 // A log passes on the updates themselves.

@@ -99,7 +99,7 @@ pub(super) fn client_lines(
 
 /// Returns true if a script or a workload lets the clients act from their homes.
 fn uses_homes(snapshot: &Snapshot) -> bool {
-    snapshot.script.next > 0 || snapshot.run.simulation().workload_running()
+    snapshot.script.next > 0 || snapshot.has_workload()
 }
 
 /// Shows the cuts and the ordered losses of each client. A client without a line of its own shares

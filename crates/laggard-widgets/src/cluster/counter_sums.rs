@@ -26,7 +26,7 @@ pub(super) struct CounterSums<'a> {
 
 /// Returns true if any key is a counter, whether it is shown or not.
 pub(super) fn has_counters(scene: &Scene<'_>) -> bool {
-    let mut keys = scene.snapshot.run.simulation().key_ids();
+    let mut keys = scene.snapshot.key_ids();
     keys.any(|key| is_counter(scene, key))
 }
 
@@ -39,21 +39,21 @@ impl<'a> CounterSums<'a> {
     /// Returns `None` unless the key is a counter whose updates are all remembered.
     pub(super) fn new(scene: &'a Scene<'a>, cards: &'a [Placement]) -> Option<Self> {
         let view = scene.focus();
-        let records = || scene.snapshot.run.ledger().records(view.key());
+        let writes = || scene.snapshot.writes(view.key());
         let counters = scene
             .views
             .iter()
             .filter(|view| is_counter(scene, view.key()));
         let is_shown_alone = counters.count() == 1 && is_counter(scene, view.key());
-        if !is_shown_alone || records().count() != view.update_count() {
+        if !is_shown_alone || writes().count() != view.update_count() {
             return None;
         }
         let mut updates: BTreeMap<NodeId, Vec<&Version>> = BTreeMap::new();
-        for record in records() {
+        for write in writes() {
             updates
-                .entry(record.coordinator)
+                .entry(write.coordinator)
                 .or_default()
-                .push(&record.version);
+                .push(write.version);
         }
         Some(Self {
             scene,
@@ -74,8 +74,8 @@ impl<'a> CounterSums<'a> {
 
     /// Returns the value to which the sums are added, unless it is zero or there are no sums.
     fn initial(&self) -> Option<i64> {
-        let ledger = self.scene.snapshot.run.ledger();
-        match ledger.initial_version(self.scene.focus().key())?.value {
+        let snapshot = self.scene.snapshot;
+        match snapshot.initial_version(self.scene.focus().key())?.value {
             Value::Number(value) if value != 0 && !self.updates.is_empty() => Some(value),
             _ => None,
         }
@@ -128,7 +128,7 @@ impl Widget for CounterSums<'_> {
         let snapshot = self.scene.snapshot;
         for card in self.cards {
             if snapshot.hidden_replica() == Some(card.node)
-                || !self.scene.focus().is_owner(card.node)
+                || !self.scene.focus().snapshot.is_owner(card.node)
             {
                 continue;
             }

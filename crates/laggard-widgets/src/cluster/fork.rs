@@ -116,15 +116,9 @@ impl<'a> Fork<'a> {
     /// The height of the compact form. Nothing is drawn in an area with fewer rows.
     pub const MIN_HEIGHT: u16 = 3;
 
-    /// Returns the fork of the shown key, from the moment when two writes meet until the next write
-    /// of that key.
+    /// Returns the fork of the [latest conflict](Snapshot::latest_conflict) of the shown key.
     pub fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
-        // Under a running workload, conflicts come and go faster than anybody can read them.
-        let is_busy = snapshot.clock.is_running() && snapshot.has_fast_workload();
-        if snapshot.script.has_question() || is_busy {
-            return None;
-        }
-        let conflict = Conflict::latest(&snapshot.run, snapshot.focus.key)?;
+        let conflict = snapshot.latest_conflict()?;
         let records = conflict.in_order();
         let labels = ValueLabels::of(snapshot, snapshot.focus.key);
         Some(Self {

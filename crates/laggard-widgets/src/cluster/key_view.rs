@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{ReplicaFreshness, Snapshot, TraceSide};
+use laggard_live::{CommitState, ReplicaFreshness, Snapshot, TraceSide};
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,
@@ -42,18 +42,7 @@ pub(crate) fn colour_of(value: &Value) -> String {
     }
 }
 
-/// Returns the version that a write created, if the ledger still has it.
-pub(super) fn find_version(snapshot: &Snapshot, write: WriteId) -> Option<&Version> {
-    let ledger = snapshot.run.ledger();
-    if let Some(record) = ledger.find(write) {
-        return Some(&record.version);
-    }
-    let keys = snapshot.run.simulation().key_ids();
-    keys.filter_map(|key| ledger.initial_version(key))
-        .find(|version| version.id == write)
-}
-
-/// Returns a version such as `v2`, or an empty string if the ledger no longer has the write.
+/// Returns a version such as `v2`, or an empty string if the write is forgotten.
 pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
     let number = snapshot.version_number(write);
     number.map_or_else(String::new, |number| format!("v{number}"))
@@ -87,7 +76,7 @@ impl KeyView {
     }
 
     pub(super) fn held(&self, node: NodeId) -> &KeyState {
-        self.snapshot.run.simulation().held(node, self.key())
+        self.snapshot.held(node, self.key())
     }
 
     /// Returns the text of the newest value that a replica holds.
@@ -104,21 +93,9 @@ impl KeyView {
         self.snapshot.shown_state(node, self.key())
     }
 
-    /// Returns the committed state of a replica that hides a newer write, and otherwise `None`.
-    fn committed_state(&self, node: NodeId) -> Option<KeyState> {
-        let simulation = self.snapshot.run.simulation();
-        simulation.committed_state(node, self.key())
-    }
-
-    /// Returns true if a replica's version comes after the commit point of its log.
-    fn is_uncommitted(&self, node: NodeId) -> bool {
-        let Some(log) = self.snapshot.run.simulation().log_view(node) else {
-            return false;
-        };
-        log.entries.iter().any(|entry| {
-            log.committed.is_some_and(|last| entry.number > last)
-                && self.held(node).contains_id(entry.version.id)
-        })
+    /// Returns true if a replica hides a write from its readers, because it is not committed.
+    fn has_newer_write(&self, node: NodeId) -> bool {
+        self.snapshot.commit_state(node) == Some(CommitState::LastCommitted)
     }
 
     /// Returns the write that `node` misses because of a failover. Waiting will not bring it, so it
@@ -142,18 +119,16 @@ impl KeyView {
             .map(|record| record.version.id)
     }
 
-    pub(super) fn is_owner(&self, node: NodeId) -> bool {
-        self.snapshot.view.replica(node).owns[self.key().index()]
-    }
-
     /// Returns true if a replica owns the key or is about to own it.
     pub(super) fn takes_writes(&self, node: NodeId) -> bool {
-        self.is_owner(node) || self.snapshot.view.replica(node).will_own[self.key().index()]
+        self.snapshot.is_owner(node)
+            || self.snapshot.view.replica(node).will_own[self.key().index()]
     }
 
     /// Returns true if a replica owns the key only until the present change of members ends.
     pub(super) fn hands_over(&self, node: NodeId) -> bool {
-        self.is_owner(node) && !self.snapshot.view.replica(node).will_own[self.key().index()]
+        self.snapshot.is_owner(node)
+            && !self.snapshot.view.replica(node).will_own[self.key().index()]
     }
 
     /// Returns the card of a replica.
@@ -170,7 +145,7 @@ impl KeyView {
         if let Some(card) = self.stand_in_card(node, styles) {
             return card;
         }
-        let mut card = if self.is_owner(node) {
+        let mut card = if self.snapshot.is_owner(node) {
             Card {
                 note: self.note(node),
                 non_serving_role: self
@@ -218,7 +193,7 @@ impl KeyView {
         let hints = &snapshot.view.replica(node).hints;
         let version = hints
             .iter()
-            .filter_map(|hint| find_version(snapshot, hint.write))
+            .filter_map(|hint| snapshot.version(hint.write))
             .filter(|version| version.key == self.key())
             .max_by_key(|version| version.id)?;
         let badges = hints
@@ -242,7 +217,7 @@ impl KeyView {
         let [version] = shown.versions() else {
             return;
         };
-        let Some(left) = self.snapshot.run.simulation().time_left(node, version) else {
+        let Some(left) = self.snapshot.time_left(node, version) else {
             return;
         };
         if left > SimDuration::ZERO {
@@ -313,8 +288,8 @@ impl KeyView {
     }
 
     fn crdt_card(&self, state: &CrdtState) -> Card {
-        let records = || self.snapshot.run.ledger().records(self.key());
-        let missing = records().filter(|record| !state.seen().covers(record.version.dot));
+        let writes = self.snapshot.writes(self.key());
+        let missing = writes.filter(|write| !state.seen().covers(write.version.dot));
         let total = self.update_count();
         let seen = total.saturating_sub(missing.count());
         let value = &state.as_version().value;
@@ -335,17 +310,12 @@ impl KeyView {
         }
     }
 
-    /// Returns the number of updates of a counter or a set, including those that the ledger no
-    /// longer has.
+    /// Returns the number of updates of a counter or a set, including forgotten ones.
     pub(super) fn update_count(&self) -> usize {
-        let ledger = self.snapshot.run.ledger();
-        let initial = ledger
-            .initial_version(self.key())
-            .map_or(0, |version| version.number);
-        let newest = ledger.records(self.key()).last();
-        newest.map_or(0, |record| {
-            record.version.number.saturating_sub(initial) as usize
-        })
+        let initial = self.snapshot.initial_version(self.key());
+        let initial = initial.map_or(0, |version| version.number);
+        let newest = self.snapshot.writes(self.key()).last();
+        newest.map_or(0, |it| it.version.number.saturating_sub(initial) as usize)
     }
 
     /// Lists the elements of a set, and marks the changes that some replica has yet to receive.
@@ -356,11 +326,11 @@ impl KeyView {
         };
         let mut listed: Vec<SetElement> =
             elements.iter().map(|value| element(value, None)).collect();
-        for record in self.snapshot.run.ledger().records(self.key()) {
-            let Value::Update(update) = &record.version.value else {
+        for write in self.snapshot.writes(self.key()) {
+            let Value::Update(update) = &write.version.value else {
                 continue;
             };
-            if record.consistent.is_some() || !state.seen().covers(record.version.dot) {
+            if !write.is_spreading || !state.seen().covers(write.version.dot) {
                 continue;
             }
             match &**update {
@@ -402,7 +372,7 @@ impl KeyView {
             .any(|version| unconfirmed.contains(&version.id));
         let unconfirmed_note = vec!["unacknowledged".to_owned()];
         // Only their terms tell the old leader from the new one.
-        if self.committed_state(node).is_some() && snapshot.view.rival_primaries().contains(&node) {
+        if self.has_newer_write(node) && snapshot.view.rival_primaries().contains(&node) {
             return term_note.unwrap_or_default();
         }
         if let Some(note) = self.commit_note(node) {
@@ -415,7 +385,7 @@ impl KeyView {
             return vec![format!("lacks {}", short_version(snapshot, write))];
         }
         let waiting = snapshot.view.replica(node).held_back.iter();
-        let versions = waiting.filter_map(|it| find_version(snapshot, it.write));
+        let versions = waiting.filter_map(|it| snapshot.version(it.write));
         let held_back = versions.filter(|it| it.key == self.key()).count();
         match snapshot.freshness(node) {
             ReplicaFreshness::Hidden => return Vec::new(),
@@ -447,19 +417,18 @@ impl KeyView {
     /// Returns the forms of a note that says on which side of the commit point the shown version
     /// is. Returns `None` if the replica's own version is committed.
     fn commit_note(&self, node: NodeId) -> Option<Vec<String>> {
-        let forms: &[&str] = if self.committed_state(node).is_some() {
-            &["last committed", "committed"]
-        } else if self.is_uncommitted(node) {
-            &["uncommitted"]
-        } else {
-            return None;
+        let forms: &[&str] = match self.snapshot.commit_state(node)? {
+            CommitState::LastCommitted => &["last committed", "committed"],
+            CommitState::Uncommitted => &["uncommitted"],
         };
         Some(forms.iter().map(|form| (*form).to_owned()).collect())
     }
 
     /// Returns the forms of a badge for the uncommitted write that a replica hides from its readers.
     fn uncommitted_badge(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
-        self.committed_state(node)?;
+        if !self.has_newer_write(node) {
+            return None;
+        }
         let version = self.held(node).versions().last()?;
         let value = self.labels.short(&version.value, NOTE_VALUE_WIDTH);
         let forms = [
@@ -557,8 +526,10 @@ impl KeyView {
         leads: &[String],
         styles: Styles<'_>,
     ) -> Option<Vec<Line<'static>>> {
-        let version =
-            find_version(&self.snapshot, write).filter(|version| version.key == self.key())?;
+        let version = self
+            .snapshot
+            .version(write)
+            .filter(|version| version.key == self.key())?;
         let colour = colour_of(&version.value);
         let labels = [
             self.labels.short(&version.value, NOTE_VALUE_WIDTH),

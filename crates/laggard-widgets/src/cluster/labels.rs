@@ -37,17 +37,13 @@ pub(super) struct Fields {
 
 impl ValueLabels {
     pub(crate) fn of(snapshot: &Snapshot, key: KeyId) -> Self {
-        let ledger = snapshot.run.ledger();
-        let simulation = snapshot.run.simulation();
-        let mut values: Vec<&Value> = ledger
-            .records(key)
-            .map(|record| &record.version.value)
-            .collect();
+        let writes = snapshot.writes(key);
+        let mut values: Vec<&Value> = writes.map(|write| &write.version.value).collect();
         values.reverse();
-        values.extend(ledger.initial_version(key).map(|version| &version.value));
+        values.extend(snapshot.initial_version(key).map(|version| &version.value));
         values.truncate(COMPARED_WRITES);
-        for node in simulation.node_ids() {
-            let held = simulation.held(node, key).versions();
+        for node in snapshot.node_ids() {
+            let held = snapshot.held(node, key).versions();
             values.extend(held.iter().map(|version| &version.value));
         }
         values.retain(|value| !matches!(value, Value::Tombstone | Value::Update(_)));

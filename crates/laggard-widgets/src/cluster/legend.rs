@@ -361,7 +361,7 @@ impl<'a> Legend<'a> {
         }
         entries.add_statement(Topic::Cuts, cuts);
         if let Some([from, to]) = scene.picked_link {
-            let latency = scene.snapshot.run.simulation().network().typical(from, to);
+            let latency = scene.snapshot.network().typical(from, to);
             let latency = short_duration(latency);
             let texts = [
                 format!("{} ↔ {} {latency}", self.name(from), self.name(to)),
@@ -473,7 +473,7 @@ impl<'a> Legend<'a> {
             let mark = self.span(marks::BOTH, ColourRole::Selected);
             let text = self.span(format!(" {shared} in both"), ColourRole::Title);
             entries.add(Topic::Quorums, vec![mark + text]);
-        } else if quorums.have_no_overlap() && !self.scene.snapshot.script.has_question() {
+        } else if quorums.have_no_overlap(self.scene.snapshot) {
             entries.add(
                 Topic::Quorums,
                 vec![self.span(NO_OVERLAP, ColourRole::Text).into()],

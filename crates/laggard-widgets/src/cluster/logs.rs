@@ -30,7 +30,7 @@ use ratatui::{
 };
 
 use super::{canvas::first_fitting, placement::Placement};
-use entries::{EntryChips, ShownKeys, recent_branch};
+use entries::{EntryChips, ShownKeys};
 use log_strip::EntryRow;
 use notes::{Note, Notes, Token};
 
@@ -102,19 +102,13 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     fn columns(&self) -> Vec<Column> {
-        let simulation = self.snapshot.run.simulation();
         let hidden = self.snapshot.hidden_replica();
         let logs: Vec<Option<LogView>> = self
             .cards
             .iter()
-            .map(|card| simulation.log_view(card.node))
+            .map(|card| self.snapshot.log(card.node))
             .collect();
-        let has_branch = |index: usize| {
-            let node = self.cards[index].node;
-            let log = logs[index].as_ref();
-            log.is_some_and(|log| recent_branch(log, node, self.snapshot).is_some())
-        };
-        let is_busy = self.snapshot.clock.is_running() && simulation.workload_running();
+        let is_busy = self.snapshot.clock.is_running() && self.snapshot.has_workload();
         let token = if is_busy {
             None
         } else {
@@ -123,7 +117,6 @@ impl<'a> ReplicaLogs<'a> {
 
         let has_entries = token.is_some()
             || self.is_taught()
-            || (0..logs.len()).any(has_branch)
             || logs.iter().flatten().any(|log| self.adds_to_card(log));
         let mut columns = Vec::new();
         for (index, &Placement { node, area: card }) in self.cards.iter().enumerate() {
@@ -163,8 +156,7 @@ impl<'a> ReplicaLogs<'a> {
     /// Returns true if the entries of `log` show something that its card does not.
     fn adds_to_card(&self, log: &LogView) -> bool {
         // Under a workload, the row of a server that applies its log later would blink.
-        let may_wait = self.snapshot.view.settings.sql().is_some()
-            && self.snapshot.run.simulation().workload_running();
+        let may_wait = self.snapshot.view.settings.sql().is_some() && self.snapshot.has_workload();
         let has_other_key = log
             .entries
             .iter()
@@ -174,6 +166,7 @@ impl<'a> ReplicaLogs<'a> {
             || log.applied < log.length
             || log.committed.is_some()
             || log.diverged_from.is_some()
+            || log.discarded.is_some()
     }
 
     /// Returns the width of a log. It may take one column of the gap before a wall.
@@ -190,7 +183,7 @@ impl<'a> ReplicaLogs<'a> {
 
     /// Returns the entries of a log, and below them its notes with the most important first.
     fn rows(&self, notes: Notes<'_>, token: Option<&Token>, width: u16) -> Vec<Line<'static>> {
-        let entries = self.chips().row(notes.node, notes.log, width.into());
+        let entries = self.chips().row(notes.log, width.into());
         let mut rows = vec![entries.line.clone()];
         let mut below = Vec::new();
         if let Some(token) = token.filter(|token| token.node == notes.node) {
@@ -219,9 +212,7 @@ impl<'a> ReplicaLogs<'a> {
             .iter()
             .find(|entry| entry.version.id == token.write);
         let Some(entry) = entry else {
-            let record = self.snapshot.run.ledger().find(token.write);
-            let is_ahead = record.is_some_and(|record| record.reflected(token.node).is_none());
-            if !is_ahead {
+            if !self.snapshot.lacks(token.node, token.write) {
                 return Note::new();
             }
             let forms = [format!("{name} is ahead"), "token ahead".to_owned()];

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 
 use laggard_explain::sentences::possessive;
-use laggard_live::OutdatedReply;
+use laggard_live::{OutdatedReply, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     NodeId, OperationOutcome, SharedSort, action::Membership, protocol::leaderless::policy::Quorum,
@@ -14,7 +14,6 @@ use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     banner::{Banner, Tone},
-    key_view::find_version,
     placement::{Placement, row_along},
     scene::{CardLabels, Scene},
 };
@@ -43,7 +42,7 @@ impl<'a> Quorums<'a> {
 
         let mut quorums = Self::default();
         // The banners of a workload would blink, so only the user's own operation gets one.
-        let has_workload = snapshot.run.simulation().workload_running();
+        let has_workload = snapshot.has_workload();
         let own = snapshot.own_operation().map(|own| own.op);
         let keys = [scene.focus().key()];
         let recent = snapshot.followed_operations(&keys);
@@ -103,14 +102,11 @@ impl<'a> Quorums<'a> {
         let Some(read) = self.read else {
             return CardLabels::new();
         };
-        if snapshot.script.has_question() {
-            return CardLabels::new();
-        }
         let settings = &snapshot.view.settings;
         let has_one_version =
             !settings.is_crdt(read.key) && !settings.conflict_resolution(read.key).keeps_siblings();
         let label = |reply: OutdatedReply| {
-            let answer = match reply.newest.map(|write| find_version(snapshot, write)) {
+            let answer = match reply.newest.map(|write| snapshot.version(write)) {
                 None => "nothing".to_owned(),
                 Some(Some(version)) if has_one_version => {
                     scene.focus().labels.short(&version.value, MAX_ANSWER_WIDTH)
@@ -139,15 +135,9 @@ impl<'a> Quorums<'a> {
             .collect()
     }
 
-    /// Returns true if both operations have succeeded, and no replica of the write answered the read.
-    pub(super) fn have_no_overlap(&self) -> bool {
-        let (Some(write), Some(read)) = (self.write, self.read) else {
-            return false;
-        };
-        let is_shared = |node| read.answered.contains(node);
-        matches!(read.answer, Some(OperationOutcome::Found(_)))
-            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-            && !write.answered.iter().any(is_shared)
+    pub(super) fn have_no_overlap(&self, snapshot: &Snapshot) -> bool {
+        let both = self.write.zip(self.read);
+        both.is_some_and(|(write, read)| snapshot.have_no_overlap(write, read))
     }
 
     /// Draws the banner of the write in the row `y`, above the cards.
@@ -197,7 +187,7 @@ impl<'a> Quorums<'a> {
         };
         let count = format!("{} answered", answer_count(read));
         let owner = possessive(&scene.snapshot.client_name(read.client));
-        let mut forms = if self.have_no_overlap() && !scene.snapshot.script.has_question() {
+        let mut forms = if self.have_no_overlap(scene.snapshot) {
             vec![
                 format!("{owner} read: {count}, {NO_OVERLAP} with the write"),
                 format!("{owner} read: {count}, {NO_OVERLAP}"),

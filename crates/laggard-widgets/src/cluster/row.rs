@@ -241,10 +241,7 @@ impl<'a> CardRow<'a> {
     /// more rows to the network. Only the preset decides that, so that no write moves a card.
     fn card_height(&self) -> u16 {
         let snapshot = self.scene.snapshot;
-        let initial = snapshot
-            .run
-            .ledger()
-            .initial_version(snapshot.scenario.focus);
+        let initial = snapshot.initial_version(snapshot.scenario.focus);
         let holds_one_word = snapshot.scenario.keys.len() == 1
             && initial.is_some_and(|version| {
                 matches!(&version.value, Value::Text(text) if text.width() > SHORT_VALUE_WIDTH)
@@ -301,7 +298,7 @@ impl<'a> CardRow<'a> {
             heights.stems = budget.take(client_rows);
         }
         // The score of a workload takes its row from the wires, so that the cards keep their height.
-        let has_score = scene.snapshot.run.simulation().has_had_workload();
+        let has_score = scene.snapshot.has_had_workload();
         let spare_row = budget.take(row_if(has_wires && !has_score));
         below += spare_row;
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
@@ -524,12 +521,12 @@ impl<'a> CardRow<'a> {
     /// Returns the labels of the replicas that lead, are in both `quorums`, or have changed since
     /// they answered.
     fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
-        let rivals = self.scene.snapshot.view.split_brain_primaries();
+        let rivals = self.scene.snapshot.split_brain_primaries();
         let mut labels = CardLabels::new();
         for &Placement { node, area } in &self.columns {
             if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {
                 labels.insert(node, Banner::new(Tone::Strong, ["IN BOTH"]));
-            } else if !rivals.contains(&node) || self.scene.snapshot.script.has_question() {
+            } else if !rivals.contains(&node) {
                 labels.extend(
                     self.scene
                         .role_banner(node, area.width)

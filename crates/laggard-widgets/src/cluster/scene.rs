@@ -575,5 +575,6 @@ fn key_views(snapshot: &Snapshot, keys: &[KeyId]) -> Vec<KeyView> {
 
 /// Returns true if the key in focus has more owners than a row has cards.
 pub(super) fn is_grid(snapshot: &Snapshot) -> bool {
-    snapshot.run.simulation().owners(snapshot.focus.key).count() > MAX_OWNER_CARDS
+    let owners = snapshot.node_ids().filter(|node| snapshot.is_owner(*node));
+    owners.count() > MAX_OWNER_CARDS
 }

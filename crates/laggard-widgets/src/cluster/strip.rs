@@ -105,7 +105,7 @@ pub(super) fn replica_cell(scene: &Scene<'_>, node: NodeId, width: u16) -> (Stri
     } else {
         ""
     });
-    if scene.views.iter().any(|view| view.is_owner(node)) {
+    if scene.views.iter().any(|view| view.snapshot.is_owner(node)) {
         (
             text,
             styles.fill(&scene.focus().card(node, scene.styles).colour),

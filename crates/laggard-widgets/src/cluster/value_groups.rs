@@ -58,7 +58,6 @@ impl ValueGroups {
     pub(super) fn of(scene: &Scene<'_>) -> Self {
         let view = scene.focus();
         let snapshot = &view.snapshot;
-        let simulation = snapshot.run.simulation();
         let hidden = snapshot.hidden_replica();
         let mut members: BTreeMap<Content, Vec<NodeId>> = BTreeMap::new();
         for &node in &scene.replicas {
@@ -70,7 +69,7 @@ impl ValueGroups {
                     newest: held.newest(),
                     digest: held.digest(),
                 }
-            } else if simulation.is_owner(node, snapshot.focus.key) {
+            } else if snapshot.is_owner(node) {
                 Content::Empty
             } else {
                 Content::NoCopy
@@ -80,11 +79,8 @@ impl ValueGroups {
 
         let mut value_groups = Self {
             groups: Vec::new(),
-            group_of: vec![0; simulation.node_ids().count()],
-            statuses: simulation
-                .node_ids()
-                .map(|node| simulation.status(node))
-                .collect(),
+            group_of: vec![0; snapshot.view.replicas.len()],
+            statuses: snapshot.view.replicas.iter().map(|it| it.status).collect(),
         };
         for (content, nodes) in members {
             for node in &nodes {

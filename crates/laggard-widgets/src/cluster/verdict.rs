@@ -4,12 +4,11 @@ use laggard_explain::sentences::{guarantee_text, possessive};
 use laggard_live::{
     Alarm, Announcement, IncidentKind, MitigationKind, Place, Snapshot, Topic, VerdictKind,
 };
-use laggard_run::check::{WriteRecord, run_history::RunOperation};
-use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, SimDuration, WriteId};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, WriteId};
 
 use super::{
     banner::{Banner, Tone},
-    key_view::find_version,
     labels::ValueLabels,
 };
 
@@ -116,20 +115,12 @@ fn alarm_banner(alarm: Alarm, place: Option<Place>, snapshot: &Snapshot) -> Bann
     }
 }
 
-/// Returns the messages that a replica has sent a second. They are counted for as long as the run
-/// remembers its facts.
+/// Returns the messages that a replica has sent a second.
 fn message_rate_banner(place: Option<Place>, snapshot: &Snapshot) -> Banner {
-    let log = snapshot.run.fact_log();
-    let mut senders = log.messages_by_sender().into_iter();
-    let (node, count) = senders
-        .find(|(node, _)| place.is_none_or(|place| place == Place::Replica(*node)))
-        .unwrap_or_default();
-    let elapsed = snapshot
-        .run
-        .position()
-        .time
-        .since(log.complete_since().time);
-    let rate = f64::from(count) / elapsed.max(SimDuration::secs(1)).as_secs_f64();
+    let (node, rate) = snapshot.message_rate(match place {
+        Some(Place::Replica(node)) => Some(node),
+        Some(Place::Cache(_)) | None => None,
+    });
     let forms = [" messages/s", " msg/s", "/s"].map(|unit| format!("{rate:.1}{unit}"));
     Banner {
         subject: vec![format!("{} sent", snapshot.view.replica_name(node))],
@@ -194,12 +185,8 @@ pub(super) fn operation_subject(operation: &RunOperation, snapshot: &Snapshot) -
 
 /// Returns `Ann's green`, `green` and `a write`.
 fn write_subject(write: WriteId, snapshot: &Snapshot) -> Vec<String> {
-    let writer = snapshot
-        .run
-        .ledger()
-        .find(write)
-        .and_then(WriteRecord::writer);
-    let mut forms = find_version(snapshot, write).map_or_else(Vec::new, |version| {
+    let writer = snapshot.write(write).and_then(|it| it.writer);
+    let mut forms = snapshot.version(write).map_or_else(Vec::new, |version| {
         let value = match &version.value {
             value if value.is_tombstone() => "delete".to_owned(),
             value => ValueLabels::of(snapshot, version.key).short(value, MAX_VALUE_WIDTH),

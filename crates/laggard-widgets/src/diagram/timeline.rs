@@ -79,7 +79,7 @@ impl Timeline {
         } else {
             0
         };
-        !snapshot.run.simulation().has_had_workload()
+        !snapshot.has_had_workload()
             && MIN_COLUMNS * (snapshot.view.replicas.len() + caches) <= width.into()
     }
 
@@ -113,14 +113,17 @@ impl Timeline {
     ) -> DiagramPicture<'a> {
         let drawing = snapshot.drawing();
         let diagram = &run.diagram;
-        let past = diagram.rows_until(snapshot.run.position());
+        let past = diagram.rows_until(snapshot.view.position);
         let events = clocked_events(run, snapshot);
-        let is_asking = snapshot.script.has_question();
-        let shows_causes = self.shows_causes && !is_asking;
         let chosen = self.chosen_row(diagram, &events, snapshot);
-        let emphasis = match chosen {
-            Some(row) if shows_causes => Emphasis::Causes(diagram.causal_past(row)),
-            Some(row) if !drawing.has_clocks() => Emphasis::Past(row + 1),
+        let causes = match chosen {
+            Some(row) if self.shows_causes => snapshot.causes_of(diagram, row),
+            _ => None,
+        };
+        let footer = footer(run, snapshot, causes.is_some());
+        let emphasis = match (causes, chosen) {
+            (Some(causes), _) => Emphasis::Causes(causes),
+            (None, Some(row)) if !drawing.has_clocks() => Emphasis::Past(row + 1),
             _ => Emphasis::Past(past),
         };
         let labels =
@@ -130,7 +133,6 @@ impl Timeline {
             .iter()
             .filter(|(key, _)| key.index() < snapshot.view.keys.len());
         let hidden_cache = snapshot.hidden_cache().map(Actor::Cache);
-        let compared_row = if is_asking { None } else { chosen };
         DiagramPicture {
             styles,
             words: Words {
@@ -144,8 +146,8 @@ impl Timeline {
             emphasis,
             marked: Vec::new(),
             hidden: hidden_cache.or(snapshot.hidden_replica().map(Actor::Replica)),
-            margin: clocks(&events, compared_row, snapshot, styles),
-            footer: footer(run, snapshot, shows_causes),
+            margin: clocks(&events, chosen, snapshot, styles),
+            footer,
             has_times: true,
             diagram: Arc::clone(diagram),
             brief: None,
@@ -205,7 +207,7 @@ impl Timeline {
         events: &[ClockedEvent],
         snapshot: &Snapshot,
     ) -> Option<usize> {
-        let playhead = snapshot.run.position();
+        let playhead = snapshot.view.position;
         let by_user = self
             .chosen
             .and_then(|id| diagram.rows.binary_search_by_key(&id, |row| row.id).ok());
@@ -227,7 +229,7 @@ impl DiagramLayout {
     /// Returns what the rows in view tell of the present of the run.
     pub fn drawn(&self, snapshot: &Snapshot) -> Drawn {
         let diagram = &self.diagram;
-        let past = diagram.rows_until(snapshot.run.position());
+        let past = diagram.rows_until(snapshot.view.position);
         let mut drawn = Drawn::default();
         for &(area, index) in self.rows.iter().filter(|(_, index)| *index < past) {
             let row = &diagram.rows[index];
@@ -306,7 +308,7 @@ impl DiagramLayout {
     /// Returns the first row whose settings differ from those at the top of the picture, if it is in
     /// view or has happened. The heading has to state the settings before it.
     pub fn first_change_of_settings(&self, snapshot: &Snapshot) -> Option<&Row> {
-        let past = self.diagram.rows_until(snapshot.run.position());
+        let past = self.diagram.rows_until(snapshot.view.position);
         let is_setting = |row: &&Row| matches!(row.banner, Some(Banner::Setting(_)));
         let is_heading = |row: &&Row| is_setting(row) || matches!(row.banner, Some(Banner::Act(_)));
         let end = self.recent_rows.end.max(past).min(self.diagram.rows.len());
@@ -379,7 +381,7 @@ fn clocks(
     };
     let vector = |event: &ClockedEvent| {
         let counts = snapshot.node_ids().map(|node| event.vector.get(node));
-        let (word, role) = match chosen.map(|chosen| event.relation(chosen)) {
+        let (word, role) = match chosen.and_then(|chosen| snapshot.order_of(event, chosen)) {
             Some(CausalOrder::Before) => ("before", ColourRole::Text),
             Some(CausalOrder::After) => ("after", ColourRole::Dim),
             Some(CausalOrder::Concurrent) => ("concurrent", ColourRole::Trouble),

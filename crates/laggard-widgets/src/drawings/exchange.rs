@@ -26,10 +26,6 @@ pub(super) fn lines(
     styles: Styles<'_>,
     width: u16,
 ) -> Option<Vec<Line<'static>>> {
-    // The exchange lies in the future, which is what a question hides.
-    if snapshot.script.has_question() {
-        return None;
-    }
     let exchange = Exchange::next(snapshot)?;
     let keys = snapshot.view.keys.len();
     let mut lines = vec![heading(&exchange, snapshot, styles), Line::default()];
@@ -66,7 +62,7 @@ fn heading(exchange: &Exchange, snapshot: &Snapshot, styles: Styles<'_>) -> Line
     for node in exchange.replicas {
         let name = format!("   {} ", snapshot.view.replica_name(node));
         line.push_span(styles.span(name, ColourRole::Title));
-        let held = snapshot.run.simulation().held(node, snapshot.focus.key);
+        let held = snapshot.held(node, snapshot.focus.key);
         line.extend(
             held.versions()
                 .iter()
@@ -136,5 +132,5 @@ fn key_row(exchange: &Exchange, snapshot: &Snapshot, styles: Styles<'_>) -> Line
         true => styles.span("█ ", ColourRole::Border),
         false => styles.span("· ", ColourRole::Border),
     };
-    snapshot.run.simulation().key_ids().map(cell).collect()
+    snapshot.key_ids().map(cell).collect()
 }

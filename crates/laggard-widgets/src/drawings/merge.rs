@@ -30,10 +30,6 @@ struct Column {
 }
 
 pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
-    // The result of a merge is what a question hides.
-    if snapshot.script.has_question() {
-        return None;
-    }
     let merge = Merge::latest(snapshot)?;
     let states = [&merge.own, &merge.received, &merge.result];
     let (columns, rule) = match states.map(KeyState::as_crdt) {

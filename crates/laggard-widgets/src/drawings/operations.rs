@@ -34,7 +34,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use self::orders::{claimed_model, valid_orders};
+use self::orders::{required_model, valid_orders};
 use super::GAP;
 use crate::lanes::{
     bar::{self, Bar, Form, POINT},
@@ -195,7 +195,7 @@ pub(super) fn lines(
         let mut forms = FORMS.into_iter();
         forms.find_map(|form| Chart::new(snapshot, styles, &latest[first..], form, area))
     })?;
-    if let Some(model) = claimed_model(snapshot)
+    if let Some(model) = snapshot.current_claim().and_then(required_model)
         && chart.left_out() == 0
     {
         let orders = valid_orders(&snapshot.scenario, &chart.operations, model);

@@ -52,11 +52,13 @@ pub(super) fn lines(
     area: Rect,
 ) -> Option<Vec<Line<'static>>> {
     let spread = Spread::of(snapshot)?;
+    let period = snapshot.view.settings.anti_entropy.periodic()?.every;
+    let counts = spread.counts(period, snapshot.view.position.time);
     let height = usize::from(area.height).checked_sub(TEXT_ROWS)?;
-    let left = spread_lines(&spread, height.min(MAX_BAR_HEIGHT), styles);
+    let left = spread_lines(&spread, &counts, height.min(MAX_BAR_HEIGHT), styles);
 
     // The clusters of this size and larger would tell how long the write still needs.
-    let is_everywhere = spread.counts.last() == Some(&spread.copies);
+    let is_everywhere = counts.last() == Some(&spread.copies);
     let hidden_from = (!is_everywhere).then_some(spread.copies);
     let mut right = scaling_lines(&snapshot.gossip_scaling(), hidden_from, styles).into_iter();
     let rows = left.into_iter();
@@ -65,16 +67,21 @@ pub(super) fn lines(
 }
 
 /// Returns a bar for each round, with its count above it and its number below it.
-fn spread_lines(spread: &Spread, height: usize, styles: Styles<'_>) -> Vec<Line<'static>> {
+fn spread_lines(
+    spread: &Spread<'_>,
+    counts: &[usize],
+    height: usize,
+    styles: Styles<'_>,
+) -> Vec<Line<'static>> {
     let value = spread.version.value.to_string();
     let width = ROUND_WIDTH.max(spread.copies.to_string().len() + 1);
     let room = (SPREAD_WIDTH - AXIS_LABEL.len()) / width;
-    let first = spread.counts.len().saturating_sub(room);
-    let rounds = || spread.counts.iter().enumerate().skip(first);
+    let first = counts.len().saturating_sub(room);
+    let rounds = || counts.iter().enumerate().skip(first);
     let number = |number: usize, role| styles.span(format!("{number:>0$} ", width - 1), role);
 
     let title = styles.span("replicas that have ", ColourRole::Dim);
-    let mut lines = vec![title + version_chip(&spread.version, styles)];
+    let mut lines = vec![title + version_chip(spread.version, styles)];
     for row in (0..=height).rev() {
         let mut line = Line::from(" ".repeat(AXIS_LABEL.len()));
         for (_, count) in rounds() {

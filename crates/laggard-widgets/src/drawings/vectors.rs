@@ -23,9 +23,11 @@ use super::{MAX_VALUE_WIDTH, clip, table};
 const MAX_WRITES: usize = 3;
 
 pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
-    let records = snapshot.run.ledger().records(snapshot.focus.key);
-    let versions: Vec<&Version> = records.map(|record| &*record.version).collect();
-    let newest = *versions.last()?;
+    let writes = snapshot.writes(snapshot.focus.key);
+    let versions: Vec<&Version> = writes.map(|write| write.version).collect();
+    if versions.is_empty() {
+        return None;
+    }
     let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
 
     let shown = &versions[versions.len().saturating_sub(MAX_WRITES)..];
@@ -39,25 +41,21 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     heading.extend(names.map(|name| dim(&name)));
     let mut rows = vec![heading];
     for version in shown {
-        // A write that is before another one is compared with that one, and not with a rival of both.
-        let is_successor = |later: &&Version| version.relation(later) == CausalOrder::Before;
-        let other = shown.iter().copied().rfind(is_successor).unwrap_or(newest);
-        // During a question, the class makes the comparison.
-        let is_compared = version.id != newest.id && !snapshot.script.has_question();
+        let other = snapshot.compared_version(version, shown);
         let mut row = vec![Line::from(
             styles.chip(&version.value.to_string(), name(version, shown)),
         )];
         for actor in &actors {
             let count = version.history().get(*actor);
             let mut cell = Line::from(styles.span(count.to_string(), ColourRole::Title));
-            match count.cmp(&other.history().get(*actor)) {
-                Ordering::Less if is_compared => cell.extend(dim(" lower")),
-                Ordering::Greater if is_compared => cell.push_span(" higher"),
+            match other.map(|other| count.cmp(&other.history().get(*actor))) {
+                Some(Ordering::Less) => cell.extend(dim(" lower")),
+                Some(Ordering::Greater) => cell.push_span(" higher"),
                 _ => {}
             }
             row.push(cell);
         }
-        if is_compared {
+        if let Some(other) = other {
             row.push(
                 styles
                     .span(relation(version, other, shown), ColourRole::Title)

@@ -11,7 +11,7 @@ use laggard_explain::{
 use laggard_history::HistoryOutcome;
 use laggard_live::Snapshot;
 use laggard_run::check::{
-    AnomalyKind, WriteOutcome,
+    Anomalies, AnomalyKind, WriteOutcome,
     run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
 };
 use laggard_sim::{
@@ -136,10 +136,9 @@ impl<'a> RunRows<'a> {
         Self {
             snapshot,
             rows,
-            anomalies: AnomaliesByOperation::of(
-                &snapshot.operations,
-                snapshot.run.ledger().anomalies(),
-            ),
+            anomalies: snapshot
+                .past_anomalies()
+                .map_or_default(|all| AnomaliesByOperation::of(&snapshot.operations, all)),
             columns: columns(snapshot),
         }
     }
@@ -208,10 +207,9 @@ impl<'a> RunRows<'a> {
         } else {
             Failure
         };
-        // A verdict would give away the answer to an open question.
-        if self.snapshot.script.has_question() && has_succeeded(operation) {
+        let Some(status) = self.snapshot.status_of(operation) else {
             return Routine.saying("OK");
-        }
+        };
         let verdict = self.snapshot.verdict_on(operation).map(|it| it.kind);
         if self.anomalies.lost(operation.op) {
             let how = match self.snapshot.findings.write_outcomes.get(&operation.op) {
@@ -252,7 +250,7 @@ impl<'a> RunRows<'a> {
                 (None, None) => word.to_owned(),
             });
         }
-        match operation.status() {
+        match status {
             _ if !broken.is_empty() && has_succeeded(operation) => wrong.saying(broken),
             OperationStatus::Stale(_) => wrong.saying("STALE"),
             OperationStatus::Fresh => Notable.saying("fresh"),
@@ -353,8 +351,7 @@ fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
             )
         })
         .collect();
-    let events = snapshot.recent.events.iter().rev();
-    let events = events.filter(|event| is_listed(event, snapshot));
+    let events = snapshot.shown_events().filter(|event| !event.is_operation);
     by_step.extend(events.map(|event| (event.position.step, Subject::Event(event))));
     by_step.shared_sort_by_key(|(step, _)| *step);
 
@@ -370,7 +367,7 @@ fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
 
 /// Replaces consecutive changes of one setting by a row for the last, which has the ID of the first.
 fn merge_repeated_changes<'a>(rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
-    let command = |event: &EventLine| snapshot.run.logged_at(event.position.step);
+    let command = |event: &EventLine| snapshot.command_at(event.position.step);
     let mut kept: Vec<Row<'a>> = Vec::new();
     let mut changes = 1;
     for row in rows {
@@ -438,24 +435,6 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<Row<'a>> {
     }]
 }
 
-/// Returns false for an event that the row of its operation covers, or that would give away the
-/// answer to an open question.
-fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
-    if event.is_operation {
-        return false;
-    }
-    match event.category {
-        EventCategory::WriteDiscarded
-        | EventCategory::Anomaly
-        | EventCategory::ProgramMessage
-        | EventCategory::RepeatedMessage => !snapshot.script.has_question(),
-        EventCategory::Stored => snapshot
-            .hidden_replica()
-            .is_none_or(|hidden| event.node != Some(hidden)),
-        _ => true,
-    }
-}
-
 /// Returns the replica that handled an operation, or else the last one that its client tried.
 fn replica_of(operation: &RunOperation) -> Option<NodeId> {
     operation.coordinator.or(operation.contacts.last().copied())
@@ -519,7 +498,10 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     };
     let wide = operations.iter().filter(may_be_wide);
     let what = widest(wide.map(|operation| cell_width(&operation_cell(operation))));
-    let mut anomalies = snapshot.run.ledger().anomalies().iter();
+    let mut anomalies = snapshot
+        .past_anomalies()
+        .into_iter()
+        .flat_map(Anomalies::iter);
     let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
         GUARANTEE_VERDICT_WIDTH
     } else {
@@ -631,7 +613,10 @@ impl RunRows<'_> {
                 Text,
             ),
         ];
-        let role = match operation.status() {
+        let Some(status) = self.snapshot.status_of(operation) else {
+            return lines;
+        };
+        let role = match status {
             OperationStatus::Stale(_) | OperationStatus::Unknown => Trouble,
             OperationStatus::Fresh
             | OperationStatus::Refused
@@ -640,7 +625,7 @@ impl RunRows<'_> {
         };
         if let Some(failure) = self.snapshot.script.stage_failure()
             && failure.witness == Some(operation.op)
-            && matches!(operation.status(), OperationStatus::Fresh)
+            && matches!(status, OperationStatus::Fresh)
         {
             lines.push((format!("{} {}", failure.headline, failure.finding), Trouble));
         } else if let Some(text) =

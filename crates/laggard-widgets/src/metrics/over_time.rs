@@ -17,7 +17,7 @@ mod bands;
 use std::{collections::BTreeMap, iter::repeat_n, ops::Range};
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Snapshot, sentences::level_label};
+use laggard_live::{Measurements, Snapshot, sentences::level_label};
 use laggard_run::check::{Phase, ScoreColumn, ScoreColumns, run_history::FaultKind};
 use laggard_sim::{
     SimDuration, SimTime,
@@ -107,25 +107,34 @@ impl Measure {
 
 pub(crate) struct TimeChart<'a> {
     snapshot: &'a Snapshot,
+    measured: Measurements<'a>,
     styles: Styles<'a>,
     /// False for a chart of the lag alone.
     has_bands: bool,
 }
 
 impl<'a> TimeChart<'a> {
-    pub(crate) fn of_all(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub(crate) fn of_all(
+        snapshot: &'a Snapshot,
+        measured: Measurements<'a>,
+        styles: Styles<'a>,
+    ) -> Self {
         Self {
             snapshot,
+            measured,
             styles,
             has_bands: true,
         }
     }
 
-    pub(super) fn of_lag(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+    pub(super) fn of_lag(
+        snapshot: &'a Snapshot,
+        measured: Measurements<'a>,
+        styles: Styles<'a>,
+    ) -> Self {
         Self {
-            snapshot,
-            styles,
             has_bands: false,
+            ..Self::of_all(snapshot, measured, styles)
         }
     }
 
@@ -143,7 +152,7 @@ impl<'a> TimeChart<'a> {
             _ => return Vec::new(),
         };
 
-        let phases = self.snapshot.run.ledger().phases();
+        let phases = self.measured.phases();
         let indented = |text: String, role| {
             Line::from(self.styles.span(format!("{:NAME_WIDTH$}{text}", ""), role))
         };
@@ -162,8 +171,7 @@ impl<'a> TimeChart<'a> {
 
     /// Divides the run into periods that are long enough to show a share of its workload.
     fn plot(&self, width: usize) -> Plot {
-        let run = &self.snapshot.run;
-        let (min_length, period_width) = match run.simulation().workload_interval() {
+        let (min_length, period_width) = match self.snapshot.workload_interval() {
             Some(interval) => {
                 let ten_operations = SimDuration(interval.as_nanos().saturating_mul(10));
                 let length = ten_operations.min(MIN_TRAFFIC_COLUMN).max(interval);
@@ -171,9 +179,7 @@ impl<'a> TimeChart<'a> {
             }
             None => (SimDuration::ZERO, 1),
         };
-        let now = self.snapshot.clock.shown_time;
-        let ledger = run.ledger();
-        let periods = ledger.score_columns(width / period_width, min_length, now);
+        let periods = self.measured.periods(width / period_width, min_length);
         let repeat = |column: &ScoreColumn| repeat_n(*column, period_width);
         Plot {
             width,
@@ -224,7 +230,7 @@ impl<'a> TimeChart<'a> {
                         | Command::Leave(_)
                         | Command::AddKey(_)
                 )
-                && let Some(logged) = self.snapshot.run.logged_at(fault.position.position.step)
+                && let Some(logged) = self.snapshot.command_at(fault.position.position.step)
             {
                 changes.insert(plot.column_of(fault.position.time()), logged);
             }
@@ -288,7 +294,7 @@ impl<'a> TimeChart<'a> {
     fn total(&self, measure: Measure, columns: &[ScoreColumn]) -> Span<'static> {
         // An idle screen is not drawn again, so it must not state a time that grows.
         let is_stuck = self.snapshot.clock.is_idle
-            && self.snapshot.run.ledger().diverged() > 0
+            && self.measured.divergence().since.is_some()
             && columns
                 .last()
                 .is_some_and(|column| column.lag > SimDuration::ZERO);

@@ -220,9 +220,8 @@ fn draw_absence(scene: Scene<'_>, lane: &Lane, area: Rect, buffer: &mut Buffer) 
     if lane.is_cache() {
         return draw_grey(scene.styles, "empty", area, buffer);
     }
-    let simulation = scene.snapshot.run.simulation();
     let mut nodes = lane.nodes.iter();
-    if nodes.any(|node| simulation.is_owner(*node, scene.snapshot.focus.key)) {
+    if nodes.any(|node| scene.snapshot.is_owner(*node)) {
         return draw_grey(scene.styles, "nothing", area, buffer);
     }
     let border = scene.styles.style(ColourRole::Border);

@@ -4,7 +4,7 @@ use laggard_live::{Highlight, Snapshot, replaces_label};
 use laggard_preset::settings::ChangeWords;
 use laggard_run::{LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{
-    OperationId, OperationOutcome, RunPosition,
+    OperationId, OperationOutcome,
     action::{Command, SettingChange},
     net::LinkChange,
 };
@@ -33,11 +33,10 @@ pub(super) struct Named {
     pub(super) items: Vec<Highlight>,
 }
 
-/// Returns the latest commands before `end`, oldest first.
-pub(super) fn latest(snapshot: &Snapshot, end: RunPosition) -> &[LoggedCommand] {
-    let log = snapshot.run.log();
-    let count = log.partition_point(|logged| logged.position.step < end.step);
-    &log[count.saturating_sub(MAX_COMMANDS)..count]
+/// Returns the latest commands that are shown, oldest first.
+pub(super) fn latest(snapshot: &Snapshot) -> &[LoggedCommand] {
+    let commands = snapshot.shown_commands();
+    &commands[commands.len().saturating_sub(MAX_COMMANDS)..]
 }
 
 /// Draws the pins, and their labels beside them. The newest gets its room first. Adds the items that the
@@ -56,18 +55,14 @@ pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
             let step = logged.position.step;
             !named.partitions.contains(&(step + 1))
                 || snapshot
-                    .run
-                    .logged_at(step)
+                    .command_at(step)
                     .is_some_and(|earlier| moves_wall(earlier, logged))
         }
         // These only prepare an operation.
         Command::AddKey(_) | Command::Join(_) | Command::Leave(_) => false,
         _ => true,
     };
-    let commands: Vec<_> = latest(snapshot, scene.end)
-        .iter()
-        .filter(needs_pin)
-        .collect();
+    let commands: Vec<_> = latest(snapshot).iter().filter(needs_pin).collect();
     let x_of = |logged: &LoggedCommand| layout.x_at(logged.position);
     let pins = || {
         commands

@@ -2,13 +2,12 @@
 
 use std::cmp::Reverse;
 
-use laggard_explain::cause::promotions;
 use laggard_explain::sentences::{possessive, times_label};
 use laggard_live::{
     Alarm, Highlight, IncidentKind,
     chart::{MarkKind, OperationMark},
 };
-use laggard_run::check::AnomalyKind;
+use laggard_run::check::{Anomalies, AnomalyKind};
 use laggard_sim::{
     NodeId, OperationId, RunPosition, SharedSort,
     action::{NodeStatus, OperationKind},
@@ -62,7 +61,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Named {
     let operations = &scene.chart.marks;
     let mut marks: Vec<RibbonMark> = Vec::new();
     for (index, mark) in operations.iter().enumerate() {
-        if !scene.shows(mark.position) || scene.snapshot.run.logged_op(mark.op).is_none() {
+        if !scene.shows(mark.position) || !scene.snapshot.is_commanded(mark.op) {
             continue;
         }
         // An attempt that is accepted at once has one mark, which gives its number.
@@ -77,7 +76,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Named {
     }
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
-    marks.extend(promotions(&scene.snapshot.run).map(|promotion| RibbonMark {
+    marks.extend(scene.snapshot.promotions().map(|promotion| RibbonMark {
         op: None,
         position: promotion.position,
         node: promotion.node,
@@ -144,7 +143,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
             .returned
             .is_some_and(|end| end.position == mark.position)
         && mark.kind == MarkKind::Read
-        && !scene.snapshot.script.has_question()
+        && snapshot.status_of(operation).is_some()
     {
         what = format!("{verb} {}", value_text(operation));
     }
@@ -164,52 +163,38 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> RibbonMark {
 }
 
 /// Returns true if a read was stale that lies after the playhead, or that the history has forgotten.
-/// Returns false during a question, so as not to give away the answer.
 fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
-    let mut anomalies = scene
-        .snapshot
-        .run
-        .known_anomalies()
-        .in_step(read.position.step);
-    !scene.snapshot.script.has_question()
-        && anomalies
-            .any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
+    let anomalies = scene.snapshot.shown_anomalies().into_iter();
+    let mut in_step = anomalies.flat_map(|all| all.in_step(read.position.step));
+    in_step.any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
 }
 
 /// Returns the count of a double count that appeared as soon as this attempt was sent.
 fn times_counted(scene: Scene<'_>, attempt: &OperationMark) -> Option<usize> {
-    let mut anomalies = scene
-        .snapshot
-        .run
-        .known_anomalies()
-        .in_step(attempt.position.step);
-    if scene.snapshot.script.has_question() {
-        return None;
-    }
-    anomalies.find_map(|anomaly| anomaly.times_counted())
+    let anomalies = scene.snapshot.shown_anomalies()?;
+    let mut in_step = anomalies.in_step(attempt.position.step);
+    in_step.find_map(|anomaly| anomaly.times_counted())
 }
 
 fn losses(scene: Scene<'_>) -> Vec<RibbonMark> {
     let snapshot = scene.snapshot;
-    let anomalies = snapshot.run.known_anomalies();
-    let has_losses = anomalies.of(AnomalyKind::LostWrite).is_some();
-    if !has_losses || snapshot.script.has_question() || scene.chart.is_thinned {
+    let has_losses = |all: &&Anomalies| all.of(AnomalyKind::LostWrite).is_some();
+    let anomalies = snapshot.shown_anomalies().filter(has_losses);
+    let (Some(anomalies), false) = (anomalies, scene.chart.is_thinned) else {
         return Vec::new();
-    }
+    };
     let mut marks = Vec::new();
     for anomaly in anomalies.iter() {
         if anomaly.kind == AnomalyKind::LostWrite
             && anomaly.key == snapshot.focus.key
-            && !snapshot.run.is_by_workload(anomaly)
+            && !snapshot.is_by_workload(anomaly)
         {
-            let record = anomaly
-                .write
-                .and_then(|write| snapshot.run.ledger().find(write));
-            let what = match record.map(|record| &record.version.value) {
+            let write = anomaly.write.and_then(|write| snapshot.write(write));
+            let what = match write.map(|write| &write.version.value) {
                 None | Some(Value::Tombstone) => "a write".to_owned(),
                 Some(value) => value.to_string(),
             };
-            let writer = record.and_then(|record| snapshot.operations.operation(record.op));
+            let writer = write.and_then(|write| snapshot.operations.operation(write.op));
             let item = match writer {
                 Some(write) => Some(Highlight::Verdict(write.op)),
                 None => anomaly.write.map(|it| Highlight::Alarm(Alarm::Lost(it))),

@@ -74,8 +74,7 @@ fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) {
     let now = scene.playhead().time;
     let x = layout.x(now);
     let y = layout.rows.all.end;
-    let is_in_past = scene.snapshot.playhead.is_in_past() && !scene.snapshot.script.has_question();
-    if !is_in_past {
+    if !scene.snapshot.shows_future() {
         let label = end_label(scene.snapshot);
         let start = (x + 1)
             .saturating_sub(cells(label.width()))

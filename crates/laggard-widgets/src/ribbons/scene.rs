@@ -60,7 +60,7 @@ pub(super) struct Scene<'a> {
 
 impl Scene<'_> {
     pub(super) fn playhead(&self) -> RunPosition {
-        shown_position(self.snapshot)
+        self.snapshot.shown_position()
     }
 
     /// Returns true if `at` lies in the part of the run that is drawn.
@@ -69,7 +69,7 @@ impl Scene<'_> {
     }
 
     pub(super) fn has_traffic(&self) -> bool {
-        self.snapshot.run.simulation().has_had_workload()
+        self.snapshot.has_had_workload()
     }
 
     /// Returns how many marks can be drawn before they become too dense to read.
@@ -87,13 +87,5 @@ impl Scene<'_> {
     /// Returns true for what happens after the playhead.
     pub(super) fn is_faded(&self, at: RunPosition) -> bool {
         at.step > self.playhead().step
-    }
-}
-
-/// Returns the playhead, at the time that an idle screen keeps.
-pub(super) fn shown_position(snapshot: &Snapshot) -> RunPosition {
-    RunPosition {
-        time: snapshot.clock.shown_time,
-        ..snapshot.run.position()
     }
 }

@@ -137,11 +137,12 @@ impl TimeRowLayout {
 impl TimeRow<'_> {
     /// Returns the marks in their order. An anomaly replaces the command in whose step it appeared.
     fn marks(&self) -> Vec<TrackMark> {
-        let run = &self.snapshot.run;
         let mut marks = Vec::new();
         // Traffic has so many anomalies that the latest would tell nothing about the others.
-        if run.known_anomalies().count() <= MAX_MARKS as u64 {
-            for anomaly in run.known_anomalies().iter() {
+        if let Some(anomalies) = self.snapshot.shown_anomalies()
+            && anomalies.count() <= MAX_MARKS as u64
+        {
+            for anomaly in anomalies.iter() {
                 let kind = match anomaly.kind {
                     AnomalyKind::StaleRead => IncidentKind::StaleRead,
                     AnomalyKind::LostWrite => IncidentKind::LostWrite,
@@ -155,7 +156,7 @@ impl TimeRow<'_> {
             }
         }
         let mut later = None;
-        for logged in run.log().iter().rev().take(MAX_MARKS) {
+        for logged in self.snapshot.shown_commands().iter().rev().take(MAX_MARKS) {
             let name = logged.command.name();
             let next = later.replace(logged);
             let has_mark = match logged.command {
@@ -177,14 +178,14 @@ impl TimeRow<'_> {
                 marks.push(TrackMark::new(after, name, ColourRole::Title));
             }
         }
-        marks.retain(|mark| mark.position > run.beginning());
+        marks.retain(|mark| mark.position > self.snapshot.playhead.beginning);
         marks.shared_sort_by_key(|mark| mark.position);
         marks.dedup_by_key(|mark| mark.position);
         marks
     }
 
     fn draw_track(&self, layout: &TimeRowLayout, buffer: &mut Buffer) {
-        let playhead = self.snapshot.run.position();
+        let playhead = self.snapshot.view.position;
         let here = layout.playhead_column(playhead);
         let mut put = |column: u16, text: &str, role| {
             let style = Style::reset().patch(self.styles.style(role));
@@ -209,7 +210,7 @@ impl StatefulWidget for TimeRow<'_> {
 
     fn render(self, area: Rect, buffer: &mut Buffer, state: &mut Self::State) {
         let Self { snapshot, styles } = self;
-        let period = snapshot.run.beginning().time..snapshot.playhead.branch_end.time;
+        let period = snapshot.playhead.beginning.time..snapshot.playhead.branch_end.time;
         let [first, last] = [period.start, period.end]
             .map(|time| styles.span(short_duration(time.since(SimTime::ZERO)), ColourRole::Dim));
         let widths = [
@@ -223,7 +224,7 @@ impl StatefulWidget for TimeRow<'_> {
         if track.is_empty() {
             return;
         }
-        let distance = short_duration(period.end.since(snapshot.run.position().time));
+        let distance = short_duration(period.end.since(snapshot.view.position.time));
         styles
             .span(format!("{distance} ago"), ColourRole::Title)
             .into_right_aligned_line()

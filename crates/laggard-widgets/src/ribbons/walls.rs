@@ -106,7 +106,7 @@ impl Wall<'_> {
     /// Returns true if the pin of a command stands where a line on the axis has its name.
     fn has_pin_on_name(&self, scene: Scene<'_>) -> bool {
         let name = self.columns.start + 2..self.columns.start + 2 + cells(NAME.len());
-        let commands = super::commands::latest(scene.snapshot, scene.end);
+        let commands = super::commands::latest(scene.snapshot);
         commands
             .iter()
             .any(|logged| name.contains(&scene.layout.x_at(logged.position)))

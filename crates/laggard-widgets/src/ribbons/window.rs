@@ -22,16 +22,15 @@ pub(super) fn axis(
     chart: &KeyChart,
     width: u16,
 ) -> TimeAxis {
-    let simulation = snapshot.run.simulation();
     let mut last = end.time;
     let mut busy = chart.busy.clone();
-    let looks_ahead = snapshot.clock.is_running() && !snapshot.playhead.is_in_past();
-    if simulation.workload_running() {
+    let looks_ahead = snapshot.clock.is_running() && !snapshot.shows_future();
+    if snapshot.has_workload() {
         if looks_ahead {
             last = last.max(WORKLOAD_SPAN);
         }
         busy.push(busy.last().map_or(SimTime::ZERO, |period| period.end)..last);
-    } else if !snapshot.playhead.is_in_past() && !snapshot.clock.is_idle {
+    } else if !snapshot.shows_future() && !snapshot.clock.is_idle {
         let messages = snapshot.view.messages.iter();
         for copy in
             messages.filter(|message| message.carries.is_some() && !message.kind.is_gossip())
@@ -42,13 +41,13 @@ pub(super) fn axis(
             busy.push(copy.sent..last);
         }
     }
-    let commands = commands::latest(snapshot, end).iter();
+    let commands = commands::latest(snapshot).iter();
     busy.extend(commands.map(|logged| logged.position.time..logged.position.time));
     busy.retain(|period| period.start <= last);
     busy.shared_sort_by_key(|period| period.start);
 
-    let start = first_operation(snapshot, end, width).unwrap_or(chart.beginning());
-    if simulation.has_had_workload() {
+    let start = first_operation(snapshot, width).unwrap_or(chart.beginning());
+    if snapshot.has_had_workload() {
         return TimeAxis::without_lead(width, &(start..last), &busy);
     }
     // The wait before the first event shows nothing that the columns before the axis do not.
@@ -57,8 +56,8 @@ pub(super) fn axis(
 }
 
 /// Returns the time of the oldest operation that has room, or `None` if all have.
-fn first_operation(snapshot: &Snapshot, end: RunPosition, width: u16) -> Option<SimTime> {
-    let commands = commands::latest(snapshot, end).iter();
+fn first_operation(snapshot: &Snapshot, width: u16) -> Option<SimTime> {
+    let commands = commands::latest(snapshot).iter();
     let submitted = commands.filter(|logged| matches!(logged.command, Command::Submit(_)));
     let times: Vec<_> = submitted.map(|logged| logged.position.time).collect();
     let capacity = usize::from(width / COLUMNS_PER_OPERATION).max(2 * STEP);
@@ -67,5 +66,5 @@ fn first_operation(snapshot: &Snapshot, end: RunPosition, width: u16) -> Option<
         return None;
     }
     let first = *times.get(skipped)?;
-    (first <= snapshot.run.position().time).then_some(first)
+    (first <= snapshot.view.position.time).then_some(first)
 }

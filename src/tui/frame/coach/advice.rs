@@ -209,7 +209,7 @@ fn exchange(node: Option<NodeId>, snapshot: &Snapshot) -> Advice {
     }
     let node = node.or(behind.first().copied()).unwrap_or(NodeId(0));
     // An exchange repairs nothing while the write is only in flight to the key's replicas.
-    let mut owners = snapshot.run.simulation().owners(snapshot.focus.key);
+    let mut owners = snapshot.run().simulation().owners(snapshot.focus.key);
     if behind.is_empty() || owners.all(|owner| snapshot.focus.convergence.is_stale(owner)) {
         let purpose = format!(
             "let {} exchange its keys with the others",

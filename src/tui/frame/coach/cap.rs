@@ -27,7 +27,7 @@ const THEOREM: &str = "CAP: during a partition, no store has both consistency an
 pub(super) fn next_step(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let is_guided = snapshot.scenario.view == Some(OpeningView::Metrics)
         && ui.view == View::Metrics
-        && snapshot.run.simulation().workload_running()
+        && snapshot.run().simulation().workload_running()
         && snapshot.view.replicas.len() > 1
         && snapshot.script.next == 0
         && snapshot.clock.is_running()
@@ -64,7 +64,7 @@ pub(super) fn next_step(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
 /// Returns the results of the requests that were made at `level` during a partition.
 fn partition_score(level: ConsistencyLevel, snapshot: &Snapshot) -> Score {
     let mut score = Score::default();
-    for phase in snapshot.run.ledger().phases() {
+    for phase in snapshot.run().ledger().phases() {
         if phase.faults.contains(&StandingFault::Partition)
             && both_levels(&phase.settings) == Some(level)
         {

@@ -22,7 +22,7 @@ use crate::tui::{keys::Action, state::Ui};
 /// Returns advice if the selected replica's set has no primary, an isolated one, or several.
 pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let advice = about_leaders(ui, snapshot)?;
-    if advice.action != Action::RunUntilConverged || !snapshot.run.simulation().settled() {
+    if advice.action != Action::RunUntilConverged || !snapshot.run().simulation().settled() {
         return Some(advice);
     }
     // The replicas will not agree, so that key would be refused. A failover may come all the same,

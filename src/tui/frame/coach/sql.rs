@@ -1,7 +1,7 @@
 //! Advice for the SQL databases: a database that is down, a missing primary, a commit that
 //! waits, a standby that follows the wrong server.
 
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, SqlStatus};
 use laggard_sim::{
     NodeId,
     protocol::sql::{
@@ -9,7 +9,6 @@ use laggard_sim::{
         policy::{EtcdReach, SqlPolicy},
     },
 };
-use laggard_widgets::sql_status::SqlStatus;
 
 use super::advice::{
     Advice, heal, is_untouched, name, promote, promote_beyond, run_until_converged,
@@ -33,7 +32,7 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
     let primaries =
         SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
-    let offered = snapshot.run.simulation().offered(ServerPool::Primary);
+    let offered = snapshot.run().simulation().offered(ServerPool::Primary);
     // Of several primaries, prefer the one that the balancer sends writes to.
     let Some(primary) = primaries.max_by_key(|server| offered.contains(&server.node)) else {
         return Some(about_missing_primary(policy, snapshot));

@@ -351,7 +351,7 @@ impl Rules {
     /// Adds the number of copies of each key, by zone if a few zones share them.
     fn add_copies(&mut self, snapshot: &Snapshot) {
         let settings = &snapshot.view.settings;
-        let zones = snapshot.run.simulation().topology().zones();
+        let zones = snapshot.run().simulation().topology().zones();
         let holders: Vec<_> = zones
             .iter()
             .zip(&settings.per_zone)
@@ -515,7 +515,7 @@ impl NextRequest {
     /// the selected client's level, then the cluster's.
     fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
-        let clients = snapshot.run.simulation().clients();
+        let clients = snapshot.run().simulation().clients();
         let client = clients.get(selection.client.index());
         let is_read = kind == OperationKind::Read;
         let noun = if is_read { "read" } else { "write" };
@@ -575,7 +575,7 @@ fn change_words(setting: &Setting, choice: &Choice) -> String {
 /// Returns the level that the latest operation of this kind has asked for, as long as it waits for
 /// its answer or is the latest command.
 fn requested_level(kind: OperationKind, snapshot: &Snapshot) -> Option<ConsistencyLevel> {
-    let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+    let applied = &snapshot.run().log()[..snapshot.run().applied_commands()];
     for (age, logged) in applied.iter().rev().take(SEARCHED_COMMANDS).enumerate() {
         if let Command::Submit(operation) = &logged.command
             && operation.action.kind() == kind

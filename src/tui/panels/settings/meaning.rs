@@ -95,7 +95,7 @@ fn guarantee_sentence(guarantee: SessionGuarantee, ui: &Ui, snapshot: &Snapshot)
     if refuses && policy.promises(guarantee) {
         return "A replica that is behind refuses, unless you change \"Session fallback\".".into();
     }
-    let tallies = snapshot.run.ledger().guarantee_tallies(client);
+    let tallies = snapshot.run().ledger().guarantee_tallies(client);
     let tally = tallies.iter().find(|tally| tally.guarantee == guarantee);
     if tally.is_some_and(|tally| tally.checks + tally.violations > 0) {
         let name = snapshot.client_name(client);

@@ -35,7 +35,7 @@ fn picture(moment: &Moment, width: u16, height: u16) -> (Buffer, Vec<Rect>) {
 fn has_new_value(moment: &Moment, node: NodeId) -> bool {
     let held = moment
         .snapshot
-        .run
+        .run()
         .simulation()
         .held(node, moment.snapshot.focus.key);
     held.versions()[0].number == 2

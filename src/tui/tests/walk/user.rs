@@ -59,7 +59,7 @@ pub(crate) enum Feature {
 
 impl Feature {
     pub(crate) fn is_active(self, snapshot: &Snapshot) -> bool {
-        let simulation = snapshot.run.simulation();
+        let simulation = snapshot.run().simulation();
         let scenario = &snapshot.scenario;
         let comparison = snapshot.comparison.as_ref();
         match self {
@@ -69,7 +69,7 @@ impl Feature {
             Self::NewKey => simulation.keys().len() > scenario.keys.len(),
             Self::NewClient => simulation.clients().len() > scenario.clients.len(),
             Self::NewMember => simulation.replicas().len() > scenario.replicas.len(),
-            Self::Rewind => snapshot.run.is_in_past(),
+            Self::Rewind => snapshot.run().is_in_past(),
             Self::Program => snapshot.view.runs_program(),
         }
     }
@@ -354,7 +354,7 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
         let snapshot = self.snapshot();
         let millis = if snapshot.clock.is_idle {
             60_000
-        } else if snapshot.run.simulation().workload_running() {
+        } else if snapshot.run().simulation().workload_running() {
             self.pick(&[300, 1_000, 3_000])
         } else {
             self.pick(&[30, 300, 1_000, 1_000, 2_500, 5_000, 12_000])

@@ -133,7 +133,7 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> Vec<Candidate> {
             "requests sent to each replica in turn",
         ),
     ];
-    changes.extend(possible_changes(&snapshot.run, snapshot.focus.key));
+    changes.extend(possible_changes(snapshot.run(), snapshot.focus.key));
     changes
         .into_iter()
         .filter_map(|change| Candidate::new(change, original))

@@ -342,7 +342,7 @@ fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
 
 fn figures(snapshot: &Snapshot) -> [Figure; 6] {
     let trouble = |name, kind| {
-        let count = anomaly_count(&snapshot.run, kind);
+        let count = anomaly_count(snapshot.run(), kind);
         Figure {
             name,
             value: count.to_string(),

@@ -85,8 +85,11 @@ async fn a_call_is_a_command_of_the_log() {
         .expect("no panic")
         .expect("written");
     let after = actor.handle.fresh_snapshot().await;
-    assert_eq!((after.run.log().len(), held(&after, 0)), (1, "jam".into()));
-    let first = after.run.log().iter().next().expect("a command");
+    assert_eq!(
+        (after.run().log().len(), held(&after, 0)),
+        (1, "jam".into())
+    );
+    let first = after.run().log().iter().next().expect("a command");
     assert_eq!(first.cause, CommandSource::Key("GET".into()));
     let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_eq!(held(&undone, 0), "tea");
@@ -101,7 +104,10 @@ async fn a_call_is_rejected_while_the_clock_is_paused() {
         .expect("no panic");
     assert_eq!(answer, Err(CallError::ClockPaused));
     let after = actor.latest();
-    assert_eq!((after.run.log().len(), held(&after, 0)), (0, "tea".into()));
+    assert_eq!(
+        (after.run().log().len(), held(&after, 0)),
+        (0, "tea".into())
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -180,7 +186,7 @@ async fn a_call_is_rejected_in_the_past_and_starts_no_branch() {
 
     let after = actor.request(LaboratoryRequest::ToEnd).await;
     assert_eq!(
-        (after.run.branches().len(), held(&after, 0)),
+        (after.run().branches().len(), held(&after, 0)),
         (0, "jam".into())
     );
 }

@@ -193,7 +193,7 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
         ("tea tea tea".into(), vec![])
     );
     assert_status!(undone, StatusMessage::Undone(_));
-    assert!(undone.run.can_redo());
+    assert!(undone.run().can_redo());
 
     let redone = actor.request(LaboratoryRequest::Redo).await;
     assert_eq!(
@@ -244,7 +244,7 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
     let branched = actor.execute(write(2, "fig")).await;
     assert_status!(branched, StatusMessage::NewBranch);
     assert_eq!(
-        (branched.run.branches().len(), branched.playhead.commands),
+        (branched.run().branches().len(), branched.playhead.commands),
         (
             1,
             PlayheadCount {
@@ -254,7 +254,7 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
         )
     );
     assert_eq!(branched.playhead.place, Playhead::AtEnd);
-    assert_eq!(branched.run.branches()[0].end.time, ms(1_000));
+    assert_eq!(branched.run().branches()[0].end.time, ms(1_000));
     let more = actor.execute(write(1, "egg")).await;
     assert_eq!(
         more.session.notification.number, branched.session.notification.number,
@@ -290,7 +290,7 @@ async fn an_undo_in_the_past_says_that_the_future_is_kept() {
     let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_status!(undone, StatusMessage::UndoneInThePast(_));
     assert_eq!(
-        (all_held(&undone), undone.run.branches().len()),
+        (all_held(&undone), undone.run().branches().len()),
         ("tea tea tea".into(), 1)
     );
 }
@@ -372,7 +372,7 @@ async fn a_refused_command_changes_nothing_and_says_why() {
     actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
     let refused = actor.execute(Command::Heal(HealTarget::All)).await;
     assert_eq!(
-        (refused.run.branches().len(), refused.playhead.place),
+        (refused.run().branches().len(), refused.playhead.place),
         (0, Playhead::InThePast)
     );
 }
@@ -446,8 +446,8 @@ async fn the_snapshot_explains_the_requested_replica() {
     let explanation = laggard_run::check::explain(
         NodeId(2),
         behind.focus.key,
-        behind.run.simulation(),
-        behind.run.ledger(),
+        behind.run().simulation(),
+        behind.run().ledger(),
     );
     assert_eq!((explanation.node, explanation.traces.len()), (NodeId(2), 1));
     assert_eq!(explanation.traces[0].in_flight[0].1, ms(80));

@@ -75,7 +75,7 @@ pub(crate) async fn resume(folder: &JournalFolder, class: &Arc<Classroom>) -> Te
 
 /// Returns the log and the state of the run as text, for comparisons.
 pub(crate) fn describe_run(snapshot: &Snapshot) -> String {
-    let log: Vec<_> = snapshot.run.log().iter().collect();
+    let log: Vec<_> = snapshot.run().log().iter().collect();
     format!(
         "{log:#?} {:?} {:?} {:?}",
         snapshot.view, snapshot.findings.tally, snapshot.operations
@@ -268,7 +268,7 @@ async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
 
     let snapshot = actor.handle.fresh_snapshot().await;
     let log = snapshot.commands_so_far().expect("the whole log");
-    assert_eq!(encode_session(&snapshot.run).err(), None);
+    assert_eq!(encode_session(snapshot.run()).err(), None);
     assert!(
         refused > 100 && log.len() > 1_000,
         "{refused} refused, {} commands",

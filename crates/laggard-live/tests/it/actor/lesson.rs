@@ -370,7 +370,7 @@ async fn a_step_performed_in_the_past_says_that_a_branch_starts() {
     actor.after(1_000).await;
     actor.request(LaboratoryRequest::SeekTime(ms(50))).await;
     let branched = next_step(&mut actor).await;
-    assert_eq!(branched.run.branches().len(), 1);
+    assert_eq!(branched.run().branches().len(), 1);
     assert_status!(branched, StatusMessage::NewBranch);
 }
 

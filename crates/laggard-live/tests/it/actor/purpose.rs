@@ -272,7 +272,7 @@ async fn a_run_in_the_past_goes_through_what_was_done_then() {
         .await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
     assert_eq!(
-        (end.view.position.time, end.run.branches().len()),
+        (end.view.position.time, end.run().branches().len()),
         (ms(1_000), 0)
     );
 }

@@ -75,7 +75,7 @@ async fn play(actor: &mut TestActor, moves: &[Move], rng: &mut TestRng) -> Arc<S
     actor.execute(latency(90)).await;
     let mut snapshot = settled(actor, Request::Pause).await;
     for next in moves {
-        let request = match (next, next.command(snapshot.run.simulation())) {
+        let request = match (next, next.command(snapshot.run().simulation())) {
             (_, Some(command)) => Request::Execute(vec![command], CommandSource::Program),
             (Move::Advance(span), None) => Request::Wait(*span),
             (_, None) => Request::Step,
@@ -123,14 +123,14 @@ async fn check_upgrade(plan: Plan, seed: u64) -> Result<(), TestCaseError> {
     let resumed = actor.latest();
 
     // Each command is given at its time, or else named.
-    let stored = commands_of(&before.run);
-    let given = commands_of(&resumed.run);
+    let stored = commands_of(before.run());
+    let given = commands_of(resumed.run());
     let mut rest = stored.iter();
     prop_assert!(given.iter().all(|one| rest.any(|other| other == one)));
     let warnings = &resumed.session.replay_warnings;
     let left_out = warnings.iter().filter(|text| text.contains("left out"));
     prop_assert_eq!(left_out.count(), (stored.len() - given.len()).min(9));
-    prop_assert_eq!(resumed.run.end().time, before.run.end().time);
+    prop_assert_eq!(resumed.run().end().time, before.run().end().time);
     let has_other_answers = answers(&resumed) != answers(&before);
     prop_assert!(!has_other_answers || warnings.iter().any(|text| text.contains("Then:")));
 
@@ -142,9 +142,9 @@ async fn check_upgrade(plan: Plan, seed: u64) -> Result<(), TestCaseError> {
         notice.as_ref(),
         warnings.iter().find(|text| text.starts_with("This run"))
     );
-    report.timeline.seek(resumed.run.end());
+    report.timeline.seek(resumed.run().end());
     prop_assert_eq!(&commands_of(&report.timeline)[..given.len()], &given[..]);
-    prop_assert_eq!(report.timeline.ledger().tally, resumed.run.ledger().tally);
+    prop_assert_eq!(report.timeline.ledger().tally, resumed.run().ledger().tally);
 
     // No record is gone, and what the session does from here on is exact again.
     let went_on = play(&mut actor, &plan.moves[..plan.moves.len() / 4], &mut rng).await;
@@ -157,7 +157,7 @@ async fn check_upgrade(plan: Plan, seed: u64) -> Result<(), TestCaseError> {
 }
 
 fn answers(snapshot: &Snapshot) -> [u64; 5] {
-    let tally = snapshot.run.ledger().tally;
+    let tally = snapshot.run().ledger().tally;
     [
         tally.reads,
         tally.stale_reads,
@@ -197,7 +197,7 @@ async fn a_refused_command_is_named_and_stays_in_its_file_while_the_rest_go_on()
     let path = folder.last_session(None).expect("a session").path;
 
     let snapshot = resume(&folder, &class).await.latest();
-    assert_eq!(snapshot.run.ledger().tally.writes, 2);
+    assert_eq!(snapshot.run().ledger().tally.writes, 2);
     let [story, refusal] = &snapshot.session.replay_warnings[..] else {
         panic!("{:?}", snapshot.session.replay_warnings);
     };
@@ -254,8 +254,8 @@ async fn no_write_reaches_the_wrong_key_after_a_damaged_line() {
     fs::write(path, damaged).expect("a file");
 
     let snapshot = resume(&folder, &class).await.latest();
-    let simulation = snapshot.run.simulation();
-    let written = snapshot.run.history().operations.iter().map(|operation| {
+    let simulation = snapshot.run().simulation();
+    let written = snapshot.run().history().operations.iter().map(|operation| {
         let client = &simulation.clients()[operation.client.index()].name;
         let key = &simulation.keys()[operation.key.index()];
         let value = operation.act.argument().expect("a write");

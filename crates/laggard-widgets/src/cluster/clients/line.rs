@@ -173,8 +173,8 @@ fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool 
         return false;
     }
     let invoked = operation.invoked.time();
-    let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
-    let mut since_invoked = applied
+    let mut since_invoked = snapshot
+        .past_commands()
         .iter()
         .rev()
         .take_while(|logged| logged.position.time >= invoked);

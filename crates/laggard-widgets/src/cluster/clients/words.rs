@@ -454,7 +454,7 @@ impl<'a> OperationWords<'a> {
             return None;
         }
         // If a client's policy has just changed, the operation may have been sent without a token.
-        let last_command = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        let last_command = snapshot.past_commands().last();
         if last_command.is_some_and(|logged| matches!(logged.command, Command::SetClient { .. })) {
             return None;
         }

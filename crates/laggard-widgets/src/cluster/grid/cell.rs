@@ -115,7 +115,8 @@ impl Cells<'_> {
     /// the name has no fill.
     fn card_fill(&self, node: NodeId) -> Style {
         let view = self.scene.focus();
-        let answers_reads = view.is_owner(node) && !self.scene.snapshot.waits_for_copy(node);
+        let answers_reads =
+            view.snapshot.is_owner(node) && !self.scene.snapshot.waits_for_copy(node);
         if answers_reads && self.scene.views.len() == 1 && view.held(node).versions().len() < 2 {
             self.fill(node)
         } else {

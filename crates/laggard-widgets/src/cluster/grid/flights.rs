@@ -17,12 +17,7 @@ use ratatui::{
 
 use super::{cell::is_card, square::Square};
 use crate::{
-    cluster::{
-        chips::is_severed,
-        key_view::{colour_of, find_version},
-        scene::Scene,
-        value_groups::ValueGroups,
-    },
+    cluster::{key_view::colour_of, scene::Scene, value_groups::ValueGroups},
     spacing::row_if,
 };
 
@@ -120,7 +115,7 @@ fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
         // A message that its link will lose does not say whether it is also cut off.
         let is_cut_off = message.is_blocked()
             || (message.is_lost() && scene.snapshot.blocks(message.from, message.to));
-        if is_cut_off || is_severed(scene.snapshot, message) || message.from == message.to {
+        if is_cut_off || scene.snapshot.is_severed(message) || message.from == message.to {
             continue;
         }
         let Some((node, purpose)) = purpose_of(scene, message, &waiting) else {
@@ -157,7 +152,7 @@ fn purpose_of(
         HintAck | RepairAck | RegionAck => None,
         _ => {
             let view = scene.focus();
-            let version = find_version(snapshot, message.carries?)?;
+            let version = snapshot.version(message.carries?)?;
             let conflicts = snapshot.view.settings.conflict_resolution(view.key());
             let is_new =
                 version.key == view.key() && !view.held(message.to).reflects(version, conflicts);
@@ -181,7 +176,7 @@ impl Flight<'_> {
 
     fn colour(self, scene: &Scene<'_>) -> Style {
         let carried = self.message.carries;
-        match carried.and_then(|write| find_version(scene.snapshot, write)) {
+        match carried.and_then(|write| scene.snapshot.version(write)) {
             Some(version) if self.purpose == Purpose::Copy => {
                 scene.styles.bar(&colour_of(&version.value))
             }

@@ -1,7 +1,7 @@
 //! Plots how many replicas had the newest write at each time since it was made.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, drawings::Spread};
 use laggard_sim::{SimDuration, action::WritePropagation};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
@@ -29,33 +29,14 @@ pub(super) struct SpreadCurve<'a> {
 }
 
 impl<'a> SpreadCurve<'a> {
-    /// Returns `None` before the first write of the shown key, and while a question hides the
-    /// answer.
     pub(super) fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
-        if snapshot.hidden_replica().is_some() {
-            return None;
-        }
-        let simulation = snapshot.run.simulation();
-        let key = snapshot.focus.key;
-        let records = snapshot.run.ledger().records(key);
-        // A replica also counts as having a write if it holds another write that beats it, so the
-        // curve follows the winning write.
-        let settings = simulation.settings();
-        let last_write_wins =
-            settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key);
-        let record = if last_write_wins {
-            records.max_by(|one, other| one.version.last_write_order(&other.version))?
-        } else {
-            records.last()?
-        };
-
-        let start = record.accepted.time;
-        let mut delays: Vec<SimDuration> = simulation
-            .owners(key)
-            .filter_map(|node| Some(record.reflected(node)?.since(start)))
-            .collect();
-        delays.sort_unstable();
-        let copies = simulation.owners(key).count();
+        let Spread {
+            version,
+            origin,
+            start,
+            copies,
+            delays,
+        } = Spread::of(snapshot)?;
         let age = snapshot.clock.shown_time.since(start);
         let spreading = match delays.last() {
             Some(last) if delays.len() == copies => *last,
@@ -63,11 +44,9 @@ impl<'a> SpreadCurve<'a> {
         };
         // The axis begins with room for the longest link, or for several hops of gossip, so that it
         // seldom has to grow.
-        let network = simulation.network();
-        let latencies = simulation
-            .owners(key)
-            .map(|node| network.typical(record.coordinator, node));
-        let hops = match settings.propagation {
+        let owners = snapshot.node_ids().filter(|node| snapshot.is_owner(*node));
+        let latencies = owners.map(|node| snapshot.network().typical(origin, node));
+        let hops = match snapshot.view.settings.propagation {
             WritePropagation::Gossip => GOSSIP_HOPS,
             WritePropagation::Direct => 1,
         };
@@ -79,8 +58,8 @@ impl<'a> SpreadCurve<'a> {
         let needed = spreading.as_nanos().max(expected);
         Some(Self {
             styles,
-            value: record.version.value.to_string(),
-            version: record.version.number,
+            value: version.value.to_string(),
+            version: version.number,
             delays,
             copies,
             age,

@@ -2,8 +2,8 @@
 
 use laggard_live::Snapshot;
 use laggard_sim::{
-    KeyId, NodeId, SimDuration,
-    data::{ConflictResolution, Version},
+    KeyId,
+    data::Version,
     protocol::{DiscardedBranch, LogEntryView, LogView},
 };
 use laggard_support::text::{clip, pluralize};
@@ -12,9 +12,6 @@ use unicode_width::UnicodeWidthStr;
 
 use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LABEL, LogStrip, MAX_VALUE_WIDTH};
 use crate::cluster::labels::ValueLabels;
-
-/// A discarded branch is shown until the replica has a write that was made at least this much later.
-const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
 
 /// The keys that have cards. Entries of other keys are grey.
 pub(super) struct ShownKeys(Vec<(KeyId, ValueLabels)>);
@@ -41,8 +38,8 @@ pub(super) struct EntryChips<'a> {
 }
 
 impl EntryChips<'_> {
-    /// Returns as many of the last entries as fit into `width` columns, and what `node` has discarded.
-    pub(super) fn row(self, node: NodeId, log: &LogView, width: usize) -> EntryRow {
+    /// Returns as many of the last entries as fit into `width` columns, and what was discarded.
+    pub(super) fn row(self, log: &LogView, width: usize) -> EntryRow {
         let entries = log.entries.iter().map(|entry| self.entry(entry));
         let strip = LogStrip {
             entries: entries.collect(),
@@ -50,7 +47,7 @@ impl EntryChips<'_> {
             committed: log.committed,
             styles: self.styles,
         };
-        let branch = recent_branch(log, node, self.snapshot);
+        let branch = log.discarded.as_deref();
         let forms = branch.map_or_else(Vec::new, |branch| self.discarded_forms(branch));
         let fits = |form: &String| strip.least_width() + 1 + form.width() <= width;
         let Some(discarded) = forms.into_iter().find(fits) else {
@@ -108,29 +105,4 @@ impl EntryChips<'_> {
             content,
         }
     }
-}
-
-/// Returns the branch that `node` has discarded, if that was recent and the replica has not
-/// received its writes again.
-pub(super) fn recent_branch<'a>(
-    log: &'a LogView,
-    node: NodeId,
-    snapshot: &Snapshot,
-) -> Option<&'a DiscardedBranch> {
-    let branch = log.discarded.as_deref()?;
-    let first = &branch.entries.first()?.version;
-    let held = snapshot.run.simulation().held(node, first.key);
-    let is_back = held.reflects(first, ConflictResolution::LogOrder)
-        || log.entries.iter().any(|entry| entry.version.id == first.id);
-    let has_newer_write = log.entries.last().is_some_and(|entry| {
-        let record = snapshot
-            .run
-            .ledger()
-            .record(entry.version.key, entry.version.id);
-        record.is_none_or(|record| record.accepted.time >= branch.at + BRANCH_LIFETIME)
-    });
-    if is_back || has_newer_write {
-        return None;
-    }
-    Some(branch)
 }

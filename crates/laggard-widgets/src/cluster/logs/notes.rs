@@ -2,13 +2,12 @@
 //! believes.
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::Snapshot;
+use laggard_live::{Belief, Snapshot, SqlStatus};
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
     protocol::{
         LogView, MessageKind,
-        primary::MemberRole,
         sql::{LeaderLock, SqlRole},
     },
     scenario::DatabaseSystem,
@@ -16,9 +15,6 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
-
-use crate::cluster::chips::is_severed;
-use crate::sql_status::SqlStatus;
 
 /// One note in several forms, the longest first. An empty list means that there is nothing to note.
 pub(super) type Note = Vec<Line<'static>>;
@@ -48,9 +44,8 @@ impl Token {
             .sql()
             .is_some_and(|policy| policy.routing.wait_for_own_write);
         let is_required = |key: KeyId, write: WriteId| {
-            let record = snapshot.run.ledger().record(key, write);
             let is_same_key = key == operation.key;
-            if record.is_some_and(|record| record.writer() == Some(operation.client)) {
+            if snapshot.write(write).and_then(|it| it.writer) == Some(operation.client) {
                 waits_for_position || (is_same_key && promises(SessionGuarantee::ReadYourWrites))
             } else {
                 is_same_key && promises(SessionGuarantee::MonotonicReads)
@@ -116,7 +111,7 @@ impl<'a> Notes<'a> {
             return Note::new();
         };
 
-        let delay = short_duration(at.since(self.snapshot.run.position().time));
+        let delay = short_duration(at.since(self.snapshot.view.position.time));
         let starts = ["applies the next in ", "applies in ", "in "];
         let starts = starts
             .into_iter()
@@ -154,17 +149,12 @@ impl<'a> Notes<'a> {
             .messages
             .iter()
             .filter(|message| message.to == self.node && self.adds_to_log(message))
-            .filter(|message| !is_severed(self.snapshot, message))
+            .filter(|message| !self.snapshot.is_severed(message))
             .min_by_key(|message| message.arrives)
     }
 
     fn adds_to_log(self, message: &MessageView) -> bool {
-        let replica = self.snapshot.view.replica(self.node);
-        let upstream = match &replica.sql {
-            Some(server) => server.follows,
-            None => replica.member.as_ref().and_then(|member| member.source),
-        };
-        let is_from_upstream = upstream == Some(message.from);
+        let is_from_upstream = self.snapshot.upstream(self.node) == Some(message.from);
         match message.kind {
             MessageKind::FullResync => is_from_upstream,
             MessageKind::Stream | MessageKind::PartialResync => {
@@ -178,13 +168,8 @@ impl<'a> Notes<'a> {
 
     /// Returns true if the replica has neither logged nor applied `write`.
     fn is_new(self, write: WriteId) -> bool {
-        let record = self.snapshot.run.ledger().find(write);
-        let is_logged = self
-            .log
-            .entries
-            .iter()
-            .any(|entry| entry.version.id == write);
-        !is_logged && record.is_some_and(|record| record.reflected(self.node).is_none())
+        let mut entries = self.log.entries.iter();
+        entries.all(|entry| entry.version.id != write) && self.snapshot.lacks(self.node, write)
     }
 
     /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing
@@ -214,32 +199,14 @@ impl<'a> Notes<'a> {
     }
 
     fn sentinel(self) -> Note {
-        let simulation = self.snapshot.run.simulation();
-        let Some(monitor) = simulation.monitor_view(self.node) else {
+        let Some((primary, belief)) = self.snapshot.sentinel_belief(self.node) else {
             return Note::new();
         };
-        // After a failover, the monitor's opinion of the old primary is more informative than its
-        // opinion of the new one.
-
-        let suspect = if monitor.believes_down.contains(&monitor.primary) {
-            Some(monitor.primary)
-        } else if simulation.promoted_after(monitor.primary).is_some() {
-            None
-        } else {
-            let mut suspects = monitor.believes_down.iter().copied();
-            suspects.find(|node| self.is_primary(*node))
-        };
-
-        let name = self
-            .snapshot
-            .view
-            .replica_name(suspect.unwrap_or(monitor.primary));
-        let belief = match suspect {
-            Some(_) => self.styles.span(" down", ColourRole::Trouble),
-            None if simulation.primaries().count() > 1 => {
-                self.styles.span(" leads", ColourRole::Text)
-            }
-            None => self.styles.span(" up", ColourRole::Text),
+        let name = self.snapshot.view.replica_name(primary);
+        let belief = match belief {
+            Belief::Down => self.styles.span(" down", ColourRole::Trouble),
+            Belief::Leads => self.styles.span(" leads", ColourRole::Text),
+            Belief::Up => self.styles.span(" up", ColourRole::Text),
         };
         let title = if self.snapshot.scenario.system == Some(DatabaseSystem::Redis) {
             "Sentinel: "
@@ -261,13 +228,8 @@ impl<'a> Notes<'a> {
         ]
     }
 
-    fn is_primary(self, node: NodeId) -> bool {
-        let member = self.snapshot.view.replica(node).member.as_ref();
-        member.is_some_and(|member| member.role == MemberRole::Primary)
-    }
-
     fn patroni(self, status: Option<PatroniStatus>) -> Note {
-        let lock = self.snapshot.run.simulation().leader_lock();
+        let lock = self.snapshot.leader_lock();
         let (belief, short, role) = match status {
             None => return Note::new(),
             Some(PatroniStatus::Down) => ("down", "no Patroni", ColourRole::Trouble),
@@ -286,8 +248,7 @@ impl<'a> Notes<'a> {
 
     /// Says when the leader lock runs out, if this replica holds it and no longer renews it.
     pub(super) fn expiring_lock(self) -> Note {
-        let Some(LeaderLock { holder, expires }) = self.snapshot.run.simulation().leader_lock()
-        else {
+        let Some(LeaderLock { holder, expires }) = self.snapshot.leader_lock() else {
             return Note::new();
         };
         let status = SqlStatus::of(self.node, self.snapshot).and_then(|sql| sql.view.patroni);
@@ -295,7 +256,7 @@ impl<'a> Notes<'a> {
         if holder != self.node || (may_renew && self.snapshot.view.is_up(self.node)) {
             return Note::new();
         }
-        let left = short_duration(expires.since(self.snapshot.run.position().time));
+        let left = short_duration(expires.since(self.snapshot.view.position.time));
         ["its lock ends in ", "lock: "]
             .map(|start| self.form(start, &left, ColourRole::Text))
             .into()

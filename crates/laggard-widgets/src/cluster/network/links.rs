@@ -95,7 +95,7 @@ impl Link {
 
     fn new(scene: &Scene<'_>, ends: [NodeId; 2]) -> Self {
         let snapshot = scene.snapshot;
-        let network = snapshot.run.simulation().network();
+        let network = snapshot.network();
         let [one, other] = ends;
         let there = network.typical(one, other);
         let back = network.typical(other, one);
@@ -185,7 +185,7 @@ fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
 
 fn was_changed(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> bool {
     let scenario = &snapshot.scenario;
-    let now = snapshot.run.simulation().network();
+    let now = snapshot.network();
     snapshot.view.links.delay.is_none()
         && other.index() < scenario.replicas.len()
         && scenario.network.profile(one, other).delay != now.profile(one, other).delay
@@ -194,7 +194,7 @@ fn was_changed(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> bool {
 fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
     let directions = [(one, other), (other, one)];
     for (source, follower) in directions {
-        if upstream(snapshot, follower) == Some(source) {
+        if snapshot.upstream(follower) == Some(source) {
             return Purpose::Log { source };
         }
     }
@@ -225,19 +225,4 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
 fn is_leader(snapshot: &Snapshot, node: NodeId) -> bool {
     let role = snapshot.view.replica(node).role;
     role.is_some_and(ReplicaRole::is_leader)
-}
-
-/// Returns the replica from which `node` gets its writes, if it follows one.
-fn upstream(snapshot: &Snapshot, node: NodeId) -> Option<NodeId> {
-    let replica = snapshot.view.replica(node);
-    if let Some(server) = &replica.sql {
-        return server.follows;
-    }
-    if let Some(member) = &replica.member {
-        return member.source;
-    }
-    replica.role?;
-    let chain = snapshot.run.simulation().chain();
-    let pair = chain.windows(2).find(|pair| pair[1] == node)?;
-    Some(pair[0])
 }

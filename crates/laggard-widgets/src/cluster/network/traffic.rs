@@ -24,7 +24,7 @@ use super::{
 };
 use crate::cluster::{
     canvas::middle,
-    chips::{Chip, Payload, recent_drops, severed_copies},
+    chips::{Chip, Payload, recent_drops},
     placement::Placement,
     scene::Scene,
 };
@@ -65,7 +65,7 @@ impl<'a> Traffic<'a, '_> {
         for dropped in recent_drops(scene.snapshot) {
             self.draw_drop(dropped);
         }
-        for copy in severed_copies(scene.snapshot) {
+        for copy in scene.snapshot.severed_copies() {
             self.draw_severed(copy);
         }
         // Writes get their places first, and a short way before a long one, which has more room. On one

@@ -4,7 +4,6 @@ use laggard_history::{
     linear::ConsistencyCheck,
     models::{Access, Interval, ModelVerdict, Order, ValueHistory, ValueOperation},
 };
-use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     action::{Condition, HistoryModel, KeyOperation},
@@ -13,15 +12,6 @@ use laggard_sim::{
 
 /// The checker's budget, which is small because it runs while a frame is drawn.
 const MAX_STEPS: u64 = 20_000;
-
-/// Returns the model that the present sentence of the script claims for the history.
-pub(super) fn claimed_model(snapshot: &Snapshot) -> Option<HistoryModel> {
-    if snapshot.script.has_question() {
-        return None;
-    }
-    let step = snapshot.script.focus.as_ref()?.step;
-    required_model(snapshot.scenario.script.get(step)?.claim.as_ref()?)
-}
 
 /// Returns the orders that satisfy `model`, as indexes of `operations`, or none if the checker finds
 /// none. The operations of each client must be listed in the order of their requests.
@@ -51,7 +41,8 @@ pub(super) fn valid_orders(
     }
 }
 
-fn required_model(claim: &Condition) -> Option<HistoryModel> {
+/// Returns the model that a claim requires of the history.
+pub(super) fn required_model(claim: &Condition) -> Option<HistoryModel> {
     match claim {
         Condition::History { model, .. } => Some(*model),
         Condition::All(parts) => parts.iter().find_map(required_model),

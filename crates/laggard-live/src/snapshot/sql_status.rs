@@ -3,7 +3,6 @@
 //! Monitoring figures are shown as an operator would see them, even where they are misleading.
 
 use laggard_explain::sentences::fault_text;
-use laggard_live::Snapshot;
 use laggard_sim::{
     MonitoredLag, NodeId, NodeStatus, PatroniStatus, SimDuration, SimTime, SqlServerView,
     protocol::sql::{
@@ -12,6 +11,8 @@ use laggard_sim::{
     },
 };
 use laggard_support::text::{join, pluralize};
+
+use super::Snapshot;
 
 /// The details panel names at most this many writes that wait to be applied.
 const MAX_NAMED_WRITES: usize = 4;
@@ -68,7 +69,7 @@ impl<'a> SqlStatus<'a> {
 
     /// Returns a standby's lag as operators see it, in ever shorter forms. The longest form
     /// includes the time of the last applied commit.
-    pub(crate) fn lag_forms(self) -> Vec<String> {
+    fn lag_forms(self) -> Vec<String> {
         let mut forms = self.monitored_lag_forms();
         let is_visible = self.is_running() && self.snapshot.hidden_replica() != Some(self.node);
         if is_visible
@@ -87,7 +88,7 @@ impl<'a> SqlStatus<'a> {
     ///
     /// In PostgreSQL the primary reports the lag. Elsewhere the replica reports its own lag, so
     /// there is a figure only while the replica runs.
-    pub(crate) fn monitored_lag_forms(self) -> Vec<String> {
+    pub fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
         if !is_postgres && !self.is_running() {
             return Vec::new();
@@ -118,7 +119,7 @@ impl<'a> SqlStatus<'a> {
 
     /// Describes which standbys a commit waits for. Returns `None` unless this is a running
     /// primary.
-    pub(crate) fn commit_rule(self) -> Option<String> {
+    fn commit_rule(self) -> Option<String> {
         if !self.is_running_as(SqlRole::Primary) {
             return None;
         }
@@ -139,7 +140,7 @@ impl<'a> SqlStatus<'a> {
     }
 
     /// Returns what keeps this server from replicating as it should, in a long and a short form.
-    pub(crate) fn trouble(self) -> Option<[String; 2]> {
+    pub fn trouble(self) -> Option<[String; 2]> {
         if self.is_running_as(SqlRole::Primary) && self.view.is_semi_sync_suspended {
             return Some(["semi-sync gave up", "async"].map(String::from));
         }
