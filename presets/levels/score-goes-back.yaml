@@ -10,7 +10,7 @@ play:
   allow: [hold, release]
   hints:
     - An old score is not enough. Ben must see a newer score first, and an older one after it.
-    - Let 2-0 reach lima, but hold back the copy for rome.
+    - Let 2-0 reach lima, but hold the copy for rome.
     - Release the copy after Ben has read at rome, and before Eve does.
   debrief: |
     Ben read 2-0 at lima and then 1-0 at rome. No machine ever went back, but Ben moved to a machine that was further behind.

@@ -38,6 +38,7 @@ pub(crate) mod gallery;
 mod grid_laws;
 mod header_laws;
 mod help;
+mod hidden_answers;
 mod highlight_laws;
 mod hold;
 mod idle;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use laggard::presets::builtin_text;
-use laggard_explain::cause::short_name;
+use laggard_explain::sentences::short_name;
 use laggard_preset::{RenderStyle, parse, schema::schema};
 use laggard_sim::scenario::Scenario;
 use laggard_testkit::{TestRng, expect_at_least, preset_names, rng, runs, scenario};

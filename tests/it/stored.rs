@@ -191,7 +191,7 @@ async fn every_stored_journal_is_resumed_with_all_its_commands_and_keeps_its_rec
         });
 
         // The last step of the script marks its end.
-        let commands = resumed.await.expect("an actor").run.log().len();
+        let commands = resumed.await.expect("an actor").run().log().len();
         assert_eq!(commands, script.len() - 1, "{}", journal.display());
         assert!(read(&path).starts_with(text.trim_end()));
     }

@@ -69,7 +69,7 @@ use symptom::Symptom;
 pub use tiebreak::stamp_texts;
 use words::Question;
 pub(crate) use words::version_of;
-pub use words::{RunWords, name_within, short_name, short_value};
+pub use words::{RunWords, short_value};
 
 use crate::{
     conflicts::{hidden_edit, kept_conflict},

@@ -15,9 +15,7 @@ use laggard_support::text::capitalize;
 use crate::{
     cached_read::cached_read,
     calls::NotableCall,
-    cause::{
-        Cause, CauseDepth, RunWords, read_question, short_name, silent_difference_text, version_of,
-    },
+    cause::{Cause, CauseDepth, RunWords, read_question, silent_difference_text, version_of},
     conflicts::{find_conflicts, has_stopped_behind, undecided_by_program},
     diagnosis::{DiagnosisResult, RepairPlan},
     fixes::{FixReport, SearchState},
@@ -26,7 +24,7 @@ use crate::{
     replication_state::ReplicationState,
     sentences::{
         FRESH_READ, OutlivedBy, ReplicaFinding, monitoring_text, outlived_text, prose_list,
-        read_text, replication_lines, stranded_text,
+        read_text, replication_lines, short_name, stranded_text,
     },
     short_timers::ShortTimer,
     subject::{DiagnosisSubject, troubled_keys},

@@ -231,8 +231,7 @@ impl Narrator<'_> {
 
     /// Returns the sentence for a command that no fact reports.
     pub(crate) fn command_sentence(self, command: &Command) -> Phrase {
-        FactWords::new(self.timeline, self.timeline.position(), Detail::Full)
-            .command_sentence(command)
+        crate::sentences::CommandWords::of(command, &self.timeline.simulation().names()).sentence
     }
 
     /// Returns the words that follow the sentence of a stale read.

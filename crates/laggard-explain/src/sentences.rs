@@ -9,8 +9,8 @@
 //! | `cache_events` | the messages and the settings of a cache |
 //! | `cache_races` | the races that leave an old value in a cache |
 //! | `command_errors` | why a command was refused |
+//! | `commands` | each command, as a label, a sentence and advice |
 //! | `conditions` | what a script or a user waits for |
-//! | `config` | what a user changed during a run |
 //! | `explanations` | why a replica is stale, what repairs it, what would have prevented it |
 //! | `failure` | the names of the ways in which an operation fails |
 //! | `guarantees` | the names of the guarantees that the checkers judge |
@@ -28,8 +28,8 @@ mod absence;
 mod cache_events;
 mod cache_races;
 mod command_errors;
+mod commands;
 mod conditions;
-mod config;
 mod explanations;
 mod failure;
 mod guarantees;
@@ -46,15 +46,18 @@ mod text;
 mod write_order;
 mod write_words;
 
+pub(crate) use cache_events::cache_event_noun;
 pub use cache_events::cache_message_noun;
 pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
+pub use commands::{
+    CommandLabel, CommandWords, commands_text, next_message_text, replicas_label, tampering_label,
+    tampering_predicate,
+};
 pub use conditions::{condition_text, step_text};
-pub(crate) use config::config_phrase;
-pub use config::{config_text, ratio, session_rules};
 pub use explanations::{
-    DeliveryEffect, FRESH_READ, RepairPlan, ReplicaBehind, ReplicaFinding, commands_text,
-    delivery_text, endless_wait_text, read_text, repair_text,
+    DeliveryEffect, FRESH_READ, RepairPlan, ReplicaBehind, ReplicaFinding, delivery_text,
+    endless_wait_text, read_text, repair_text,
 };
 pub(crate) use explanations::{OutlivedBy, outlived_text};
 pub use failure::{Failure, ending_text};
@@ -76,8 +79,8 @@ pub use routing::RequestRouter;
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, sql_event_text};
 pub use text::{
-    Detail, VERSION_NUMBERS_NOTE, guarantee_text, list_text, short_duration, short_duration_range,
-    split_version_name, values_text,
+    Detail, VERSION_NUMBERS_NOTE, guarantee_text, list_text, name_within, ratio, short_duration,
+    short_duration_range, short_name, split_version_name, values_text,
 };
 pub(crate) use text::{literal, prose_list};
 pub(crate) use write_order::rollback_source_text;

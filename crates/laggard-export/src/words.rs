@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use laggard_explain::sentences::{config_text, partition_name, partition_text};
+use laggard_explain::sentences::{CommandWords, partition_name, partition_text};
 use laggard_history::HistoryOutcome;
 use laggard_run::check::run_history::{FaultKind, RunHistory, RunOperation};
 use laggard_sim::{ClientId, DisplayNames, KeyId, action::Command, data::VersionVector};
@@ -63,7 +63,7 @@ pub(crate) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
             } else {
                 "set"
             };
-            (kind, config_text(command, names))
+            (kind, CommandWords::of(command, names).sentence.text)
         }
     }
 }

@@ -1,12 +1,12 @@
 //! Describes messages, turns and moves in words for beginners.
 
-use laggard_explain::sentences::{Detail, cache_message_noun, commands_text, short_duration};
+use laggard_explain::sentences::{CommandWords, Detail, cache_message_noun, short_duration};
 use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
     ClientId, NodeId, SimDuration, SimTime, WriteId,
     action::{
-        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
-        OperationCondition, OperationKind,
+        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, OperationCondition,
+        OperationKind,
     },
     cache::{CacheMessageKind, WriteRule},
     data::Value,
@@ -214,18 +214,9 @@ fn command_text(command: &Command, run: &GameRun) -> String {
                 ),
             }
         }
-        Command::Fault(NodeFault::Crash, node) => format!("{} crashes", names.node(*node)),
-        Command::Fault(NodeFault::Destroy, node) => format!("{} loses its disk", names.node(*node)),
-        Command::Partition { .. } => "a partition begins".into(),
-        Command::Heal(_) => "a partition ends".into(),
-        Command::Fault(..) | Command::Promote(..) | Command::Admin(..) | Command::Repair(_) => {
-            format!(
-                "an operator tries to {}",
-                commands_text(std::slice::from_ref(command), &names)
-            )
-        }
-        Command::Set(_) | Command::SetLink { .. } => "a setting changes".into(),
-        _ => "the story goes on".into(),
+        _ => CommandWords::of(command, &names)
+            .forecast
+            .unwrap_or_else(|| "the story goes on".into()),
     }
 }
 
@@ -258,7 +249,7 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
     let text = match kind {
         MoveKind::Drop => format!("Drop this message to {receiver}"),
         MoveKind::Delay => format!("Delay this message to {receiver} by {span}"),
-        MoveKind::Hold => format!("Hold back this message to {receiver}"),
+        MoveKind::Hold => format!("Hold this message to {receiver}"),
         MoveKind::Release => "Deliver the message that you have held longest".into(),
         MoveKind::Reorder => format!("Let the next message to {receiver} overtake this one"),
         MoveKind::Partition => format!("Cut {replica} off from all others (a partition)"),
@@ -292,7 +283,7 @@ pub(super) fn message_note(game_move: GameMove, run: &GameRun) -> Option<String>
     let span = SimDuration(rule.amount.unsigned_abs());
     match rule.kind {
         MoveKind::Delay => Some(format!("delayed by {}", short_duration(span))),
-        MoveKind::Hold => Some("held back".into()),
+        MoveKind::Hold => Some("held".into()),
         MoveKind::Reorder => Some("overtaken".into()),
         _ => None,
     }

@@ -25,8 +25,8 @@ pub use model::{
     Order, Presence, Row, Sign, State,
 };
 pub use order::{CausalPast, ClockedEvent, VectorClock};
+pub(crate) use recorder::Recorder;
 pub use recorder::{Chatter, ChatterCounts};
-pub(crate) use recorder::{CommandWords, Recorder};
 
 /// The messages that a diagram draws.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

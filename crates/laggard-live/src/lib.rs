@@ -69,6 +69,7 @@ mod background;
 pub mod caption;
 pub mod chart;
 pub mod class;
+mod command_label;
 mod comparison;
 pub mod diagram;
 pub mod drawings;
@@ -96,6 +97,7 @@ pub use class::{
     copy::{CopyCall, CopyOperation},
     server_info::{AccessCodes, ClockMode, ServerInfo},
 };
+pub use command_label::replaces_label;
 pub use comparison::CompareWith;
 pub use goal::{GoalAttempt, GoalProgress, check_goal};
 pub use incident::{Incident, IncidentKind};
@@ -122,7 +124,6 @@ pub use snapshot::{
     arrivals::RepairMechanism,
     availability::SideAvailability,
     cached_key::{MAX_STEPS_OF_SEVERAL, TraceProgress, TraceSide, TraceStep, TraceTarget},
-    command_label::{CommandLabel, replaces_label},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     highlight::{Alarm, Announcement, Highlight, Highlights, Place, Topic},

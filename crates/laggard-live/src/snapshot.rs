@@ -14,7 +14,6 @@ pub(crate) mod cached_key;
 mod caches;
 pub(crate) mod client_messages;
 mod clock;
-pub(crate) mod command_label;
 mod diagnosis;
 mod diagram;
 pub(crate) mod events;

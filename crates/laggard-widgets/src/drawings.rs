@@ -13,7 +13,7 @@ use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
 };
-use laggard_support::text::clip;
+use laggard_support::text::{clip, join};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -146,8 +146,10 @@ impl ScriptDrawing {
             let rows = Layout::vertical([Fill(1), Length(height.max(TABLE_ROWS - 1))]);
             [cards, place] = rows.spacing((spare - MIN_CARD_ROWS).min(1)).areas(area);
         }
+        if !self.items.is_empty() {
+            drawn.add(self.items, join(&self.lines, "\n"), place);
+        }
         Paragraph::new(self.lines).render(place.centered(Length(width), Length(height)), buffer);
-        drawn.add(self.items, place);
         cards
     }
 }

@@ -1,29 +1,48 @@
 //! What a picture has had room for. The screen names the other [highlights](laggard_live::Highlights)
 //! in a row of text.
 
+use std::fmt::Display;
+
 use laggard_live::Highlight;
 use ratatui::{layout::Rect, text::Line};
 
 /// The report of a picture on what it has drawn.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Drawn {
-    /// Each item that can be read, with an area in which it stands. Some may be no longer current.
-    pub items: Vec<(Highlight, Rect)>,
+    /// Each item that can be read. Some may be no longer current.
+    pub items: Vec<DrawnItem>,
     /// The values and verdicts that are drawn in block letters.
     pub large_words: Vec<LargeWord>,
+}
+
+/// An item that can be read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DrawnItem {
+    /// The item.
+    pub item: Highlight,
+    /// The words or the sign that stand for it. Parts that may lie apart are on separate lines.
+    pub text: String,
+    /// An area in which they stand.
+    pub area: Rect,
 }
 
 impl Drawn {
     /// Returns true if `item` has been drawn.
     pub fn has(&self, item: Highlight) -> bool {
-        self.items.iter().any(|(drawn, _)| *drawn == item)
+        self.items.iter().any(|drawn| drawn.item == item)
     }
 
-    /// Notes that `items` stand in `area`, unless that is empty.
-    pub fn add(&mut self, items: impl IntoIterator<Item = Highlight>, area: Rect) {
-        if !area.is_empty() {
+    /// Notes that `text` stands for `items` in `area`, unless that is empty.
+    pub fn add(
+        &mut self,
+        items: impl IntoIterator<Item = Highlight>,
+        text: impl Display,
+        area: Rect,
+    ) {
+        for item in items {
+            let text = text.to_string();
             self.items
-                .extend(items.into_iter().map(|item| (item, area)));
+                .extend((!area.is_empty()).then_some(DrawnItem { item, text, area }));
         }
     }
 

@@ -46,6 +46,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::cluster::cache_title;
+use crate::drawn::Drawn;
 use crate::spacing::TabHeights;
 use commands::Named;
 use grid::{Content, Grid};
@@ -177,10 +178,10 @@ impl<'a> Ribbons<'a> {
     /// Draws everything between the names and the axis. Returns what it has named.
     fn draw_plot(scene: Scene<'_>, buffer: &mut Buffer) -> Named {
         let rows = &scene.layout.rows;
-        let mut outages = Vec::new();
+        let mut outages = Drawn::default();
         for lane in &rows.lanes {
-            if bands::draw(scene, lane, buffer) {
-                outages.push(Highlight::Outage(lane.nodes[0]));
+            if let Some(crash) = bands::draw(scene, lane, buffer) {
+                outages.add([Highlight::Outage(lane.nodes[0])], "×", crash);
             }
         }
         let mut grid = Grid::new(scene.layout.area, rows, buffer);
@@ -189,7 +190,7 @@ impl<'a> Ribbons<'a> {
             wall.draw(scene, &mut grid);
         }
         let mut named = marks::draw(scene, &mut grid);
-        named.items.extend(outages);
+        named.drawn.merge(outages);
         let now = scene.playhead().step;
         for wall in &walls {
             let is_named = wall.label(scene, &mut grid);
@@ -197,8 +198,16 @@ impl<'a> Ribbons<'a> {
                 named.partitions.push(wall.cut.from.step);
             }
             let stands = wall.cut.from.step <= now && wall.cut.to.is_none_or(|to| to.step > now);
-            if stands && (is_named || wall.is_visible(scene, &grid)) {
-                named.items.push(Highlight::Partition);
+            if stands && is_named {
+                let (text, area) = &grid.last_text;
+                named.drawn.add([Highlight::Partition], text, *area);
+            } else if stands && wall.is_visible(scene, &grid) {
+                let row = Rect {
+                    y: wall.row,
+                    height: 1,
+                    ..scene.layout.area
+                };
+                named.drawn.add([Highlight::Partition], walls::SOLID, row);
             }
         }
         let mut notes = Vec::new();
@@ -313,7 +322,7 @@ impl StatefulWidget for Ribbons<'_> {
                 ..plot
             },
             key: snapshot.focus.key,
-            items: Vec::new(),
+            drawn: Drawn::default(),
             axis: window::axis(snapshot, self.snapshot.shown_end(), &chart, plot.width),
             rows,
         };
@@ -338,13 +347,12 @@ impl StatefulWidget for Ribbons<'_> {
             let y = layout.rows.all.end;
             buffer.set_string(names.x, y, key, self.styles.style(ColourRole::Dim));
         }
-        layout.items = marks.items;
+        layout.drawn = marks.drawn;
         if !legend.content.is_empty() && !legend_area.is_empty() {
             let shapes = snapshot.view.partitions.iter().map(|cut| &cut.shape);
             let links = shapes.filter(|shape| walls::link_name(shape, snapshot).is_some());
-            layout
-                .items
-                .extend(links.flat_map(|shape| snapshot.faults_of(shape)));
+            let cuts = links.flat_map(|shape| snapshot.faults_of(shape));
+            layout.drawn.add(cuts, &legend, legend_area);
         }
         Paragraph::new(legend)
             .wrap(Wrap { trim: true })

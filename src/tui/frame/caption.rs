@@ -6,7 +6,7 @@
 
 use std::slice::from_ref;
 
-use laggard_explain::cause::short_name;
+use laggard_explain::sentences::short_name;
 use laggard_live::{
     GoalAttempt, GoalProgress, PauseKind, RepairMechanism, Snapshot, StageEnding,
     caption::CaptionKind,

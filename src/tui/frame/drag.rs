@@ -1,7 +1,7 @@
 //! Shows where the drag of a card will end: an outline at the pointer, the future walls, and a
 //! caption.
 
-use laggard_explain::{cause::short_name, sentences::name_list};
+use laggard_explain::sentences::{name_list, short_name};
 use laggard_live::{Snapshot, sentences::Headline};
 use laggard_sim::NodeId;
 use laggard_term::{paint::cells, theme::ColourRole};

@@ -557,7 +557,7 @@ impl<'a> Canvas<'a> {
     fn draw_ribbons(&mut self, ribbons: Ribbons<'_>, area: Rect) {
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
         if let Some(layout) = &self.frame.ribbons {
-            self.frame.drawn.add(layout.items.iter().copied(), area);
+            self.frame.drawn.merge(layout.drawn.clone());
         }
     }
 
@@ -590,7 +590,9 @@ impl<'a> Canvas<'a> {
             }
             return self.draw_ribbons(ribbons, area);
         };
-        self.frame.drawn.merge(layout.drawn(self.snapshot));
+        self.frame
+            .drawn
+            .merge(layout.drawn(self.snapshot, self.ui.styles()));
         for (actor, name, _) in &layout.lifelines {
             if let Actor::Client(client) = actor {
                 self.frame.clients.push((*name, *client));

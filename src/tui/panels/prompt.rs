@@ -1,6 +1,6 @@
 //! The line that the user types, below its usage or the reason why it was refused.
 
-use laggard_explain::cause::short_name;
+use laggard_explain::sentences::short_name;
 use laggard_live::Snapshot;
 use laggard_sim::data::ValueKind;
 use laggard_support::text::clip;

@@ -1,7 +1,7 @@
 //! The list of messages in flight, and what the user can do to one of them. A request or an answer
 //! takes no time, so the list offers to lose the next one instead.
 
-use laggard_explain::cause::short_name;
+use laggard_explain::sentences::{next_message_text, short_name};
 use laggard_live::Snapshot;
 use laggard_sim::{
     BlockedBy, ClientId, MessageId, MessageView, SharedSort, SimDuration,
@@ -79,7 +79,7 @@ pub(crate) fn message_entries(client: ClientId, snapshot: &Snapshot) -> Vec<List
 }
 
 fn next_message_entry(message: ClientMessage, client: ClientId, snapshot: &Snapshot) -> ListEntry {
-    let next = snapshot.next_message_text(message, client);
+    let next = next_message_text(message, client, &snapshot.view.names);
     let effect = match message {
         ClientMessage::Request => "no replica gets it",
         ClientMessage::Answer => "the replica still handles it",

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::{
-    cause::{RunWords, short_name},
-    sentences::{CopyState, name_list, short_duration},
+    cause::RunWords,
+    sentences::{CopyState, name_list, short_duration, short_name},
 };
 use laggard_live::{
     MitigationKind, Snapshot,

@@ -14,7 +14,7 @@ use super::walk::{Law, Moment, Verdict, require};
 pub(super) const LAWS: &[Law] = &[
     Law::when(
         "the drawn and the counted messages add up to those sent",
-        |it| shows_present(it) && it.newest.run.fact_log().complete_since().step == 0,
+        |it| shows_present(it) && it.newest.run().fact_log().complete_since().step == 0,
         counts_every_message,
     ),
     Law::when(
@@ -69,7 +69,7 @@ pub(super) fn diagram(moment: &Moment) -> &Diagram {
 
 /// Returns the facts up to the time at which the picture ends.
 fn facts(moment: &Moment) -> impl Iterator<Item = &Fact> {
-    let facts = moment.newest.run.fact_log().facts();
+    let facts = moment.newest.run().fact_log().facts();
     facts.filter(|fact| fact.position.time <= moment.newest.clock.shown_time)
 }
 
@@ -237,7 +237,7 @@ fn lines_are_messages(moment: &Moment) -> Verdict {
         }
         if let (Actor::Replica(sender), Actor::Replica(receiver)) = (arrow.from, arrow.to)
             && shows_present(moment)
-            && moment.newest.run.fact_log().complete_since().step == 0
+            && moment.newest.run().fact_log().complete_since().step == 0
         {
             let end = layout
                 .diagram
@@ -267,7 +267,7 @@ fn has_true_colours(moment: &Moment) -> Verdict {
         diagram.rows.is_sorted_by_key(|row| row.position.time),
         || "the times fall".to_owned(),
     )?;
-    let playhead = snapshot.run.position();
+    let playhead = snapshot.run().position();
     let past = diagram.rows_until(playhead);
     // Simultaneous arrivals share a row, and the playhead may stand between them.
     if diagram

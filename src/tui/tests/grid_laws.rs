@@ -2,6 +2,7 @@
 
 use laggard_live::{Highlight, TraceSide, TraceTarget};
 use laggard_sim::{CacheId, cache::CacheMessageKind, data::KeyState};
+use laggard_widgets::drawn::DrawnItem;
 use ratatui::{
     layout::{Position, Rect},
     style::Color,
@@ -58,7 +59,7 @@ impl Moment {
     /// The cards stand in one row, in the order of the caches, and each tells its own entry.
     fn shows_each_cache_in_its_place(&self) -> Verdict {
         let snapshot = &self.snapshot;
-        let simulation = snapshot.run.simulation();
+        let simulation = snapshot.run().simulation();
         let key = snapshot.focus.key;
         let mut previous: Option<Rect> = None;
         for cache in snapshot.drawn_caches() {
@@ -77,7 +78,7 @@ impl Moment {
             }
             let held = simulation.cached(cache, key);
             let staleness =
-                held.and_then(|held| snapshot.run.ledger().staleness(key, held, simulation));
+                held.and_then(|held| snapshot.run().ledger().staleness(key, held, simulation));
             let has_version = match held.map(KeyState::versions) {
                 Some([version]) if !snapshot.view.settings.is_crdt(key) => ["v", "version "]
                     .iter()
@@ -97,7 +98,11 @@ impl Moment {
         for step in
             steps.filter(|step| step.side == TraceSide::Writer && step.target == TraceTarget::Cache)
         {
-            let events = snapshot.run.ledger().cache_steps().map(|past| &past.event);
+            let events = snapshot
+                .run()
+                .ledger()
+                .cache_steps()
+                .map(|past| &past.event);
             let messages = snapshot.view.cache_messages().iter();
             let mut sent = events
                 .filter_map(|event| Some((event.op, event.cache, event.kind.message()?)))
@@ -118,7 +123,10 @@ impl Moment {
             let held = self.shown_state(node, snapshot.focus.key);
             if let [version] = held.versions()
                 && snapshot.view.is_up(node)
-                && snapshot.run.simulation().is_owner(node, snapshot.focus.key)
+                && snapshot
+                    .run()
+                    .simulation()
+                    .is_owner(node, snapshot.focus.key)
                 && card.width > 5
             {
                 // The bar of a copy in flight fills the blanks of that row.
@@ -135,18 +143,22 @@ impl Moment {
 
     /// Returns the cache that has answered a read, and the band with the verdict on that read.
     fn band_of_hit(&self) -> Option<(CacheId, Rect)> {
-        self.frame.drawn.items.iter().find_map(|(item, area)| {
-            let Highlight::Verdict(op) = *item else {
-                return None;
-            };
-            let hit = self.snapshot.operations.operation(op)?.cached?;
-            let is_ribbon = self
-                .frame
-                .ribbons
-                .as_ref()
-                .is_some_and(|it| it.area.intersects(*area));
-            (!is_ribbon).then_some((hit.cache, *area))
-        })
+        self.frame
+            .drawn
+            .items
+            .iter()
+            .find_map(|DrawnItem { item, area, .. }| {
+                let Highlight::Verdict(op) = *item else {
+                    return None;
+                };
+                let hit = self.snapshot.operations.operation(op)?.cached?;
+                let is_ribbon = self
+                    .frame
+                    .ribbons
+                    .as_ref()
+                    .is_some_and(|it| it.area.intersects(*area));
+                (!is_ribbon).then_some((hit.cache, *area))
+            })
     }
 
     fn has_the_band_on_the_cache(&self) -> Verdict {

@@ -10,8 +10,8 @@ use laggard_run::check::{
 };
 use laggard_sim::{NodeId, NodeStatus, net::PartitionShape};
 use laggard_testkit::scenario;
-use laggard_widgets::drawn::WordKind;
-use ratatui::layout::Rect;
+use laggard_widgets::drawn::{DrawnItem, WordKind};
+use ratatui::buffer::Buffer;
 
 use super::{
     driver::Driver,
@@ -42,71 +42,55 @@ pub(super) const LAWS: &[Law] = &[
     ),
 ];
 
-/// Returns texts of which one stands wherever `item` is drawn or told.
-fn signs_of(item: Highlight, moment: &Moment) -> Vec<String> {
-    let snapshot = &moment.snapshot;
-    let signs: &[&str] = match item {
-        Highlight::Operation(op) => {
-            let operation = snapshot.operations.operation(op).expect("an operation");
-            let name = snapshot.client_name(operation.client);
-            let verb = operation.act.verb_forms();
-            let mut signs = vec![name.chars().take(3).collect::<String>()];
-            signs.push(signs[0].to_lowercase());
-            signs.extend([verb.past, verb.noun].map(String::from));
-            signs.extend(
-                snapshot
-                    .verdict_on(operation)
-                    .map(|it| it.kind.word().into()),
-            );
-            if moment.frame.diagram.is_some() {
-                signs.extend(["►", "◄", "●"].map(String::from));
-            }
-            if moment.frame.ribbons.is_some() {
-                signs.push("attempt".into());
-            }
-            return signs;
-        }
-        Highlight::Verdict(op) => &[snapshot.highlights().verdict_on(op).expect("a word").word()],
-        Highlight::Alarm(Alarm::ProgramError) => &["ERROR"],
-        Highlight::Alarm(Alarm::MessageRate) => &["/s"],
-        Highlight::Alarm(Alarm::SplitBrain) => &["PRIMAR"],
-        Highlight::Alarm(Alarm::AtRisk(_)) => &["AT RISK"],
-        Highlight::Alarm(Alarm::Lost(_)) => &["LOST"],
-        Highlight::Partition => &["┃", "━", "PARTITION", "partition", "cut", "side", "×"],
-        Highlight::Cut(_) => &["cut", "Cut", "×", "one way", "►", "◄", "▲", "▼"],
-        Highlight::ClientCut(_) => &["cut", "nothing", "no request", "no answer"],
-        Highlight::Outage(_) | Highlight::CacheOutage(_) => &[
-            "DOWN", "down", "FROZEN", "frozen", "crashed", "stopped", "lost", "×", "z", "╎", "╌",
-        ],
-    };
-    signs.iter().map(|sign| (*sign).to_owned()).collect()
+/// Returns the word that any text for `item` must have, if it has such a word.
+fn required_word(item: Highlight, snapshot: &Snapshot) -> Option<&'static str> {
+    Some(match item {
+        Highlight::Verdict(op) => snapshot.highlights().verdict_on(op)?.word(),
+        Highlight::Alarm(Alarm::ProgramError) => "ERROR",
+        Highlight::Alarm(Alarm::MessageRate) => "/s",
+        Highlight::Alarm(Alarm::SplitBrain) => "PRIMAR",
+        Highlight::Alarm(Alarm::AtRisk(_)) => "AT RISK",
+        Highlight::Alarm(Alarm::Lost(_)) => "LOST",
+        _ => return None,
+    })
 }
 
-/// Returns true if the cells of `area` show `item`. A band may wrap its words.
-fn is_readable(item: Highlight, area: Rect, moment: &Moment) -> bool {
+fn without_blanks(text: &str) -> String {
+    text.split_whitespace().collect()
+}
+
+/// Returns `text` as the cells of a finished frame hold it, which may be in ASCII.
+fn in_cells(text: &str, moment: &Moment) -> String {
+    let mut buffer = Buffer::with_lines([text]);
+    moment.styles().finish_frame(&mut buffer);
+    without_blanks(&text_of(&buffer, buffer.area))
+}
+
+/// Returns true if the cells still hold the text that a picture has drawn for an item.
+fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> bool {
     let large = moment.large_words(WordKind::Verdict);
-    let large = large.filter(|word| word.area.intersects(area));
-    let rows = area.rows().map(|row| moment.text_of(row));
-    let text: String = large.map(|word| word.text.clone()).chain(rows).collect();
-    let text = text.replace([' ', '▒', '═'], "");
-    let mut signs = signs_of(item, moment).into_iter();
-    moment.styles().glyphs.is_ascii() || signs.any(|sign| text.contains(&sign.replace(' ', "")))
+    let large = large.filter(|word| word.area.intersects(*area));
+    let cells = large.map(|word| word.text.clone());
+    let cells = without_blanks(&cells.chain([moment.text_of(*area)]).collect::<String>());
+    let word = required_word(*item, &moment.snapshot).unwrap_or_default();
+    !text.trim().is_empty()
+        && without_blanks(text).contains(&without_blanks(word))
+        && text
+            .lines()
+            .all(|part| cells.contains(&in_cells(part, moment)))
 }
 
 fn tells_each_item(moment: &Moment) -> Verdict {
     let frame = &moment.frame;
     let highlights = moment.snapshot.highlights();
-    let mut places = frame.drawn.items.clone();
+    let mut drawn = frame.drawn.clone();
     if let Some((row, statement)) = &frame.told {
-        require(statement.line.width() <= row.width.into(), || {
-            format!("{} is cut off", statement.line)
-        })?;
-        places.extend(statement.items.iter().map(|item| (*item, *row)));
+        drawn.add(statement.items.iter().copied(), &statement.line, *row);
     }
     let mut others = highlights.items.clone();
     others.retain(|item| {
-        let mut own = places.iter().filter(|(other, _)| other == item);
-        !own.any(|(_, area)| is_readable(*item, *area, moment))
+        let mut own = drawn.items.iter().filter(|it| it.item == *item);
+        !own.any(|it| is_readable(it, moment))
             && frame.captioned.map(Highlight::Operation) != Some(*item)
     });
     let row = frame.told.as_ref().map(|(row, _)| moment.text_of(*row));
@@ -115,7 +99,8 @@ fn tells_each_item(moment: &Moment) -> Verdict {
     let is_counted = row.trim_end().trim_end_matches(" more").ends_with(&count)
         && highlights.subject.is_none_or(|it| !others.contains(&it));
     require(others.is_empty() || is_counted, || {
-        format!("{others:?} cannot be read")
+        drawn.items.retain(|it| others.contains(&it.item));
+        format!("{others:?} cannot be read in {:?}", drawn.items)
     })
 }
 

@@ -68,7 +68,7 @@ impl Moment {
 
     /// Each value stands on the card in block letters, in full, or as its beginning with an ellipsis.
     fn value_is_shown(&self, node: NodeId, card: Rect) -> Verdict {
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let text = self.text_of(card);
         for (index, &key) in self.frame.network.keys.iter().enumerate() {
             if !simulation.is_owner(node, key) {
@@ -148,7 +148,7 @@ fn a_stand_in_shows_the_write_that_it_keeps() {
     let system = "leaderless: {n: 3, write: quorum, sloppy: true}";
     let driver = Driver::new(improvised(5, system, Extra::Nothing));
     let snapshot = driver.snapshot();
-    let owners = snapshot.run.simulation().owners(snapshot.focus.key);
+    let owners = snapshot.run().simulation().owners(snapshot.focus.key);
     let digits: Vec<usize> = owners.map(|node| node.index() + 1).collect();
     let text = play(5, system, &format!("{}c{}w|||·", digits[0], digits[1]));
     assert!(

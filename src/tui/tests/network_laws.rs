@@ -48,7 +48,7 @@ impl Moment {
     /// their link is cut. A count of the cuts includes all of them.
     fn shows_only_true_cuts(&self) -> Verdict {
         let sides = sides(&self.snapshot);
-        let topology = self.snapshot.run.simulation().topology();
+        let topology = self.snapshot.run().simulation().topology();
         let is_seen =
             |node: &NodeId| !topology.has_left(*node) || !self.frame.cards[node.index()].is_empty();
         let nodes = || self.snapshot.node_ids().filter(is_seen);
@@ -160,7 +160,7 @@ impl Moment {
             .iter()
             .rfind(|it| it.client == client);
         let earlier = earlier.filter(|it| it.invoked > wall.position)?;
-        let (_, earlier_node) = request_of(snapshot.run.logged_op(earlier.op)?)?;
+        let (_, earlier_node) = request_of(snapshot.run().logged_op(earlier.op)?)?;
         // A prompt may name any client at any replica.
         let has_prompt = self.history().any(|moment| {
             let mut inputs = moment.gesture.iter();
@@ -170,8 +170,8 @@ impl Moment {
             .iter()
             .any(|input| matches!(input, Input::Text(_)));
         // The client called "you" stands for the keyboard, which reaches every side.
-        let is_free = has_prompt || snapshot.run.simulation().is_keyboard(client);
-        let log = snapshot.run.log().iter();
+        let is_free = has_prompt || snapshot.run().simulation().is_keyboard(client);
+        let log = snapshot.run().log().iter();
         let mut since = log.filter(|logged| logged.position >= earlier.invoked.position);
         let is_sent_home = self.tolerates(KnownFault::TrafficMovesClientAcrossWall)
             && since.any(|logged| matches!(logged.command, Command::Traffic(_)));
@@ -206,7 +206,11 @@ impl Moment {
     }
 
     fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        self.snapshot.run.simulation().partitions().blocks(from, to)
+        self.snapshot
+            .run()
+            .simulation()
+            .partitions()
+            .blocks(from, to)
     }
 
     fn has_wall_between(&self, one: u16, other: u16) -> bool {

@@ -77,7 +77,7 @@ impl<'a> Ribbons<'a> {
         let columns = axis.column(axis.start())..self.layout.area.width;
         for gap in columns.filter(|column| axis.is_gap(*column)) {
             let period = axis.period(gap);
-            let mut facts = self.snapshot.run.fact_log().facts();
+            let mut facts = self.snapshot.run().fact_log().facts();
             let event = facts.find(|it| period.contains(&it.position.time) && self.is_event(it));
             require(event.is_none(), || format!("in a gap: {event:?}"))?;
         }

@@ -229,9 +229,9 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
     assert_eq!(driver.snapshot().view.position, anomaly);
     assert_eq!(driver.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
     assert!(driver.text(120, 40).contains("partition"));
-    let items = ribbons.items.clone();
+    let drawn = ribbons.drawn.clone();
     let after = RibbonsLayout {
-        items,
+        drawn,
         ..layout(&driver)
     };
     assert_eq!(after, ribbons, "travel moves no column");

@@ -74,7 +74,7 @@ fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
     demonstrate_cap(&mut driver);
     let snapshot = driver.snapshot();
     let mut scores: Vec<_> = snapshot
-        .run
+        .run()
         .ledger()
         .phases()
         .iter()
@@ -150,7 +150,7 @@ fn the_captions_of_cap_lead_to_both_prices_at_any_pace() {
             assert_eq!(driver.ui.view, View::Metrics);
         }
         let snapshot = driver.wait_secs(2).snapshot();
-        let phases = snapshot.run.ledger().phases().iter();
+        let phases = snapshot.run().ledger().phases().iter();
         let prices: Vec<_> = phases
             .filter(|phase| !phase.faults.is_empty())
             .map(|phase| (phase.score.stale_reads > 0, phase.score.failed() > 0))
@@ -190,7 +190,7 @@ fn traffic_does_not_repeat_the_value_that_the_user_has_written() {
 
 #[test]
 fn traffic_is_undone_as_one_action_and_survives_a_restart() {
-    let level = |driver: &Driver| Some(driver.snapshot().run.simulation().traffic()?.level);
+    let level = |driver: &Driver| Some(driver.snapshot().run().simulation().traffic()?.level);
     let mut driver = Driver::built_in("favorite-color");
     driver.keys(MORE_TRAFFIC);
     driver.keys("u");
@@ -254,14 +254,14 @@ fn the_explanation_begins_with_the_harm_of_the_latest_partition_at_any_pace() {
         for (keys, has_errors) in [("p", false), (":quorum⏎|p", true)] {
             driver.wait(rng.random_range(1_000..7_000));
             driver.keys(keys);
-            let start = driver.snapshot().run.position();
+            let start = driver.snapshot().run().position();
             driver.wait(rng.random_range(9_000..15_000));
             driver.keys("P");
-            let end = driver.snapshot().run.position();
+            let end = driver.snapshot().run().position();
             driver.wait(rng.random_range(5_000..7_000));
             // At ONE, a read on the healthy network is sooner or later stale too.
-            let stale_reads = driver.snapshot().run.ledger().tally.stale_reads;
-            while !has_errors && driver.snapshot().run.ledger().tally.stale_reads == stale_reads {
+            let stale_reads = driver.snapshot().run().ledger().tally.stale_reads;
+            while !has_errors && driver.snapshot().run().ledger().tally.stale_reads == stale_reads {
                 assert!(driver.wait_secs(1).snapshot().clock.is_running());
             }
             driver.wait(200);
@@ -272,7 +272,7 @@ fn the_explanation_begins_with_the_harm_of_the_latest_partition_at_any_pace() {
                 panic!("{subject:?}")
             };
             let losses = snapshot
-                .run
+                .run()
                 .ledger()
                 .anomalies()
                 .count_of(AnomalyKind::LostWrite);
@@ -294,7 +294,7 @@ fn a_comparison_under_traffic_runs_on_and_states_its_totals() {
     driver.wait_secs(4).keys("e|⏎");
     let snapshot = driver.wait_secs(12).snapshot();
     assert!(snapshot.clock.is_running());
-    let stale_reads = snapshot.run.ledger().tally.stale_reads;
+    let stale_reads = snapshot.run().ledger().tally.stale_reads;
     driver.assert_shows(&[&format!("The change prevents {stale_reads} stale reads")]);
 }
 
@@ -310,10 +310,16 @@ const OWN_COMMANDS: &Weights = &[
 /// Returns true if only the clients of the traffic have read and written, in the last gesture too.
 fn has_only_traffic(moment: &Moment) -> bool {
     let snapshot = &moment.newest;
-    let mut log = snapshot.run.log().iter();
+    let mut log = snapshot.run().log().iter();
     moment.continues_the_run()
-        && moment.before().newest.run.simulation().traffic().is_some()
-        && snapshot.run.simulation().traffic().is_some()
+        && moment
+            .before()
+            .newest
+            .run()
+            .simulation()
+            .traffic()
+            .is_some()
+        && snapshot.run().simulation().traffic().is_some()
         && !log.any(|logged| matches!(logged.command, Command::Submit(_)))
 }
 
@@ -326,9 +332,9 @@ fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
         "the clock has stopped".to_owned()
     })?;
     // The user may pause at an anomaly in order to have it explained.
-    let mut anomalies = snapshot.run.ledger().anomalies().iter();
+    let mut anomalies = snapshot.run().ledger().anomalies().iter();
     let is_at_anomaly =
-        anomalies.next_back().map(|it| it.position) == Some(snapshot.run.position());
+        anomalies.next_back().map(|it| it.position) == Some(snapshot.run().position());
     let is_wanted = is_at_anomaly && !snapshot.clock.is_running();
     require(is_wanted || !snapshot.caption().kind.is_trouble(), || {
         format!("{:?}", snapshot.caption())
@@ -337,7 +343,7 @@ fn leaves_the_clock_and_the_caption(moment: &Moment) -> Verdict {
 
 /// Saves the session up to the playhead, and plays that file without a screen.
 fn replay_saved(snapshot: &Snapshot) -> Timeline {
-    let text = encode_session(&snapshot.run);
+    let text = encode_session(snapshot.run());
     let mut run = Timeline::new(
         Arc::new(scenario(&text.expect("it can be saved"))),
         snapshot.seed,
@@ -423,7 +429,7 @@ fn the_totals_on_the_screen_are_those_of_the_saved_session() {
 fn blames_a_partition_only_for_its_harm(moment: &Moment) -> Verdict {
     let snapshot = &moment.newest;
     let headline = snapshot.captions().fault_scores().ok_or("no scores")?;
-    let phases = snapshot.run.ledger().phases().iter();
+    let phases = snapshot.run().ledger().phases().iter();
     let cuts: Vec<_> = phases
         .filter(|phase| *phase.faults == [StandingFault::Partition])
         .collect();
@@ -463,7 +469,7 @@ fn without_a_fault_no_replica_lags_for_longer_than_the_slowest_link_takes() {
         let snapshot = driver.wait_secs(30).snapshot();
         let chart =
             snapshot
-                .run
+                .run()
                 .ledger()
                 .score_columns(54, SimDuration::ZERO, snapshot.clock.shown_time);
         let longest = chart.columns.iter().map(|column| column.lag).max();
@@ -489,7 +495,7 @@ fn the_step_adds_the_same_clients_as_the_setting() {
         let driver = Driver::played(with_script("script=[]"), MORE_TRAFFIC);
         assert_eq!(
             participants(&after_commands(&with_script("script=[traffic: light]"))),
-            participants(driver.snapshot().run.simulation()),
+            participants(driver.snapshot().run().simulation()),
             "{name}"
         );
     }

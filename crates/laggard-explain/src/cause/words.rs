@@ -13,13 +13,11 @@ use laggard_support::text::{clip, compact_value};
 
 use crate::sentences::{
     ConflictRule, RequestRouter, WriteKind, WriteWords, client_name, is_second_person, literal,
-    mid_sentence, possessive, replicas_in_prose, values_text,
+    mid_sentence, possessive, replicas_in_prose, short_name, values_text,
 };
 
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
-/// The maximum width of the name of a replica or a client, in columns.
-const NAME_WIDTH: usize = 12;
 /// The maximum width of a key, in columns. A question with a longer key would not fit on one line.
 const KEY_WIDTH: usize = 32;
 /// The maximum width of the key in `key=value`, in columns. The whole must fit [`VALUE_WIDTH`].
@@ -30,28 +28,6 @@ const MAX_SIBLINGS: usize = 2;
 /// Shortens a value for a sentence.
 pub fn short_value(value: &str) -> String {
     clip(value, VALUE_WIDTH, "…")
-}
-
-/// Shortens the name of a replica or a client for a sentence.
-pub fn short_name(name: &str) -> String {
-    name_within(name, NAME_WIDTH)
-}
-
-/// Shortens a name to `width` columns. The hosts of a cluster differ at the end of their first
-/// label, so a host name keeps that end.
-pub fn name_within(name: &str, width: usize) -> String {
-    match name.split_once('.') {
-        Some((label, _))
-            if name.len() > width && name.is_ascii() && label.contains(char::is_alphabetic) =>
-        {
-            if label.len() <= width {
-                label.to_owned()
-            } else {
-                format!("…{}", &label[label.len() + 1 - width..])
-            }
-        }
-        _ => clip(name, width, "…"),
-    }
 }
 
 /// Looks up the names, values and writes of a run for sentences about one key. A value of that key

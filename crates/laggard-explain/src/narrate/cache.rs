@@ -8,11 +8,11 @@ use laggard_sim::{
 };
 use laggard_support::text::capitalize;
 
-use super::{
-    network::fault_predicate,
-    words::{Actor, FactWords},
+use super::words::{Actor, FactWords};
+use crate::{
+    cached_read::load_sources,
+    sentences::{cache_event_noun, tampering_predicate},
 };
-use crate::cached_read::load_sources;
 
 impl FactWords<'_> {
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of event")]
@@ -43,7 +43,7 @@ impl FactWords<'_> {
             };
             format!(
                 "{whose} {} of {key}{target} {predicate}",
-                message_noun(*kind)
+                cache_event_noun(*kind)
             )
             .into()
         };
@@ -113,7 +113,7 @@ impl FactWords<'_> {
                 &format!("was lost because {} had left", client.name),
             ),
             Kind::Dropped { message, .. } => message_did(message, "was dropped"),
-            Kind::Faulted { message, fault } => message_did(message, &fault_predicate(*fault)),
+            Kind::Faulted { message, fault } => message_did(message, &tampering_predicate(*fault)),
             Kind::Unreachable { message } => {
                 message_did(message, &format!("failed because {cache} was down"))
             }
@@ -155,17 +155,5 @@ fn effect_of_delete(entry: Option<Phrase>, had_lease: bool) -> Phrase {
         Some(entry) => phrase![" and removed ", entry],
         None if had_lease => " and ended a reader's lease".into(),
         None => " and found nothing".into(),
-    }
-}
-
-pub(super) fn message_noun(kind: CacheMessageKind) -> &'static str {
-    match kind {
-        CacheMessageKind::Lookup => "lookup",
-        CacheMessageKind::Load => "load",
-        CacheMessageKind::Fill => "cache fill",
-        CacheMessageKind::Commit => "commit",
-        CacheMessageKind::Invalidation | CacheMessageKind::WatcherDelete => "invalidation",
-        CacheMessageKind::SecondDelete => "second invalidation",
-        CacheMessageKind::Broadcast => "broadcast",
     }
 }

@@ -3,7 +3,7 @@
 use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{
     ClientId, DropReason, NodeId, PartitionId, Phrase, WriteId,
-    action::{Command, MessageFault},
+    action::Command,
     net::{ClientCut, PartitionShape},
     phrase,
     protocol::MessageKind,
@@ -12,8 +12,7 @@ use laggard_support::text::capitalize;
 
 use super::words::{Actor, FactWords};
 use crate::sentences::{
-    RequestRouter, client_cut_clause, client_list, count_word, prose_list, short_duration,
-    whole_zone,
+    RequestRouter, client_cut_clause, client_list, count_word, prose_list, whole_zone,
 };
 
 /// A side of a partition names at most this many replicas, and counts the rest.
@@ -190,17 +189,6 @@ impl FactWords<'_> {
                 prose_list(self.names.nodes(nodes).iter(), MAX_NAMES)
             ),
         }
-    }
-}
-
-/// Says what a script or the user did to a message.
-pub(super) fn fault_predicate(fault: MessageFault) -> String {
-    match fault {
-        MessageFault::Deliver => "was released for immediate delivery".into(),
-        MessageFault::Drop => "was dropped".into(),
-        MessageFault::Duplicate => "was duplicated".into(),
-        MessageFault::Hold => "was held up in the network".into(),
-        MessageFault::Delay(span) => format!("was delayed by {}", short_duration(span)),
     }
 }
 

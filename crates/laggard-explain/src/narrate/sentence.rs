@@ -2,62 +2,25 @@
 
 use laggard_sim::{
     EventKind, NodeId, Phrase, SimDuration,
-    action::{Command, MemberChange, MessageFault},
+    action::Command,
     cache::CacheCommand,
     data::CausalOrder,
     net::ClientMessage,
     phrase,
-    protocol::{CoordinatorAction, Liveness, OrderWait, sql::SqlEvent},
+    protocol::{CoordinatorAction, Liveness, OrderWait},
 };
 use laggard_support::text::pluralize;
 
-use super::{
-    cache::message_noun, network::fault_predicate, replicas::node_fault_predicate, words::FactWords,
-};
+use super::{replicas::node_fault_predicate, words::FactWords};
 use crate::sentences::{
-    RequestRouter, config_phrase, ending_text, guarantee_text, membership_event_text,
-    short_duration, sql_event_text,
+    CommandWords, RequestRouter, ending_text, guarantee_text, membership_event_text,
+    short_duration, tampering_predicate,
 };
 
 /// The attempt that "again" describes without a number.
 const FIRST_RETRY: u8 = 2;
 
 impl FactWords<'_> {
-    /// Says that a command was given, and nothing about its effect.
-    pub(super) fn command_sentence(&self, command: &Command) -> Phrase {
-        let task = match command {
-            Command::Admin(node, order) => {
-                return sql_event_text(*node, SqlEvent::Ordered(*order), &self.names, |write| {
-                    self.write(write)
-                });
-            }
-            Command::Cache(CacheCommand::Fault(fault)) => {
-                let action = match fault.fault {
-                    MessageFault::Deliver => "deliver",
-                    MessageFault::Drop => "lose",
-                    MessageFault::Duplicate => "duplicate",
-                    MessageFault::Delay(_) => "delay",
-                    MessageFault::Hold => "hold up",
-                };
-                let message = message_noun(fault.message);
-                return format!("The network was set to {action} a client's {message}").into();
-            }
-            Command::Promote(node, _) => format!("the promotion of {}", self.replica(*node)),
-            Command::Repair(Some(node)) => format!("a repair of {}", self.replica(*node)),
-            Command::Repair(None) => "a repair of every replica".to_owned(),
-            Command::Fault(fault, node) => {
-                format!("{} to {}", self.replica(*node), fault.info().name)
-            }
-            Command::Members(MemberChange::Cleanup(_)) => "a cleanup".to_owned(),
-            Command::Cache(CacheCommand::Evict(key, _)) => {
-                format!("the eviction of {}", self.names.key(*key))
-            }
-            Command::Cache(_) => format!("a {}", command.name()),
-            _ => format!("the step \"{}\"", command.name()),
-        };
-        phrase!["An operator ordered ", task]
-    }
-
     /// Says that an order was given, and why it had no effect at once, if that is known.
     fn order_sentence(&self, command: &Command, wait: Option<OrderWait>) -> Phrase {
         let policy = self.names.scenario().settings.sql();
@@ -85,7 +48,7 @@ impl FactWords<'_> {
             (None, Command::Cache(_) | Command::Members(_)) => ", which changed nothing".to_owned(),
             (None, _) => String::new(),
         };
-        self.command_sentence(command).then(reason)
+        CommandWords::of(command, &self.names).sentence.then(reason)
     }
 
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
@@ -391,7 +354,7 @@ impl FactWords<'_> {
                 "A message from {} to {} {}",
                 name(from),
                 name(to),
-                fault_predicate(fault)
+                tampering_predicate(fault)
             )
             .into(),
             EventKind::ClientMessageDropped {
@@ -416,12 +379,7 @@ impl FactWords<'_> {
                 }
             }
             EventKind::DropOrdered { client, message } => {
-                let client = self.client(client);
-                let message = match message {
-                    ClientMessage::Request => format!("{} next request", client.possessive()),
-                    ClientMessage::Answer => format!("the next answer to {}", client.name),
-                };
-                phrase!["The network was set to lose ", message]
+                CommandWords::of(&Command::DropNext(message, client), &self.names).sentence
             }
             EventKind::JobWaits { between, wait } => format!(
                 "Replication between {} had to wait {} for its next attempt",
@@ -432,7 +390,9 @@ impl FactWords<'_> {
             EventKind::PartitionStarted { id } => self.partition_start(id).into(),
             EventKind::PartitionHealed { id, .. } => self.partition_end(id).into(),
 
-            EventKind::ConfigChanged(ref command) => config_phrase(command, &self.names),
+            EventKind::ConfigChanged(ref command) => {
+                CommandWords::of(command, &self.names).sentence
+            }
             EventKind::Ordered { ref command, wait } => self.order_sentence(command, wait),
             EventKind::Cache(ref event) => self.cache_sentence(event),
         }

@@ -24,3 +24,16 @@ pub fn cache_message_noun(kind: CacheMessageKind, has_value: bool) -> &'static s
         CacheMessageKind::SecondDelete => "second delete",
     }
 }
+
+/// Returns the noun for a message of the cache in an event.
+pub(crate) fn cache_event_noun(kind: CacheMessageKind) -> &'static str {
+    match kind {
+        CacheMessageKind::Lookup => "lookup",
+        CacheMessageKind::Load => "load",
+        CacheMessageKind::Fill => "cache fill",
+        CacheMessageKind::Commit => "commit",
+        CacheMessageKind::Invalidation | CacheMessageKind::WatcherDelete => "invalidation",
+        CacheMessageKind::SecondDelete => "second invalidation",
+        CacheMessageKind::Broadcast => "broadcast",
+    }
+}

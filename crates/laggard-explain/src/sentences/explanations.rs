@@ -3,17 +3,14 @@
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
 use laggard_sim::{
-    DisplayNames, KeyId, NodeId, SimDuration, SimTime,
-    action::{Command, MemberChange, MessageFault, PromotionMethod},
-    cache::CacheCommand,
+    DisplayNames, KeyId, NodeId, SimDuration, SimTime, action::Command, cache::CacheCommand,
     data::Version,
 };
 use laggard_support::text::{join, pluralize};
 
 use super::{
-    cache_events::cache_message_text,
+    commands::{advice_text, commands_text},
     in_prose,
-    sql::order_text,
     text::{literal, prose_list, short_duration},
 };
 use crate::conflicts::VersionConflict;
@@ -215,9 +212,9 @@ pub fn repair_text(
             .iter()
             .map(|command| match (command, real_command) {
                 (Command::Repair(_) | Command::Promote(..), Some(words)) => {
-                    format!("{} ({words})", command_text(command, names))
+                    format!("{} ({words})", advice_text(command, names))
                 }
-                _ => command_text(command, names),
+                _ => advice_text(command, names),
             });
         join(steps, ", ")
     };
@@ -254,55 +251,6 @@ pub fn repair_text(
 fn wait_text(wait: SimDuration) -> String {
     let millisecond = SimDuration::millis(1).as_nanos();
     SimTime(wait.as_nanos().next_multiple_of(millisecond)).to_string()
-}
-
-/// Lists commands that repair replicas, as instructions to the user.
-pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
-    join(
-        commands.iter().map(|command| command_text(command, names)),
-        ", ",
-    )
-}
-
-fn command_text(command: &Command, names: &DisplayNames) -> String {
-    match command {
-        Command::Heal(_) => "heal the partition".into(),
-        Command::Fault(fault, node) => {
-            format!("{} {}", fault.info().name, in_prose(names.node(*node)))
-        }
-        Command::Repair(Some(node)) => format!("repair {}", in_prose(names.node(*node))),
-        Command::Promote(node, PromotionMethod::Sentinel) => {
-            format!(
-                "make a monitor fail over to {}",
-                in_prose(names.node(*node))
-            )
-        }
-        Command::Promote(node, _) => format!("promote {}", in_prose(names.node(*node))),
-        Command::Repair(None) => "repair each replica".into(),
-        Command::Members(MemberChange::Replace(node)) => format!("replace {}", names.node(*node)),
-        Command::Message {
-            fault: MessageFault::Deliver,
-            ..
-        } => "deliver the message that you are holding".into(),
-        Command::Cache(CacheCommand::Fault(fault)) if fault.fault == MessageFault::Deliver => {
-            format!(
-                "deliver the {} that you are holding",
-                cache_message_text(fault.message)
-            )
-        }
-        Command::Cache(CacheCommand::Evict(key, cache)) => {
-            let place = match cache {
-                None if names.scenario().has_several_caches() => "every cache".to_owned(),
-                _ => names.cache(cache.unwrap_or_default()),
-            };
-            format!("evict {} from {place}", names.key(*key))
-        }
-        Command::SetLink { .. } => "stop the links from losing messages".into(),
-        Command::Admin(node, order) => {
-            order_text(&in_prose(names.node(*node)), *order, names).advice()
-        }
-        other => other.name().to_owned(),
-    }
 }
 
 /// What a message would do if it arrived now.

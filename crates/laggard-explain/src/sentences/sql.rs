@@ -252,7 +252,7 @@ impl OrderText {
     }
 
     /// Returns the order as an action that an operator took.
-    fn report(&self) -> String {
+    pub(super) fn report(&self) -> String {
         format!("An operator {} {}", self.past, self.object)
     }
 }

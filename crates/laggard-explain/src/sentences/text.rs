@@ -9,6 +9,8 @@ use laggard_sim::{
 };
 use laggard_support::text::{clip, join};
 
+/// The maximum width of the name of a replica or a client, in columns.
+const NAME_WIDTH: usize = 12;
 const MICROSECOND: u64 = 1_000;
 const MILLISECOND: u64 = 1_000 * MICROSECOND;
 const SECOND: u64 = 1_000 * MILLISECOND;
@@ -175,4 +177,32 @@ impl RoundedDuration {
         };
         Self { number, unit: name }
     }
+}
+
+/// Shortens the name of a replica or a client for a sentence.
+pub fn short_name(name: &str) -> String {
+    name_within(name, NAME_WIDTH)
+}
+
+/// Shortens a name to `width` columns. The hosts of a cluster differ at the end of their first
+/// label, so a host name keeps that end.
+pub fn name_within(name: &str, width: usize) -> String {
+    match name.split_once('.') {
+        Some((label, _))
+            if name.len() > width && name.is_ascii() && label.contains(char::is_alphabetic) =>
+        {
+            if label.len() <= width {
+                label.to_owned()
+            } else {
+                format!("…{}", &label[label.len() + 1 - width..])
+            }
+        }
+        _ => clip(name, width, "…"),
+    }
+}
+
+/// Formats a percentage as a factor, so 150 becomes `1.5`.
+pub fn ratio(percent: u32) -> String {
+    let text = format!("{}.{:02}", percent / 100, percent % 100);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

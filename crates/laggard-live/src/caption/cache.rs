@@ -2,11 +2,12 @@
 
 use std::iter;
 
-use laggard_explain::sentences::{cache_message_noun, mid_sentence, possessive, short_duration};
+use laggard_explain::sentences::{
+    cache_message_noun, mid_sentence, possessive, short_duration, tampering_predicate,
+};
 use laggard_run::check::{Anomaly, CacheStep, run_history::RunOperation};
 use laggard_sim::{
     CacheId, ClientId, KeyId, OperationOutcome, SimTime,
-    action::MessageFault,
     cache::{
         BypassReason, CacheEvent, CacheEventKind, CacheMessage, CacheMessageKind, FillRule,
         WriteRule,
@@ -538,13 +539,9 @@ fn message_event_text(
             client_left: true, ..
         } => format!("{message}{to} is lost, because its sender has left."),
         CacheEventKind::Dropped { .. } => format!("{message}{to} was dropped."),
-        CacheEventKind::Faulted { fault, .. } => match fault {
-            MessageFault::Hold => format!("{message}{to} was held back."),
-            MessageFault::Delay(by) => {
-                format!("{message}{to} was delayed by {}.", short_duration(*by))
-            }
-            _ => format!("{message}{to} was sent on."),
-        },
+        CacheEventKind::Faulted { fault, .. } => {
+            format!("{message}{to} {}.", tampering_predicate(*fault))
+        }
         _ => format!("{message} failed, because {cache} is down."),
     }
 }

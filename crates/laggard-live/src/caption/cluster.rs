@@ -2,9 +2,10 @@
 //! fail, join or leave.
 
 use laggard_explain::{
-    cause::{Promotion, promotions, short_name},
+    cause::{Promotion, promotions},
     sentences::{
         Failure, count_word, member_consequence, member_headline, mid_sentence, short_duration,
+        short_name,
     },
 };
 use laggard_run::check::{

@@ -1,16 +1,13 @@
 //! The captions for commands that cause no event of their own, such as a change of a setting, a
 //! clock or a link.
 
-use laggard_explain::sentences::{client_name, commands_text, config_text, short_duration};
+use laggard_explain::sentences::CommandWords;
 use laggard_preset::settings::{ChangeWords, requests::traffic_meaning};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
-    NodeId, SimDuration,
-    action::{
-        Command, CopyFault, MemberChange, MessageFault, NodeFault, SettingChange, WorkloadSwitch,
-    },
+    action::{Command, MemberChange, NodeFault, SettingChange},
     data::ClockKind,
-    net::{DeliveryOrder, LinkChange, LinkSelector},
+    net::{LinkChange, LinkSelector},
 };
 use laggard_support::text::{capitalize, pluralize};
 
@@ -83,98 +80,30 @@ impl Captions<'_> {
             Command::Message { .. } | Command::Copy(_) => {
                 self.last_write_outlook().unwrap_or_default()
             }
-            Command::SetClient { .. } => {
-                format!("{}.", config_text(command, &self.snapshot.view.names))
+            Command::Repair(Some(_)) => "It exchanges its keys with the others.".to_owned(),
+            Command::Repair(None) => "They all exchange their keys.".to_owned(),
+            Command::Members(MemberChange::Cleanup(_)) => {
+                "It drops the keys that a replica no longer owns.".to_owned()
             }
             _ => String::new(),
         };
-        let lead = first_fitting(
-            self.command_text(command),
-            "The cluster has changed.".into(),
-        );
+        let lead = self.command_text(command);
         let rest = first_fitting(rest, String::new());
         Caption::new(CaptionKind::Command, lead, rest)
     }
 
+    /// Returns the sentence of a command, or its label if that sentence does not fit a row.
     fn command_text(&self, command: &Command) -> String {
-        let name = |node: &NodeId| self.short_replica_name(*node);
-        match command {
-            Command::Skew { node, offset } => {
-                let error = short_duration(SimDuration(offset.unsigned_abs()));
-                let state = match offset {
-                    0 => "right".to_owned(),
-                    1.. => format!("{error} ahead"),
-                    ..0 => format!("{error} behind"),
-                };
-                format!("The clock of {} is now {state}.", name(node))
-            }
-            Command::SetLink { scope, change } => self.link_change_text(*scope, change),
+        let words = CommandWords::of(command, &self.snapshot.view.names);
+        let sentence = match command {
             Command::Set(change) => self.setting_change_text(change),
-            Command::Join(client) => format!(
-                "{} has joined as a client at {}.",
-                client_name(&client.name),
-                name(&client.node)
-            ),
-            Command::SetClient { .. } => "The rules of a client's session have changed.".into(),
-            Command::Promote(node, _) => {
-                let role = self.run_words().leader_role();
-                format!("{} was asked to take over as the {role}.", name(node))
-            }
-            Command::Workload(WorkloadSwitch::Start) => "The workload has started.".into(),
-            Command::Workload(WorkloadSwitch::Stop) => "The workload has stopped.".into(),
-            Command::Traffic(traffic) => format!("The traffic is now {}.", traffic.level.name()),
-            Command::Repair(Some(node)) => {
-                format!(
-                    "{} was told to exchange its keys with the others.",
-                    name(node)
-                )
-            }
-            Command::Fault(NodeFault::Stop, node) => {
-                format!("{} was told to shut down.", name(node))
-            }
-            Command::Repair(None) => "All replicas were told to exchange their keys.".into(),
-            Command::Message { fault, .. } | Command::Copy(CopyFault { fault, .. }) => {
-                message_fault_text(*fault)
-            }
-            Command::DropNext(message, client) => {
-                let message = self.snapshot.next_message_text(*message, *client);
-                format!("{} will be lost.", capitalize(&message))
-            }
-            Command::Cache(_) if self.snapshot.shows_several_caches() => {
-                "A cache was changed by hand.".into()
-            }
-            Command::Cache(_) => "The cache was changed by hand.".into(),
-            Command::Members(MemberChange::Cleanup(_)) => {
-                "A cleanup drops the keys that a replica no longer owns.".into()
-            }
-            Command::Members(_) => "A membership change has begun.".into(),
-            other => format!(
-                "An order was given: {}.",
-                commands_text(std::slice::from_ref(other), &self.snapshot.view.names)
-            ),
-        }
-    }
-
-    fn link_change_text(&self, scope: LinkSelector, change: &LinkChange) -> String {
-        let name = |node| self.short_replica_name(node);
-        let link = match scope {
-            LinkSelector::All => "Every link".to_owned(),
-            LinkSelector::Between(one, other) => format!("The link {}–{}", name(one), name(other)),
-            LinkSelector::OneWay { from, to } => format!("The link {} → {}", name(from), name(to)),
+            _ => format!("{}.", words.sentence.text),
         };
-        match change {
-            LinkChange::Delay(delay) => format!("{link} now takes {delay}."),
-            LinkChange::Loss(share) => format!("{link} now loses {share} of its messages."),
-            LinkChange::Duplicate(share) => {
-                format!("{link} now delivers {share} of its messages twice.")
-            }
-            LinkChange::Order(DeliveryOrder::Fifo) => {
-                format!("{link} now keeps its messages in order.")
-            }
-            LinkChange::Order(DeliveryOrder::Unordered) => {
-                format!("{link} may now reorder its messages.")
-            }
-        }
+        let label = first_fitting(
+            format!("{}.", words.label),
+            "The cluster has changed.".into(),
+        );
+        first_fitting(sentence, label)
     }
 
     fn setting_change_text(&self, change: &SettingChange) -> String {
@@ -236,15 +165,5 @@ impl Captions<'_> {
         } else {
             ""
         }
-    }
-}
-
-fn message_fault_text(fault: MessageFault) -> String {
-    match fault {
-        MessageFault::Deliver => "A message was delivered by hand.".into(),
-        MessageFault::Drop => "A message was dropped by hand.".into(),
-        MessageFault::Duplicate => "A message was duplicated by hand.".into(),
-        MessageFault::Delay(by) => format!("A message was delayed by {}.", short_duration(by)),
-        MessageFault::Hold => "A message was held back by hand.".into(),
     }
 }

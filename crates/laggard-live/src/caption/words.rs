@@ -1,8 +1,8 @@
 //! The names, values and look-ups that all captions use.
 
 use laggard_explain::{
-    cause::{RunWords, short_name},
-    sentences::name_list,
+    cause::RunWords,
+    sentences::{name_list, short_name},
 };
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome, WriteId, data::Version};

@@ -21,7 +21,7 @@ mod states;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_run::{LoggedCommand, Timeline};
+use laggard_run::Timeline;
 use laggard_sim::{
     ClusterView, EventKind, Fact, KeyId, LazyValue, OperationId, RunPosition, SimTime, Simulation,
     WriteId, data::Version,
@@ -52,16 +52,6 @@ struct Step<'a> {
     /// A timeline that has passed this step, for its verdicts.
     judged: &'a Timeline,
     view: &'a ClusterView,
-    commands: CommandWords<'a>,
-}
-
-/// How the screen names commands.
-#[derive(Clone, Copy)]
-pub(crate) struct CommandWords<'a> {
-    /// Returns the label of a command.
-    pub(crate) label: &'a dyn Fn(&LoggedCommand) -> String,
-    /// Returns true if the label of a command makes that of the one before it needless.
-    pub(crate) replaces: fn(&LoggedCommand, &LoggedCommand) -> bool,
 }
 
 #[derive(Debug)]
@@ -142,7 +132,6 @@ impl Recorder {
         &mut self,
         timeline: &Timeline,
         view: &LazyValue<ClusterView>,
-        commands: CommandWords<'_>,
         end: RunPosition,
         detail: Option<Detail>,
     ) {
@@ -165,7 +154,6 @@ impl Recorder {
                 facts: &facts,
                 judged: future.as_ref().unwrap_or(timeline),
                 view,
-                commands,
             });
             self.follow_height();
             if self.trace.events.len() > MAX_EVENTS {

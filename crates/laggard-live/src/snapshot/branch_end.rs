@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use laggard_explain::sentences::CommandLabel;
 use laggard_run::LoggedCommand;
 use laggard_sim::{OperationId, RunPosition};
 
 use super::{Snapshot, cache::SnapshotCache};
+use crate::command_label::command_label;
 
 impl Snapshot {
     /// Returns true after a rewind, unless a question hides the future.
@@ -47,6 +49,11 @@ impl Snapshot {
     /// Returns the command that was performed as `step`.
     pub fn command_at(&self, step: u64) -> Option<&LoggedCommand> {
         self.run.logged_at(step)
+    }
+
+    /// Returns the label of a command of this branch.
+    pub fn command_label(&self, logged: &LoggedCommand) -> CommandLabel {
+        command_label(&self.run, logged)
     }
 
     /// Returns true if a command has submitted `op`, and false if a workload has.

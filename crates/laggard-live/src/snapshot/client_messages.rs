@@ -2,11 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::sentences::is_second_person;
 use laggard_run::{Timeline, check::run_history::RunOperation};
-use laggard_sim::{
-    ClientId, EventKind, NodeId, OperationId, PartitionId, RunPosition, net::ClientMessage,
-};
+use laggard_sim::{EventKind, NodeId, OperationId, PartitionId, RunPosition, net::ClientMessage};
 
 use crate::snapshot::Snapshot;
 
@@ -71,16 +68,5 @@ impl Snapshot {
             return Some(clients_replica);
         }
         Some(contact)
-    }
-
-    /// Returns words such as `the next answer to Ann`.
-    pub fn next_message_text(&self, message: ClientMessage, client: ClientId) -> String {
-        let name = self.client_name(client);
-        match (message, is_second_person(&name)) {
-            (ClientMessage::Request, true) => "your next request".into(),
-            (ClientMessage::Request, false) => format!("the next request of {name}"),
-            (ClientMessage::Answer, true) => "the next answer to you".into(),
-            (ClientMessage::Answer, false) => format!("the next answer to {name}"),
-        }
     }
 }

@@ -8,12 +8,10 @@ use laggard_sim::{EventKind, KeyId, RunPosition, action::Command, data::CausalOr
 use super::{
     Snapshot,
     cache::{BriefInput, SnapshotCache},
-    command_label::replaces_label,
     highlight::Highlight,
 };
 use crate::diagram::{
-    CausalPast, ClockedEvent, CommandWords, Diagram, DiagramPart, Recorder, Row, RunDiagram,
-    Selection, Sign,
+    CausalPast, ClockedEvent, Diagram, DiagramPart, Recorder, Row, RunDiagram, Selection, Sign,
     brief::{Brief, Line, Pins, Room, later_acts},
 };
 use crate::replayer::Detail;
@@ -227,11 +225,7 @@ impl Snapshot {
         detail: Option<Detail>,
         recorder: &mut Recorder,
     ) -> RunDiagram {
-        let commands = CommandWords {
-            label: &|logged| self.command_label(logged).to_string(),
-            replaces: replaces_label,
-        };
-        recorder.catch_up(&self.run, &self.view, commands, end, detail);
+        recorder.catch_up(&self.run, &self.view, end, detail);
         recorder.diagram()
     }
 

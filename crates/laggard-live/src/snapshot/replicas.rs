@@ -1,6 +1,6 @@
 //! The replicas of a snapshot, by their ids.
 
-use laggard_explain::sentences::client_name;
+use laggard_explain::sentences::{client_name, replicas_label};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationOutcome, WriteId,
@@ -81,5 +81,10 @@ impl Snapshot {
     /// Returns true if `node` is a replica of the focused key.
     pub fn is_owner(&self, node: NodeId) -> bool {
         self.run.simulation().is_owner(node, self.focus.key)
+    }
+
+    /// Returns `oslo`, `oslo+lima` or `3 replicas`.
+    pub fn replicas_label(&self, nodes: &[NodeId]) -> String {
+        replicas_label(nodes, &self.view.names)
     }
 }

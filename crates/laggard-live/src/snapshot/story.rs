@@ -14,11 +14,11 @@ use laggard_sim::{
 use super::{
     Snapshot,
     arrivals::{Arrival, RepairMechanism},
-    command_label::replaces_label,
     mitigation::MitigationKind,
     verdict::VerdictKind,
 };
 use crate::class::participants::NAME_PREFIX;
+use crate::command_label::replaces_label;
 
 /// The number of recent commands that are searched, which keeps a frame cheap.
 const MAX_COMMANDS: usize = 32;

@@ -149,7 +149,7 @@ impl Banner {
             let lines = self.lines(area.as_size());
             draw_centred(&lines, area, style, buffer);
             if !lines.is_empty() {
-                drawn.add(self.item, area);
+                drawn.add(self.item, lines.join("\n"), area);
             }
             return drawn;
         };
@@ -166,7 +166,7 @@ impl Banner {
                 BlockLetters { word, size, style }.draw(WordKind::Verdict, band, buffer)
             }
         });
-        drawn.add(self.item, area);
+        drawn.add(self.item, word, area);
         drawn
     }
 

@@ -157,8 +157,8 @@ impl<'a> CacheAndStore<'a> {
         if let Some(Statement { line, items }) =
             latest.and_then(|side| head_line(self.scene, &self.steps, side, head.width))
         {
+            self.scene.report_items(items, &line, head);
             line.render(head, buffer);
-            self.scene.report_items(items, head);
         }
         self.draw_cache(ONLY_CACHE, cache, buffer);
         let hidden = self.steps.len().saturating_sub(list.height.into());
@@ -253,9 +253,9 @@ impl<'a> CacheAndStore<'a> {
         };
         let remarks = remarks.map(|text| Line::from(styles.span(text, role)));
         if let Some(remark) = first_fitting(remarks, free) {
-            remark.right_aligned().render(top, buffer);
             self.scene
-                .report_items([Highlight::CacheOutage(cache)], top);
+                .report_items([Highlight::CacheOutage(cache)], &remark, top);
+            remark.right_aligned().render(top, buffer);
         }
         let content = |view: &KeyView, _| Card {
             banner: self.scene.verdict_at(Place::Cache(cache), view.key()),

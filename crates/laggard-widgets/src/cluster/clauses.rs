@@ -2,10 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::{
-    cause::short_name,
-    sentences::{is_second_person, possessive, short_duration},
-};
+use laggard_explain::sentences::{is_second_person, possessive, short_duration, short_name};
 use laggard_live::{OperationPart, Snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{

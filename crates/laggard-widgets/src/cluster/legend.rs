@@ -228,12 +228,15 @@ impl<'a> Legend<'a> {
         }
 
         let rows = height - fork.len();
-        let (mut lines, items) = if is_column {
-            column(entries, rows - usize::from(!fork.is_empty()))
+        let (mut lines, told) = if is_column {
+            column(&entries, rows - usize::from(!fork.is_empty()))
         } else {
             packed(&entries, area.width, rows)
         };
-        self.scene.report_items(items, area);
+        for entry in told {
+            self.scene
+                .report_items(entry.items.iter().copied(), &entry.rows[0], area);
+        }
         if !fork.is_empty() && !lines.is_empty() && lines.len() < rows {
             lines.push(Line::default());
         }
@@ -584,9 +587,9 @@ fn bar(count: usize, total: usize, width: usize) -> String {
     block::FULL.repeat(eighths / 8) + BAR_ENDS[eighths % 8]
 }
 
-/// Fills at most `limit` rows with as many entries as fit. Returns the rows and their items.
-fn packed(entries: &[Entry], width: u16, limit: usize) -> (Vec<Line<'static>>, Vec<Highlight>) {
-    let mut items = Vec::new();
+/// Fills at most `limit` rows with as many entries as fit. Returns the rows and their entries.
+fn packed(entries: &[Entry], width: u16, limit: usize) -> (Vec<Line<'static>>, Vec<&Entry>) {
+    let mut kept = Vec::new();
     let mut rows: Vec<Line<'static>> = Vec::new();
     for entry in entries {
         if let (Some(row), [line]) = (rows.last_mut(), &entry.rows[..])
@@ -599,14 +602,14 @@ fn packed(entries: &[Entry], width: u16, limit: usize) -> (Vec<Line<'static>>, V
         } else {
             break;
         }
-        items.extend(&entry.items);
+        kept.push(entry);
     }
-    (rows, items)
+    (rows, kept)
 }
 
 /// Arranges the most important entries in paragraphs, with blank rows between them as far as `rows`
-/// allows. Returns the rows and their items.
-fn column(entries: Vec<Entry>, rows: usize) -> (Vec<Line<'static>>, Vec<Highlight>) {
+/// allows. Returns the rows and their entries.
+fn column(entries: &[Entry], rows: usize) -> (Vec<Line<'static>>, Vec<&Entry>) {
     let mut blanks = rows;
     let mut kept = Vec::new();
     for entry in entries {
@@ -621,16 +624,14 @@ fn column(entries: Vec<Entry>, rows: usize) -> (Vec<Line<'static>>, Vec<Highligh
     }
     kept.shared_sort_by_key(|entry| (entry.topic.paragraph(), entry.topic != Topic::EarlierSteps));
     let mut lines = Vec::new();
-    let mut items = Vec::new();
     let mut paragraph = None;
-    for entry in kept {
+    for entry in &kept {
         let previous = paragraph.replace(entry.topic.paragraph());
         if blanks > 0 && previous.is_some() && previous != paragraph {
             lines.push(Line::default());
             blanks -= 1;
         }
-        lines.extend(entry.rows);
-        items.extend(entry.items);
+        lines.extend_from_slice(&entry.rows);
     }
-    (lines, items)
+    (lines, kept)
 }

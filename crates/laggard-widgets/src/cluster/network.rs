@@ -90,14 +90,14 @@ impl Network<'_> {
         self.walls.draw_names(scene, self.wall_name_rows, surface);
         for wall in &layout.walls {
             surface.reserve(*wall);
-            scene.report_items([Highlight::Partition], *wall);
+            scene.report_items([Highlight::Partition], "┃", *wall);
         }
         for wire in &self.wires {
             let cells = wire.route.cells();
             layout.links.push((wire.link.ends, cells));
-            if let Some(mark) = labels::draw_fault(wire, scene.styles, surface) {
+            if let Some((text, mark)) = labels::draw_fault(wire, scene.styles, surface) {
                 layout.cuts.push((wire.link.ends, mark));
-                scene.report_items([Highlight::Cut(wire.link.ends)], mark);
+                scene.report_items([Highlight::Cut(wire.link.ends)], text, mark);
             }
         }
         for wire in &self.wires {

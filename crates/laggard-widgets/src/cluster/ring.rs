@@ -160,7 +160,7 @@ impl<'a> KeyRing<'a> {
             );
             let area = Rect { y, ..*stop };
             if !scene.snapshot.view.is_up(node) {
-                scene.report_items([Highlight::Outage(node)], area);
+                scene.report_items([Highlight::Outage(node)], stop_label(scene, node), area);
             }
             places.push(Placement { node, area });
         }

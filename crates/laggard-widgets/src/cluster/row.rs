@@ -18,6 +18,7 @@ mod low;
 
 use laggard_live::{Highlight, Place};
 use laggard_sim::{NodeId, data::Value};
+use laggard_support::text::join;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
@@ -474,12 +475,12 @@ impl<'a> CardRow<'a> {
             anchor_of(anchors, anomaly.node).unwrap_or(middle(area)),
             width,
         );
+        let mut drawn = Drawn::default();
+        let last = Highlight::Operation(anomaly.steps.last()?.operation);
+        drawn.add([last], join(&rows, "\n"), area);
         for (y, row) in (area.y..).zip(rows) {
             canvas.put(x, y, row);
         }
-        let mut drawn = Drawn::default();
-        let last = anomaly.steps.last()?;
-        drawn.add([Highlight::Operation(last.operation)], area);
         Some(drawn)
     }
 
@@ -559,8 +560,8 @@ impl<'a> CardRow<'a> {
         draw_boxes(scene, zones, areas.zones.union(layers.box_end), buffer);
         below.draw_details(scene, buffer);
         if let Some(remarks) = Statement::first_fitting(below.remarks, layers.remarks.width) {
+            scene.report_items(remarks.items, &remarks.line, layers.remarks);
             remarks.line.render(layers.remarks, buffer);
-            scene.report_items(remarks.items, layers.remarks);
         }
         if !layers.sides.is_empty() {
             self.draw_sides(layers.sides.y, buffer);
@@ -737,8 +738,12 @@ fn draw_clients(
         let here: Vec<AnchoredLine<'_>> = anchored
             .extract_if(.., |line| contains(&side, line.anchor()))
             .collect();
-        let (count, items) = draw_lines(&mut Canvas::new(side, buffer), &here, scene.styles);
-        drawn.add(items, side);
+        let count = draw_lines(
+            &mut Canvas::new(side, buffer),
+            &here,
+            scene.styles,
+            &mut drawn,
+        );
         lines.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
     }
     // Where another client has the row, the acting one stands beside that one's stem.

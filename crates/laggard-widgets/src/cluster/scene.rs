@@ -3,6 +3,7 @@
 use std::{
     cell::RefCell,
     collections::{BTreeMap, BTreeSet},
+    fmt::Display,
 };
 
 use laggard_explain::sentences::short_duration;
@@ -376,8 +377,13 @@ impl<'a> Scene<'a> {
     }
 
     /// Notes that `items` can be read in `area`.
-    pub(super) fn report_items(&self, items: impl IntoIterator<Item = Highlight>, area: Rect) {
-        self.drawn.borrow_mut().add(items, area);
+    pub(super) fn report_items(
+        &self,
+        items: impl IntoIterator<Item = Highlight>,
+        text: impl Display,
+        area: Rect,
+    ) {
+        self.drawn.borrow_mut().add(items, text, area);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
@@ -412,8 +418,8 @@ impl<'a> Scene<'a> {
         }
         let free = area.width.saturating_sub(cells(name.width() + 1));
         name.render(area, buffer);
-        if first_fitting(self.fault(node), free).is_some() {
-            self.report_items([Highlight::Outage(node)], area);
+        if let Some(fault) = first_fitting(self.fault(node), free) {
+            self.report_items([Highlight::Outage(node)], fault, area);
         }
         if let Some(remark) = first_fitting(forms, free) {
             // Narrow cards are only one column apart, so the remark could be read with the next name.

@@ -159,7 +159,7 @@ impl<'a> CardStack<'a> {
         let wall = "━".repeat(width.into());
         canvas.put(x, y, self.scene.styles.span(wall, ColourRole::Trouble));
         self.scene
-            .report_items([Highlight::Partition], Rect::new(x, y, width, 1));
+            .report_items([Highlight::Partition], "━", Rect::new(x, y, width, 1));
         if let Some(mut label) = first_fitting(self.scene.wall_labels(), width) {
             label.push_span(" ");
             canvas.put(x, y, label);
@@ -176,7 +176,7 @@ impl<'a> CardStack<'a> {
             let line = without_fills(form.line, self.scene.styles);
             let x = card.area.right().saturating_sub(cells(line.width()));
             if canvas.put_if_free(x, card.area.y, &line) {
-                self.scene.report_items(form.items, card.area);
+                self.scene.report_items(form.items, line, card.area);
                 return true;
             }
         }

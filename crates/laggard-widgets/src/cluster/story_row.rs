@@ -4,9 +4,9 @@
 //! tokyo crashed › Ann's write of green REFUSED › Ann read blue
 //! ```
 
+use laggard_explain::sentences::CommandLabel;
 use laggard_live::{
-    CommandLabel, Highlight, OperationPart, RepairMechanism, Snapshot, Story, StoryEntry, Topic,
-    VerdictKind,
+    Highlight, OperationPart, RepairMechanism, Snapshot, Story, StoryEntry, Topic, VerdictKind,
 };
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{

@@ -49,10 +49,10 @@ impl Widget for Strip<'_> {
         });
         for (index, place) in places.iter().enumerate() {
             let is_covered = places[index + 1..].iter().any(|it| it.area == place.area);
-            if !is_covered && !scene.snapshot.view.is_up(place.node) {
-                scene.report_items([Highlight::Outage(place.node)], place.area);
-            }
             let (text, style) = replica_cell(scene, place.node, place.area.width);
+            if !is_covered && !scene.snapshot.view.is_up(place.node) {
+                scene.report_items([Highlight::Outage(place.node)], &text, place.area);
+            }
             let cell = place.area.intersection(area);
             Line::styled(text, style).centered().render(cell, buffer);
         }

@@ -4,7 +4,7 @@
 //! Cleo's read at e REFUSED · e DOWN · 2 links cut +3 more
 //! ```
 
-use laggard_explain::cause::short_name;
+use laggard_explain::sentences::short_name;
 use laggard_live::{Highlight, OperationPart, Place, Snapshot, VerdictKind};
 use laggard_sim::{ClientId, LinkCut, NodeId, OperationId, SharedSort};
 use laggard_support::text::{clip, join, pluralize};

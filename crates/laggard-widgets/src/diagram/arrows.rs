@@ -31,6 +31,8 @@ pub struct DrawnArrow {
     pub tail: Option<Position>,
     /// Its `►`, `◄` or `×`, with the same exceptions.
     pub tip: Option<Position>,
+    /// The column in which it runs down, in the full form.
+    pub lane: Option<u16>,
 }
 
 /// The signs of one weight of line.
@@ -136,6 +138,7 @@ impl Scene<'_> {
                     index,
                     tail: None,
                     tip: None,
+                    lane: None,
                 });
             }
         }
@@ -164,6 +167,7 @@ impl Scene<'_> {
                 index: route.index,
                 tail: at(route.tail, route.leaves),
                 tip: at(route.tip, route.enters),
+                lane: route.lane,
             });
             has_room
         });

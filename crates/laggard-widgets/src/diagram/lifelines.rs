@@ -3,7 +3,10 @@
 use laggard_live::diagram::{Actor, ActorState, Content, Presence, State};
 use laggard_sim::KeyId;
 use laggard_support::text::clip;
-use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     layout::{Position, Rect},
     style::Style,
@@ -98,17 +101,11 @@ impl<W> Scene<'_, W> {
                 self.draw_bar(canvas, Position::new(*x, y), actor, state, key, is_bright);
             }
         }
-        // Without colours, a heavy wall would look like the way down of a message.
-        let wall = if self.styles.has_fills() {
-            "┃"
-        } else {
-            "║"
-        };
         for x in self.columns.walls(after) {
             canvas.put(
                 x,
                 y,
-                wall,
+                wall_sign(self.styles),
                 self.styles.style(ColourRole::Trouble),
                 Use::Wall,
             );
@@ -205,4 +202,9 @@ impl Scene<'_> {
             self.draw_row(canvas, y, states, before.min(last.saturating_sub(1)), None);
         }
     }
+}
+
+/// Without colours, a heavy wall would look like the way down of a message.
+pub(super) fn wall_sign(styles: Styles<'_>) -> &'static str {
+    if styles.has_fills() { "┃" } else { "║" }
 }

@@ -18,6 +18,7 @@ use ratatui::{
 use super::{
     DiagramLayout, DiagramPicture, Emphasis,
     brief::{BriefForm, Widths},
+    lifelines::wall_sign,
     with_beginning,
     words::Words,
 };
@@ -227,7 +228,7 @@ impl Timeline {
 
 impl DiagramLayout {
     /// Returns what the rows in view tell of the present of the run.
-    pub fn drawn(&self, snapshot: &Snapshot) -> Drawn {
+    pub fn drawn(&self, snapshot: &Snapshot, styles: Styles<'_>) -> Drawn {
         let diagram = &self.diagram;
         let past = diagram.rows_until(snapshot.view.position);
         let mut drawn = Drawn::default();
@@ -236,8 +237,10 @@ impl DiagramLayout {
             let operation = |op| snapshot.operations.operation(op);
             let request = row.request.and_then(operation);
             let waiting = request.filter(|it| it.answer.is_none()).map(|it| it.op);
-            if self.texts_in(area).next().is_some() {
-                drawn.add(row.outcome_of.or(waiting).map(Highlight::Operation), area);
+            if let Some(op) = row.outcome_of.or(waiting)
+                && self.texts_in(area).next().is_some()
+            {
+                drawn.add([Highlight::Operation(op)], self.text_of(area), area);
             }
             if let Some(op) = row.outcome_of
                 && let Some(verdict) = snapshot.highlights().verdict_on(op)
@@ -245,10 +248,14 @@ impl DiagramLayout {
                     .texts_in(area)
                     .any(|text| text.ends_with(verdict.word()))
             {
-                drawn.add([Highlight::Verdict(op)], area);
+                drawn.add([Highlight::Verdict(op)], verdict.word(), area);
             }
             if row.banner.is_some() && !self.texts_in(area).any(|text| text.ends_with('…')) {
-                drawn.add(cuts_begun_in(row.position.step, snapshot), area);
+                drawn.add(
+                    cuts_begun_in(row.position.step, snapshot),
+                    self.text_of(area),
+                    area,
+                );
             }
         }
         if let Some(now) = past
@@ -262,9 +269,11 @@ impl DiagramLayout {
                 .first()
                 .map_or(*area, |(_, name, _)| area.union(*name));
             if !diagram.rows[now].state.walls.is_empty() {
-                drawn.add([Highlight::Partition], area);
+                drawn.add([Highlight::Partition], wall_sign(styles), area);
             }
-            drawn.add(self.outages(now), area);
+            for (outage, row) in self.outages(now) {
+                drawn.add([outage], self.text_of(row), row);
+            }
         }
         drawn
     }
@@ -316,9 +325,9 @@ impl DiagramLayout {
         rows.skip_while(is_heading).find(is_setting)
     }
 
-    /// Returns the outages that stand in the row `now`, and whose beginning is in view. A dashed lifeline
-    /// alone does not say what has happened.
-    fn outages(&self, now: usize) -> impl Iterator<Item = Highlight> {
+    /// Returns the outages that stand in the row `now`, each with the row in view in which it began. A
+    /// dashed lifeline alone does not say what has happened.
+    fn outages(&self, now: usize) -> impl Iterator<Item = (Highlight, Rect)> {
         let rows = &self.diagram.rows;
         let is_down = |actor: Actor, index: usize| {
             let mut actors = rows[index].state.actors.iter();
@@ -329,13 +338,17 @@ impl DiagramLayout {
                 .rev()
                 .take_while(|it| is_down(actor, *it))
                 .last()?;
-            self.rows.iter().find(|(_, index)| *index == begin)?;
+            let (row, _) = self.rows.iter().find(|(_, index)| *index == begin)?;
             match actor {
-                Actor::Replica(node) => Some(Highlight::Outage(node)),
-                Actor::Cache(cache) => Some(Highlight::CacheOutage(cache)),
+                Actor::Replica(node) => Some((Highlight::Outage(node), *row)),
+                Actor::Cache(cache) => Some((Highlight::CacheOutage(cache), *row)),
                 Actor::Client(_) | Actor::Process(_) => None,
             }
         })
+    }
+
+    fn text_of(&self, area: Rect) -> String {
+        join(self.texts_in(area), "\n")
     }
 
     fn texts_in(&self, area: Rect) -> impl Iterator<Item = &str> {

@@ -210,26 +210,26 @@ impl EventTable<'_> {
                 let room = area
                     .width
                     .saturating_sub(table_width - 1 - widths[widths.len() - 1]);
-                drawn.add(
-                    self.items_of(operation.op, &visible.row, &widths, room),
-                    place,
-                );
+                for (item, text) in self.items_of(operation.op, &visible.row, &widths, room) {
+                    drawn.add([item], text, place);
+                }
             }
         }
         drawn
     }
 
-    /// Returns what the row of an operation tells. At most `room` columns remain for its verdict.
+    /// Returns what the row of an operation tells, and by which text. At most `room` columns remain for its verdict.
     fn items_of(
         &self,
         op: OperationId,
         row: &TableRow,
         widths: &[u16],
         room: u16,
-    ) -> Vec<Highlight> {
+    ) -> Vec<(Highlight, String)> {
         let mut items = Vec::new();
         if widths[CLIENT_COLUMN] > 0 {
-            items.push(Highlight::Operation(op));
+            let client = self.cell_line(&row.cells[CLIENT_COLUMN], widths[CLIENT_COLUMN]);
+            items.push((Highlight::Operation(op), client.to_string()));
         }
         if let Some(verdict) = self.snapshot.highlights().verdict_on(op)
             && let Some((cell, width)) = row.cells.last().zip(widths.last())
@@ -238,7 +238,7 @@ impl EventTable<'_> {
                 .to_string()
                 .starts_with(verdict.word())
         {
-            items.push(Highlight::Verdict(op));
+            items.push((Highlight::Verdict(op), verdict.word().to_owned()));
         }
         items
     }

@@ -34,19 +34,19 @@ struct Stretch<'a> {
     holding: &'a Holding,
 }
 
-/// Draws a ribbon. Returns true if it shows a replica that is down at the playhead.
-pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> bool {
+/// Draws a ribbon. Returns the area of the outage that stands at the playhead, if it shows one.
+pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> Option<Rect> {
     let layout = scene.layout;
     let area_of = |columns: &Range<u16>| lane_area(scene, lane, columns);
     let columns = 0..layout.axis.column(scene.end.time) + 1;
     if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
         draw_grey(scene.styles, "?", area_of(&columns), buffer);
-        return false;
+        return None;
     }
 
     let bright_end = layout.axis.column(scene.playhead().time) + 1;
     let stretches = stretches(scene, lane, columns.end);
-    let mut is_down = false;
+    let mut outage = None;
     for stretch in &stretches {
         let area = area_of(&stretch.columns);
         let Some(held) = &stretch.holding.held else {
@@ -65,7 +65,9 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> bool {
         }
         if status == NodeStatus::Crashed {
             draw_crash(scene.styles, area, buffer);
-            is_down |= stretch.columns.contains(&(bright_end - 1));
+            if stretch.columns.contains(&(bright_end - 1)) {
+                outage = Some(area);
+            }
             continue;
         }
         if held.versions().is_empty() {
@@ -86,13 +88,13 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> bool {
         draw_label_behind(scene, last, free, buffer);
         if let [node] = lane.nodes[..]
             && !lane.is_cache()
-            && !scene.snapshot.playhead.is_in_past()
+            && !scene.snapshot.shows_future()
             && scene.snapshot.hides_uncommitted(node)
         {
             mark_uncommitted(area_of(&last.columns), buffer);
         }
     }
-    is_down
+    outage
 }
 
 /// Writes "uncommitted" at the end of a stretch, if its label leaves room there.

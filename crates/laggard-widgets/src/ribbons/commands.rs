@@ -1,18 +1,15 @@
 //! Pins on the axis for the commands that have no mark above it, such as a heal or a new setting.
 
+use laggard_explain::sentences::CommandWords;
 use laggard_live::{Highlight, Snapshot, replaces_label};
-use laggard_preset::settings::ChangeWords;
 use laggard_run::{LoggedCommand, check::run_history::RunOperation};
-use laggard_sim::{
-    OperationId, OperationOutcome,
-    action::{Command, SettingChange},
-    net::LinkChange,
-};
+use laggard_sim::{OperationId, OperationOutcome, action::Command};
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::{buffer::Buffer, style::Style};
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::scene::Scene;
+use crate::drawn::Drawn;
 use crate::lanes::{
     bar::{LONG_VALUE_WIDTH, outcome_text},
     verdict::Verdict,
@@ -29,8 +26,7 @@ pub(super) struct Named {
     pub(super) operations: Vec<OperationId>,
     /// The steps in which the named partitions began.
     pub(super) partitions: Vec<u64>,
-    /// The items that can be read there.
-    pub(super) items: Vec<Highlight>,
+    pub(super) drawn: Drawn,
 }
 
 /// Returns the latest commands that are shown, oldest first.
@@ -109,7 +105,8 @@ pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
             }
         });
         if let Some((start, label, items)) = place {
-            named.items.extend(items);
+            let area = Rect::new(start, y, cells(label.width()), 1);
+            named.drawn.add(items.iter().copied(), &label, area);
             buffer.set_string(start, y, label, style_of(pin));
         }
     }
@@ -174,7 +171,7 @@ fn long_and_short(logged: &LoggedCommand, scene: Scene<'_>) -> (String, String) 
     }
     (
         snapshot.command_label(logged).to_string(),
-        abbreviate(command, snapshot),
+        CommandWords::of(command, &snapshot.view.names).noun,
     )
 }
 
@@ -195,27 +192,4 @@ fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<Verdi
         return None;
     }
     Verdict::of(snapshot, operation)
-}
-
-fn abbreviate(command: &Command, snapshot: &Snapshot) -> String {
-    match command {
-        Command::Partition { shape, .. } if !shape.is_wall() => "cut",
-        Command::Set(SettingChange::WriteLevel(level) | SettingChange::ReadLevel(level)) => {
-            return level.to_string();
-        }
-        Command::Set(change) => ChangeWords::new(change, &snapshot.view.names).setting.label,
-        Command::SetLink { change, .. } => link_property(change),
-        Command::Workload(_) => "traffic",
-        _ => command.name(),
-    }
-    .to_owned()
-}
-
-fn link_property(change: &LinkChange) -> &'static str {
-    match change {
-        LinkChange::Delay(_) => "latency",
-        LinkChange::Loss(_) => "loss",
-        LinkChange::Duplicate(_) => "duplication",
-        LinkChange::Order(_) => "order",
-    }
 }

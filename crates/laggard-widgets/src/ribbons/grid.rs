@@ -24,6 +24,8 @@ pub(super) struct Grid<'a> {
     buffer: &'a mut Buffer,
     area: Rect,
     contents: Vec<Content>,
+    /// The text that was written last, and its area.
+    pub(super) last_text: (String, Rect),
 }
 
 impl<'a> Grid<'a> {
@@ -46,6 +48,7 @@ impl<'a> Grid<'a> {
             buffer,
             area,
             contents,
+            last_text: Default::default(),
         }
     }
 
@@ -91,6 +94,7 @@ impl<'a> Grid<'a> {
             self.put(Position::new(x, y), " ", Style::new(), Content::Solid);
         }
         self.buffer.set_line(x, y, text, width);
+        self.last_text = (text.to_string(), Rect::new(x, y, width, 1));
     }
 }
 

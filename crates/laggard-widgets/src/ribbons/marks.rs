@@ -95,11 +95,14 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) -> Named {
         if matches!(placed, Placed::Arrow | Placed::Text) {
             named.operations.extend(mark.op);
         }
+        let (text, area) = &grid.last_text;
         if matches!(placed, Placed::Word | Placed::Text) {
-            named.items.extend(mark.item);
+            named.drawn.add(mark.item, text, *area);
         }
         if placed == Placed::Text {
-            named.items.extend(mark.op.map(Highlight::Operation));
+            named
+                .drawn
+                .add(mark.op.map(Highlight::Operation), text, *area);
         }
     }
     named

@@ -1,11 +1,12 @@
 //! The data and the layout that all parts of the timeline share.
 
-use laggard_live::{Highlight, Snapshot, chart::KeyChart};
+use laggard_live::{Snapshot, chart::KeyChart};
 use laggard_sim::{KeyId, NodeId, RunPosition, SimTime};
 use laggard_term::theme::Styles;
 use ratatui::layout::{Position, Rect};
 
 use super::{axis::TimeAxis, rows::Rows};
+use crate::drawn::Drawn;
 
 /// The position of the ribbons on the screen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -14,8 +15,8 @@ pub struct RibbonsLayout {
     pub area: Rect,
     /// The key that the ribbons show.
     pub key: KeyId,
-    /// The items that they have had room for.
-    pub items: Vec<Highlight>,
+    /// What they have had room for.
+    pub drawn: Drawn,
     /// The time of each column.
     pub axis: TimeAxis,
     /// The rows of each ribbon.

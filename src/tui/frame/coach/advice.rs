@@ -1,6 +1,6 @@
 //! One piece of advice, and the advice that several topics share.
 
-use laggard_explain::cause::name_within;
+use laggard_explain::sentences::name_within;
 use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, NodeStatus,

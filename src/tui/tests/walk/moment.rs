@@ -133,7 +133,7 @@ impl Moment {
     /// Returns false if the gesture has only changed the view, so that the run needs no new check.
     pub(crate) fn has_new_state(&self) -> bool {
         self.before.as_ref().is_none_or(|before| {
-            !Arc::ptr_eq(&before.newest.run, &self.newest.run)
+            !Arc::ptr_eq(before.newest.run(), self.newest.run())
                 || before.newest.focus.key != self.newest.focus.key
         })
     }
@@ -143,7 +143,7 @@ impl Moment {
     pub(crate) fn continues_the_run(&self) -> bool {
         let [before, after] = [&self.before().newest, &self.newest];
         Arc::ptr_eq(&before.scenario, &after.scenario)
-            && before.run.generation() == after.run.generation()
+            && before.run().generation() == after.run().generation()
             && !before.playhead.is_in_past()
             && !after.playhead.is_in_past()
     }
@@ -159,8 +159,8 @@ impl Moment {
 
     /// Returns the commands that the keys of the gesture have added to the run.
     pub(crate) fn typed_commands(&self) -> impl Iterator<Item = &LoggedCommand> {
-        let known = self.before().newest.run.log().len();
-        let new = match self.newest.run.log().get(known..) {
+        let known = self.before().newest.run().log().len();
+        let new = match self.newest.run().log().get(known..) {
             Some(new) if self.continues_the_run() => new,
             _ => &[],
         };
@@ -241,7 +241,7 @@ impl Moment {
     /// Returns what a card must show. It leaves out the uncommitted writes that a replica hides from
     /// its readers.
     pub(crate) fn shown_state(&self, node: NodeId, key: KeyId) -> KeyState {
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let committed = simulation.committed_state(node, key);
         committed.unwrap_or_else(|| simulation.held(node, key).clone())
     }

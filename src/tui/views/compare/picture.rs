@@ -138,7 +138,7 @@ impl<'a> ComparisonPicture<'a> {
             }
             if line.width() <= row.width.into() {
                 let items = [Highlight::Operation, Highlight::Verdict];
-                drawn.add(items.map(|item| item(operation.op)), row);
+                drawn.add(items.map(|item| item(operation.op)), &line, row);
             }
             line.render(row, buffer);
         }

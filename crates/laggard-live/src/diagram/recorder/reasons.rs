@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_explain::{
     cause::stamp_texts,
-    sentences::{cache_message_noun, short_duration},
+    sentences::{CommandLabel, CommandWords, cache_message_noun, tampering_label},
 };
 use laggard_preset::settings::ChangeWords;
 use laggard_run::{
@@ -26,6 +26,7 @@ use laggard_sim::{
 };
 
 use super::{Recorder, Step};
+use crate::command_label::{command_label, replaces_label};
 use crate::diagram::{
     Selection,
     model::{Actor, Banner, Content, Order, Sign},
@@ -38,8 +39,12 @@ impl Recorder {
             return;
         }
         let view = self.simulation().view();
-        for replica in view.replicas.iter().filter(|replica| replica.skew != 0) {
-            self.add_banner(wrong_clock(&replica.name, replica.skew));
+        for (node, replica) in self.simulation().node_ids().zip(&view.replicas) {
+            let offset = replica.skew;
+            if offset != 0 {
+                let words = CommandWords::of(&Command::Skew { node, offset }, &view.names);
+                self.add_banner(wrong_clock(words.label));
+            }
         }
     }
 
@@ -54,7 +59,7 @@ impl Recorder {
         };
         // A key that is pressed several times leaves one row, with the last value.
         let earlier = step.judged.logged_at(logged.position.step);
-        if earlier.is_some_and(|earlier| (step.commands.replaces)(logged, earlier))
+        if earlier.is_some_and(|earlier| replaces_label(logged, earlier))
             && let Some(last) = self.trace.events.last_entry()
             && matches!(last.get().row.banner, Some(Banner::Setting(_)))
             && last.get().row.position.step == logged.position.step
@@ -97,7 +102,7 @@ impl Recorder {
     }
 
     fn banner_of(&self, logged: &LoggedCommand, step: Step<'_>) -> Option<Banner> {
-        let label = || (step.commands.label)(logged);
+        let label = || command_label(step.judged, logged).to_string();
         let name = |node: &NodeId| self.simulation().names().node(*node).to_owned();
         let has_promoted = step
             .facts
@@ -111,13 +116,11 @@ impl Recorder {
             Command::Set(change @ SettingChange::Cache(_)) => {
                 Banner::Setting(ChangeWords::new(change, &self.simulation().names()).predicate())
             }
-            Command::Set(_) | Command::SetClient { .. } | Command::SetLink { .. } => {
-                Banner::Setting(label())
-            }
-            Command::Skew { node, offset: 0 } => {
-                Banner::Setting(format!("clock of {} corrected", name(node)))
-            }
-            Command::Skew { node, offset } => wrong_clock(&name(node), *offset),
+            Command::Set(_)
+            | Command::SetClient { .. }
+            | Command::SetLink { .. }
+            | Command::Skew { offset: 0, .. } => Banner::Setting(label()),
+            Command::Skew { .. } => wrong_clock(command_label(step.judged, logged)),
             Command::Copy(copy) if self.shows(copy.key) => {
                 tampering("copy", name(&copy.to), copy.fault)
             }
@@ -369,15 +372,11 @@ fn is_promotion_by_hand(fact: &EventKind) -> bool {
     )
 }
 
-fn wrong_clock(name: &str, offset: i64) -> Banner {
-    let sign = if offset < 0 { '-' } else { '+' };
+fn wrong_clock(label: CommandLabel) -> Banner {
     Banner::Clock(Order {
-        lead: "clock of".to_owned(),
-        subject: name.to_owned(),
-        predicate: format!(
-            "{sign}{}",
-            short_duration(SimDuration(offset.unsigned_abs()))
-        ),
+        lead: String::new(),
+        subject: label.subject.unwrap_or_default(),
+        predicate: label.predicate,
     })
 }
 
@@ -385,13 +384,7 @@ fn tampering(noun: &str, receiver: String, fault: MessageFault) -> Banner {
     Banner::Order(Order {
         lead: format!("{noun} to"),
         subject: receiver,
-        predicate: match fault {
-            MessageFault::Deliver => "released".to_owned(),
-            MessageFault::Drop => "dropped".to_owned(),
-            MessageFault::Duplicate => "duplicated".to_owned(),
-            MessageFault::Delay(delay) => format!("delayed {}", short_duration(delay)),
-            MessageFault::Hold => "held".to_owned(),
-        },
+        predicate: tampering_label(fault),
     })
 }
 

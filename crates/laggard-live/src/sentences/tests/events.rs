@@ -1,6 +1,6 @@
 //! Events and changes of a running cluster that no case prints.
 
-use laggard_explain::Narrator;
+use laggard_explain::{Narrator, sentences::CommandWords};
 use laggard_sim::Fact;
 
 use super::*;
@@ -138,5 +138,5 @@ pub(super) fn change_lines() -> Vec<String> {
         Command::Set(SettingChange::Hints(Some(HintRules::default()))),
     ];
     let names = names();
-    Vec::from(commands.map(|command| config_text(&command, &names)))
+    Vec::from(commands.map(|command| CommandWords::of(&command, &names).sentence.text))
 }

@@ -134,8 +134,8 @@ impl CacheAndStore<'_> {
         if let Some(Statement { line, items }) =
             client_line(self.scene, operation, Some(name), head.width)
         {
+            self.scene.report_items(items, &line, head);
             line.render(head, buffer);
-            self.scene.report_items(items, head);
         }
 
         let steps: Vec<_> = self

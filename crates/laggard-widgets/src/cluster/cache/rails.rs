@@ -179,14 +179,12 @@ impl Rails<'_> {
             Edge::Left => canvas.area.left(),
             Edge::Right => canvas.area.right() - cells(line.width()),
         };
-        canvas.put(x, canvas.area.y, line);
-        self.scene.report_items(
-            items,
-            Rect {
-                height: 1,
-                ..canvas.area
-            },
-        );
+        let row = Rect {
+            height: 1,
+            ..canvas.area
+        };
+        self.scene.report_items(items, &line, row);
+        canvas.put(x, row.y, line);
     }
 
     /// Gives each of the latest steps a row. They are centred beside the card.

@@ -1,6 +1,5 @@
 //! Places the lines of the clients in one row, each above its card.
 
-use laggard_live::Highlight;
 use laggard_sim::SharedSort;
 use laggard_term::{
     paint::cells,
@@ -16,6 +15,7 @@ use crate::cluster::{
     acting_client::arrow,
     canvas::{Canvas, middle},
 };
+use crate::drawn::Drawn;
 
 /// The number of free columns between the texts of two clients.
 const GAP: u16 = 2;
@@ -67,17 +67,18 @@ fn find_arrow(form: &Line<'_>, styles: Styles<'_>) -> Option<(usize, u16)> {
 }
 
 /// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last
-/// row. Returns the number drawn, and the items that they tell.
+/// row. Returns the number drawn, and adds what they tell to `drawn`.
 ///
 /// `lines` is ordered from newest to oldest. If room is short, the oldest lines are left out.
 pub(in crate::cluster) fn draw_lines(
     canvas: &mut Canvas<'_>,
     lines: &[AnchoredLine<'_>],
     styles: Styles<'_>,
-) -> (usize, Vec<Highlight>) {
+    drawn: &mut Drawn,
+) -> usize {
     let area = canvas.area;
     if area.is_empty() {
-        return (0, Vec::new());
+        return 0;
     }
     // The name of an idle client is dropped before any answer is cut to its shortest form.
     let answers = lines
@@ -96,7 +97,9 @@ pub(in crate::cluster) fn draw_lines(
                 continue;
             };
             for (anchored, x) in shown.iter().zip(columns) {
-                canvas.put(x, area.y, anchored.text_at(x, detail, styles));
+                let text = anchored.text_at(x, detail, styles);
+                drawn.add(anchored.line.statement(detail).items, &text, area);
+                canvas.put(x, area.y, text);
                 if area.height > 1 {
                     let stem = [area.y + 1, area.bottom() - 1]
                         .map(|y| Position::new(anchored.anchor(), y));
@@ -107,11 +110,10 @@ pub(in crate::cluster) fn draw_lines(
                     }
                 }
             }
-            let items = shown.iter().flat_map(|it| it.line.statement(detail).items);
-            return (count, items.collect());
+            return count;
         }
     }
-    (0, Vec::new())
+    0
 }
 
 /// Returns the first column of each line, so that no two lines touch and each covers its anchor.

@@ -210,7 +210,7 @@ impl Cells<'_> {
                 Clear.render(area, buffer);
             }
             Line::styled(word, style.unwrap_or_default()).render(area, buffer);
-            self.scene.report_items(item, area);
+            self.scene.report_items(item, word, area);
             x = area.right();
         }
     }

@@ -26,8 +26,8 @@ pub(super) fn draw(scene: &Scene<'_>, square: &Square, sides: &Sides, buffer: &m
     }
     let mut segments = segments(square, sides);
     segments.retain(|position, _| square.area.contains(*position));
-    if !segments.is_empty() {
-        scene.report_items([Highlight::Partition], square.area);
+    if let Some(directions) = segments.values().next() {
+        scene.report_items([Highlight::Partition], JUNCTIONS[*directions], square.area);
     }
     for (position, directions) in segments {
         buffer[position]

@@ -9,13 +9,13 @@ use super::{
     wire::Wire,
 };
 
-/// Marks a link that is cut. Returns the area of the mark, or `None` if the link is whole or the
+/// Marks a link that is cut. Returns the mark and its area, or `None` if the link is whole or the
 /// mark has no room.
 pub(super) fn draw_fault(
     wire: &Wire<'_>,
     styles: Styles<'_>,
     surface: &mut Surface<'_>,
-) -> Option<Rect> {
+) -> Option<(Line<'static>, Rect)> {
     let length = wire.route.track.len();
     let (route, target, forms) = match wire.link.state {
         LinkState::Open | LinkState::Walled => return None,
@@ -34,7 +34,8 @@ pub(super) fn draw_fault(
     };
     forms.into_iter().find_map(|form| {
         let mark = Line::from(styles.span(form, ColourRole::Trouble));
-        surface.put_along(&route, &mark, Aim::near(target))
+        let area = surface.put_along(&route, &mark, Aim::near(target))?;
+        Some((mark, area))
     })
 }
 

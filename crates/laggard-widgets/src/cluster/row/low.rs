@@ -95,14 +95,12 @@ impl CardRow<'_> {
         }
         let mut canvas = Canvas::new(self.area, buffer);
         for &x in &self.walls {
-            scene.report_items(
-                [Highlight::Partition],
-                Rect {
-                    x,
-                    width: 1,
-                    ..self.area
-                },
-            );
+            let wall = Rect {
+                x,
+                width: 1,
+                ..self.area
+            };
+            scene.report_items([Highlight::Partition], "┃", wall);
             for y in self.area.top()..self.area.bottom() {
                 canvas.put_behind_text(x, y, scene.styles.span("┃", ColourRole::Trouble));
             }

@@ -99,6 +99,7 @@ impl Scene<'_, Page<'_>> {
             index: route.index,
             tail: Some(route.tail),
             tip: Some(route.tip),
+            lane: None,
         });
         ends.collect()
     }

@@ -4,7 +4,7 @@ use laggard_live::diagram::{Content, brief::Word};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{style::Style, text::Span};
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 use super::Widths;
 use crate::{
@@ -221,25 +221,15 @@ impl Piece {
         if self.span.width() <= width {
             return vec![self];
         }
-        let mut texts = vec![String::new()];
-        let mut used = 0;
-        for character in self.span.content.chars() {
-            let needed = character.width().unwrap_or(0);
-            if used + needed > width {
-                texts.push(String::new());
-                used = 0;
-            }
-            used += needed;
-            texts
-                .last_mut()
-                .into_iter()
-                .for_each(|text| text.push(character));
-        }
-        let parts = texts.into_iter().enumerate().map(|(index, text)| Self {
-            span: Span::styled(text, self.span.style),
-            is_apart: self.is_apart && index == 0,
-            group_width: 0,
-        });
+        let word = textwrap::core::Word::from(&self.span.content);
+        let parts = word
+            .break_apart(width)
+            .enumerate()
+            .map(|(index, part)| Self {
+                span: Span::styled(part.word.to_owned(), self.span.style),
+                is_apart: self.is_apart && index == 0,
+                group_width: 0,
+            });
         parts.collect()
     }
 }

@@ -58,6 +58,8 @@ struct DrawnMessage {
     message: Message,
     tail: Position,
     tip: Position,
+    /// The column in which it runs down.
+    lane: Option<u16>,
 }
 
 pub(super) struct Drawing {
@@ -87,6 +89,7 @@ impl Drawing {
                 message: rows.messages[arrow.index],
                 tail: arrow.tail?,
                 tip: arrow.tip?,
+                lane: arrow.lane,
             })
         });
         Some(Self {
@@ -168,9 +171,12 @@ impl Drawing {
             }
         }
         for arrow in &mut self.arrows {
-            for end in [&mut arrow.tail, &mut arrow.tip] {
-                let moved = sources.iter().position(|it| *it == Some(end.x));
-                end.x = moved.map_or(end.x, cells);
+            for x in [&mut arrow.tail.x, &mut arrow.tip.x]
+                .into_iter()
+                .chain(&mut arrow.lane)
+            {
+                let moved = sources.iter().position(|it| *it == Some(*x));
+                *x = moved.map_or(*x, cells);
             }
         }
         self.buffer = wider;
@@ -223,20 +229,8 @@ impl Drawing {
 }
 
 impl DrawnMessage {
-    /// Returns the column in which the arrow runs down. Only its own corners have nothing but an
-    /// upright line between them.
-    fn lane(&self, buffer: &Buffer) -> Option<u16> {
-        let Self { tail, tip, .. } = self;
-        let is_among = |signs: &str, x, y| signs.contains(buffer[(x, y)].symbol());
-        (tail.x.min(tip.x)..tail.x.max(tip.x)).find(|&x| {
-            is_among("╮╭┬┓┏┳", x, tail.y)
-                && is_among("╰╯┴┗┛┻", x, tip.y)
-                && (tail.y + 1..tip.y).all(|y| is_among("│┃", x, y))
-        })
-    }
-
     fn make_heavy(&self, buffer: &mut Buffer, style: Style) {
-        let Some(lane) = self.lane(buffer) else {
+        let Some(lane) = self.lane else {
             return;
         };
         let across = [self.tail, self.tip]

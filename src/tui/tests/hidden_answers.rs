@@ -1,0 +1,187 @@
+//! A frame during a question is the same whatever the hidden answer is.
+//!
+//! Each law plays two runs that have different answers, and compares their screens cell by cell. The
+//! runs differ in one premise, so a view that draws that premise is left to another pair of runs.
+
+use laggard_live::LaboratoryRequest;
+use laggard_sim::{NodeId, Seed, scenario::Scenario};
+use laggard_testkit::{built_in, expect_at_least, rng, runs, sample, scenario};
+use rand::{RngExt, seq::IndexedRandom};
+
+use super::driver::{Driver, styled};
+use crate::{presets::builtin_presets, tui::state::View};
+
+const VIEWS: [View; 4] = [View::Replicas, View::Timeline, View::Events, View::Metrics];
+/// The replica that answers each question.
+const ASKED: NodeId = NodeId(1);
+
+/// The data of a preset, a step that changes it, and the drawings that suit it.
+const KEYS: [(&str, &str, &[&str]); 4] = [
+    (
+        "data: {x: blue}",
+        "write: {key: x, value: green",
+        &["replicas", "version_vectors", "merge"],
+    ),
+    (
+        "data: {x: blue}",
+        "delete: {key: x",
+        &["replicas", "operations", "metrics"],
+    ),
+    (
+        "data: {x: {counter: 3}}",
+        "increment: {key: x",
+        &["replicas", "merge"],
+    ),
+    (
+        "data: {x: {set: [jam]}}",
+        "add: {key: x, value: fig",
+        &["replicas"],
+    ),
+];
+
+/// Goes on to the next question, or to the end of the script.
+fn go_on(driver: &mut Driver) {
+    loop {
+        driver.request(LaboratoryRequest::NextSentence);
+        driver.wait_for_script();
+        let script = &driver.snapshot().script;
+        if script.has_question() || script.next == script.steps {
+            return;
+        }
+    }
+}
+
+/// Opens a preset at its first question. Returns the value that the question hides.
+fn ask(preset: Scenario) -> (Driver, String) {
+    let mut driver = Driver::new(preset);
+    go_on(&mut driver);
+    let snapshot = driver.snapshot();
+    assert_eq!(snapshot.hidden_replica(), Some(ASKED));
+    let held = snapshot.run().simulation().held(ASKED, snapshot.focus.key);
+    let answer = format!("{:?}", held.versions()[0].value);
+    (driver, answer)
+}
+
+fn screens(driver: &mut Driver, views: &[View], sizes: &[(u16, u16)]) -> Vec<String> {
+    let mut screens = Vec::new();
+    for view in views {
+        driver.ui.view = *view;
+        screens.extend(
+            sizes
+                .iter()
+                .map(|(width, height)| styled(&driver.buffer(*width, *height))),
+        );
+    }
+    screens
+}
+
+fn assert_same(one: &[String], other: &[String], story: &str) {
+    for (one, other) in one.iter().zip(other) {
+        assert!(one == other, "{story}\n{one}\n{other}");
+    }
+}
+
+fn sizes(rng: &mut impl RngExt) -> [(u16, u16); 3] {
+    [
+        (80, 24),
+        (120, 44),
+        (rng.random_range(40..160), rng.random_range(18..60)),
+    ]
+}
+
+/// The Timeline is left out, because its arrow tells the fate of the copy as a premise.
+#[test]
+fn a_question_hides_whether_a_copy_has_arrived() {
+    let mut rng = rng();
+    for _ in 0..runs(4, 200) {
+        let (data, step, drawings) = KEYS.choose(&mut rng).expect("a key");
+        let preset = format!(
+            "
+cluster: {{replicas: {}, replication: {{leaderless: {{n: all, anti_entropy: off}}}}}}
+network: {{latency: 100ms, links: [{{from: a, to: b, loss: 50%}}]}}
+{data}
+script:
+  - {step}, at: a}}
+  - pause: {}ms
+  - {{predict: What does b have?, choices: {{a: old, b: new}}, show: {}}}
+  - read: {{key: x, at: b}}",
+            [2, 3, 5, 12].choose(&mut rng).expect("a size"),
+            rng.random_range(201..2_000),
+            drawings.choose(&mut rng).expect("a drawing"),
+        );
+        let parsed = scenario(&preset);
+        let mut twins = (0..64).map(|seed| {
+            ask(Scenario {
+                seed: Seed(seed),
+                ..parsed.clone()
+            })
+        });
+        let (mut one, answer) = twins.next().expect("a run");
+        let (mut other, _) = twins.find(|it| it.1 != answer).expect("another answer");
+        let views = [View::Replicas, View::Events, View::Metrics];
+        let sizes = sizes(&mut rng);
+        let [one, other] = [&mut one, &mut other].map(|it| screens(it, &views, &sizes));
+        assert_same(&one, &other, &preset);
+    }
+}
+
+/// Both runs have the same messages. The asked replica gets two writes, and keeps the one whose
+/// timestamp is a millisecond later.
+#[test]
+fn a_question_hides_which_of_two_writes_has_won() {
+    let mut rng = rng();
+    for _ in 0..runs(1, 20) {
+        let latency = rng.random_range(10..900);
+        let [mut one, mut other] = [999, 1_001].map(|stamp| {
+            ask(scenario(&format!(
+                "
+cluster: {{replicas: 3, replication: {{leaderless: {{n: all, anti_entropy: off}}}}}}
+network: {{latency: {latency}ms, links: [{{between: [a, c], loss: 100%}}]}}
+data: {{x: blue}}
+script:
+  - pause: 1s
+  - write: {{key: x, value: green, at: a}}
+  - write: {{key: x, value: red, at: c, stamp: {stamp}ms}}
+  - pause: 2s
+  - {{predict: What does b have?, choices: {{a: green, b: red}}}}
+  - read: {{key: x, at: b}}"
+            )))
+        });
+        assert_ne!(one.1, other.1);
+        let sizes = sizes(&mut rng);
+        let [one, other] =
+            [&mut one.0, &mut other.0].map(|it| screens(it, &[View::Timeline], &sizes));
+        assert_same(&one, &other, "two writes");
+    }
+}
+
+/// A teacher goes back to a question, once from the next question and once from a later one.
+#[test]
+fn a_question_hides_what_has_followed_it() {
+    let mut rng = rng();
+    let mut questions = 0;
+    let lessons = builtin_presets().filter(|(name, _)| name.starts_with("lesson-"));
+    for (name, _) in sample(lessons, 2) {
+        let skipped = rng.random_range(0..2);
+        let sizes = sizes(&mut rng);
+        let [one, other] = [1, 2].map(|later_questions| {
+            let mut driver = Driver::new(built_in(name));
+            for _ in 0..=skipped {
+                go_on(&mut driver);
+            }
+            let asked = driver.snapshot();
+            for _ in 0..later_questions {
+                go_on(&mut driver);
+            }
+            while driver.snapshot().script.prompt_counts.so_far > asked.script.prompt_counts.so_far
+            {
+                driver.request(LaboratoryRequest::PreviousSentence);
+            }
+            let is_asked = driver.snapshot().script.has_question();
+            questions += usize::from(is_asked);
+            screens(&mut driver, if is_asked { &VIEWS } else { &[] }, &sizes)
+        });
+        assert_same(&one, &other, name);
+    }
+    expect_at_least(questions, 2, "questions");
+}
