@@ -137,6 +137,11 @@ impl Class {
                         self.press("n");
                     }
                 }
+                // At the first instant, nothing can be taken back, so the question is only hidden.
+                let ui = &self.driver.ui;
+                if ui.question.is_open() && !ui.overlay.is_open() {
+                    self.press("n");
+                }
             }
             Move::Visit if is_killed => self.kill_and_resume(),
             _ => {}
