@@ -332,6 +332,9 @@ impl<'a, 'laws> RandomUser<'a, 'laws> {
                     Action::RemoveReplica,
                 ]);
                 self.select_replica(self.snapshot().view.replicas.len());
+                // Without later steps, the shortest rewind would take the new member away again.
+                self.read_or_write();
+                self.read_or_write();
             }
             Feature::Rewind => self.step_back(),
             Feature::Program => self.read_or_write(),
