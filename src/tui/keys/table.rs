@@ -200,7 +200,7 @@ actions! {
     Client "client" Move Shown "client" also "add new third another user who" aliases "add-client", Main: key('i') =>
         "Choose who reads and writes"
         ": each other client in turn, and then a new one.",
-    NextKey "next-key" Move Hidden "next key" aliases "previous-key", Main: key('a') =>
+    NextKey "next-key" Move Hidden "next key", Main: key('a') =>
         "Show the next key of the data.",
     Inspect "inspect" Move Secondary "explain", Main: Key(Enter) =>
         "Show the details of the selected replica"
@@ -284,7 +284,7 @@ actions! {
         "; or lose a client's next request or answer.",
     StepForward "step" Time Shown "step", Main: key('.') =>
         "Step to the next event.",
-    StepBack "step-back" Time Hidden "step back" also "rewind" aliases "mark", Main: key(',') =>
+    StepBack "step-back" Time Hidden "step back" also "rewind", Main: key(',') =>
         "Step back one event"
         "; a command given there starts a branch.",
     Slower "slower" Time Hidden "slower" aliases "slow-motion slow-down", Main: key('<') =>

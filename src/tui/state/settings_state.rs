@@ -187,7 +187,7 @@ impl SettingRow {
         match self {
             Self::Run(setting) => setting.synonyms,
             Self::Target => "",
-            Self::Theme => "colours projector beamer next-theme",
+            Self::Theme => "colours projector beamer",
         }
     }
 

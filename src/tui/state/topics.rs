@@ -145,8 +145,7 @@ fn action_entry(entry: &ActionEntry) -> ListEntry {
 fn verdicts_entry() -> ListEntry {
     let key = keys::main_key(Action::Explain);
     let doc = "List every verdict and anomaly with its evidence.";
-    let words =
-        SearchWords::new(["verdicts"], doc).with_synonyms(["next-anomaly", "previous-anomaly"]);
+    let words = SearchWords::new(["verdicts"], doc).with_synonyms(["anomaly"]);
     ListEntry {
         words: Some(Arc::new(words)),
         ..ListEntry::new(

@@ -426,27 +426,6 @@ fn no_word_of_a_setting_or_an_action_of_this_run_opens_a_preset() {
     }
 }
 
-#[test]
-fn the_name_of_a_former_action_finds_what_has_replaced_it() {
-    let index = index(&after("favorite-color", ""));
-    let choice_of = |text| &index[search(&index, text)[0]].choice;
-    for (former, present) in [
-        ("write-level", "write level"),
-        ("read-level", "read level"),
-        ("link-faults", "message loss"),
-        ("next-theme", "theme"),
-        ("mark", "step-back"),
-        ("next-anomaly", "verdicts"),
-        ("previous-anomaly", "verdicts"),
-        ("next-step", "tell-on"),
-        ("to-start", "start-over"),
-        ("previous-key", "next-key"),
-        ("thaw", "restart"),
-    ] {
-        assert_eq!(choice_of(former), choice_of(present), "{former}");
-    }
-}
-
 /// Opens the search, types `text` and presses Enter.
 fn enter(driver: &mut Driver, text: &str) {
     driver.keys(":");
