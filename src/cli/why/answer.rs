@@ -1,0 +1,156 @@
+//! Finds the cause and tests the fixes for a question. It lays nothing out.
+
+use laggard_explain::{
+    Explanation, Narrator,
+    calls::{CallQuestion, CallSearch},
+    cause::{Cause, CauseDepth},
+    diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject},
+    stage::StageResult,
+};
+use laggard_run::Timeline;
+
+use super::{
+    FixScope, WhyError,
+    question::{Detail, parse_question},
+};
+
+/// The answer to a question, with the results of its experiments.
+pub(crate) struct WhyAnswer {
+    /// The result of a stage, which precedes the cause.
+    pub(super) opening: Vec<String>,
+    /// See [`details`](super::question::WhyQuestion::details).
+    pub(super) details: Vec<Detail>,
+    /// True if the question named no subject, so that the answer leaves the details out.
+    pub(super) is_brief: bool,
+    pub(super) scope: FixScope,
+    pub(crate) findings: DiagnosisResult,
+    pub(super) explanation: Explanation,
+    /// How the run fits a consistency model although it breaks a session guarantee.
+    pub(super) fitting_model: Option<String>,
+    /// See [`lasting`](super::question::WhyQuestion::lasting).
+    pub(super) lasting: Option<String>,
+}
+
+impl WhyAnswer {
+    pub(crate) fn of(
+        timeline: &mut Timeline,
+        what: &str,
+        scope: FixScope,
+    ) -> Result<Self, WhyError> {
+        // The question may rewind the run, which hides its later operations.
+        let simplifications = laggard_explain::simplification_lines(timeline);
+        let fitting_model = match scope {
+            FixScope::Named => None,
+            FixScope::All => laggard_explain::fit_despite_sessions_text(timeline),
+        };
+        let question =
+            parse_question(timeline, what).map_err(|source| WhyError::InvalidQuestion {
+                what: what.to_owned(),
+                source,
+            })?;
+        let mut findings = DiagnosisResult::default();
+        let mut explanation = Explanation::default();
+        if let Some(subject) = &question.subject {
+            // A fix is judged by what clients get, and a question about a replica names no client.
+            let mut diagnosis = match subject {
+                DiagnosisSubject::Replica(..) if !what.is_empty() => {
+                    Diagnosis::without_fixes(timeline, subject)
+                }
+                _ => Diagnosis::new(timeline, subject),
+            };
+            if scope == FixScope::All {
+                diagnosis.try_everything();
+            }
+            // The cause matters most, so it gets its share of the work first.
+            let cause =
+                Cause::find_for_answer(timeline, subject, question.read, CauseDepth::Reruns);
+            findings = diagnosis.finish();
+            explanation =
+                Narrator { timeline }.explanation_with(cause, subject, question.read, &findings);
+            add_calls(
+                &mut explanation,
+                timeline,
+                CallQuestion::about(timeline, subject),
+            );
+        }
+        explanation.add_simplifications(&simplifications);
+        Ok(Self {
+            opening: Vec::new(),
+            details: question.details,
+            is_brief: what.is_empty(),
+            scope,
+            findings,
+            explanation,
+            fitting_model,
+            lasting: question.lasting,
+        })
+    }
+
+    /// Explains the result of a stage, and rewinds `timeline` to its failure. Returns `None` if a call
+    /// of the program has failed.
+    pub(super) fn of_stage(result: &StageResult, timeline: &mut Timeline) -> Option<Self> {
+        if timeline.simulation().program_failure().is_some() {
+            return None;
+        }
+        let Some(failure) = result.failure() else {
+            // A stage may allow an anomaly, which is still worth explaining.
+            let answer = Self::of(timeline, "", FixScope::Named).ok()?;
+            return Some(Self {
+                opening: vec![result.to_string()],
+                ..answer
+            });
+        };
+        timeline.seek(failure.position);
+        let mut explanation = failure.explanation(timeline);
+        add_calls(&mut explanation, timeline, failure.call_question(timeline));
+        let mut answers = explanation
+            .cause
+            .iter()
+            .flat_map(|cause| cause.answer.sentences());
+        let opening = if answers.any(|sentence| *sentence == failure.finding) {
+            result.to_string()
+        } else {
+            format!("{result} {}", failure.finding)
+        };
+        Some(Self {
+            opening: vec![opening],
+            details: Vec::new(),
+            is_brief: true,
+            scope: FixScope::Named,
+            findings: DiagnosisResult::default(),
+            explanation,
+            fitting_model: None,
+            lasting: None,
+        })
+    }
+
+    /// Returns true if the question was about the worst problem, and the run has none.
+    pub(crate) fn finds_nothing(&self) -> bool {
+        self.is_brief && self.explanation.subject.is_none() && self.opening.is_empty()
+    }
+
+    /// Returns the kind of the anomaly that is explained, if the subject is one.
+    #[cfg(feature = "native")]
+    pub(crate) fn anomaly_kind(&self) -> Option<laggard_run::check::AnomalyKind> {
+        match &self.explanation.subject {
+            Some(DiagnosisSubject::Anomaly(anomaly)) => Some(anomaly.kind),
+            _ => None,
+        }
+    }
+
+    /// Returns the whole answer as sentences, without any layout.
+    pub(super) fn sentences(&self) -> Vec<String> {
+        let mut sentences = self.opening.clone();
+        sentences.extend(self.details.iter().flat_map(Detail::sentences));
+        sentences.extend_from_slice(&self.explanation.lines);
+        sentences.extend(self.lasting.iter().chain(&self.fitting_model).cloned());
+        sentences
+    }
+}
+
+fn add_calls(explanation: &mut Explanation, timeline: &Timeline, question: Option<CallQuestion>) {
+    if let Some(question) = question {
+        let calls = CallSearch::new(timeline, question).finish();
+        explanation.add_calls(calls, &timeline.simulation().names());
+    }
+}
