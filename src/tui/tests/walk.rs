@@ -35,12 +35,11 @@ use strum::{EnumCount, VariantArray};
 
 use self::{
     breach::Breach,
-    input::parse,
     start::{DESIGNS, OPENINGS, pick},
     walker::Counts,
 };
 pub(super) use self::{
-    input::{Input, advised_inputs, event_of},
+    input::{Input, advised_inputs, event_of, parse},
     known_faults::KnownFault,
     law::{Law, Verdict, require},
     moment::{Moment, value_word},

@@ -168,7 +168,7 @@ impl Start {
         Self::new(servers(&cluster, pick(&SEVERAL, rng)))
     }
 
-    pub(super) fn open(&self) -> Driver {
+    pub(crate) fn open(&self) -> Driver {
         let mut driver = Driver::for_newcomer(self.scenario.clone());
         driver.ui.preset = self.name.map(str::to_owned);
         driver.ui.theme = self.theme;

@@ -116,7 +116,7 @@ impl<'a> Walker<'a> {
     }
 
     /// Returns the screen after the last gesture.
-    pub(super) fn moment(&self) -> Option<&Moment> {
+    pub(crate) fn moment(&self) -> Option<&Moment> {
         self.moment.as_deref()
     }
 
