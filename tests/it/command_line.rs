@@ -1,7 +1,6 @@
 //! The subcommands that need no terminal: their output, their exit status, and their messages for
 //! bad input.
 
-mod authors;
 mod conventions;
 mod json;
 mod outputs;

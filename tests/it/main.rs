@@ -20,7 +20,6 @@ mod links;
 mod many_runs;
 mod moodle;
 mod mutants;
-mod overrides;
 mod play;
 mod preset_words;
 mod presets;

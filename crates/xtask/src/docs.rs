@@ -21,7 +21,7 @@ use std::fs;
 
 use anyhow::{Context as _, Result};
 
-use self::{markdown::Part, shell::Shell};
+use self::{examples::Runner, markdown::Part, shell::Shell};
 use crate::repository::{GeneratedFile, read, root};
 
 /// The folders whose Markdown files are pages of the book.
@@ -44,11 +44,9 @@ const PICTURES: [(&str, &str); 7] = [
 
 /// Returns every page as it should be, and the pictures that `laggard export` draws.
 pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
-    let mut files = Vec::new();
-    for path in page_paths()? {
-        let text = examples::refresh(&read(&path)?).with_context(|| format!("in {path}"))?;
-        files.push(GeneratedFile { path, text });
-    }
+    let mut paths = pages_in(&BOOK_FOLDERS)?;
+    paths.push("README.md".to_owned());
+    let mut files = refresh(paths, Shell::run)?;
 
     for part in parts()? {
         let page = files
@@ -62,9 +60,23 @@ pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
     Ok(files)
 }
 
-fn page_paths() -> Result<Vec<String>> {
-    let mut paths = vec!["README.md".to_owned()];
-    for folder in BOOK_FOLDERS {
+/// Returns each transcript of the command line's tests, with the present output of its commands.
+pub(crate) fn transcripts() -> Result<Vec<GeneratedFile>> {
+    refresh(pages_in(&["tests/transcripts"])?, Shell::transcribe)
+}
+
+fn refresh(paths: Vec<String>, run: Runner) -> Result<Vec<GeneratedFile>> {
+    let mut files = Vec::new();
+    for path in paths {
+        let text = examples::refresh(&read(&path)?, run).with_context(|| format!("in {path}"))?;
+        files.push(GeneratedFile { path, text });
+    }
+    Ok(files)
+}
+
+fn pages_in(folders: &[&str]) -> Result<Vec<String>> {
+    let mut paths = Vec::new();
+    for folder in folders {
         for entry in fs::read_dir(root().join(folder))? {
             let entry = entry?;
             if entry.path().extension().is_some_and(|end| end == "md") {

@@ -47,18 +47,36 @@ pub(crate) fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
 pub(crate) fn update(files: &[GeneratedFile], mode: Mode, task: &str) -> Result<()> {
     let mut outdated = Vec::new();
     for file in files {
-        if read(&file.path).is_ok_and(|text| text == file.text) {
+        let stored = read(&file.path).unwrap_or_default();
+        if stored == file.text {
             continue;
         }
         match mode {
             Mode::Write => write(&root().join(&file.path), &file.text)?,
-            Mode::Check => outdated.push(file.path.as_str()),
+            Mode::Check => outdated.push(first_difference(file, &stored)),
         }
     }
     ensure!(
         outdated.is_empty(),
-        "out of date: {}\nhelp: run `cargo xtask {task}`",
-        outdated.join(", ")
+        "out of date: {}\nhelp: run `cargo xtask {task}`, and read the diff",
+        outdated.join("\n")
     );
     Ok(())
+}
+
+/// Names the first line in which `file` differs from its `stored` text, with the heading above it.
+fn first_difference(file: &GeneratedFile, stored: &str) -> String {
+    let pairs = stored.lines().zip(file.text.lines());
+    let equal = pairs.take_while(|(old, new)| old == new).count();
+    let above = stored.lines().take(equal);
+    let heading = above
+        .filter(|line| line.starts_with("## "))
+        .last()
+        .unwrap_or_default();
+    let [old, new] = [stored, &file.text].map(|text| text.lines().nth(equal).unwrap_or_default());
+    format!(
+        "{}:{} {heading}\n-{old:.200}\n+{new:.200}",
+        file.path,
+        equal + 1
+    )
 }

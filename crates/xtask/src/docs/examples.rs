@@ -10,8 +10,11 @@ use super::shell::Shell;
 
 const FENCE: &str = "```";
 
+/// Runs a command line, and returns what a page shows of it.
+pub(super) type Runner = fn(&Shell, &str) -> Result<String>;
+
 /// Returns `page` with the present output of each of its commands.
-pub(super) fn refresh(page: &str) -> Result<String> {
+pub(super) fn refresh(page: &str, run: Runner) -> Result<String> {
     let shell = Shell::new()?;
     let mut refreshed = String::new();
     let mut rest = page;
@@ -26,7 +29,7 @@ pub(super) fn refresh(page: &str) -> Result<String> {
         } else if line == "<!-- run -->" {
             let block = CodeBlock::first_in(rest)?;
             refreshed.push_str(block.before);
-            refreshed.push_str(&transcript(&shell, block.content)?);
+            refreshed.push_str(&transcript(&shell, run, block.content)?);
             rest = block.after;
         }
     }
@@ -48,11 +51,11 @@ fn file_name(line: &str) -> Option<&str> {
 }
 
 /// Runs the commands of an old transcript, and returns the new one.
-fn transcript(shell: &Shell, old: &str) -> Result<String> {
+fn transcript(shell: &Shell, run: Runner, old: &str) -> Result<String> {
     let mut lines = Vec::new();
     for command in old.lines().filter_map(|line| line.strip_prefix("$ ")) {
         lines.push(format!("$ {command}"));
-        for line in shell.run(command)?.lines() {
+        for line in run(shell, command)?.lines() {
             lines.push(line.trim_end().to_owned());
         }
     }
@@ -86,7 +89,7 @@ impl<'a> CodeBlock<'a> {
 
 #[cfg(all(test, unix))]
 mod tests {
-    use super::refresh;
+    use super::{Shell, refresh};
 
     #[test]
     fn only_marked_blocks_get_the_output_of_their_commands() {
@@ -97,11 +100,11 @@ mod tests {
                  ```console\n$ cat a.txt\nold\n```\n"
             )
         };
-        assert_eq!(refresh(&page("old")).unwrap(), page("new"));
+        assert_eq!(refresh(&page("old"), Shell::run).unwrap(), page("new"));
     }
 
     #[test]
     fn a_command_that_is_refused_is_an_error() {
-        assert!(refresh("<!-- run -->\n```console\n$ exit 2\n```\n").is_err());
+        assert!(refresh("<!-- run -->\n```console\n$ exit 2\n```\n", Shell::run).is_err());
     }
 }

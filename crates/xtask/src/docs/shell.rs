@@ -1,6 +1,10 @@
 //! Runs the commands of the docs as a reader would: in a shell, with `laggard` on the search path.
 
-use std::{env, fs, path::Path, process::Command};
+use std::{
+    env, fs,
+    path::Path,
+    process::{Command, Output},
+};
 
 use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
@@ -31,21 +35,7 @@ impl Shell {
 
     /// Runs one command line and returns its standard output. Fails if the command is refused.
     pub(super) fn run(&self, line: &str) -> Result<String> {
-        self.copy_named_files(line)?;
-
-        let folder = self.folder.path();
-        let output = Command::new("sh")
-            .args(["-c", line])
-            .current_dir(folder)
-            // The settings of the person who runs xtask must not reach the docs.
-            .env_clear()
-            .env("HOME", folder)
-            .env(
-                "PATH",
-                format!("{}:{}", folder.display(), env::var("PATH")?),
-            )
-            .output()
-            .context("cannot start sh")?;
+        let output = self.start(&mut Command::new("sh"), line)?;
 
         // A pipe hides the exit status of its first command, so look at the messages too.
         let messages = String::from_utf8_lossy(&output.stderr);
@@ -58,6 +48,38 @@ impl Shell {
             "`{line}` failed:\n{messages}"
         );
         Ok(String::from_utf8(output.stdout)?)
+    }
+
+    /// Runs one command line. Returns its standard output, then its standard error with `! ` before
+    /// each line, and then its exit status unless that is 0. A pipe hides no failure.
+    pub(super) fn transcribe(&self, line: &str) -> Result<String> {
+        let output = self.start(Command::new("bash").args(["-o", "pipefail"]), line)?;
+        let printed = String::from_utf8(output.stdout)?;
+        let messages = String::from_utf8(output.stderr)?;
+        let mut lines: Vec<String> = printed.lines().map(str::to_owned).collect();
+        lines.extend(messages.lines().map(|message| format!("! {message}")));
+        if !output.status.success() {
+            lines.push(format!("[{}]", output.status));
+        }
+        Ok(lines.join("\n"))
+    }
+
+    fn start(&self, shell: &mut Command, line: &str) -> Result<Output> {
+        self.copy_named_files(line)?;
+
+        let folder = self.folder.path();
+        shell
+            .args(["-c", line])
+            .current_dir(folder)
+            // The settings of the person who runs xtask must not reach the docs.
+            .env_clear()
+            .env("HOME", folder)
+            .env(
+                "PATH",
+                format!("{}:{}", folder.display(), env::var("PATH")?),
+            )
+            .output()
+            .context("cannot start the shell")
     }
 
     /// Copies the files of the repository that `line` names, such as `assets/histories/set.edn`.
