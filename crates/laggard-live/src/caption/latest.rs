@@ -77,7 +77,9 @@ impl Captions<'_> {
             None => self.start_caption(),
         };
         let step = event.map_or(0, |event| event.position().step);
-        self.cache_caption(of_store.kind, step)
+        // An operation whose answer a fault has cost is older than that fault.
+        let changed = self.latest_change().map_or(0, |it| it.position().step);
+        self.cache_caption(of_store.kind, step.max(changed))
             .unwrap_or_else(|| self.with_gossip(of_store, step))
     }
 
