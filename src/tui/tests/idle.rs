@@ -59,3 +59,9 @@ fn a_screen_is_not_idle_while_a_former_owner_sends_its_copy_into_a_wall() {
     let keys = "p w (300 ms) (12 s) K Down×4 Left×2; (60 s);";
     assert_laws_hold(&Start::built_in("hlc"), keys);
 }
+
+#[test]
+fn a_screen_is_not_idle_before_a_replica_behind_a_wall_has_given_up_connecting() {
+    let keys = "n×2 (2500 ms) n Esc p 1 w×2 n l + n×2 (60 s); (60 s);";
+    assert_laws_hold(&Start::built_in("mysql-replica-gives-up"), keys);
+}

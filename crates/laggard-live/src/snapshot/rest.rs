@@ -10,7 +10,7 @@ use laggard_run::Timeline;
 use laggard_sim::{
     EventKind, Fact, MonitoredLag, NodeId, PatroniStatus, SimDuration, SimTime, Simulation,
     action::OperationKind,
-    protocol::{LogView, MonitorView, ReplicaRole},
+    protocol::{LogView, MonitorView, ReplicaRole, sql::ReceiverState},
 };
 
 use crate::background::is_background;
@@ -57,8 +57,8 @@ impl RestCache {
     /// Returns true if the screen of a quiescent run will still change without a command.
     pub(crate) fn will_change(&self, timeline: &Timeline) -> bool {
         let simulation = timeline.simulation();
-        // A purge may lie far beyond the horizon.
-        if simulation.will_purge() {
+        // These may lie far beyond the horizon.
+        if simulation.will_purge() || may_give_up_connecting(simulation) {
             return true;
         }
         let commands = command_count(timeline);
@@ -87,6 +87,19 @@ impl RestCache {
         self.idle_since = is_idle.then_some((counts, time));
         time
     }
+}
+
+/// Returns true if a replica is using up a limited number of attempts to reach its primary.
+fn may_give_up_connecting(simulation: &Simulation) -> bool {
+    let policy = simulation.settings().sql();
+    if policy.is_none_or(|policy| policy.connect_attempts.is_none()) {
+        return false;
+    }
+    let view = simulation.view();
+    let running = simulation.node_ids().filter(|node| view.is_up(*node));
+    let mut servers = running.filter_map(|node| view.replica(node).sql.as_ref());
+    let trying = [ReceiverState::Connecting, ReceiverState::Resting];
+    servers.any(|server| !server.needs_copy && trying.contains(&server.receiver))
 }
 
 fn command_count(timeline: &Timeline) -> usize {
