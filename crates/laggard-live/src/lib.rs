@@ -123,7 +123,9 @@ pub use snapshot::{
     SessionView, Snapshot, StageEnding,
     arrivals::RepairMechanism,
     availability::SideAvailability,
-    cached_key::{MAX_STEPS_OF_SEVERAL, TraceProgress, TraceSide, TraceStep, TraceTarget},
+    cached_key::{
+        MAX_STEPS_OF_SEVERAL, OutdatedEntry, TraceProgress, TraceSide, TraceStep, TraceTarget,
+    },
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     highlight::{Alarm, Announcement, Highlight, Highlights, Place, Topic},

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use laggard_explain::sentences::values_text;
-use laggard_live::{Snapshot, TraceProgress, TraceStep, TraceTarget};
+use laggard_live::{OutdatedEntry, Snapshot, TraceProgress, TraceStep, TraceTarget};
 use laggard_sim::CacheId;
 use laggard_support::text::{capitalize, pluralize};
 
@@ -42,10 +42,12 @@ fn describe_entry(cache: CacheId, snapshot: &Snapshot) -> String {
         line.push_str(", DOWN");
     }
     // Writing to a String cannot fail.
-    if let Some(stale) = snapshot.cache_staleness(cache, key) {
-        let _ = write!(line, ", STALE by {}", pluralize(stale.versions, "version"));
-    } else if snapshot.is_cache_wrong(cache, key) {
-        line.push_str(", OUTDATED");
+    match snapshot.outdated_entry(cache, key) {
+        Some(OutdatedEntry::Behind(count)) => {
+            let _ = write!(line, ", STALE by {}", pluralize(count, "version"));
+        }
+        Some(OutdatedEntry::Differs) => line.push_str(", OUTDATED"),
+        None => {}
     }
     if let Some(expires) = entry.and_then(|entry| entry.expires) {
         let left = expires.since(snapshot.view.position.time);

@@ -41,11 +41,10 @@ const KEYS: [(&str, &str, &[&str]); 4] = [
 
 /// Goes on to the next question, or to the end of the script.
 fn go_on(driver: &mut Driver) {
-    loop {
+    while driver.snapshot().script.next < driver.snapshot().script.steps {
         driver.request(LaboratoryRequest::NextSentence);
         driver.wait_for_script();
-        let script = &driver.snapshot().script;
-        if script.has_question() || script.next == script.steps {
+        if driver.snapshot().script.has_question() {
             return;
         }
     }
@@ -130,7 +129,7 @@ script:
 #[test]
 fn a_question_hides_which_of_two_writes_has_won() {
     let mut rng = rng();
-    for _ in 0..runs(1, 20) {
+    for form in ["brief_messages", "full_messages"].repeat(runs(1, 10) as usize) {
         let latency = rng.random_range(10..900);
         let [mut one, mut other] = [999, 1_001].map(|stamp| {
             ask(scenario(&format!(
@@ -143,7 +142,7 @@ script:
   - write: {{key: x, value: green, at: a}}
   - write: {{key: x, value: red, at: c, stamp: {stamp}ms}}
   - pause: 2s
-  - {{predict: What does b have?, choices: {{a: green, b: red}}}}
+  - {{predict: What does b have?, choices: {{a: green, b: red}}, show: {form}}}
   - read: {{key: x, at: b}}"
             )))
         });
@@ -151,7 +150,7 @@ script:
         let sizes = sizes(&mut rng);
         let [one, other] =
             [&mut one.0, &mut other.0].map(|it| screens(it, &[View::Timeline], &sizes));
-        assert_same(&one, &other, "two writes");
+        assert_same(&one, &other, form);
     }
 }
 

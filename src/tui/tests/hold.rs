@@ -80,7 +80,7 @@ fn a_held_message_never_arrives_and_the_screen_says_why() {
     );
     driver.keys("2 e");
     let text = driver.text(80, 24);
-    assert!(text.contains("to lon was held up in the network"), "{text}");
+    assert!(text.contains("to lon was held in the network"), "{text}");
     assert!(text.contains("deliver the message"), "{text}");
     let text = held().text(80, 24);
     assert!(text.contains("green v2 ► ┃"), "it stands: {text}");

@@ -61,7 +61,7 @@ fn the_captions_of_settings_and_faults() {
         caption(&driver)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
-    The clock of oslo is now 10 s ahead.
+    The clock of oslo was set 10 s ahead.
     The write with the later timestamp wins.
 
     The latency is now 150% of its base value.

@@ -1,6 +1,6 @@
 # says: In a slow fill, an old value reaches the cache after the invalidation.
 # says: At 43 ms: Ben read price = 10 (v1) from the cache.
-# says: was held up in the network. Had that not happened
+# says: was held in the network. Had that not happened
 # says: To recover, evict price from the cache.
 # says: --set cache.fill=lease
 # says: --set cache.fill=if_newer

@@ -16,10 +16,7 @@ use laggard_sim::{
 };
 use laggard_support::text::{capitalize, clip};
 
-use super::{
-    Caption, CaptionKind, Captions,
-    words::{MAX_LOOKBACK, first_fitting},
-};
+use super::{Caption, CaptionKind, Captions, words::first_fitting};
 
 /// A longer name of a client is clipped.
 const NAME_WIDTH: usize = 12;
@@ -430,13 +427,7 @@ impl Captions<'_> {
         let (Some(fill), None) = (messages.next(), messages.next()) else {
             return None;
         };
-        let mut recent = self
-            .snapshot
-            .operations
-            .operations
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
+        let mut recent = self.recent_operations();
         // Any other fill rule may refuse the value. A watcher, or an operation that has yet to end,
         // may delete it.
         let will_stay = fill.kind == CacheMessageKind::Fill

@@ -13,7 +13,7 @@ use laggard_support::text::{capitalize, pluralize};
 
 use super::{
     Caption, CaptionKind, Captions, LinkTopic,
-    words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write, join_sentences},
+    words::{first_fitting, is_acknowledged_write, join_sentences},
 };
 
 const FROM_NOW_ON: &str = "This applies to messages sent from now on.";
@@ -141,13 +141,7 @@ impl Captions<'_> {
 
     /// Says where the copies of the last acknowledged write are.
     fn last_write_outlook(&self) -> Option<String> {
-        let mut recent = self
-            .snapshot
-            .operations
-            .operations
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
+        let mut recent = self.recent_operations();
         let caption = self.write_caption(recent.find(|write| is_acknowledged_write(write))?)?;
         matches!(caption.kind, CaptionKind::Saved { .. }).then_some(caption.rest)
     }

@@ -106,13 +106,7 @@ impl Captions<'_> {
     }
 
     pub(super) fn latest_event(&self) -> Option<Event<'_>> {
-        let operations = self
-            .snapshot
-            .operations
-            .operations
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
+        let operations = self.recent_operations();
         let operation = operations.max_by_key(|operation| self.last_change_of(operation));
         // A fault can end an operation in its own step, and what the client believes then matters more.
         let misleading = operation.filter(|operation| self.misleads_client(operation));
@@ -150,7 +144,7 @@ impl Captions<'_> {
     }
 
     fn latest_command(&self) -> Option<Event<'_>> {
-        let applied = &self.snapshot.run.log()[..self.snapshot.run.applied_commands()];
+        let applied = self.snapshot.past_commands();
         // A restart carries settings over as commands at the start of the log. They get no caption,
         // because the user did not give them in this run.
         let carried = applied

@@ -16,7 +16,7 @@ use laggard_sim::{
 use super::{
     Caption, CaptionKind, Captions, LaggingReplica,
     operations::MAX_NAMED_COPIES,
-    words::{MAX_LOOKBACK, first_fitting, written_version},
+    words::{first_fitting, written_version},
 };
 use crate::snapshot::{arrivals::RepairMechanism, mitigation::MitigationKind};
 
@@ -246,13 +246,7 @@ impl Captions<'_> {
     /// unless the last two updates of that element were a concurrent add and removal.
     pub(super) fn add_wins_text(&self, held: &KeyState) -> Option<String> {
         held.as_crdt()?;
-        let recent = self
-            .snapshot
-            .operations
-            .operations
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
+        let recent = self.recent_operations();
         let mut updates = recent.filter_map(|operation| match &*operation.act {
             KeyOperation::Update(
                 update @ (CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)),

@@ -36,7 +36,7 @@ impl Captions<'_> {
 
     pub(super) fn workload_caption(&self) -> Caption {
         let Some(event) = self.latest_event_outside_workload() else {
-            let lead = if self.snapshot.run.simulation().workload_running() {
+            let lead = if self.snapshot.has_workload() {
                 "Clients keep the replicas busy."
             } else {
                 "The workload has stopped."
@@ -83,7 +83,7 @@ impl Captions<'_> {
     /// Returns the recent operations that commands have submitted, newest first. The list ends before
     /// the first one that the run has forgotten, whose step is returned too, or 0 if there is none.
     fn submitted_operations(&self) -> (Vec<Event<'_>>, u64) {
-        let applied = &self.snapshot.run.log()[..self.snapshot.run.applied_commands()];
+        let applied = self.snapshot.past_commands();
         let recent = applied.iter().rev().take(MAX_LOOKBACK);
         let mut operations = Vec::new();
         for logged in recent.filter(|logged| matches!(logged.command, Command::Submit(_))) {

@@ -66,6 +66,12 @@ impl Captions<'_> {
         self.run_words().author(operation)
     }
 
+    /// Returns the latest operations, the newest first.
+    pub(super) fn recent_operations(&self) -> impl Iterator<Item = &RunOperation> + Clone {
+        let operations = &self.snapshot.operations.operations;
+        operations.iter().rev().take(MAX_LOOKBACK)
+    }
+
     /// Returns the operation that made `write`, if the run still remembers it.
     pub(super) fn writing_operation(&self, write: WriteId) -> Option<&RunOperation> {
         let mut operations = self.snapshot.operations.operations.iter().rev();

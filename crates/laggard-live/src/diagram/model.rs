@@ -409,6 +409,26 @@ impl Diagram {
             .map_or(&self.start, |above| &self.rows[above].state)
     }
 
+    /// Lets `hidden` seem to store whatever reaches it, so that no row tells what it has kept.
+    pub(crate) fn hide_effects_at(&mut self, hidden: Actor) {
+        for arrow in self.arrows.iter().filter(|arrow| arrow.to == hidden) {
+            let row = self.rows.get_mut(arrow.enters);
+            let Some((row, carried)) = row.zip(arrow.label.content.as_ref()) else {
+                continue;
+            };
+            for (_, sign) in row.signs.iter_mut().filter(|(actor, _)| *actor == hidden) {
+                if matches!(sign, Sign::Value(_) | Sign::Effect(_)) {
+                    *sign = Sign::Value(carried.clone());
+                }
+            }
+        }
+        for row in &mut self.rows {
+            row.signs.retain(|(actor, sign)| {
+                *actor != hidden || !matches!(sign, Sign::Reason(..) | Sign::Alarm(Some(_), _))
+            });
+        }
+    }
+
     /// Returns the name of the lifeline of `actor`.
     pub fn name(&self, actor: Actor) -> &str {
         let lifeline = self.lifelines.iter().find(|line| line.actor == actor);

@@ -209,13 +209,18 @@ enum StepOrder {
     Pending,
 }
 
+/// What is wrong with the entry of a cache.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OutdatedEntry {
+    /// It lacks an acknowledged write, and is this many versions behind.
+    Behind(u64),
+    /// It differs from the value on which the store has settled.
+    Differs,
+}
+
 impl Snapshot {
     /// Returns how far the entry of `key` in `cache` is behind, if it lacks an acknowledged write.
-    /// A question hides that.
-    pub fn cache_staleness(&self, cache: CacheId, key: KeyId) -> Option<Staleness> {
-        if self.script.has_question() {
-            return None;
-        }
+    pub(crate) fn cache_staleness(&self, cache: CacheId, key: KeyId) -> Option<Staleness> {
         let entry = self.view.cache_entry(cache, key)?;
         let simulation = self.run.simulation();
         self.run.ledger().staleness(key, &entry.value, simulation)
@@ -234,12 +239,22 @@ impl Snapshot {
     }
 
     /// Returns true if the entry of `key` in `cache` lacks an acknowledged write, or differs from
-    /// the value on which the store has settled. A question hides that.
-    pub fn is_cache_wrong(&self, cache: CacheId, key: KeyId) -> bool {
-        !self.script.has_question()
-            && self.view.cache_entry(cache, key).is_some()
+    /// the value on which the store has settled.
+    pub(crate) fn is_cache_wrong(&self, cache: CacheId, key: KeyId) -> bool {
+        self.view.cache_entry(cache, key).is_some()
             && (self.cache_staleness(cache, key).is_some()
                 || self.outdated_cache_entries().contains(&(cache, key)))
+    }
+
+    /// Returns what is wrong with the entry of `key` in `cache`. A question hides that.
+    pub fn outdated_entry(&self, cache: CacheId, key: KeyId) -> Option<OutdatedEntry> {
+        if self.script.has_question() || !self.is_cache_wrong(cache, key) {
+            return None;
+        }
+        let staleness = self.cache_staleness(cache, key);
+        Some(staleness.map_or(OutdatedEntry::Differs, |it| {
+            OutdatedEntry::Behind(it.versions)
+        }))
     }
 
     /// Returns the recent events of all caches that are about `key`, the oldest first.

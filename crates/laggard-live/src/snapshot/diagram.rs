@@ -11,7 +11,8 @@ use super::{
     highlight::Highlight,
 };
 use crate::diagram::{
-    CausalPast, ClockedEvent, Diagram, DiagramPart, Recorder, Row, RunDiagram, Selection, Sign,
+    Actor, CausalPast, ClockedEvent, Diagram, DiagramPart, Recorder, Row, RunDiagram, Selection,
+    Sign,
     brief::{Brief, Line, Pins, Room, later_acts},
 };
 use crate::replayer::Detail;
@@ -226,7 +227,17 @@ impl Snapshot {
         recorder: &mut Recorder,
     ) -> RunDiagram {
         recorder.catch_up(&self.run, &self.view, end, detail);
-        recorder.diagram()
+        let mut run = recorder.diagram();
+        if let Some(hidden) = self.hidden_actor() {
+            Arc::make_mut(&mut run.diagram).hide_effects_at(hidden);
+        }
+        run
+    }
+
+    /// Returns the cache or the replica whose value a question hides.
+    pub fn hidden_actor(&self) -> Option<Actor> {
+        let cache = self.hidden_cache().map(Actor::Cache);
+        cache.or_else(|| self.hidden_replica().map(Actor::Replica))
     }
 
     /// Returns the key of each request before `end`, the latest first.

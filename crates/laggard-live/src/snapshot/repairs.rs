@@ -58,7 +58,7 @@ impl Snapshot {
     }
 
     fn has_chosen_anti_entropy(&self) -> bool {
-        let log = &self.run.log()[..self.run.applied_commands()];
+        let log = self.past_commands();
         let last = log
             .iter()
             .rposition(|logged| sets_anti_entropy(&logged.command));

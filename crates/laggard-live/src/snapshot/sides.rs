@@ -74,7 +74,7 @@ impl Snapshot {
     /// Returns the commands since the oldest wall was set. An action that moves a wall heals it and
     /// sets another, which continues the same partition.
     fn commands_during_partition(&self) -> &[LoggedCommand] {
-        let applied = &self.run.log()[..self.run.applied_commands()];
+        let applied = self.past_commands();
         let mut oldest = self.view.walls().map(|wall| wall.id).min();
         for fault in self.operations.faults.iter().rev() {
             if !matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == oldest) {

@@ -123,7 +123,7 @@ impl Snapshot {
     /// Returns the story up to the playhead, or `None` before the user's first action. It leaves out
     /// the operations of a workload and of phones, and those on keys that are not shown.
     pub fn story(&self) -> Option<Story<'_>> {
-        let applied = &self.run.log()[..self.run.applied_commands()];
+        let applied = self.past_commands();
         let recent = &applied[applied.len().saturating_sub(MAX_COMMANDS)..];
         let actions = recent.iter().filter(|logged| {
             !logged.continues_action && matches!(logged.cause, CommandSource::Key(_))

@@ -43,8 +43,7 @@ impl<'a> Measurements<'a> {
 impl Snapshot {
     /// Returns `None` while a question hides a value, because the lag would tell that value.
     pub fn measurements(&self) -> Option<Measurements<'_>> {
-        let hides_value = self.hidden_replica().is_some() || self.hidden_cache().is_some();
-        (!hides_value).then_some(Measurements(self))
+        self.hidden_actor().is_none().then_some(Measurements(self))
     }
 
     /// Returns true if a workload is running or has run.

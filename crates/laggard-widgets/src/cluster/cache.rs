@@ -18,7 +18,7 @@ mod rails;
 mod step_label;
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Highlight, Place, Snapshot, TraceSide, TraceStep};
+use laggard_live::{Highlight, OutdatedEntry, Place, Snapshot, TraceSide, TraceStep};
 use laggard_sim::{CacheId, NodeId, cache::CacheEventKind};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -316,14 +316,15 @@ impl<'a> CacheAndStore<'a> {
             };
         };
         let mut card = view.card_of_state(&entry.value);
-        if let Some(stale) = snapshot.cache_staleness(cache, view.key()) {
-            if stale.versions > 0 {
-                card.note.push(format!("{} behind", stale.versions));
-            }
-            card.note.push("behind".to_owned());
-        } else if snapshot.is_cache_wrong(cache, view.key()) {
-            card.note.push("outdated".to_owned());
-        }
+        card.note
+            .extend(match snapshot.outdated_entry(cache, view.key()) {
+                Some(OutdatedEntry::Behind(0)) => vec!["behind".to_owned()],
+                Some(OutdatedEntry::Behind(count)) => {
+                    vec![format!("{count} behind"), "behind".to_owned()]
+                }
+                Some(OutdatedEntry::Differs) => vec!["outdated".to_owned()],
+                None => Vec::new(),
+            });
         card
     }
 

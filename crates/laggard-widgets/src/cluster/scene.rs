@@ -538,9 +538,6 @@ impl<'a> Scene<'a> {
             None => {}
         }
 
-        if self.snapshot.hidden_replica() == Some(node) {
-            return Vec::new();
-        }
         let held = self.focus().held(node);
         let hidden = held
             .hidden_versions()

@@ -133,7 +133,6 @@ impl Timeline {
             .keys
             .iter()
             .filter(|(key, _)| key.index() < snapshot.view.keys.len());
-        let hidden_cache = snapshot.hidden_cache().map(Actor::Cache);
         DiagramPicture {
             styles,
             words: Words {
@@ -146,7 +145,7 @@ impl Timeline {
             first_row: None,
             emphasis,
             marked: Vec::new(),
-            hidden: hidden_cache.or(snapshot.hidden_replica().map(Actor::Replica)),
+            hidden: snapshot.hidden_actor(),
             margin: clocks(&events, chosen, snapshot, styles),
             footer,
             has_times: true,

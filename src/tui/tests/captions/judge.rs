@@ -2,8 +2,8 @@
 //! records.
 
 use laggard_explain::{
-    cause::{RunWords, short_name},
-    sentences::{CopyState, name_list, short_duration},
+    cause::RunWords,
+    sentences::{CopyState, name_list, short_duration, short_name},
 };
 use laggard_live::{
     MitigationKind, Snapshot,
@@ -56,7 +56,7 @@ impl Judge<'_> {
 
     fn holds(&self, node: NodeId, write: OperationId) -> bool {
         let write = self.operation(write);
-        let held = self.snapshot.run.simulation().held(node, write.key);
+        let held = self.snapshot.run().simulation().held(node, write.key);
         held.contains(&write.versions()[0])
     }
 
@@ -68,7 +68,7 @@ impl Judge<'_> {
     /// Lets a copy of the run go on. The replica must lack the write until `left` has passed, and
     /// must then have received it.
     fn arrives_after(&self, left: SimDuration, write: OperationId, node: NodeId) -> bool {
-        let mut ahead = self.snapshot.run.copy(None);
+        let mut ahead = self.snapshot.run().copy(None);
         let due = ahead.position().time + left;
         let versions = self.operation(write).versions();
         let version = versions.last().expect("an accepted write");
@@ -106,7 +106,7 @@ impl Judge<'_> {
             }
             CopyState::BehindPartition | CopyState::BehindCutLink => {
                 // Over TCP, a cut of one direction also blocks the other.
-                let cuts = snapshot.run.simulation().partitions();
+                let cuts = snapshot.run().simulation().partitions();
                 snapshot.node_ids().any(|sender| cuts.blocks(sender, node))
             }
             CopyState::ReceiverDown => snapshot.view.replica(node).status == NodeStatus::Crashed,
@@ -119,7 +119,7 @@ impl Judge<'_> {
     /// The second row speaks of the only cache, or of the one that it names.
     fn is_true_of_cache(&self, key: KeyId) -> bool {
         let snapshot = self.snapshot;
-        let run = &snapshot.run;
+        let run = snapshot.run();
         let simulation = run.simulation();
         let subject_and_predicate = snapshot.drawn_caches().find_map(|cache| {
             // A long sentence shortens the name.
@@ -184,7 +184,8 @@ impl Judge<'_> {
                 simulation
                     .cached(cache, key)
                     .is_some_and(KeyState::shows_nothing)
-                    && snapshot.is_cache_wrong(cache, key)
+                    && (snapshot.outdated_entry(cache, key).is_some()
+                        || snapshot.script.has_question())
             }
             rest if rest.starts_with("serves") => serves(rest.starts_with("serves the old")),
             rest => {
@@ -203,7 +204,7 @@ impl Judge<'_> {
             return false;
         }
         if let Some(left) = self.snapshot.time_until_success(operation.op) {
-            let mut ahead = self.snapshot.run.copy(None);
+            let mut ahead = self.snapshot.run().copy(None);
             let due = ahead.position().time + left;
             ahead.advance_to(due).unless_halted();
             let later = ahead
@@ -228,7 +229,7 @@ impl Judge<'_> {
         let deadline = self.snapshot.view.position.time + left;
         let mut facts = Vec::new();
         self.snapshot
-            .run
+            .run()
             .simulation()
             .clone()
             .advance_to(deadline, &mut facts)
@@ -261,7 +262,7 @@ impl Judge<'_> {
 
     fn is_true_of_sides(&self) -> bool {
         let snapshot = self.snapshot;
-        let topology = snapshot.run.simulation().topology();
+        let topology = snapshot.run().simulation().topology();
         let mut nodes: Vec<NodeId> = snapshot.node_ids().collect();
         // A server that has left may keep running on its own, and can then be cut off.
         if self.is_true_of_sides_among(&nodes) {
@@ -320,7 +321,7 @@ impl Judge<'_> {
     }
 
     fn have_converged(&self, key: KeyId) -> bool {
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let states: Vec<_> = simulation
             .owners(key)
             .map(|node| simulation.held(node, key))
@@ -339,7 +340,7 @@ impl Judge<'_> {
     /// Returns a state of the focused key in the longest form that the first row has.
     fn value_text(&self, held: &KeyState) -> String {
         let key = self.snapshot.focus.key;
-        let words = RunWords::new(&self.snapshot.run, key).naming_every_key();
+        let words = RunWords::new(self.snapshot.run(), key).naming_every_key();
         let mut texts = at_each_width(words).map(|words| words.held_text(key, held));
         texts
             .find(|text| self.lead.contains(text))
@@ -350,7 +351,7 @@ impl Judge<'_> {
         if !self.snapshot.focus.convergence.converged() {
             return self.lead == "The replicas hold different values.";
         }
-        let simulation = self.snapshot.run.simulation();
+        let simulation = self.snapshot.run().simulation();
         let key = self.snapshot.focus.key;
         simulation.owners(key).any(|node| {
             let value = self.value_text(simulation.held(node, key));
@@ -361,7 +362,7 @@ impl Judge<'_> {
     /// Checks what the replicas hold, and how long they took. Only the ledger knows the latter.
     /// Returns true if the second sentence names a write that was delivered and is not held.
     fn names_ignored_copy(&self) -> bool {
-        self.snapshot.run.fact_log().facts().any(|fact| {
+        self.snapshot.run().fact_log().facts().any(|fact| {
             let EventKind::Delivered {
                 to,
                 carries: Some(write),
@@ -378,7 +379,7 @@ impl Judge<'_> {
             self.rest.starts_with(&opening)
                 && !self
                     .snapshot
-                    .run
+                    .run()
                     .simulation()
                     .held(to, self.snapshot.focus.key)
                     .contains_id(write)
@@ -387,7 +388,7 @@ impl Judge<'_> {
 
     fn is_true_of_convergence(&self) -> bool {
         let snapshot = self.snapshot;
-        let simulation = snapshot.run.simulation();
+        let simulation = snapshot.run().simulation();
         let key = snapshot.focus.key;
         let owner = simulation.owners(key).next().expect("an owner");
         let held = simulation.held(owner, key);
@@ -402,7 +403,7 @@ impl Judge<'_> {
             [] | [_] => self.value_text(held),
             siblings => format!("the same {} siblings", siblings.len()),
         };
-        let ledger = snapshot.run.ledger();
+        let ledger = snapshot.run().ledger();
         let converged = ledger.converged_since.expect("a time of convergence");
         let took = converged.since(ledger.disturbed);
         let differed = format!(
@@ -474,7 +475,7 @@ impl Judge<'_> {
 
     /// Returns true if `node` has stored a write in `step` or later.
     fn has_stored(&self, node: NodeId, step: u64) -> bool {
-        let facts = self.snapshot.run.fact_log().facts().rev();
+        let facts = self.snapshot.run().fact_log().facts().rev();
         facts.take_while(|fact| fact.position.step >= step).any(
             |fact| matches!(fact.kind, EventKind::Stored { node: changed, .. } if changed == node),
         )
@@ -550,7 +551,7 @@ impl Judge<'_> {
     }
 
     fn has_anomaly(&self, kind: AnomalyKind) -> bool {
-        self.snapshot.run.ledger().anomalies().of(kind).is_some()
+        self.snapshot.run().ledger().anomalies().of(kind).is_some()
     }
 
     fn is_true_of_lost_message(&self, op: OperationId) -> bool {
@@ -644,7 +645,7 @@ impl Judge<'_> {
                 snapshot.view.replica(node).status == fault.info().status_after
             }
             CaptionKind::Membership(node, change) => {
-                let has_left = snapshot.run.simulation().topology().has_left(node);
+                let has_left = snapshot.run().simulation().topology().has_left(node);
                 has_left == matches!(change, MembershipEvent::Left | MembershipEvent::Detached)
             }
             CaptionKind::Link(ends, _) => self.is_true_of_link(ends),
@@ -657,8 +658,8 @@ impl Judge<'_> {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
             }
             CaptionKind::ProgramFailed(_) => unreachable!("no preset runs a program"),
-            CaptionKind::Flooded => snapshot.run.halt() == Some(Halt::Flooded),
-            CaptionKind::Workload => self.snapshot.run.simulation().has_had_workload(),
+            CaptionKind::Flooded => snapshot.run().halt() == Some(Halt::Flooded),
+            CaptionKind::Workload => self.snapshot.run().simulation().has_had_workload(),
             CaptionKind::Busy { has_anomalies } => self.is_true_of_totals(has_anomalies),
         }
     }

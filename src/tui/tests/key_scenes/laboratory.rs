@@ -54,7 +54,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "restart", "C", &["oslo has thawed"]),
             shows(Main, "destroy", ":destroy", &["oslo has lost its disk"]),
             lead("C", &["oslo is up again"]),
-            shows(Main, "repair-now", "f", &["oslo was told to exchange"]),
+            shows(Main, "repair-now", "f", &["ordered a repair of oslo"]),
             shows(Main, "skew-clock", ":skew-clock", &["clock of oslo:"]),
             lead("+2s⏎", &["clock of oslo is now 2 s ahead"]),
             shows(Main, "less-latency", "-", &["latency - 1.4–2.1 s +"]),
