@@ -48,7 +48,7 @@ fn main() -> Result<ExitCode> {
     match Task::parse() {
         Task::Docs(args) => repository::update(&docs::generate()?, args.mode(), "docs")?,
         Task::Transcripts(args) => {
-            repository::update(&docs::transcripts()?, args.mode(), "transcripts")?
+            repository::update(&docs::transcripts()?, args.mode(), "transcripts")?;
         }
         Task::Schema(args) => repository::update(&schema::generate()?, args.mode(), "schema")?,
         Task::Package(args) => package::build(&args)?,
