@@ -5,11 +5,15 @@
 
 use laggard_live::LaboratoryRequest;
 use laggard_sim::{NodeId, Seed, scenario::Scenario};
-use laggard_testkit::{built_in, expect_at_least, rng, runs, sample, scenario};
+use laggard_testkit::{expect_at_least, lesson_names, rng, runs, sample, scenario};
 use rand::{RngExt, seq::IndexedRandom};
+use ratatui::{
+    layout::Rect,
+    widgets::{Clear, Widget},
+};
 
 use super::driver::{Driver, styled};
-use crate::{presets::builtin_presets, tui::state::View};
+use crate::tui::state::View;
 
 const VIEWS: [View; 4] = [View::Replicas, View::Timeline, View::Events, View::Metrics];
 /// The replica that answers each question.
@@ -61,15 +65,16 @@ fn ask(preset: Scenario) -> (Driver, String) {
     (driver, answer)
 }
 
+/// Returns each view at each size, without the header, which says whether the run has a future.
 fn screens(driver: &mut Driver, views: &[View], sizes: &[(u16, u16)]) -> Vec<String> {
     let mut screens = Vec::new();
     for view in views {
         driver.ui.view = *view;
-        screens.extend(
-            sizes
-                .iter()
-                .map(|(width, height)| styled(&driver.buffer(*width, *height))),
-        );
+        for (width, height) in sizes {
+            let mut buffer = driver.buffer(*width, *height);
+            Clear.render(Rect::new(0, 0, *width, 1), &mut buffer);
+            screens.push(styled(&buffer));
+        }
     }
     screens
 }
@@ -154,33 +159,29 @@ script:
     }
 }
 
-/// A teacher goes back to a question, once from the next question and once from a later one.
+/// A teacher goes back to a question, whose answer is in the future now.
 #[test]
 fn a_question_hides_what_has_followed_it() {
     let mut rng = rng();
     let mut questions = 0;
-    let lessons = builtin_presets().filter(|(name, _)| name.starts_with("lesson-"));
-    for (name, _) in sample(lessons, 2) {
-        let skipped = rng.random_range(0..2);
+    for name in sample(lesson_names(), 3) {
+        let mut driver = Driver::built_in(name);
+        for _ in 0..rng.random_range(1..=3) {
+            go_on(&mut driver);
+        }
+        let asked = driver.snapshot();
+        if !asked.script.has_question() {
+            continue;
+        }
+        questions += 1;
         let sizes = sizes(&mut rng);
-        let [one, other] = [1, 2].map(|later_questions| {
-            let mut driver = Driver::new(built_in(name));
-            for _ in 0..=skipped {
-                go_on(&mut driver);
-            }
-            let asked = driver.snapshot();
-            for _ in 0..later_questions {
-                go_on(&mut driver);
-            }
-            while driver.snapshot().script.prompt_counts.so_far > asked.script.prompt_counts.so_far
-            {
-                driver.request(LaboratoryRequest::PreviousSentence);
-            }
-            let is_asked = driver.snapshot().script.has_question();
-            questions += usize::from(is_asked);
-            screens(&mut driver, if is_asked { &VIEWS } else { &[] }, &sizes)
-        });
-        assert_same(&one, &other, name);
+        let at_first = screens(&mut driver, &VIEWS, &sizes);
+        go_on(&mut driver);
+        go_on(&mut driver);
+        while driver.snapshot().script.prompt_counts.so_far > asked.script.prompt_counts.so_far {
+            driver.request(LaboratoryRequest::PreviousSentence);
+        }
+        assert_same(&at_first, &screens(&mut driver, &VIEWS, &sizes), name);
     }
     expect_at_least(questions, 2, "questions");
 }

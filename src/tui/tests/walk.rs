@@ -29,6 +29,7 @@ use std::{
     sync::{LazyLock, OnceLock},
 };
 
+use laggard_term::theme::{ASCII, Glyphs, UNICODE};
 use laggard_testkit::{TestRng, expect_at_least, repository, rng, runs, sample};
 use rand::{RngExt as _, SeedableRng as _};
 use strum::{EnumCount, VariantArray};
@@ -246,22 +247,23 @@ impl Kind {
     fn counts(self) -> &'static Result<Counts, String> {
         static WALKED: [OnceLock<Result<Counts, String>>; Kind::COUNT] =
             [const { OnceLock::new() }; Kind::COUNT];
-        WALKED[self as usize].get_or_init(|| self.walk_from_each_start())
+        WALKED[self as usize].get_or_init(|| self.walk_from_each_start(&UNICODE, &LAWS))
     }
 
-    fn walk_from_each_start(self) -> Result<Counts, String> {
+    fn walk_from_each_start(self, glyphs: &'static Glyphs, laws: &[Law]) -> Result<Counts, String> {
         let mut rng = TestRng::seed_from_u64(rng().random::<u64>() ^ self as u64);
         let mut counts = Counts::new();
         let mut moments = 0;
         let mut found = Vec::new();
         for mut start in self.starts(&mut rng) {
             start.theme = pick(&contrast::MEASURABLE_THEMES, &mut rng);
+            start.glyphs = glyphs;
             if rng.random_ratio(1, 10) {
                 start.remote = Toggle::On;
             }
             // With its own generator, a walk stays the same if an earlier one changes.
             let mut rng = TestRng::seed_from_u64(rng.random());
-            let walker = Walker::play(&start, &LAWS, |walker| self.play(walker, &mut rng));
+            let walker = Walker::play(&start, laws, |walker| self.play(walker, &mut rng));
             add(&mut counts, &walker.counts);
             moments += walker.moments;
             found.extend(walker.breaches.into_iter().map(|it| (start.clone(), it)));
@@ -270,7 +272,7 @@ impl Kind {
         if found.is_empty() {
             Ok(counts)
         } else {
-            Err(report_each_law_once(found, &LAWS))
+            Err(report_each_law_once(found, laws))
         }
     }
 
@@ -325,6 +327,13 @@ pub(super) fn assert_laws_hold(start: &Start, keys: &str) -> Counts {
 #[test]
 fn from_built_in_presets() {
     Kind::BuiltInPresets.assert_no_law_is_broken();
+}
+
+/// The other laws read signs and block letters, which ASCII lacks.
+#[test]
+fn from_built_in_presets_in_ascii() {
+    let walked = Kind::BuiltInPresets.walk_from_each_start(&ASCII, highlight_laws::LAWS);
+    walked.unwrap_or_else(|report| panic!("{report}"));
 }
 
 #[test]

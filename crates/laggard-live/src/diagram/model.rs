@@ -422,10 +422,26 @@ impl Diagram {
                 }
             }
         }
+        let start = self.start.actors.get(&hidden);
+        let mut contents = start.map_or_default(|state| state.contents.clone());
         for row in &mut self.rows {
             row.signs.retain(|(actor, sign)| {
                 *actor != hidden || !matches!(sign, Sign::Reason(..) | Sign::Alarm(Some(_), _))
             });
+            for (_, sign) in row.signs.iter().filter(|(actor, _)| *actor == hidden) {
+                if let Sign::Value(new) = sign
+                    && let Some(old) = contents.iter_mut().find(|old| old.key == new.key)
+                {
+                    old.clone_from(new);
+                }
+            }
+            if let Some(state) = Arc::make_mut(&mut row.state).actors.get_mut(&hidden) {
+                // A replica that has joined later has no contents at the start.
+                if contents.is_empty() {
+                    contents.clone_from(&state.contents);
+                }
+                state.contents.clone_from(&contents);
+            }
         }
     }
 

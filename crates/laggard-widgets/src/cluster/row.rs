@@ -600,11 +600,6 @@ impl<'a> CardRow<'a> {
             (Layer::Clients, areas.clients),
             (Layer::Names, areas.names),
             (Layer::Cards, areas.cards),
-            (Layer::Wires, layers.wires),
-            (Layer::Details, layers.details),
-            (Layer::Wires, layers.trunk),
-            (Layer::Fork, layers.fork),
-            (Layer::Remarks, layers.remarks),
             (Layer::Sides, layers.sides),
             (Layer::Verdict, layers.verdict),
         ];

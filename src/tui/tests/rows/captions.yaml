@@ -8,3 +8,9 @@
     - keys: 'i w i (2500 ms) i 4 w d Down×6 Enter : "freeze" Enter (12 s) C'
       shows: ["Ann's write took effect, but the answer from d was lost."]
       lacks: [broadcast found nothing]
+
+- rule: a message that the user holds has one name
+  preset: favorite-color
+  steps:
+    - {keys: w d h Esc, shows: [A message was held by hand], lacks: [held back, held up]}
+    - {keys: Tab Tab, shows: [was held in the network], lacks: [held back, held up]}

@@ -6,6 +6,7 @@
 
 use std::{env, fs};
 
+use laggard_term::theme::ASCII;
 use laggard_testkit::scenario;
 
 use super::{LAWS, Start, Walker, contrast::MEASURABLE_THEMES, input::parse};
@@ -26,6 +27,9 @@ fn read_report(report: &str) -> Option<(Start, &str)> {
     let mut themes = MEASURABLE_THEMES.into_iter();
     if let Some(theme) = themes.find(|theme| words.contains(&theme.kind.name())) {
         start.theme = theme;
+    }
+    if words.contains(&"ascii") {
+        start.glyphs = &ASCII;
     }
     if words.contains(&"--remote") {
         start.remote = Toggle::On;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use laggard_sim::scenario::Scenario;
-use laggard_term::theme::Theme;
+use laggard_term::theme::{Glyphs, Theme, UNICODE};
 use laggard_testkit::{TestRng, built_in, random_preset, scenario};
 use rand::{RngExt as _, seq::IndexedRandom};
 
@@ -125,6 +125,7 @@ pub(crate) struct Start {
     name: Option<&'static str>,
     scenario: Scenario,
     pub(crate) theme: Theme,
+    pub(crate) glyphs: &'static Glyphs,
     pub(crate) remote: Toggle,
     /// The fault that the laws must not tolerate.
     pub(super) exposed: Option<KnownFault>,
@@ -136,6 +137,7 @@ impl Start {
             name: None,
             scenario,
             theme: MEASURABLE_THEMES[0],
+            glyphs: &UNICODE,
             remote: Toggle::Off,
             exposed: None,
         }
@@ -172,6 +174,7 @@ impl Start {
         let mut driver = Driver::for_newcomer(self.scenario.clone());
         driver.ui.preset = self.name.map(str::to_owned);
         driver.ui.theme = self.theme;
+        driver.ui.glyphs = self.glyphs;
         driver.ui.options.remote = self.remote;
         driver
     }
@@ -181,6 +184,9 @@ impl fmt::Display for Start {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let preset = self.name.unwrap_or("walk.yaml");
         write!(out, "laggard {preset} --theme {}", self.theme.kind.name())?;
+        if self.glyphs.is_ascii() {
+            out.write_str(" --glyphs ascii")?;
+        }
         if self.remote == Toggle::On {
             out.write_str(" --remote")?;
         }

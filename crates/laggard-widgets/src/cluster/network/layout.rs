@@ -16,7 +16,7 @@ pub struct NetworkLayout {
     pub chips: Vec<(MessageId, Rect)>,
     /// The walls, from left to right.
     pub walls: Vec<Rect>,
-    /// The rows of each layer of a row of cards, from the top.
+    /// The rows of the main layers of a row of cards, from the top.
     pub layers: Vec<(Layer, Rect)>,
     /// The keys on the cards, from the top. The list is empty if the replicas are too small for cards.
     pub keys: Vec<KeyId>,
@@ -33,14 +33,6 @@ pub enum Layer {
     Names,
     /// The values and versions.
     Cards,
-    /// Links and the messages on them.
-    Wires,
-    /// The logs, or the sums of a counter.
-    Details,
-    /// A conflict.
-    Fork,
-    /// The links that have no wire of their own.
-    Remarks,
     /// What each side of a partition can do.
     Sides,
     /// A verdict that has no room for large letters on its card.
