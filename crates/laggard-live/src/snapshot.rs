@@ -331,6 +331,20 @@ impl Snapshot {
 
     /// Returns the history of the focused key on this branch, up to [`Self::shown_end`].
     pub fn chart(&self) -> Arc<KeyChart> {
+        let mut chart = self.whole_chart();
+        if let Some(hidden) = self.hidden_ribbon() {
+            Arc::make_mut(&mut chart).hide_changes_of(hidden);
+        }
+        chart
+    }
+
+    /// Returns the replica or the cache of the chart whose value a question hides.
+    pub fn hidden_ribbon(&self) -> Option<NodeId> {
+        let cache = self.hidden_cache().map(KeyChart::cache_node);
+        cache.or_else(|| self.hidden_replica())
+    }
+
+    fn whole_chart(&self) -> Arc<KeyChart> {
         let detail = self.detail();
         // The chart draws a message only if later events show that it mattered. So if the future is
         // hidden, chart a run that ends at the playhead.

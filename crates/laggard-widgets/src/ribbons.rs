@@ -333,10 +333,7 @@ impl StatefulWidget for Ribbons<'_> {
             chart: &chart,
             layout: &layout,
             end: self.snapshot.shown_end(),
-            hidden: snapshot
-                .hidden_cache()
-                .map(KeyChart::cache_node)
-                .or_else(|| snapshot.hidden_replica()),
+            hidden: snapshot.hidden_ribbon(),
         };
 
         self.draw_names(&layout.rows, names, buffer);

@@ -237,6 +237,18 @@ impl KeyChart {
         }
     }
 
+    /// Leaves only the operations and the changes of the others busy, because the axis would tell
+    /// whether something has reached `hidden`.
+    pub(crate) fn hide_changes_of(&mut self, hidden: NodeId) {
+        let hidden = self.holdings_of(hidden);
+        let lists = self.holdings.iter().chain(&self.caches);
+        let others = lists.filter(|list| !std::ptr::eq(&list[..], hidden));
+        let changes = others.flat_map(|list| list.iter().skip(1).map(|it| it.from.time));
+        let marks = self.marks.iter().map(|mark| mark.position.time);
+        let times: BTreeSet<SimTime> = changes.chain(marks).collect();
+        self.busy = times.into_iter().map(|time| time..time).collect();
+    }
+
     /// Adds a period that ends no earlier than all others.
     pub(super) fn add_busy_period(&mut self, mut period: Range<SimTime>) {
         while let Some(last) = self.busy.pop_if(|last| last.end >= period.start) {

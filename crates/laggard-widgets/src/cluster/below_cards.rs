@@ -61,13 +61,11 @@ pub(super) struct Above<'a> {
     pub(super) wants_verdict: bool,
 }
 
-/// The area of each layer. It is empty if the layer is left out.
+/// The area of each layer that has no wires. It is empty if the layer is left out.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Layers {
-    pub(super) wires: Rect,
     pub(super) details: Rect,
     pub(super) box_end: Rect,
-    pub(super) trunk: Rect,
     pub(super) fork: Rect,
     pub(super) remarks: Rect,
     pub(super) sides: Rect,
@@ -182,10 +180,8 @@ impl<'a> BelowCards<'a> {
         let remark_forms = link_remarks(scene, above.cards, above.links.iter().filter(is_listed));
         Self {
             layers: Layers {
-                wires,
                 details: details_area,
                 box_end,
-                trunk,
                 fork,
                 remarks,
                 sides,

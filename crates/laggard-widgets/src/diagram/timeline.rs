@@ -221,7 +221,7 @@ impl Timeline {
                 .map(|event| event.row)
                 .rfind(|row| *row <= last);
         }
-        by_user.or((snapshot.playhead.is_in_past() || self.shows_causes).then_some(last))
+        by_user.or((snapshot.shows_future() || self.shows_causes).then_some(last))
     }
 }
 
