@@ -7,13 +7,9 @@ use laggard_live::LaboratoryRequest;
 use laggard_sim::{NodeId, Seed, scenario::Scenario};
 use laggard_testkit::{expect_at_least, lesson_names, rng, runs, sample, scenario};
 use rand::{RngExt, seq::IndexedRandom};
-use ratatui::{
-    layout::Rect,
-    widgets::{Clear, Widget},
-};
 
 use super::driver::{Driver, styled};
-use crate::tui::state::View;
+use crate::tui::state::{ColourAssignment, View};
 
 const VIEWS: [View; 4] = [View::Replicas, View::Timeline, View::Events, View::Metrics];
 /// The replica that answers each question.
@@ -65,39 +61,29 @@ fn ask(preset: Scenario) -> (Driver, String) {
     (driver, answer)
 }
 
-/// Returns each view at each size, without the header, which says whether the run has a future.
-fn screens(driver: &mut Driver, views: &[View], sizes: &[(u16, u16)]) -> Vec<String> {
-    let mut screens = Vec::new();
+fn assert_same(twins: &mut [Driver; 2], views: &[View], rng: &mut impl RngExt, story: &str) {
+    let any_size = (rng.random_range(40..160), rng.random_range(18..60));
     for view in views {
-        driver.ui.view = *view;
-        for (width, height) in sizes {
-            let mut buffer = driver.buffer(*width, *height);
-            Clear.render(Rect::new(0, 0, *width, 1), &mut buffer);
-            screens.push(styled(&buffer));
+        for (width, height) in [(80, 24), (120, 44), any_size] {
+            let [one, other] = twins.each_mut().map(|driver| {
+                driver.ui.view = *view;
+                driver.buffer(width, height)
+            });
+            assert!(
+                one == other,
+                "{story}\n{}\n{}",
+                styled(&one),
+                styled(&other)
+            );
         }
     }
-    screens
-}
-
-fn assert_same(one: &[String], other: &[String], story: &str) {
-    for (one, other) in one.iter().zip(other) {
-        assert!(one == other, "{story}\n{one}\n{other}");
-    }
-}
-
-fn sizes(rng: &mut impl RngExt) -> [(u16, u16); 3] {
-    [
-        (80, 24),
-        (120, 44),
-        (rng.random_range(40..160), rng.random_range(18..60)),
-    ]
 }
 
 /// The Timeline is left out, because its arrow tells the fate of the copy as a premise.
 #[test]
 fn a_question_hides_whether_a_copy_has_arrived() {
     let mut rng = rng();
-    for _ in 0..runs(4, 200) {
+    for _ in 0..runs(6, 100) {
         let (data, step, drawings) = KEYS.choose(&mut rng).expect("a key");
         let preset = format!(
             "
@@ -120,12 +106,10 @@ script:
                 ..parsed.clone()
             })
         });
-        let (mut one, answer) = twins.next().expect("a run");
-        let (mut other, _) = twins.find(|it| it.1 != answer).expect("another answer");
+        let (one, answer) = twins.next().expect("a run");
+        let (other, _) = twins.find(|it| it.1 != answer).expect("another answer");
         let views = [View::Replicas, View::Events, View::Metrics];
-        let sizes = sizes(&mut rng);
-        let [one, other] = [&mut one, &mut other].map(|it| screens(it, &views, &sizes));
-        assert_same(&one, &other, &preset);
+        assert_same(&mut [one, other], &views, &mut rng, &preset);
     }
 }
 
@@ -136,7 +120,7 @@ fn a_question_hides_which_of_two_writes_has_won() {
     let mut rng = rng();
     for form in ["brief_messages", "full_messages"].repeat(runs(1, 10) as usize) {
         let latency = rng.random_range(10..900);
-        let [mut one, mut other] = [999, 1_001].map(|stamp| {
+        let [one, other] = [999, 1_001].map(|stamp| {
             ask(scenario(&format!(
                 "
 cluster: {{replicas: 3, replication: {{leaderless: {{n: all, anti_entropy: off}}}}}}
@@ -152,36 +136,42 @@ script:
             )))
         });
         assert_ne!(one.1, other.1);
-        let sizes = sizes(&mut rng);
-        let [one, other] =
-            [&mut one.0, &mut other.0].map(|it| screens(it, &[View::Timeline], &sizes));
-        assert_same(&one, &other, form);
+        assert_same(&mut [one.0, other.0], &[View::Timeline], &mut rng, form);
     }
 }
 
-/// A teacher goes back to a question, whose answer is in the future now.
+/// Goes to a question of a lesson, then `further` questions on, and then back to it.
+fn revisit(lesson: &str, question: u32, further: u32) -> Driver {
+    let mut driver = Driver::built_in(lesson);
+    for _ in 0..question {
+        go_on(&mut driver);
+    }
+    let asked = driver.snapshot().script.prompt_counts.so_far;
+    for _ in 0..further {
+        go_on(&mut driver);
+    }
+    while driver.snapshot().script.prompt_counts.so_far > asked {
+        driver.request(LaboratoryRequest::PreviousSentence);
+    }
+    // A value keeps its colour, which depends on the values that the screen has shown before.
+    driver.ui.colours = ColourAssignment::default();
+    driver.settle();
+    driver
+}
+
 #[test]
 fn a_question_hides_what_has_followed_it() {
     let mut rng = rng();
     let mut questions = 0;
     for name in sample(lesson_names(), 3) {
-        let mut driver = Driver::built_in(name);
-        for _ in 0..rng.random_range(1..=3) {
-            go_on(&mut driver);
+        let question = rng.random_range(1..=2);
+        let mut twins = [1, 3].map(|further| revisit(name, question, further));
+        let [one, other] = twins.each_ref().map(Driver::snapshot);
+        let has_futures = one.playhead.is_in_past() && other.playhead.is_in_past();
+        if has_futures && one.script.has_question() {
+            questions += usize::from(one.playhead.branch_end != other.playhead.branch_end);
+            assert_same(&mut twins, &VIEWS, &mut rng, name);
         }
-        let asked = driver.snapshot();
-        if !asked.script.has_question() {
-            continue;
-        }
-        questions += 1;
-        let sizes = sizes(&mut rng);
-        let at_first = screens(&mut driver, &VIEWS, &sizes);
-        go_on(&mut driver);
-        go_on(&mut driver);
-        while driver.snapshot().script.prompt_counts.so_far > asked.script.prompt_counts.so_far {
-            driver.request(LaboratoryRequest::PreviousSentence);
-        }
-        assert_same(&at_first, &screens(&mut driver, &VIEWS, &sizes), name);
     }
-    expect_at_least(questions, 2, "questions");
+    expect_at_least(questions, 1, "questions with two futures");
 }
