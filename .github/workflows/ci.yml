@@ -33,9 +33,6 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
-        with:
-          # The gate compares with an old commit to tell which scripts are new.
-          fetch-depth: 0
       # The checkout belongs to another user than the container's, so Git would refuse to read it.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-node@v4
