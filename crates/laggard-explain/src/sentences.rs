@@ -51,8 +51,8 @@ pub use cache_events::cache_message_noun;
 pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
 pub use commands::{
-    CommandLabel, CommandWords, commands_text, next_message_text, replicas_label, tampering_label,
-    tampering_predicate,
+    CommandLabel, CommandWords, commands_text, fault_label, next_message_text, replicas_label,
+    tampering_label, tampering_predicate,
 };
 pub use conditions::{condition_text, step_text};
 pub use explanations::{

@@ -59,11 +59,13 @@ fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
-/// Returns `text` as the cells of a finished frame hold it, which may be in ASCII.
-fn in_cells(text: &str, moment: &Moment) -> String {
-    let mut buffer = Buffer::with_lines([text]);
-    moment.styles().finish_frame(&mut buffer);
-    without_blanks(&text_of(&buffer, buffer.area))
+/// Returns the forms of `text` in a finished frame. In ASCII, an arrow takes more cells if it can.
+fn in_cells(text: &str, moment: &Moment) -> [String; 2] {
+    [text.replace(' ', ""), format!("{text}{:20}", "")].map(|text| {
+        let mut buffer = Buffer::with_lines([text]);
+        moment.styles().finish_frame(&mut buffer);
+        without_blanks(&text_of(&buffer, buffer.area))
+    })
 }
 
 /// Returns true if the cells still hold the text that a picture has drawn for an item.
@@ -77,7 +79,7 @@ fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> b
         && without_blanks(text).contains(&without_blanks(word))
         && text
             .lines()
-            .all(|part| cells.contains(&in_cells(part, moment)))
+            .all(|part| in_cells(part, moment).iter().any(|it| cells.contains(it)))
 }
 
 fn tells_each_item(moment: &Moment) -> Verdict {

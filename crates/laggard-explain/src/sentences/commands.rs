@@ -150,10 +150,22 @@ pub(super) fn advice_text(command: &Command, names: &DisplayNames) -> String {
     words.advice.unwrap_or(words.noun)
 }
 
+/// Returns what has happened to a replica: `crashed`.
+pub fn fault_label(fault: NodeFault) -> &'static str {
+    match fault {
+        NodeFault::Crash => "crashed",
+        NodeFault::Stop => "shut down",
+        NodeFault::Destroy => "lost its disk",
+        NodeFault::Restart => "restarted",
+        NodeFault::Freeze => "frozen",
+        NodeFault::Thaw => "thawed",
+    }
+}
+
 /// Returns the verb for what is done to a message, and its participle.
 fn tampering_verb(fault: MessageFault) -> (&'static str, &'static str) {
     match fault {
-        MessageFault::Deliver => ("deliver", "delivered"),
+        MessageFault::Deliver => ("deliver", "released"),
         MessageFault::Drop => ("drop", "dropped"),
         MessageFault::Duplicate => ("duplicate", "duplicated"),
         MessageFault::Delay(_) => ("delay", "delayed"),
@@ -172,7 +184,7 @@ pub fn tampering_label(fault: MessageFault) -> String {
 /// Returns the same for a sentence: `was held in the network` or `was delayed by 3 s`.
 pub fn tampering_predicate(fault: MessageFault) -> String {
     let ending = match fault {
-        MessageFault::Deliver => " at once".to_owned(),
+        MessageFault::Deliver => " for immediate delivery".to_owned(),
         MessageFault::Hold => " in the network".to_owned(),
         MessageFault::Delay(span) => format!(" by {}", short_duration(span)),
         MessageFault::Drop | MessageFault::Duplicate => String::new(),
@@ -218,19 +230,16 @@ impl Wording<'_> {
     }
 
     fn fault(self, fault: NodeFault, node: NodeId) -> CommandWords {
-        let (done, forecast) = match fault {
-            NodeFault::Crash => ("crashed", Some("crashes")),
-            NodeFault::Stop => ("shut down", None),
-            NodeFault::Destroy => ("lost its disk", Some("loses its disk")),
-            NodeFault::Restart => ("restarted", None),
-            NodeFault::Freeze => ("frozen", None),
-            NodeFault::Thaw => ("thawed", None),
+        let forecast = match fault {
+            NodeFault::Crash => Some("crashes"),
+            NodeFault::Destroy => Some("loses its disk"),
+            NodeFault::Stop | NodeFault::Restart | NodeFault::Freeze | NodeFault::Thaw => None,
         };
         let (verb, name) = (fault.info().name, self.names.replica(node));
         let order = self.order(format!("{verb} {name}"), &format!("{name} to {verb}"));
         let forecast = forecast.map(|it| format!("{} {it}", self.names.node(node)));
         CommandWords {
-            label: CommandLabel::new(self.replica_label(node), done),
+            label: CommandLabel::new(self.replica_label(node), fault_label(fault)),
             forecast: forecast.or(order.forecast),
             ..order
         }
@@ -317,8 +326,8 @@ impl Wording<'_> {
             return self.by_client(client, "kept the rules", " kept the same session rules");
         };
         let label = match change.guarantees.as_deref() {
-            Some(several @ [_, _, ..]) => format!("chose {} guarantees", several.len()),
-            _ => format!("chose {rules}"),
+            Some(several @ [_, _, ..]) => format!("switched to {} guarantees", several.len()),
+            _ => format!("switched to {rules}"),
         };
         self.by_client(client, &label, &format!(" switched to {rules}"))
     }
@@ -326,7 +335,9 @@ impl Wording<'_> {
     fn message(self, fault: MessageFault) -> CommandWords {
         let (verb, done) = tampering_verb(fault);
         let sentence = match fault {
-            MessageFault::Delay(_) => format!("A message {}", tampering_predicate(fault)),
+            MessageFault::Deliver | MessageFault::Delay(_) => {
+                format!("A message {}", tampering_predicate(fault))
+            }
             _ => format!("A message was {done} by hand"),
         };
         CommandWords {

@@ -409,8 +409,26 @@ impl Diagram {
             .map_or(&self.start, |above| &self.rows[above].state)
     }
 
-    /// Lets `hidden` seem to store whatever reaches it, so that no row tells what it has kept.
+    /// Lets `hidden` seem to store whatever reaches it, and leaves out the losses of writes, so that no
+    /// row tells what it has kept.
     pub(crate) fn hide_effects_at(&mut self, hidden: Actor) {
+        let is_loss = |(_, sign): &(Actor, Sign)| matches!(sign, Sign::Alarm(Some(_), _));
+        while let Some(loss) = self
+            .rows
+            .iter()
+            .rposition(|row| row.signs.iter().any(is_loss))
+        {
+            self.rows.remove(loss);
+            for arrow in &mut self.arrows {
+                for row in [
+                    &mut arrow.leaves,
+                    &mut arrow.enters,
+                    &mut arrow.rows_until_sent,
+                ] {
+                    *row -= usize::from(*row > loss);
+                }
+            }
+        }
         for arrow in self.arrows.iter().filter(|arrow| arrow.to == hidden) {
             let row = self.rows.get_mut(arrow.enters);
             let Some((row, carried)) = row.zip(arrow.label.content.as_ref()) else {
@@ -425,9 +443,8 @@ impl Diagram {
         let start = self.start.actors.get(&hidden);
         let mut contents = start.map_or_default(|state| state.contents.clone());
         for row in &mut self.rows {
-            row.signs.retain(|(actor, sign)| {
-                *actor != hidden || !matches!(sign, Sign::Reason(..) | Sign::Alarm(Some(_), _))
-            });
+            row.signs
+                .retain(|(actor, sign)| *actor != hidden || !matches!(sign, Sign::Reason(..)));
             for (_, sign) in row.signs.iter().filter(|(actor, _)| *actor == hidden) {
                 if let Sign::Value(new) = sign
                     && let Some(old) = contents.iter_mut().find(|old| old.key == new.key)

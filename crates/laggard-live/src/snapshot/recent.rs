@@ -131,6 +131,7 @@ impl Snapshot {
     /// Returns the recent events, the oldest first, without those that would answer a question.
     pub fn shown_events(&self) -> impl Iterator<Item = &EventLine> {
         let hidden = self.hidden_replica();
+        let hides_cache = self.hidden_cache().is_some();
         let oldest_first = self.recent.events.iter().rev();
         oldest_first.filter(move |event| match event.category {
             EventCategory::WriteDiscarded
@@ -138,6 +139,8 @@ impl Snapshot {
             | EventCategory::ProgramMessage
             | EventCategory::RepeatedMessage => !self.script.has_question(),
             EventCategory::MessageDropped => hidden.is_none(),
+            // An event at a cache has no replica.
+            EventCategory::Stored if hides_cache => event.node.is_some(),
             EventCategory::Stored => hidden.is_none() || event.node != hidden,
             _ => true,
         })

@@ -352,7 +352,9 @@ impl DiagramLayout {
 
     fn texts_in(&self, area: Rect) -> impl Iterator<Item = &str> {
         let texts = self.texts.iter().filter(move |(at, _)| area.contains(*at));
-        texts.map(|(_, text)| text.trim_end())
+        texts
+            .map(|(_, text)| text.trim_end())
+            .filter(|text| !text.is_empty())
     }
 }
 

@@ -56,7 +56,7 @@ pub(super) const SCENES: &[Scene] = &[
             lead("C", &["oslo is up again"]),
             shows(Main, "repair-now", "f", &["ordered a repair of oslo"]),
             shows(Main, "skew-clock", ":skew-clock", &["clock of oslo:"]),
-            lead("+2s⏎", &["clock of oslo is now 2 s ahead"]),
+            lead("+2s⏎", &["clock of oslo was set 2 s ahead"]),
             shows(Main, "less-latency", "-", &["latency - 1.4–2.1 s +"]),
             shows(Main, "more-latency", "=", &["latency - 2–3 s +"]),
             shows(Main, "more-latency", "+", &["latency - 3–4.5 s +"]),

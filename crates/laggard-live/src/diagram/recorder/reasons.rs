@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_explain::{
     cause::stamp_texts,
-    sentences::{CommandLabel, CommandWords, cache_message_noun, tampering_label},
+    sentences::{CommandWords, cache_message_noun, tampering_label},
 };
 use laggard_preset::settings::ChangeWords;
 use laggard_run::{
@@ -14,7 +14,7 @@ use laggard_run::{
     script::{has_given, step_command},
 };
 use laggard_sim::{
-    EventKind, Fact, NodeId, OperationId, SimDuration,
+    DisplayNames, EventKind, Fact, NodeId, OperationId, SimDuration,
     action::{Command, MessageFault, SettingChange},
     cache::CacheCommand,
     data::{ClockKind, Version},
@@ -42,8 +42,7 @@ impl Recorder {
         for (node, replica) in self.simulation().node_ids().zip(&view.replicas) {
             let offset = replica.skew;
             if offset != 0 {
-                let words = CommandWords::of(&Command::Skew { node, offset }, &view.names);
-                self.add_banner(wrong_clock(words.label));
+                self.add_banner(wrong_clock(node, offset, &view.names));
             }
         }
     }
@@ -120,7 +119,9 @@ impl Recorder {
             | Command::SetClient { .. }
             | Command::SetLink { .. }
             | Command::Skew { offset: 0, .. } => Banner::Setting(label()),
-            Command::Skew { .. } => wrong_clock(command_label(step.judged, logged)),
+            Command::Skew { node, offset } => {
+                wrong_clock(*node, *offset, &self.simulation().names())
+            }
             Command::Copy(copy) if self.shows(copy.key) => {
                 tampering("copy", name(&copy.to), copy.fault)
             }
@@ -372,11 +373,12 @@ fn is_promotion_by_hand(fact: &EventKind) -> bool {
     )
 }
 
-fn wrong_clock(label: CommandLabel) -> Banner {
+fn wrong_clock(node: NodeId, offset: i64, names: &DisplayNames) -> Banner {
+    let words = CommandWords::of(&Command::Skew { node, offset }, names);
     Banner::Clock(Order {
         lead: String::new(),
-        subject: label.subject.unwrap_or_default(),
-        predicate: label.predicate,
+        subject: names.node(node).to_owned(),
+        predicate: words.label.predicate,
     })
 }
 

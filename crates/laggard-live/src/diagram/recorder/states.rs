@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_explain::sentences::fault_label;
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, Simulation,
     action::{Command, Membership, NodeFault, NodeStatus, Protocol},
@@ -270,12 +271,10 @@ fn cause_of_change(fact: &EventKind) -> Option<&'static str> {
 
 fn fault_sign(fault: NodeFault) -> Sign {
     match fault {
-        NodeFault::Crash => Sign::Fault("crashed"),
-        NodeFault::Stop => Sign::Fault("stopped"),
-        NodeFault::Destroy => Sign::Fault("disk lost"),
-        NodeFault::Freeze => Sign::Fault("frozen"),
-        NodeFault::Restart => Sign::Status("restarted".to_owned()),
-        NodeFault::Thaw => Sign::Status("thawed".to_owned()),
+        NodeFault::Crash | NodeFault::Stop | NodeFault::Destroy | NodeFault::Freeze => {
+            Sign::Fault(fault_label(fault))
+        }
+        NodeFault::Restart | NodeFault::Thaw => Sign::Status(fault_label(fault).to_owned()),
     }
 }
 
