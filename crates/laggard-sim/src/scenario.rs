@@ -306,6 +306,23 @@ impl ScriptStep {
     /// The time limit of a `when` or `until` if the preset does not state one.
     pub const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(60);
 
+    /// Returns a step on this `line` that performs `action` next, and has nothing else.
+    pub fn new(line: usize, action: StepAction) -> Self {
+        Self {
+            timing: StepTiming::Next,
+            after_answer_to: Vec::new(),
+            entry: 0,
+            action,
+            claim: None,
+            note: None,
+            show: None,
+            act: None,
+            phones: None,
+            line,
+            text: String::new(),
+        }
+    }
+
     fn is_check(&self) -> bool {
         self.claim.is_some()
             || matches!(self.timing, StepTiming::When(..))

@@ -168,3 +168,15 @@ pub fn quoted(name: &str) -> String {
     };
     format!("`{}`", shown.chars().map(escaped).collect::<String>())
 }
+
+/// Returns `1st`, `2nd`, `11th` or `21st`.
+pub fn ordinal(number: usize) -> String {
+    let ending = match number % 10 {
+        _ if number % 100 / 10 == 1 => "th",
+        1 => "st",
+        2 => "nd",
+        3 => "rd",
+        _ => "th",
+    };
+    format!("{number}{ending}")
+}

@@ -191,7 +191,7 @@ impl<'a> Ribbons<'a> {
         }
         let mut named = marks::draw(scene, &mut grid);
         named.drawn.merge(outages);
-        let now = scene.playhead().step;
+        let now = scene.snapshot.shown_position().step;
         for wall in &walls {
             let is_named = wall.label(scene, &mut grid);
             if is_named {
@@ -220,7 +220,7 @@ impl<'a> Ribbons<'a> {
                 .map(str::to_owned),
             );
         }
-        if scene.has_traffic() {
+        if scene.snapshot.has_had_workload() {
             notes.push("traffic not marked".to_owned());
         } else {
             notes.extend(disagreement_note(scene));
@@ -333,7 +333,6 @@ impl StatefulWidget for Ribbons<'_> {
             chart: &chart,
             layout: &layout,
             end: self.snapshot.shown_end(),
-            hidden: snapshot.hidden_ribbon(),
         };
 
         self.draw_names(&layout.rows, names, buffer);
@@ -403,7 +402,7 @@ fn draw_note(scene: Scene<'_>, notes: Vec<String>, grid: &mut Grid<'_>) {
 
 /// Returns the note that says how long the replicas have differed.
 fn disagreement_note(scene: Scene<'_>) -> Option<String> {
-    let now = scene.playhead();
+    let now = scene.snapshot.shown_position();
     let last = scene.snapshot.last_disagreement(scene.chart)?;
     let from = last.from?.time;
     let (verb, to) = match last.to {

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use laggard_sim::protocol::{ReplicaRole, RoleKind, chain::ChainPosition};
+use laggard_support::text::ordinal;
 
 /// A replica's role as its card shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,7 +40,7 @@ impl RoleLabel {
             RoleKind::Standby => Self::without_short("standby"),
             RoleKind::InChain(ChainPosition::Head) => Self::new("HEAD", "HEAD"),
             RoleKind::InChain(ChainPosition::Middle(before)) => {
-                let position = ordinal(before + 1);
+                let position = ordinal(usize::from(before) + 1);
                 Self::new(position.clone(), position)
             }
             RoleKind::InChain(ChainPosition::Tail) => Self::new("TAIL", "TAIL"),
@@ -61,16 +62,4 @@ impl RoleLabel {
             short: None,
         }
     }
-}
-
-/// Returns 2nd, 3rd, 4th, …, 11th, …, 21st.
-fn ordinal(position: u16) -> String {
-    let ending = match (position % 10, position % 100) {
-        (_, 11..=13) => "th",
-        (1, _) => "st",
-        (2, _) => "nd",
-        (3, _) => "rd",
-        _ => "th",
-    };
-    format!("{position}{ending}")
 }

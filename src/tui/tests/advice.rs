@@ -217,19 +217,7 @@ fn the_advice_is_to_continue_a_script_that_has_begun() {
     ];
     scenario.script = actions
         .into_iter()
-        .map(|action| ScriptStep {
-            timing: StepTiming::Next,
-            after_answer_to: Vec::new(),
-            entry: 0,
-            action,
-            claim: None,
-            note: None,
-            show: None,
-            act: None,
-            phones: None,
-            line: 1,
-            text: String::new(),
-        })
+        .map(|action| ScriptStep::new(1, action))
         .collect();
     let mut driver = Driver::new(scenario);
     assert!(driver.text(80, 24).contains("n play the script"));

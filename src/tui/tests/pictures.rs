@@ -105,19 +105,7 @@ pub(crate) fn opinionated() -> Scenario {
 /// Returns a script with a sentence, a question and another sentence.
 pub(crate) fn lesson() -> Scenario {
     let mut scenario = favourite_colour(3);
-    let step = |action| ScriptStep {
-        timing: StepTiming::Next,
-        after_answer_to: Vec::new(),
-        entry: 0,
-        action,
-        claim: None,
-        note: None,
-        show: None,
-        act: None,
-        phones: None,
-        line: 1,
-        text: String::new(),
-    };
+    let step = |action| ScriptStep::new(1, action);
     let choice = |letter, text: &str| PredictionChoice::new(letter, text);
     scenario.script = vec![
         step(StepAction::Say(

@@ -113,13 +113,7 @@ impl Captions<'_> {
             short_duration(ledger.divergence.last)
         );
         let recovery = agreed.since(ledger.disturbed);
-        let mut faults = self
-            .snapshot
-            .operations
-            .faults
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
+        let mut faults = self.recent_faults();
         let was_healed = faults.any(|fault| {
             matches!(fault.kind, FaultKind::Healed { .. })
                 && fault.position.time() == ledger.disturbed

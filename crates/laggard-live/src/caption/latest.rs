@@ -166,14 +166,7 @@ impl Captions<'_> {
 
     /// Returns the latest fault. It skips `Turned`, because [`Self::latest_command`] finds those.
     fn latest_fault(&self) -> Option<Event<'_>> {
-        let mut faults = self
-            .snapshot
-            .operations
-            .faults
-            .iter()
-            .rev()
-            .take(MAX_LOOKBACK);
-        faults
+        self.recent_faults()
             .find(|fault| !matches!(fault.kind, FaultKind::Turned(_)))
             .map(Event::Fault)
     }

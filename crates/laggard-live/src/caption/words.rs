@@ -4,7 +4,7 @@ use laggard_explain::{
     cause::RunWords,
     sentences::{name_list, short_name},
 };
-use laggard_run::check::run_history::RunOperation;
+use laggard_run::check::run_history::{Fault, RunOperation};
 use laggard_sim::{NodeId, OperationOutcome, WriteId, data::Version};
 use unicode_width::UnicodeWidthStr;
 
@@ -40,8 +40,7 @@ pub(super) fn written_version(operation: &RunOperation) -> Option<&Version> {
 }
 
 pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
-    let answer = operation.answer.as_ref();
-    !operation.act.is_read() && answer.is_some_and(OperationOutcome::is_ok)
+    !operation.act.is_read() && operation.has_succeeded()
 }
 
 impl Captions<'_> {
@@ -70,6 +69,11 @@ impl Captions<'_> {
     pub(super) fn recent_operations(&self) -> impl Iterator<Item = &RunOperation> + Clone {
         let operations = &self.snapshot.operations.operations;
         operations.iter().rev().take(MAX_LOOKBACK)
+    }
+
+    pub(super) fn recent_faults(&self) -> impl Iterator<Item = &Fault> {
+        let faults = &self.snapshot.operations.faults;
+        faults.iter().rev().take(MAX_LOOKBACK)
     }
 
     /// Returns the operation that made `write`, if the run still remembers it.

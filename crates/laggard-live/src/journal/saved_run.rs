@@ -243,15 +243,7 @@ impl SavedRun {
 fn session_step(index: usize, position: RunPosition, action: StepAction) -> ScriptStep {
     ScriptStep {
         timing: StepTiming::AtPosition(position),
-        after_answer_to: Vec::new(),
         entry: index,
-        action,
-        claim: None,
-        note: None,
-        show: None,
-        act: None,
-        phones: None,
-        line: index + 1,
-        text: String::new(),
+        ..ScriptStep::new(index + 1, action)
     }
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
-    CommandError, KeyId, OperationOutcome, SimDuration, SimTime,
+    CommandError, KeyId, SimDuration, SimTime,
     action::{Command, OperationKind},
     data::KeyState,
 };
@@ -74,7 +74,7 @@ impl Laboratory {
             return false;
         }
         let pauses = write.is_some_and(|write| {
-            write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+            write.has_succeeded()
                 && self.has_stale_copy(write.key)
         }) && self.writes_and_faults().map(|logged| logged.op).eq([op])
             // The user has asked for another pause, or for a run up to some event.

@@ -2,7 +2,7 @@
 
 use laggard_run::check::{CacheStep, Staleness, run_history::RunOperation};
 use laggard_sim::{
-    CacheId, ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
+    CacheId, ClientId, KeyId, NodeId, OperationId, SharedSort, SimTime,
     action::{ClientOperation, KeyOperation, MessageFault},
     cache::{BypassReason, CacheEventKind, CacheMessage, CacheMessageKind, LoadSource, WriteRule},
     data::KeyState,
@@ -520,7 +520,7 @@ impl Snapshot {
                 .cache_messages()
                 .iter()
                 .any(|message| message.op == op);
-        if is_known || write.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
+        if is_known || write.has_succeeded() {
             return None;
         }
         let step = TraceStep {

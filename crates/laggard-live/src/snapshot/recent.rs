@@ -116,11 +116,7 @@ impl RecentView {
 
     /// Returns the mitigation in a recent operation that has succeeded.
     pub fn mitigation_of(&self, operation: &RunOperation) -> Option<&Mitigation> {
-        if !operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok)
-        {
+        if !operation.has_succeeded() {
             return None;
         }
         self.mitigations.get(&operation.op)

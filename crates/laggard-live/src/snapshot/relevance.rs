@@ -37,7 +37,7 @@ impl Snapshot {
 
     /// Returns the user's last operation, while a running workload must not push it out of view.
     pub fn own_operation(&self) -> Option<&RunOperation> {
-        if !self.run.simulation().workload_running() {
+        if !self.has_workload() {
             return None;
         }
         let newest_first = self.operations.operations.iter().rev();

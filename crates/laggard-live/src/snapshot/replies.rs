@@ -46,7 +46,7 @@ impl Snapshot {
     /// A question hides that.
     pub fn have_no_overlap(&self, write: &RunOperation, read: &RunOperation) -> bool {
         matches!(read.answer, Some(OperationOutcome::Found(_)))
-            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+            && write.has_succeeded()
             && !write
                 .answered
                 .iter()

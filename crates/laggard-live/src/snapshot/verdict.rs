@@ -5,7 +5,7 @@ use laggard_run::check::{
     Anomalies, Anomaly, AnomalyKind,
     run_history::{OperationStatus, RunOperation},
 };
-use laggard_sim::{OperationOutcome, WriteId};
+use laggard_sim::WriteId;
 
 use super::{Snapshot, mitigation::Mitigation};
 use crate::incident::{Incident, IncidentKind};
@@ -72,11 +72,7 @@ impl Snapshot {
 
     /// Returns how an operation has ended. A question hides that if it has succeeded.
     pub fn status_of<'a>(&self, operation: &'a RunOperation) -> Option<OperationStatus<'a>> {
-        let has_succeeded = operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok);
-        (!has_succeeded || !self.script.has_question()).then(|| operation.status())
+        (!operation.has_succeeded() || !self.script.has_question()).then(|| operation.status())
     }
 
     /// Returns the anomalies up to the playhead. A question hides them.

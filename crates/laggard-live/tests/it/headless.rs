@@ -46,19 +46,7 @@ fn read(at: u16, level: Option<ConsistencyLevel>, returns: &str) -> StepAction {
 fn scenario(actions: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    let step = |(line, action)| ScriptStep {
-        timing: StepTiming::Next,
-        after_answer_to: Vec::new(),
-        entry: 0,
-        action,
-        claim: None,
-        note: None,
-        show: None,
-        act: None,
-        phones: None,
-        line,
-        text: String::new(),
-    };
+    let step = |(line, action)| ScriptStep::new(line, action);
     scenario.script = (10..).zip(actions).map(step).collect();
     scenario.expect = (50..)
         .zip(expect)

@@ -7,7 +7,10 @@ use laggard_history::{
     },
 };
 use laggard_run::Outcome;
-use laggard_support::{distinct, text::join};
+use laggard_support::{
+    distinct,
+    text::{join, ordinal},
+};
 
 use super::{reader::Exercise, solution::Solution};
 
@@ -293,15 +296,4 @@ impl Exercise {
 
 fn reasons(path: &[Step]) -> Vec<&Reason> {
     path.iter().map(|step| &step.reason).collect()
-}
-
-fn ordinal(number: usize) -> String {
-    let ending = match number % 10 {
-        _ if number % 100 / 10 == 1 => "th",
-        1 => "st",
-        2 => "nd",
-        3 => "rd",
-        _ => "th",
-    };
-    format!("{number}{ending}")
 }

@@ -148,10 +148,7 @@ impl<'a> Clauses<'a> {
         if says_ok {
             add(Detail::Least, " OK".into(), ColourRole::Text);
         }
-        let has_succeeded = operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok);
+        let has_succeeded = operation.has_succeeded();
         match operation.returned {
             None => add(Detail::Least, " …".into(), ColourRole::Dim),
             Some(end) if end.time() > operation.invoked.time() && has_succeeded => {

@@ -202,7 +202,7 @@ impl<'a> RunRows<'a> {
         use VerdictKind::{Anomaly, Failure, Notable, Routine};
 
         // What goes wrong with an operation that never succeeded is part of its failure.
-        let wrong = if has_succeeded(operation) {
+        let wrong = if operation.has_succeeded() {
             Anomaly
         } else {
             Failure
@@ -237,7 +237,7 @@ impl<'a> RunRows<'a> {
             None => String::new(),
         };
 
-        if let Some(kind) = verdict.filter(|kind| kind.is_trouble() && has_succeeded(operation)) {
+        if let Some(kind) = verdict.filter(|kind| kind.is_trouble() && operation.has_succeeded()) {
             let guarantee = match &kind {
                 laggard_live::VerdictKind::Anomaly(incident) => incident.kind.guarantee(),
                 _ => None,
@@ -251,7 +251,7 @@ impl<'a> RunRows<'a> {
             });
         }
         match status {
-            _ if !broken.is_empty() && has_succeeded(operation) => wrong.saying(broken),
+            _ if !broken.is_empty() && operation.has_succeeded() => wrong.saying(broken),
             OperationStatus::Stale(_) => wrong.saying("STALE"),
             OperationStatus::Fresh => Notable.saying("fresh"),
             OperationStatus::Acknowledged => {
@@ -530,13 +530,6 @@ fn cell_width(cell: &TableCell) -> usize {
         CellStyle::Value(_) => text.width() + 2,
     });
     widths.sum()
-}
-
-fn has_succeeded(operation: &RunOperation) -> bool {
-    operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok)
 }
 
 fn plain(text: String, role: ColourRole) -> TableCell {

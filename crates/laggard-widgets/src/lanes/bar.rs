@@ -79,8 +79,8 @@ impl Caption {
         if has_level {
             details = format!("{details} at {}", operation.level);
         }
-        let is_acknowledged = !operation.act.is_read() && has_succeeded(operation);
-        if has_level && is_acknowledged && shown.iter().any(|other| !has_succeeded(other)) {
+        let is_acknowledged = !operation.act.is_read() && operation.has_succeeded();
+        if has_level && is_acknowledged && shown.iter().any(|other| !other.has_succeeded()) {
             details += " OK";
         }
         let remark = (form == Form::Detailed).then(|| {
@@ -331,7 +331,7 @@ pub(crate) fn label(snapshot: &Snapshot, operation: &RunOperation) -> String {
 /// succeeded is told in the past tense. The value is clipped to `width` columns.
 pub(crate) fn outcome_text(operation: &RunOperation, key: Option<&str>, width: usize) -> String {
     let verb = operation.act.verb_forms();
-    if has_succeeded(operation) {
+    if operation.has_succeeded() {
         inline_text(operation, verb.past, key, width)
     } else if operation.act.is_read() {
         join([verb.base].into_iter().chain(key), " ")
@@ -381,7 +381,7 @@ fn short_value_text(operation: &RunOperation) -> String {
 /// Returns the value that a client sent or received.
 pub(crate) fn value_text(operation: &RunOperation) -> String {
     match &*operation.act {
-        KeyOperation::Read if !has_succeeded(operation) => "?".to_owned(),
+        KeyOperation::Read if !operation.has_succeeded() => "?".to_owned(),
         KeyOperation::Read => {
             let values = operation.versions().iter().map(|version| &version.value);
             let found: Vec<_> = values.filter(|value| !value.is_tombstone()).collect();
@@ -398,13 +398,6 @@ pub(crate) fn value_text(operation: &RunOperation) -> String {
             Operand::Element(element) => element.to_string(),
         },
     }
-}
-
-fn has_succeeded(operation: &RunOperation) -> bool {
-    operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok)
 }
 
 /// Returns the words for an operation that has not succeeded.
@@ -427,6 +420,6 @@ fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation], form: Fo
     match form {
         Form::Detailed | Form::Inline => differs,
         Form::Full => differs && has_failure,
-        Form::Brief | Form::Flat => differs && has_failure && !has_succeeded(operation),
+        Form::Brief | Form::Flat => differs && has_failure && !operation.has_succeeded(),
     }
 }

@@ -39,12 +39,13 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) -> Option
     let layout = scene.layout;
     let area_of = |columns: &Range<u16>| lane_area(scene, lane, columns);
     let columns = 0..layout.axis.column(scene.end.time) + 1;
-    if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
+    let hidden = scene.snapshot.hidden_ribbon();
+    if hidden.is_some_and(|node| lane.nodes.contains(&node)) {
         draw_grey(scene.styles, "?", area_of(&columns), buffer);
         return None;
     }
 
-    let bright_end = layout.axis.column(scene.playhead().time) + 1;
+    let bright_end = layout.axis.column(scene.snapshot.shown_position().time) + 1;
     let stretches = stretches(scene, lane, columns.end);
     let mut outage = None;
     for stretch in &stretches {
@@ -291,7 +292,7 @@ fn draw_values(
 
 fn fill_of(scene: Scene<'_>, version: &Version) -> Style {
     let value = version.value.to_string();
-    if scene.has_traffic() && !version.value.is_tombstone() {
+    if scene.snapshot.has_had_workload() && !version.value.is_tombstone() {
         scene.styles.past_fill(&value, version.number)
     } else {
         scene.styles.fill(&value)

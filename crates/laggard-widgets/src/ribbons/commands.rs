@@ -3,7 +3,7 @@
 use laggard_explain::sentences::CommandWords;
 use laggard_live::{Highlight, Snapshot, replaces_label};
 use laggard_run::{LoggedCommand, check::run_history::RunOperation};
-use laggard_sim::{OperationId, OperationOutcome, action::Command};
+use laggard_sim::{OperationId, action::Command};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
@@ -67,7 +67,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
     };
     let style_of = |pin: &[&LoggedCommand]| {
         let role = match pin[pin.len() - 1].command {
-            _ if pin[0].position.step >= scene.playhead().step => ColourRole::Dim,
+            _ if pin[0].position.step >= scene.snapshot.shown_position().step => ColourRole::Dim,
             Command::Partition { .. } => ColourRole::Trouble,
             _ => ColourRole::Text,
         };
@@ -184,11 +184,7 @@ fn operation_of<'a>(logged: &LoggedCommand, snapshot: &'a Snapshot) -> Option<&'
 
 /// A write is lost long after its pin, so that verdict stands on the ribbon where it happens.
 fn verdict_at_pin(operation: &RunOperation, snapshot: &Snapshot) -> Option<Verdict> {
-    let has_succeeded = operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok);
-    if has_succeeded && !operation.act.is_read() {
+    if operation.has_succeeded() && !operation.act.is_read() {
         return None;
     }
     Verdict::of(snapshot, operation)

@@ -71,7 +71,7 @@ pub(super) fn draw(scene: Scene<'_>, named: &mut Named, buffer: &mut Buffer) {
 /// Draws the playhead.
 fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) {
     let layout = scene.layout;
-    let now = scene.playhead().time;
+    let now = scene.snapshot.shown_position().time;
     let x = layout.x(now);
     let y = layout.rows.all.end;
     if !scene.snapshot.shows_future() {

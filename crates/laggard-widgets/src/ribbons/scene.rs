@@ -54,23 +54,12 @@ pub(super) struct Scene<'a> {
     pub(super) layout: &'a RibbonsLayout,
     /// Nothing after this position is drawn.
     pub(super) end: RunPosition,
-    /// The replica whose value is hidden, because it would give away the answer to the open
-    /// question.
-    pub(super) hidden: Option<NodeId>,
 }
 
 impl Scene<'_> {
-    pub(super) fn playhead(&self) -> RunPosition {
-        self.snapshot.shown_position()
-    }
-
     /// Returns true if `at` lies in the part of the run that is drawn.
     pub(super) fn shows(&self, at: RunPosition) -> bool {
         self.has_happened(at) && at.time >= self.layout.axis.start()
-    }
-
-    pub(super) fn has_traffic(&self) -> bool {
-        self.snapshot.has_had_workload()
     }
 
     /// Returns how many marks can be drawn before they become too dense to read.
@@ -87,6 +76,6 @@ impl Scene<'_> {
 
     /// Returns true for what happens after the playhead.
     pub(super) fn is_faded(&self, at: RunPosition) -> bool {
-        at.step > self.playhead().step
+        at.step > self.snapshot.shown_position().step
     }
 }

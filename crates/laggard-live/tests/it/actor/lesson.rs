@@ -156,9 +156,7 @@ async fn a_step_that_fails_says_which_and_why_and_the_script_goes_on() {
     let mut actor = a_lesson();
     while actor.latest().script.next < 7 {
         next_step(&mut actor).await;
-        actor
-            .until(|snapshot| snapshot.clock.run_until.is_none())
-            .await;
+        actor.until_wait_ends().await;
     }
     next_step(&mut actor).await;
     let failed = actor.until(|snapshot| snapshot.script.next == 8).await;
@@ -277,9 +275,7 @@ async fn repeated_requests_neither_skip_a_step_nor_start_the_clock() {
     for _ in 0..3 {
         assert_eq!(next_step(&mut actor).await.script.next, 1);
     }
-    let done = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let done = actor.until_wait_ends().await;
     assert_eq!(
         (done.script.next, done.clock.state, done.view.position.time),
         (2, ClockState::Stopped, ms(80))
@@ -346,9 +342,7 @@ async fn no_request_during_a_step_breaks_the_script() {
         actor.request(interruption.clone()).await;
         for _ in 0..8 {
             next_step(&mut actor).await;
-            actor
-                .until(|snapshot| snapshot.clock.run_until.is_none())
-                .await;
+            actor.until_wait_ends().await;
         }
         let end = actor.latest();
         assert_eq!(

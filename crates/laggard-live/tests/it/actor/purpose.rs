@@ -38,9 +38,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
         (ClockState::Running, Some("all replicas agree"))
     );
 
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
     assert_eq!((end.view.position.time, actor.wall_millis()), (ms(80), 80));
 
@@ -61,9 +59,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
         "acknowledgements are in flight, so the run starts"
     );
 
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Quiescent, Stopped);
     assert_eq!(end.view.position.time, ms(160));
 }
@@ -77,9 +73,7 @@ async fn a_run_for_time_ends_on_time_though_nothing_happens() {
     actor
         .request(LaboratoryRequest::RunUntil(until, KeyId(0)))
         .await;
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::NotReached(_), Stopped);
     assert_eq!(
         (end.view.position.time, actor.wall_millis()),
@@ -202,9 +196,7 @@ async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock
         "n2 is still to come"
     );
 
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_eq!(
         (suggested_commands(&end), end.clock.state),
         (
@@ -220,9 +212,7 @@ async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock
     actor
         .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_));
     assert_eq!(all_held(&end), "jam jam jam");
 }
@@ -267,9 +257,7 @@ async fn a_run_in_the_past_goes_through_what_was_done_then() {
     actor
         .request(LaboratoryRequest::RunUntil(Condition::Diverged, KeyId(0)))
         .await;
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
     assert_eq!(
         (end.view.position.time, end.run().branches().len()),
@@ -309,9 +297,7 @@ async fn gossip_enabled_later_makes_convergence_possible() {
     actor
         .request(LaboratoryRequest::RunUntil(CONVERGED, KeyId(0)))
         .await;
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_status!(end, StatusMessage::Reached(_));
 }
 
@@ -348,9 +334,7 @@ async fn a_run_through_leaves_the_clock_running() {
         actor
             .request(LaboratoryRequest::RunThrough(CONVERGED))
             .await;
-        let reached = actor
-            .until(|snapshot| snapshot.clock.run_until.is_none())
-            .await;
+        let reached = actor.until_wait_ends().await;
         assert_status!(reached, StatusMessage::Reached(_), Running);
     }
 
@@ -365,9 +349,7 @@ async fn a_run_through_leaves_the_clock_running() {
     actor
         .request(LaboratoryRequest::RunThrough(CONVERGED))
         .await;
-    let reached = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let reached = actor.until_wait_ends().await;
     assert_eq!(
         reached.clock.state,
         ClockState::Running,
@@ -386,9 +368,7 @@ async fn a_lost_write_does_not_keep_the_replicas_from_converging() {
     actor
         .request(LaboratoryRequest::RunThrough(CONVERGED))
         .await;
-    let end = actor
-        .until(|snapshot| snapshot.clock.run_until.is_none())
-        .await;
+    let end = actor.until_wait_ends().await;
     assert_eq!(end.findings.losses.len(), 1);
     assert_status!(end, StatusMessage::Reached(_), Running);
 }

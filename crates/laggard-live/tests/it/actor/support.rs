@@ -132,6 +132,10 @@ impl TestActor {
         snapshot
     }
 
+    pub(crate) async fn until_wait_ends(&mut self) -> Arc<Snapshot> {
+        self.until(|it| it.clock.run_until.is_none()).await
+    }
+
     /// Lets `millis` of wall time pass, and returns a fresh snapshot.
     pub(crate) async fn after(&mut self, millis: u64) -> Arc<Snapshot> {
         sleep(wall_ms(millis)).await;
@@ -201,19 +205,7 @@ pub(crate) fn scripted(actions: impl IntoIterator<Item = StepAction>) -> Scenari
     let mut scenario = three_replicas();
     scenario.script = (1..)
         .zip(actions)
-        .map(|(line, action)| ScriptStep {
-            timing: StepTiming::Next,
-            after_answer_to: Vec::new(),
-            entry: 0,
-            action,
-            claim: None,
-            note: None,
-            show: None,
-            act: None,
-            phones: None,
-            line,
-            text: String::new(),
-        })
+        .map(|(line, action)| ScriptStep::new(line, action))
         .collect();
     scenario
 }

@@ -227,6 +227,11 @@ impl RunOperation {
         }
     }
 
+    /// Returns true if the client has got an answer that is no error.
+    pub fn has_succeeded(&self) -> bool {
+        self.outcome() == HistoryOutcome::Ok
+    }
+
     /// Returns the state that a successful read returned.
     pub fn found(&self) -> Option<&KeyState> {
         match &self.answer {

@@ -214,10 +214,7 @@ impl<'a> OperationWords<'a> {
     }
 
     fn has_succeeded(&self) -> bool {
-        self.operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok)
+        self.operation.has_succeeded()
     }
 
     /// Returns the verb for a client of this name. In a preset without clients, the client is
