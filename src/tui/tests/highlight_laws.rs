@@ -59,13 +59,17 @@ fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
-/// Returns the forms of `text` in a finished frame. In ASCII, an arrow takes more cells if it can.
-fn in_cells(text: &str, moment: &Moment) -> [String; 2] {
-    [text.replace(' ', ""), format!("{text}{:20}", "")].map(|text| {
-        let mut buffer = Buffer::with_lines([text]);
+/// Returns the parts of `text` as a finished frame holds them. ASCII spells some signs out in as many
+/// cells as are free, so the text is divided at those.
+fn in_cells(text: &str, moment: &Moment) -> Vec<String> {
+    let is_ascii = moment.styles().glyphs.is_ascii();
+    let parts = text.split(|sign| sign == '\n' || (is_ascii && "→←↔±≥≤°".contains(sign)));
+    let finished = parts.map(|part| {
+        let mut buffer = Buffer::with_lines([part]);
         moment.styles().finish_frame(&mut buffer);
         without_blanks(&text_of(&buffer, buffer.area))
-    })
+    });
+    finished.collect()
 }
 
 /// Returns true if the cells still hold the text that a picture has drawn for an item.
@@ -77,9 +81,7 @@ fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> b
     let word = required_word(*item, &moment.snapshot).unwrap_or_default();
     !text.trim().is_empty()
         && without_blanks(text).contains(&without_blanks(word))
-        && text
-            .lines()
-            .all(|part| in_cells(part, moment).iter().any(|it| cells.contains(it)))
+        && in_cells(text, moment).iter().all(|it| cells.contains(it))
 }
 
 fn tells_each_item(moment: &Moment) -> Verdict {
