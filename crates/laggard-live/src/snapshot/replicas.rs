@@ -80,7 +80,7 @@ impl Snapshot {
 
     /// Returns true if `node` is a replica of the focused key.
     pub fn is_owner(&self, node: NodeId) -> bool {
-        self.run.simulation().is_owner(node, self.focus.key)
+        self.view.replica(node).owns[self.focus.key.index()]
     }
 
     /// Returns `oslo`, `oslo+lima` or `3 replicas`.
