@@ -1,7 +1,42 @@
-//! Which answers count as a success, and which as a failure.
+//! What a client gets, and which answers count as a success or as a failure.
 
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{OperationOutcome, protocol::sql::SqlError};
+use laggard_sim::{OperationOutcome, data::Value, protocol::sql::SqlError};
+
+/// An answer as its client sees it, so that the answers of two runs can be compared.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ClientAnswer {
+    /// The write is acknowledged.
+    Ok,
+    /// The values of a read, in rising order. A deleted key has none.
+    Values(Vec<Value>),
+    /// The outcome is unknown, because no answer came in time.
+    Timeout,
+    /// The last attempt did not happen.
+    Refusal,
+    /// The operation was interrupted. A write may have happened.
+    Error,
+    /// The client is still waiting at the end of the run.
+    Pending,
+}
+
+impl ClientAnswer {
+    pub(crate) fn of(operation: &RunOperation) -> Self {
+        match &operation.answer {
+            Some(OperationOutcome::Found(found)) => {
+                let all = found.versions().iter().map(|version| version.value.clone());
+                let mut values: Vec<Value> = all.filter(|value| !value.is_tombstone()).collect();
+                values.sort();
+                Self::Values(values)
+            }
+            Some(outcome) if outcome.is_ok() => Self::Ok,
+            Some(OperationOutcome::TimedOut { .. }) => Self::Timeout,
+            Some(outcome) if outcome.last_answer().is_refusal() => Self::Refusal,
+            Some(_) => Self::Error,
+            None => Self::Pending,
+        }
+    }
+}
 
 pub(crate) fn has_succeeded(operation: &RunOperation) -> bool {
     operation

@@ -11,7 +11,7 @@
 //! | `answer` | the short answer, which sums up the selected events |
 //! | `history` | all events of one write |
 //! | `experiment`, `suspects`, `symptom` | the reruns without a fault or an operator's command |
-//! | `copy`, `conflict`, `promotion`, `tiebreak`, `words` | queries that the screen shares |
+//! | `copy`, `conflict`, `tiebreak`, `words` | queries that the screen shares |
 
 mod absence;
 mod anomaly;
@@ -31,7 +31,6 @@ mod loss;
 mod observation;
 mod parting;
 mod past;
-mod promotion;
 mod replies;
 mod rule;
 mod standing_faults;
@@ -61,7 +60,6 @@ pub use observation::Observation;
 pub(crate) use observation::has_write;
 pub use parting::silent_difference_text;
 pub(crate) use past::{is_long, run_at};
-pub use promotion::{Promotion, promotions};
 pub(crate) use rule::define_model;
 use state::ReplicaProblem;
 pub use symptom::RerunOutcome;
@@ -71,6 +69,7 @@ use words::Question;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_value};
 
+pub use crate::promotion::{Promotion, promotions};
 use crate::{
     conflicts::{hidden_edit, kept_conflict},
     subject::DiagnosisSubject,

@@ -62,6 +62,7 @@ mod headless;
 mod lagging_replica;
 mod message_label;
 mod narrate;
+mod promotion;
 mod quiescence;
 pub mod replay;
 pub mod replication_state;

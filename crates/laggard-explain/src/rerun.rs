@@ -21,11 +21,8 @@ use serde::Serialize;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 pub(crate) use self::others::OperationPair;
-pub use self::{
-    answer::{ClientAnswer, ReportedAnswer},
-    others::OperationChange,
-    primaries::Vacancy,
-};
+pub use self::{answer::ReportedAnswer, others::OperationChange, primaries::Vacancy};
+pub use crate::answers::ClientAnswer;
 use crate::{
     sentences::{client_name, count_word, in_prose, mid_sentence, prose_list, short_duration},
     statistics::Slowest,

@@ -19,11 +19,13 @@ use super::{
     line::{CauseLine, Event, LineBasis, Role},
     observation::{Observation, has_write},
     past::{last_step_facts, notable_facts, run_at},
-    promotion::is_promotion,
     standing_faults::duration_of,
     words::{Question, RunWords, Write},
 };
-use crate::narrate::{node_of, operation_of};
+use crate::{
+    narrate::{node_of, operation_of},
+    promotion::is_promotion,
+};
 
 /// Context is left out beyond this number of lines, and details already at one line fewer.
 /// The faults and what follows the problem are shown in addition.

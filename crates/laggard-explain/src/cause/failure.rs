@@ -13,10 +13,10 @@ use laggard_sim::{
 
 use super::{
     builder::CauseBuilder, kind::CauseKind, line::Role, observation::Observation, past::look_ahead,
-    promotion::is_promotion, rule, write::sql_event,
+    rule, write::sql_event,
 };
-use crate::narrate::operation_of;
 use crate::sentences::Failure;
+use crate::{narrate::operation_of, promotion::is_promotion};
 
 /// The members whose votes decide a failover.
 #[derive(Debug, Clone, Copy)]

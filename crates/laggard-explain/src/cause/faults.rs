@@ -6,11 +6,8 @@ use std::collections::BTreeSet;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{EventKind, Fact, NodeId, cache::CacheEventKind};
 
-use super::{
-    builder::CauseBuilder, promotion::is_promotion, standing_faults::StandingFaults,
-    words::RunWords,
-};
-use crate::narrate::node_of;
+use super::{builder::CauseBuilder, standing_faults::StandingFaults, words::RunWords};
+use crate::{narrate::node_of, promotion::is_promotion};
 
 impl CauseBuilder<'_> {
     /// Returns the start of each fault that, at a write, load, answer, promotion or loss among

@@ -18,13 +18,13 @@ use super::{
     kind::CauseKind,
     line::Role,
     observation::Observation,
-    promotion::is_promotion,
     rule,
     tiebreak::{Tiebreak, WritePair, exact_stamp_texts},
     words::{RunWords, Write},
 };
 use crate::{
     narrate::node_of,
+    promotion::is_promotion,
     sentences::{ConflictRule, rollback_source_text},
 };
 

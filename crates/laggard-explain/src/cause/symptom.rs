@@ -12,7 +12,8 @@ use laggard_sim::{
 
 use super::{observation::has_write, past::run_at, words::RunWords};
 use crate::{
-    answers::has_succeeded, rerun::ClientAnswer, sentences::guarantee_text,
+    answers::{ClientAnswer, has_succeeded},
+    sentences::guarantee_text,
     subject::DiagnosisSubject,
 };
 

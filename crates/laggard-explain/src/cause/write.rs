@@ -12,13 +12,13 @@ use super::{
     kind::CauseKind,
     line::Role,
     observation::{Observation, has_write},
-    promotion::{is_promotion, promotions},
     rule,
     words::Write,
 };
 use crate::{
     answers::has_succeeded,
     narrate::{node_of, operation_of},
+    promotion::{is_promotion, promotions},
 };
 
 /// Whether a SQL primary waits for a replica before it acknowledges a commit.

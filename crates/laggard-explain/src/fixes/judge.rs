@@ -23,7 +23,8 @@ use super::{
 };
 use crate::{
     answers::{gave_up_at_once, has_succeeded},
-    cause::{promotions, run_at},
+    cause::run_at,
+    promotion::promotions,
     statistics::RunCount,
     subject::DiagnosisSubject,
 };

@@ -1,29 +1,15 @@
 //! What a client gets in a rerun, as data and as a sentence.
 
-use laggard_run::check::run_history::{OperationOrigin, RunOperation};
-use laggard_sim::{OperationOutcome, data::Value};
+use laggard_run::check::run_history::OperationOrigin;
+use laggard_sim::data::Value;
 
-use crate::sentences::{Failure, is_second_person, possessive, prose_list};
+use crate::{
+    answers::ClientAnswer,
+    sentences::{Failure, is_second_person, possessive, prose_list},
+};
 
 /// A sentence repeats the original answer only if that has at most this many characters.
 const MAX_REPEATED_WIDTH: usize = 24;
-
-/// An answer as its client sees it, so that the answers of two runs can be compared.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ClientAnswer {
-    /// The write is acknowledged.
-    Ok,
-    /// The values of a read, in rising order. A deleted key has none.
-    Values(Vec<Value>),
-    /// The outcome is unknown, because no answer came in time.
-    Timeout,
-    /// The last attempt did not happen.
-    Refusal,
-    /// The operation was interrupted. A write may have happened.
-    Error,
-    /// The client is still waiting at the end of the run.
-    Pending,
-}
 
 /// An answer that the result of a rerun states.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,22 +23,6 @@ pub struct ReportedAnswer {
 }
 
 impl ClientAnswer {
-    pub(crate) fn of(operation: &RunOperation) -> Self {
-        match &operation.answer {
-            Some(OperationOutcome::Found(found)) => {
-                let all = found.versions().iter().map(|version| version.value.clone());
-                let mut values: Vec<Value> = all.filter(|value| !value.is_tombstone()).collect();
-                values.sort();
-                Self::Values(values)
-            }
-            Some(outcome) if outcome.is_ok() => Self::Ok,
-            Some(OperationOutcome::TimedOut { .. }) => Self::Timeout,
-            Some(outcome) if outcome.last_answer().is_refusal() => Self::Refusal,
-            Some(_) => Self::Error,
-            None => Self::Pending,
-        }
-    }
-
     fn has_values(&self) -> bool {
         matches!(self, Self::Values(_))
     }

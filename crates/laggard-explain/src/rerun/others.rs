@@ -7,9 +7,8 @@ use laggard_sim::{SimDuration, action::OperationKind};
 use laggard_support::distinct;
 use serde::Serialize;
 
-use super::ClientAnswer;
 use crate::{
-    answers::has_succeeded,
+    answers::{ClientAnswer, has_succeeded},
     sentences::{count_word, prose_list, short_duration},
 };
 

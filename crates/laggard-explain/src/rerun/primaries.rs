@@ -5,7 +5,7 @@ use laggard_sim::{SimDuration, SimTime};
 
 use super::NOTABLE_PERCENT;
 use crate::{
-    cause::promotions,
+    promotion::promotions,
     sentences::{in_prose, short_duration},
 };
 

@@ -13,11 +13,11 @@ use crate::{
         faults::sources_of,
         loss::erases,
         observation::has_write,
-        promotion::is_promotion,
         standing_faults::StandingFaults,
         words::Write,
     },
     narrate::node_of,
+    promotion::is_promotion,
 };
 
 impl Story<'_> {

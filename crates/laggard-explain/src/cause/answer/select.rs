@@ -17,10 +17,10 @@ use crate::{
         cache::filler_of,
         loss::{erases, loss_of, removes},
         observation::has_write,
-        promotion::is_promotion,
         words::Write,
     },
     narrate::{node_of, operation_of},
+    promotion::is_promotion,
     sentences::ConflictRule,
 };
 

@@ -17,9 +17,9 @@ use crate::{
     cause::{
         CauseLine, Observation, RunWords, Voters,
         observation::clock_text,
-        promotions,
         tiebreak::{Tiebreak, WritePair},
     },
+    promotion::promotions,
     sentences::{ConflictRule, short_duration},
 };
 

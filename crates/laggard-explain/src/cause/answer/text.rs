@@ -14,10 +14,11 @@ use super::{
 };
 use crate::{
     cause::{
-        CauseLine, Observation, Parting, PartingKind, faults::sources_of, promotion::is_promotion,
-        tiebreak::WritePair, words::Write,
+        CauseLine, Observation, Parting, PartingKind, faults::sources_of, tiebreak::WritePair,
+        words::Write,
     },
     narrate::node_of,
+    promotion::is_promotion,
     sentences::{WriteKind, mid_sentence, short_duration},
 };
 

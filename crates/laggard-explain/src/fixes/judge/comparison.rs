@@ -5,9 +5,9 @@ use laggard_sim::{NodeId, SimTime, action::KeyOperation};
 
 use super::{Judge, is_loss};
 use crate::{
-    answers::has_succeeded,
+    answers::{ClientAnswer, has_succeeded},
     fixes::{FixOutcome, playback::PlayedRun, problem::FixTarget},
-    rerun::{AnswerRole, ClientAnswer, OperationPair, OtherSource, Rerun},
+    rerun::{AnswerRole, OperationPair, OtherSource, Rerun},
     subject::DiagnosisSubject,
 };
 

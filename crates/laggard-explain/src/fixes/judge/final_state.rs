@@ -9,13 +9,13 @@ use laggard_sim::{
 
 use super::{Judge, is_loss, last_version};
 use crate::{
-    answers::has_succeeded,
+    answers::{ClientAnswer, has_succeeded},
     fixes::{
         probe::{MAX_REPLICAS, Probe},
         problem::{FixTarget, Problem, has_written},
         timers::FAILOVER_TIME,
     },
-    rerun::{ClientAnswer, anomaly_count},
+    rerun::anomaly_count,
     subject::troubled_keys,
 };
 

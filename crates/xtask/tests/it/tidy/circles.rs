@@ -61,6 +61,19 @@ fn no_files_import_from_each_other_in_a_circle() {
     assert!(circles.is_empty(), "\n{}\n\n{ADVICE}", circles.join("\n\n"));
 }
 
+/// Two folders can import from each other although no files do.
+#[test]
+fn causes_and_reruns_take_nothing_from_each_other() {
+    let is_in = |file: &str, module| file.contains(&format!("laggard-explain/src/{module}"));
+    for (importer, imported) in imports_of_workspace() {
+        for (one, other) in [("cause", "rerun"), ("rerun", "cause")] {
+            if let Some(file) = imported.keys().find(|file| is_in(file, other)) {
+                assert!(!is_in(&importer, one), "{importer} needs {file}\n{ADVICE}");
+            }
+        }
+    }
+}
+
 #[test]
 fn a_planted_circle_is_found_through_aliases_and_reexports() {
     let circles = circles_in(&[

@@ -42,7 +42,7 @@ pub fn promotions(timeline: &Timeline) -> impl DoubleEndedIterator<Item = Promot
 }
 
 /// Returns true if a replica became the leader in `event`, which may be by its own restart.
-pub(super) fn is_promotion(event: &EventKind) -> bool {
+pub(crate) fn is_promotion(event: &EventKind) -> bool {
     matches!(
         event,
         EventKind::Replication {
