@@ -41,7 +41,7 @@ use rand::{RngExt, SeedableRng};
 pub use self::{
     command::{any_command, any_move, any_value},
     dice::{Dice, node},
-    draws::for_draws,
+    draws::{for_draws, for_seeds},
     leaderless::{any_guest, any_leaderless_cluster},
     moves::Move,
     network::any_delay,

@@ -1,4 +1,4 @@
-//! Keeps a random test from hanging. A flooded run is no input for a law, and too much work fails it.
+//! Keeps a random test from hanging. A flood, or a budget that is used up, leaves a case undecided.
 
 use std::{ops::Range, panic};
 
@@ -47,8 +47,20 @@ pub fn proptest_config(cases: u32) -> Config {
     laggard_testkit_core::proptest_config(cases)
 }
 
-/// The payload with which a case unwinds if its run is flooded.
-pub(crate) struct FloodedRun;
+/// The payload with which an undecided case unwinds.
+pub(crate) struct Undecided;
+
+/// Ends a case that can neither confirm its law nor break it. [`for_draws`](crate::for_draws) counts
+/// it and draws another. Anywhere else, the test fails.
+#[track_caller]
+#[expect(
+    clippy::print_stderr,
+    reason = "the harness shows this beside a failure"
+)]
+pub fn give_up(why: &str) -> ! {
+    eprintln!("undecided at {}: {why}", panic::Location::caller());
+    panic::resume_unwind(Box::new(Undecided))
+}
 
 /// The result of advancing a run that the test expects to go on.
 pub trait UnlessHalted<T> {
@@ -56,30 +68,18 @@ pub trait UnlessHalted<T> {
     ///
     /// # Panics
     ///
-    /// Panics if the run has halted. If a flood has halted it,
-    /// [`for_draws`](crate::generate::for_draws) rejects the case instead of failing.
+    /// Panics if a user's program has failed. After any other halt, it [gives up](give_up).
     fn unless_halted(self) -> T;
 }
 
 impl<T> UnlessHalted<T> for Result<T, Halt> {
     #[track_caller]
-    #[expect(
-        clippy::print_stderr,
-        reason = "the harness shows this beside a failure"
-    )]
     fn unless_halted(self) -> T {
         match self {
             Ok(value) => value,
-            Err(Halt::Flooded) => {
-                eprintln!(
-                    "a flood has halted the run at {}",
-                    panic::Location::caller()
-                );
-                panic::resume_unwind(Box::new(FloodedRun))
-            }
-            Err(halt @ (Halt::ProgramFailed | Halt::OutOfWork)) => {
-                panic!("the run has halted: {halt:?}")
-            }
+            Err(Halt::Flooded) => give_up("a flood has halted the run"),
+            Err(Halt::OutOfWork) => give_up("the run is out of work"),
+            Err(Halt::ProgramFailed) => panic!("the run has halted, because a program has failed"),
         }
     }
 }

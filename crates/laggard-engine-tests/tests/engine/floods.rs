@@ -153,20 +153,33 @@ fn a_law_draws_another_plan_in_place_of_a_flooded_one() {
 }
 
 #[test]
-#[should_panic(expected = "4 runs were flooded")]
+#[should_panic(expected = "4 cases were undecided")]
 fn a_law_fails_if_most_of_its_plans_are_flooded() {
     check_law_with_floods(4);
+}
+
+/// Checks a law that always holds, and whose first `endless` cases never end.
+fn check_law_with_endless_cases(mut endless: u32) {
+    let gossiping = cluster("leaderless: {anti_entropy: {every: 1s}}", "10ms");
+    for_draws(1, &(0..100), |_| {
+        // This stands for the steps of many seconds.
+        work::spend(WORK_OF_CASE - 1_000);
+        let mut simulation = Simulation::new(Arc::clone(&gossiping), Seed(1));
+        if endless > 0 {
+            endless -= 1;
+            while simulation.step(&mut Vec::new()).unless_halted() {}
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn a_law_draws_another_plan_in_place_of_an_endless_one() {
+    check_law_with_endless_cases(1);
 }
 
 #[test]
 #[should_panic(expected = "exceeded its limit on work")]
 fn a_law_that_never_ends_fails() {
-    let endless = cluster("leaderless: {anti_entropy: {every: 1s}}", "10ms");
-    for_draws(1, &(0..100), |_| {
-        // This stands for the steps of many seconds.
-        work::spend(WORK_OF_CASE - 1_000);
-        let mut simulation = Simulation::new(Arc::clone(&endless), Seed(1));
-        while simulation.step(&mut Vec::new()).unless_halted() {}
-        Ok(())
-    });
+    check_law_with_endless_cases(u32::MAX);
 }

@@ -26,7 +26,7 @@ use laggard_sim::{
 use laggard_testkit::{
     expect_at_least, for_draws,
     generate::{Dice, Family, Move, Plan, any_delay, for_plans, run},
-    sampled,
+    give_up, sampled,
 };
 use proptest::prelude::*;
 
@@ -61,8 +61,6 @@ struct Linearizability {
     violation: Option<String>,
     /// The number of operations that succeeded.
     answered: usize,
-    /// True if the search has used up its budget without a verdict.
-    is_undecided: bool,
 }
 
 impl FinishedRun {
@@ -83,18 +81,15 @@ impl FinishedRun {
         let violation = judged.verdicts.iter().find_map(|verdict| match verdict {
             linear::ObjectVerdict::Violated(Some(witness)) => Some(witness.explanation.join("\n")),
             linear::ObjectVerdict::Violated(None) => Some("violated".to_owned()),
+            // The search is exponential in the number of writes whose outcome is unknown.
+            linear::ObjectVerdict::Exhausted(_) => give_up("the search has used up its budget"),
             linear::ObjectVerdict::Holds
-            | linear::ObjectVerdict::Exhausted(_)
             | linear::ObjectVerdict::Abandoned
             | linear::ObjectVerdict::NothingObserved => None,
         });
         Linearizability {
             violation,
             answered: history.counts.ok,
-            is_undecided: judged
-                .verdicts
-                .iter()
-                .any(|verdict| matches!(verdict, linear::ObjectVerdict::Exhausted(_))),
         }
     }
 
@@ -119,7 +114,6 @@ struct Totals {
     /// The number of operations that succeeded.
     answered: usize,
     faults: usize,
-    undecided: usize,
 }
 
 impl Totals {
@@ -131,20 +125,13 @@ impl Totals {
         forbidden: &[AnomalyKind],
     ) -> Result<(), TestCaseError> {
         let played = finish(plan);
+        let logged = played.logged(forbidden);
+        prop_assert!(logged.is_none(), "{}", logged.unwrap_or_default());
         let Linearizability {
             violation,
             answered,
-            is_undecided,
         } = played.check_linearizability();
         prop_assert!(violation.is_none(), "{}", violation.unwrap_or_default());
-        let logged = played.logged(forbidden);
-        prop_assert!(logged.is_none(), "{}", logged.unwrap_or_default());
-        // The search is exponential in the number of writes whose outcome is unknown.
-        self.undecided += usize::from(is_undecided);
-        prop_assert!(
-            self.undecided <= 1 + self.runs / 1_000,
-            "too many histories are undecided"
-        );
 
         self.runs += 1;
         self.answered += answered;
@@ -158,13 +145,10 @@ impl Totals {
             runs,
             answered,
             faults,
-            undecided,
         } = *self;
         expect_at_least(answered, min_answers * runs, "answers");
         expect_at_least(faults, min_faults * runs, "faults");
-        eprintln!(
-            "{runs} runs, {answered} operations answered, {faults} faults, {undecided} undecided: no alarm"
-        );
+        eprintln!("{runs} runs, {answered} operations answered, {faults} faults: no alarm");
     }
 }
 

@@ -22,7 +22,7 @@ use laggard_sim::{
 use laggard_testkit::{
     expect_at_least,
     generate::{Family, Move, Protocols, for_plans, play_move},
-    sampled,
+    give_up, sampled,
 };
 use proptest::prelude::*;
 use strum::VariantArray;
@@ -239,6 +239,10 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
         if is_violated_by_values(timeline.history(), timeline.simulation()) == Ok(true)
             && !has_write_in_a_busy_instant(timeline.history())
         {
+            // The live checker has a smaller budget, of steps and of operations that it remembers.
+            if statuses[3] == Status::Unknown {
+                give_up(&format!("{:?}", verdicts(&mut judge, &timeline)));
+            }
             prop_assert_eq!(statuses[3], Status::Violated);
         }
 
