@@ -1,7 +1,7 @@
 //! Checks the advice of a diagnosis by following it, without the code that produced it.
 //!
 //! A suggested repair must bring the replica up to date. A setting that is said to prevent an
-//! anomaly must prevent it when the run is replayed.
+//! anomaly must prevent it when the run is saved as a preset, and played with that setting.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,32 +10,31 @@ use std::{
 
 use laggard_explain::{
     diagnosis::{Diagnosis, DiagnosisSubject, RepairPlan},
-    fixes::FixOutcome,
+    fixes::{FixOutcome, TestedFix},
 };
+use laggard_live::encode_session;
 use laggard_preset::WithChanges as _;
 use laggard_run::{
-    LoggedCommand, Timeline,
-    check::{Anomaly, AnomalyKind, Ledger},
+    Timeline,
+    check::{Anomaly, AnomalyKind, Ledger, run_history::RunOperation},
 };
 use laggard_sim::{
-    ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
-    SimDuration, SimTime, Simulation, WriteId,
+    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation, WriteId,
     action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, WorkloadSwitch},
     data::KeyState,
     net::{LinkChange, LinkSelector},
-    scenario::{PresetChange, Scenario},
-    work,
+    scenario::Scenario,
 };
 use laggard_testkit::{
-    Cluster, UnlessHalted as _, WORK_OF_CASE, built_in, expect_at_least, for_draws,
-    generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
+    Cluster, UnlessHalted as _, built_in, expect_at_least, for_draws,
+    generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_moves},
     runs,
 };
 use proptest::prelude::*;
 
 use crate::{
-    laws::{assumptions::durable, examples::example, plan_parts::wait_ms},
-    support::write_action,
+    laws::{assumptions::durable, examples::example, plan_parts::wait_ms, saved::play_if_offered},
+    support::{has_succeeded, play_to_end, write_action},
 };
 
 /// The key that these tests diagnose.
@@ -288,181 +287,6 @@ data: {x: 0}
     assert_eq!(commands, [Command::Heal(HealTarget::All)]);
 }
 
-/// Returns the outcome of an operation, or `None` if it has no answer yet.
-fn outcome(timeline: &Timeline, op: OperationId) -> Option<OperationOutcome> {
-    timeline
-        .fact_log()
-        .facts()
-        .find_map(|fact| match &fact.kind {
-            EventKind::Answered {
-                op: answered,
-                outcome,
-            } if *answered == op => Some(outcome.clone()),
-            _ => None,
-        })
-}
-
-/// Returns the write that an operation made, whether or not its client heard of it.
-fn write_of(timeline: &Timeline, op: OperationId) -> Option<WriteId> {
-    timeline.history().operation(op)?.write()
-}
-
-/// Moves `replay` to the place that a command had among the events of its instant.
-fn advance_to_command(replay: &mut Timeline, logged: &LoggedCommand) {
-    let instant = logged.position.time;
-    let Some(events) = logged.events_before else {
-        replay.advance_to(instant).unless_halted();
-        return;
-    };
-    if replay.position().time < instant {
-        replay.advance_to(SimTime(instant.0 - 1)).unless_halted();
-    }
-    for _ in 0..events {
-        replay.step_within(instant).unless_halted();
-    }
-    replay.rest_until(instant);
-}
-
-/// Returns true if `read` returned the version that `write` made.
-fn returns_version_of(replay: &Timeline, read: OperationId, write: OperationId) -> bool {
-    let Some(OperationOutcome::Found(found)) = outcome(replay, read) else {
-        return false;
-    };
-    let write = write_of(replay, write);
-    let mut versions = found.versions().iter();
-    versions.any(|version| Some(version.id) == write)
-}
-
-/// What a replay shows about an anomaly.
-#[derive(Debug, Clone, Copy)]
-struct ReplayFinding {
-    happens: bool,
-    /// For a read, whether it now returns the write that it had missed.
-    returns_missed_write: bool,
-}
-
-/// The change has made an operation so slow that a later command may have to wait for it. This
-/// test has no rule for that. The law of fixes covers it, because a script says what waits.
-struct Overlap;
-
-/// Replays the run with `change` applied from the start. Returns `None` if the affected operation
-/// does not succeed in the replay.
-fn replay_with(
-    change: &PresetChange,
-    timeline: &Timeline,
-    anomaly: &Anomaly,
-) -> Result<Option<ReplayFinding>, Overlap> {
-    let scenario = timeline.simulation().scenario().with_changes(&change.set);
-    let mut replay = Timeline::new(
-        Arc::new(scenario.expect("what was tried can be set")),
-        timeline.seed(),
-    );
-    // A change that turns a lost write into a lost update, or the reverse, has saved nothing.
-    let harms_write = |kind| matches!(kind, AnomalyKind::LostWrite | AnomalyKind::LostUpdate);
-    // Two writes that a replica shows in reverse order have neither a dependency nor an operation.
-    let is_about_write =
-        harms_write(anomaly.kind) || anomaly.dependency.is_some() || anomaly.op.is_none();
-    let wrote = |op: &OperationId| write_of(timeline, *op) == anomaly.write;
-    let asked = || timeline.log().iter().map(|logged| logged.op);
-    let read = if is_about_write { None } else { anomaly.op };
-    // An initial value can be lost too, and no operation has written it.
-    let start = replay.simulation();
-    let holds_write = |node| {
-        anomaly
-            .write
-            .is_some_and(|write| start.held(node, anomaly.key).ids().contains(&write))
-    };
-    let affected_op = if is_about_write && start.node_ids().any(holds_write) {
-        None
-    } else {
-        let op = read.or_else(|| asked().find(wrote));
-        Some(op.expect("nobody writes but us"))
-    };
-    let mut op = affected_op;
-    // Each operation, with its id in the first run and in the replay.
-    let mut operations: Vec<(OperationId, OperationId)> = Vec::new();
-    let original = timeline.simulation().scenario();
-    let changed = replay.simulation().scenario();
-    let commands =
-        laggard_preset::CommandChange::new(&change.set, original, changed).expect("a valid change");
-    for (index, logged) in timeline.log().iter().enumerate() {
-        advance_to_command(&mut replay, logged);
-        for (first, own) in &operations {
-            let end = timeline
-                .history()
-                .operation(*first)
-                .and_then(|operation| operation.returned);
-            let had_ended = end.is_some_and(|end| end.position.step <= logged.position.step);
-            if had_ended && laggard_run::script::is_open(*own, &replay) {
-                return Err(Overlap);
-            }
-        }
-        if let Command::Submit(_) = &logged.command {
-            operations.push((logged.op, replay.simulation().next_op()));
-            if Some(logged.op) == affected_op {
-                op = Some(replay.simulation().next_op());
-            }
-        }
-
-        let earlier = timeline.log()[..index].iter().map(|logged| &logged.command);
-        let Some(command) = commands.applied_to(&logged.command, &earlier) else {
-            continue;
-        };
-        let _ = replay.apply(command, logged.cause.clone());
-    }
-
-    let until = timeline.position().time.max(replay.position().time) + SimDuration::secs(120);
-    while (is_about_write || op.is_some_and(|op| outcome(&replay, op).is_none()))
-        && replay.step_within(until).unless_halted()
-    {}
-
-    let own_write = op.map_or(anomaly.write, |op| write_of(&replay, op));
-    let same = |other: &Arc<Anomaly>| {
-        let is_same_subject = if is_about_write {
-            other.write == own_write
-        } else {
-            other.op == op
-        };
-        let are_losses = harms_write(other.kind) && harms_write(anomaly.kind);
-        (other.kind == anomaly.kind || are_losses) && is_same_subject
-    };
-    let is_reported = replay.ledger().anomalies().iter().any(same);
-    // An operation that failed can neither be stale nor be lost, but a write may still be shown too early.
-    let has_succeeded = |op| outcome(&replay, op).is_some_and(|outcome| outcome.is_ok());
-    if !is_reported && !op.is_none_or(has_succeeded) {
-        return Ok(None);
-    }
-    // A write that only a standby has taken gives no anomaly, although the primary never gets it.
-    let losses = replay.ledger().losses(replay.simulation());
-    let stranded = replay.ledger().stranded_writes(replay.simulation());
-    let mut gone = losses
-        .iter()
-        .map(|loss| loss.write)
-        .chain(stranded.iter().map(|version| version.id));
-    let is_lost = harms_write(anomaly.kind) && gone.any(|id| Some(id) == own_write);
-    let missed = operations.iter().find(|(first, _)| wrote(first));
-    Ok(Some(ReplayFinding {
-        happens: is_reported || is_lost,
-        returns_missed_write: op
-            .zip(missed)
-            .is_some_and(|(op, (_, own))| returns_version_of(&replay, op, *own)),
-    }))
-}
-
-/// Returns true if `anomaly` is about a write that fails without any change. A replica can show
-/// such a write too early, and a fix for that adds no failure.
-fn write_fails_anyway(timeline: &Timeline, anomaly: &Anomaly) -> bool {
-    let mut asked = timeline.log().iter().map(|logged| logged.op);
-    let writer = asked.find(|op| write_of(timeline, *op) == anomaly.write);
-    let (None, Some(op)) = (anomaly.op, writer) else {
-        return false;
-    };
-    let mut run = timeline.clone();
-    let until = run.position().time + SimDuration::secs(120);
-    while outcome(&run, op).is_none() && run.step_within(until).unless_halted() {}
-    outcome(&run, op).is_some_and(|outcome| !outcome.is_ok())
-}
-
 fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
     let client = ClientId::at(dice.below(scenario.clients.len()));
     Command::Submit(ClientOperation {
@@ -485,10 +309,7 @@ fn first_anomaly_of_each_kind(timeline: &Timeline) -> Vec<Arc<Anomaly>> {
             anomaly.kind,
             AnomalyKind::SplitBrain | AnomalyKind::Unavailable
         );
-        // A lost update depends on the order of three operations, which this test's replay does not
-        // keep. The law of fixes checks it with scripts.
-        let is_lost_update = anomaly.kind == AnomalyKind::LostUpdate;
-        if !concerns_cluster && !is_lost_update && kinds.insert(anomaly.kind) {
+        if !concerns_cluster && kinds.insert(anomaly.kind) {
             anomalies.push(Arc::clone(anomaly));
         }
     }
@@ -499,12 +320,97 @@ fn read_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     submit_anywhere(dice, scenario, KeyOperation::Read)
 }
 
+/// Returns the operation that has made `write`. An initial value has none.
+fn writer_of(run: &Timeline, write: Option<WriteId>) -> Option<&RunOperation> {
+    run.history().operations.iter().find(|operation| {
+        let mut attempts = operation.all_accepted().iter();
+        attempts.any(|attempt| Some(attempt.version.id) == write)
+    })
+}
+
+/// A change that turns a lost write into a lost update, or the reverse, has saved nothing.
+fn is_loss(kind: AnomalyKind) -> bool {
+    matches!(kind, AnomalyKind::LostWrite | AnomalyKind::LostUpdate)
+}
+
+/// Returns the read or the write that `anomaly` is about.
+fn subject_of<'a>(run: &'a Timeline, anomaly: &Anomaly) -> Option<&'a RunOperation> {
+    match anomaly.op {
+        Some(op) if !is_loss(anomaly.kind) && anomaly.dependency.is_none() => {
+            run.history().operation(op)
+        }
+        _ => writer_of(run, anomaly.write),
+    }
+}
+
+/// Returns true if `changed` has `anomaly` of the `original` run too.
+fn recurs_in(changed: &Timeline, original: &Timeline, anomaly: &Anomaly) -> bool {
+    let origin = |operation: Option<&RunOperation>| operation.map(|it| it.origin);
+    let subject = origin(subject_of(original, anomaly));
+    let is_reported = changed.ledger().anomalies().iter().any(|other| {
+        (other.kind == anomaly.kind || is_loss(other.kind) && is_loss(anomaly.kind))
+            && other.key == anomaly.key
+            && origin(subject_of(changed, other)) == subject
+    });
+    // A write that only a standby has taken gives no anomaly, although the primary never gets it.
+    let stranded = changed.ledger().stranded_writes(changed.simulation());
+    let mut writers = stranded.iter().map(|it| writer_of(changed, Some(it.id)));
+    is_reported || is_loss(anomaly.kind) && writers.any(|writer| origin(writer) == subject)
+}
+
+/// Returns true if the outcome of `tested` is that of `changed`, the run with its options.
+fn has_outcome(
+    changed: &Timeline,
+    original: &Timeline,
+    anomaly: &Anomaly,
+    tested: &TestedFix,
+) -> bool {
+    let recurs = recurs_in(changed, original, anomaly);
+    let before = subject_of(original, anomaly);
+    let after = before.and_then(|it| changed.history().counterpart(it));
+    match tested.outcome {
+        // The checker may accept a read that still misses the write, if that write is lost.
+        FixOutcome::NoEffect => {
+            let missed = writer_of(original, anomaly.write);
+            let missed = missed.and_then(|it| changed.history().counterpart(it)?.write());
+            let found = after.and_then(RunOperation::found);
+            recurs || found.is_some_and(|found| missed.is_none_or(|it| !found.contains_id(it)))
+        }
+        FixOutcome::Prevents | FixOutcome::MayNeedSimplification => {
+            let now_fails = before.is_some_and(has_succeeded) && !after.is_some_and(has_succeeded);
+            !recurs && (!now_fails || tested.rerun.new_failures() > 0)
+        }
+        FixOutcome::ErrorInstead => !recurs,
+        // These outcomes are decided by other runs, or after the end of this one.
+        FixOutcome::NeedsLuck
+        | FixOutcome::SameAnswers
+        | FixOutcome::WrongInTheEnd
+        | FixOutcome::HarmsOtherwise
+        | FixOutcome::NoRarer
+        | FixOutcome::BreaksCheck => true,
+    }
+}
+
+/// Plays a move for each of `draws` on a preset's cluster, and returns that session as a preset.
+fn save_session(scenario: &Arc<Scenario>, seed: Seed, draws: &[[u16; 18]]) -> String {
+    let mut timeline = Timeline::new(Arc::clone(scenario), seed);
+    for draws in draws {
+        let mut dice = Dice::new(draws);
+        let step = match dice.below(4) {
+            0 => any_move(&mut dice, scenario),
+            1 => Move::Apply(write_anywhere(&mut dice, scenario)),
+            2 => Move::Apply(read_anywhere(&mut dice, scenario)),
+            _ => wait_ms(dice.below(400) as u64),
+        };
+        play_if_offered(&mut timeline, &step);
+    }
+    encode_session(&timeline).expect("a preset can say what the screen offers")
+}
+
 #[test]
 #[ignore = "slow"]
-fn a_replay_confirms_which_changes_prevent_an_anomaly() {
-    let mut unchanged = 0;
-    let mut prevented = 0;
-    let mut refused = 0;
+fn a_saved_session_confirms_which_changes_prevent_an_anomaly() {
+    let mut outcomes = Vec::new();
     let draws = (
         any::<u16>().no_shrink(),
         prop::collection::vec(any::<[u16; 18]>().no_shrink(), 8..=40),
@@ -517,94 +423,35 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
             continue;
         }
         for_draws(4, &draws, |(seed, moves)| {
-            let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(seed.into()));
-            for draws in &moves {
-                let mut dice = Dice::new(draws);
-                let step = match dice.below(4) {
-                    0 => any_move(&mut dice, &scenario),
-                    1 => Move::Apply(write_anywhere(&mut dice, &scenario)),
-                    2 => Move::Apply(read_anywhere(&mut dice, &scenario)),
-                    _ => wait_ms(dice.below(400) as u64),
-                };
-                // Skip the commands that could override the changed setting.
-                if !matches!(
-                    step,
-                    Move::Apply(Command::Set(_) | Command::SetClient { .. } | Command::Skew { .. })
-                ) {
-                    play_move(&mut timeline, &step);
-                }
-            }
-
-            for anomaly in first_anomaly_of_each_kind(&timeline) {
+            let text = save_session(&scenario, Seed(seed.into()), &moves);
+            let preset = laggard_testkit::scenario(&text);
+            let original = play_to_end(preset.clone());
+            for anomaly in first_anomaly_of_each_kind(&original) {
                 let subject = DiagnosisSubject::Anomaly(Arc::clone(&anomaly));
-                // Under heavy loss, elections may never end. `why` then stops at its limit on work too.
-                let diagnose = || Diagnosis::new(&timeline, &subject).finish();
-                let Some(findings) =
-                    work::limited(WORK_OF_CASE / 10, || work::with_share(1, diagnose))
-                else {
-                    continue;
-                };
-                for tried in findings.fixes.named.iter().chain(&findings.fixes.others) {
-                    // This test's own replay cannot insert steps. The law of fixes plays those.
-                    let inserts =
-                        |set: &String| set.starts_with("before.") || set.starts_with("after.");
-                    if tried.fix.change.set.iter().any(inserts) {
-                        continue;
-                    }
-                    let Ok(finding) = replay_with(&tried.fix.change, &timeline, &anomaly) else {
-                        continue;
-                    };
-                    let happens = finding.map(|finding| finding.happens);
-                    let is_right = match tried.outcome {
-                        FixOutcome::NoEffect => {
-                            unchanged += 1;
-                            // The judge also looks at the value that is read, so it can reject a
-                            // change under which the checker finds no stale read.
-                            let is_judged_by_value = matches!(
-                                anomaly.kind,
-                                AnomalyKind::StaleRead
-                                    | AnomalyKind::Broken(
-                                        laggard_sim::action::SessionGuarantee::ReadYourWrites
-                                    )
-                            );
-                            let still_misses =
-                                finding.is_some_and(|finding| !finding.returns_missed_write);
-                            happens == Some(true) || (is_judged_by_value && still_misses)
-                        }
-                        FixOutcome::Prevents | FixOutcome::MayNeedSimplification => {
-                            prevented += 1;
-                            let is_refused = happens.is_none()
-                                && (tried.rerun.new_failures() > 0
-                                    || write_fails_anyway(&timeline, &anomaly));
-                            happens == Some(false) || is_refused
-                        }
-                        FixOutcome::ErrorInstead => {
-                            refused += 1;
-                            happens != Some(true)
-                        }
-                        // These outcomes are decided by other runs, or after the end of this one.
-                        FixOutcome::NeedsLuck
-                        | FixOutcome::SameAnswers
-                        | FixOutcome::WrongInTheEnd
-                        | FixOutcome::HarmsOtherwise
-                        | FixOutcome::NoRarer
-                        | FixOutcome::BreaksCheck => true,
-                    };
+                let fixes = Diagnosis::new(&original, &subject).finish().fixes;
+                // A fix for the order of writes is judged by a verdict, and not by the anomaly.
+                let all = fixes.named.iter().chain(&fixes.others);
+                for tested in all.filter(|tested| !tested.fix.is_for_order) {
+                    let options = &tested.fix.change.set;
+                    let changed = play_to_end(preset.with_changes(options).expect(&text));
                     prop_assert!(
-                        is_right,
-                        "{}: {:?}, {:?} of {:?}",
-                        name,
-                        happens,
-                        (&tried.fix.change, tried.outcome),
-                        anomaly
+                        has_outcome(&changed, &original, &anomaly, tested),
+                        "{options:?} has not the outcome {:?} for {anomaly:?}\n{text}",
+                        tested.outcome
                     );
+                    outcomes.push(tested.outcome);
                 }
             }
             Ok(())
         });
     }
 
-    expect_at_least(unchanged, 10, "fixes without an effect");
-    expect_at_least(prevented, 10, "fixes that prevent the anomaly");
-    expect_at_least(refused, 10, "fixes that give an error instead");
+    for outcome in [
+        FixOutcome::NoEffect,
+        FixOutcome::Prevents,
+        FixOutcome::ErrorInstead,
+    ] {
+        let count = outcomes.iter().filter(|it| **it == outcome).count();
+        expect_at_least(count, 10, &format!("fixes with the outcome {outcome:?}"));
+    }
 }

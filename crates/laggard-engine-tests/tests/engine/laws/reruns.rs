@@ -4,12 +4,12 @@
 mod differences;
 mod partitions;
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
 use laggard_explain::{
     cause::{Cause, CauseDepth},
     diagnosis::DiagnosisSubject,
-    fixes::{FixSearch, TestedFix},
+    fixes::{FixReport, FixSearch, TestedFix},
     rerun::{ClientAnswer, Count, CountChange},
     simplification_lines,
 };
@@ -30,17 +30,15 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    UnlessHalted as _, expect_at_least,
+    UnlessHalted as _, expect_at_least, for_seeds,
     generate::{Protocols, for_plans},
-    random_preset, runs, scenario, seeds,
+    random_preset, runs, scenario,
 };
 use proptest::prop_assert;
 use strum::IntoEnumIterator as _;
 
-fn play(scenario: Scenario) -> Timeline {
-    let seed = scenario.seed;
-    laggard_explain::run(&Arc::new(scenario), seed, |_, _| {}).timeline
-}
+use self::differences::{Watched, check_operations, check_vacancy, watch};
+use crate::support::has_succeeded;
 
 fn count_in(run: &Timeline, count: Count) -> u64 {
     let ledger = run.ledger();
@@ -142,7 +140,7 @@ fn last_reads(
             reads.extend(run.history().operation(op).cloned());
         }
     }
-    reads.retain(|read| read.answer.as_ref().is_some_and(OperationOutcome::is_ok));
+    reads.retain(has_succeeded);
     reads
 }
 
@@ -165,13 +163,6 @@ fn is_final_value(ended: &Timeline, subject: &DiagnosisSubject, stated: &ClientA
     })
 }
 
-/// Returns random presets, and some of them once more with traffic.
-fn presets() -> impl Iterator<Item = String> {
-    let busy = seeds(runs(4, 100))
-        .map(|seed| random_preset(seed) + "workload: {rate: 2/s, reads: 70%, stop: 8s}\n");
-    seeds(runs(24, 670)).map(random_preset).chain(busy)
-}
-
 /// How often the laws of fixes have met the situations that they are about.
 #[derive(Default)]
 struct Seen {
@@ -181,57 +172,95 @@ struct Seen {
     harmful: usize,
     settings: usize,
     crossings: usize,
+    counted: usize,
+    vacancies: usize,
 }
 
+/// Searching takes long, so all laws of fixes share one search for each preset.
 #[test]
 fn what_is_said_of_a_fix_is_true_of_a_run_with_its_options() {
     let mut seen = Seen::default();
-    for text in presets() {
-        let original = play(scenario(&text));
-        let Some(subject) = DiagnosisSubject::worst(&original) else {
-            continue;
+    let mut presets = 0;
+    for_seeds(runs(32, 2_000), |seed| {
+        presets += 1;
+        let has_traffic = seed % 8 == 0;
+        let mut text = random_preset(seed);
+        if has_traffic {
+            text += "workload: {rate: 2/s, reads: 70%, stop: 8s}\n";
+        }
+        let original = watch(scenario(&text));
+        let Some(subject) = DiagnosisSubject::worst(&original.run) else {
+            return;
         };
-        let mut asked = original.copy(None);
+        let mut asked = original.run.copy(None);
         if let DiagnosisSubject::Anomaly(anomaly) = &subject {
             asked.seek(anomaly.position);
         }
         let mut search = FixSearch::new(&asked, &subject);
+        // Equal options are most likely among all changes, but trying those takes long.
+        let tries_everything = seed % 4 == 0;
+        if tries_everything {
+            search.try_everything();
+        }
         while !search.is_over() {
             let mut unlimited_steps = u64::MAX;
             search.work(&mut unlimited_steps);
         }
 
-        let report = search.report();
-        assert!(
-            report.named.is_sorted_by_key(TestedFix::drawback),
-            "the named fixes are out of order\n{text}"
-        );
-        for tested in &report.named {
-            check_present_value(tested, &text, &mut seen);
+        check_report(&original, &subject, search.report(), &text, &mut seen);
+        // The law of partitions is about the operations of a script, and needs all changes too.
+        if !has_traffic && (tries_everything || presets <= runs(27, 560)) {
+            seen.crossings += partitions::check_crossings(&original.run, search, &text);
         }
-        for tested in report.named.iter().chain(&report.others) {
-            check_counts_and_answers(&original, &subject, tested, &text, &mut seen);
-        }
-        // The law of partitions is about the operations of a script.
-        if original.simulation().scenario().workload.is_none() {
-            seen.crossings += partitions::check_crossings(&original, search, &text);
-        }
-    }
+    });
     expect_at_least(seen.answers, 330, "reported answers");
     expect_at_least(seen.final_values, 33, "final values");
     expect_at_least(seen.under_traffic, 33, "changes under traffic");
     expect_at_least(seen.harmful, 33, "changes that raise a count");
     expect_at_least(seen.settings, 50, "settings");
     expect_at_least(seen.crossings, 1, "fixes that cross a partition");
+    expect_at_least(seen.counted, 500, "operations that are only counted");
+    expect_at_least(seen.vacancies, 10, "other times without a primary");
+}
+
+/// Plays the preset with the options of each fix, and compares that run with what `report` says.
+fn check_report(
+    original: &Watched,
+    subject: &DiagnosisSubject,
+    report: &FixReport,
+    text: &str,
+    seen: &mut Seen,
+) {
+    assert!(
+        report.named.is_sorted_by_key(TestedFix::drawback),
+        "the named fixes are out of order\n{text}"
+    );
+    let preset = original.run.simulation().scenario();
+    for tested in &report.named {
+        check_present_value(preset, tested, seen);
+    }
+    let mut known = BTreeSet::new();
+    for tested in report.named.iter().chain(&report.others) {
+        let options = &tested.fix.change.set;
+        assert!(
+            known.insert(BTreeSet::from_iter(options)),
+            "two fixes have {options:?}\n{text}"
+        );
+        let changed = watch(preset.with_changes(options).expect(text));
+        check_counts_and_answers(&original.run, &changed.run, subject, tested, text, seen);
+        seen.counted += check_operations(original, &changed, tested, text);
+        seen.vacancies += usize::from(check_vacancy(original, &changed, tested, text));
+    }
 }
 
 /// Checks that the present value in the title of a fix belongs to one of its options, and can be set.
-fn check_present_value(tested: &TestedFix, text: &str, seen: &mut Seen) {
+fn check_present_value(preset: &Scenario, tested: &TestedFix, seen: &mut Seen) {
     let Some(Entry { key, value, .. }) = &tested.present else {
         return;
     };
     let option = format!("{key}={value}");
-    if let Err(error) = scenario(text).with_changes(std::slice::from_ref(&option)) {
+    let text = &preset.text;
+    if let Err(error) = preset.with_changes(std::slice::from_ref(&option)) {
         panic!("`--set {option}` is refused: {error}\n{text}");
     }
     assert!(
@@ -244,36 +273,30 @@ fn check_present_value(tested: &TestedFix, text: &str, seen: &mut Seen) {
 /// Checks that each count and answer of a fix is that of a run with its options.
 fn check_counts_and_answers(
     original: &Timeline,
+    changed: &Timeline,
     subject: &DiagnosisSubject,
     tested: &TestedFix,
     text: &str,
     seen: &mut Seen,
 ) {
     let options = &tested.fix.change.set;
-    let changed = play(
-        original
-            .simulation()
-            .scenario()
-            .with_changes(options)
-            .expect(text),
-    );
     for answer in tested.rerun.answers() {
         let before = answer.before.as_ref().expect("an original answer");
         assert!(
             has_got(original, answer.origin, before)
-                && has_got(&changed, answer.origin, &answer.after),
+                && has_got(changed, answer.origin, &answer.after),
             "a wrong answer: {answer:?} with {options:?}\n{text}"
         );
         seen.answers += 1;
     }
     if let Some(stated) = tested.rerun.final_value() {
         assert!(
-            is_final_value(&changed, subject, stated),
+            is_final_value(changed, subject, stated),
             "a wrong final value: {stated:?} with {options:?}\n{text}"
         );
         seen.final_values += 1;
     }
-    for line in simplification_lines(&changed) {
+    for line in simplification_lines(changed) {
         assert_ne!(
             tested.simplifications.contains(&line),
             simplification_lines(original).contains(&line),
@@ -285,7 +308,7 @@ fn check_counts_and_answers(
         .map(|count| CountChange {
             count,
             before: count_in(original, count),
-            after: count_in(&changed, count),
+            after: count_in(changed, count),
         })
         .filter(|change| change.before != change.after)
         .collect();

@@ -23,6 +23,14 @@ use proptest::prelude::*;
 
 use super::replay::{facts, visible_state};
 
+/// Plays a move, unless the screen does not offer its command.
+pub(super) fn play_if_offered(timeline: &mut Timeline, step: &Move) {
+    match step.command(timeline.simulation()) {
+        Some(command) if !is_offered_on_screen(&command, timeline) => {}
+        _ => play_move(timeline, step),
+    }
+}
+
 /// Returns true if the screen can issue this command. Other commands need not fit into a preset.
 fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
     let settings = timeline.simulation().settings();
@@ -240,10 +248,7 @@ fn a_saved_session_is_the_same_run_for_every_command_of_the_screen() {
     for_savable_plans(runs(30, 240), runs(1, 8), |plan| {
         let mut timeline = plan.start();
         for step in &plan.moves {
-            match step.command(timeline.simulation()) {
-                Some(command) if !is_offered_on_screen(&command, &timeline) => {}
-                _ => play_move(&mut timeline, step),
-            }
+            play_if_offered(&mut timeline, step);
         }
 
         let end = timeline.position();

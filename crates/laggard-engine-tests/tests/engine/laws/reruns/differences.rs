@@ -1,10 +1,7 @@
 //! A result hides nothing: it tells or counts whatever differs for the clients between the run and
-//! a run with the options of the fix. No two fixes have the same options.
+//! a run with the options of the fix.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_explain::{
     diagnosis::DiagnosisSubject,
@@ -13,15 +10,15 @@ use laggard_explain::{
 };
 use laggard_preset::WithChanges as _;
 use laggard_run::{
-    Player, Progress, Timeline,
+    Player, Progress, QuietTime, Timeline,
     check::run_history::{OperationOrigin, RunOperation},
 };
 use laggard_sim::{OperationOutcome, data::Value, scenario::Scenario};
-use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
+use laggard_testkit::scenario;
 
 /// A finished run, and its time without a primary as it was seen after each single step.
-struct Watched {
-    run: Timeline,
+pub(super) struct Watched {
+    pub(super) run: Timeline,
     vacancy: Vacancy,
 }
 
@@ -35,9 +32,10 @@ enum Learnt {
     Nothing,
 }
 
-fn watch(preset: Scenario) -> Watched {
+pub(super) fn watch(preset: Scenario) -> Watched {
     let seed = preset.seed;
     let mut run = Timeline::new(Arc::new(preset), seed);
+    run.set_quiet_time(QuietTime::PassUnseen);
     let mut player = Player::of_script(&run);
     let mut vacancy = Vacancy::default();
     loop {
@@ -100,7 +98,7 @@ fn changed_answers(
 }
 
 /// Returns the number of operations that the result only counts.
-fn check_operations(
+pub(super) fn check_operations(
     original: &Watched,
     changed: &Watched,
     tested: &TestedFix,
@@ -121,7 +119,12 @@ fn check_operations(
 }
 
 /// Returns true if the result states a time without a primary.
-fn check_vacancy(original: &Watched, changed: &Watched, tested: &TestedFix, text: &str) -> bool {
+pub(super) fn check_vacancy(
+    original: &Watched,
+    changed: &Watched,
+    tested: &TestedFix,
+    text: &str,
+) -> bool {
     let settings = original.run.simulation().settings();
     let has_one_primary =
         settings.sql().is_some() || (settings.primary().is_some() && settings.regions().is_none());
@@ -133,47 +136,6 @@ fn check_vacancy(original: &Watched, changed: &Watched, tested: &TestedFix, text
         tested.fix.change.set
     );
     differs
-}
-
-#[test]
-fn each_fix_has_options_of_its_own_and_a_result_that_hides_nothing() {
-    let mut counted = 0;
-    let mut vacancies = 0;
-    for seed in seeds(runs(32, 2_000)) {
-        let mut text = random_preset(seed);
-        if seed % 8 == 0 {
-            text += "workload: {rate: 2/s, reads: 70%, stop: 8s}\n";
-        }
-        let preset = scenario(&text);
-        let original = watch(preset.clone());
-        let Some(subject) = DiagnosisSubject::worst(&original.run) else {
-            continue;
-        };
-        let mut asked = original.run.copy(None);
-        if let DiagnosisSubject::Anomaly(anomaly) = &subject {
-            asked.seek(anomaly.position);
-        }
-        let mut search = FixSearch::new(&asked, &subject);
-        // Equal options are most likely among all changes, but trying those takes long.
-        if seed % 4 == 0 {
-            search.try_everything();
-        }
-        let report = search.finish();
-
-        let mut known = BTreeSet::new();
-        for tested in report.named.iter().chain(&report.others) {
-            let options = &tested.fix.change.set;
-            assert!(
-                known.insert(BTreeSet::from_iter(options)),
-                "two fixes have {options:?}\n{text}"
-            );
-            let changed = watch(preset.with_changes(options).expect(&text));
-            counted += check_operations(&original, &changed, tested, &text);
-            vacancies += usize::from(check_vacancy(&original, &changed, tested, &text));
-        }
-    }
-    expect_at_least(counted, 500, "operations that are only counted");
-    expect_at_least(vacancies, 10, "other times without a primary");
 }
 
 #[test]

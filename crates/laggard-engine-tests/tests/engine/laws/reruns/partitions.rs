@@ -7,10 +7,12 @@ use laggard_run::{
     check::run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{
-    NodeId, OperationOutcome,
+    NodeId,
     action::Command,
     net::{ClientMessage, ClientRoute},
 };
+
+use crate::support::has_succeeded;
 
 /// If `original` has a partition, completes its `search` with every fix that the system has, and
 /// checks those that help. Returns the number of operations that they send across a partition.
@@ -101,11 +103,4 @@ fn is_cut_off(run: &Timeline, operation: &RunOperation, side: NodeId, node: Node
         }
         _ => false,
     })
-}
-
-fn has_succeeded(operation: &RunOperation) -> bool {
-    operation
-        .answer
-        .as_ref()
-        .is_some_and(OperationOutcome::is_ok)
 }
