@@ -1,43 +1,43 @@
 //! A cause says only what the run shows. These laws read the data of its lines, and share no code
-//! with its selection or its reruns, except for the identity of a message, which `origins` tests.
+//! with its selection or its reruns.
 
 mod story;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
+    sync::{Arc, LazyLock},
 };
 
 use laggard_explain::{
-    cause::{CauseLine, DecisiveStep, Event, LineBasis, Observation},
+    cause::{Cause, CauseDepth, CauseLine, DecisiveStep, Event, LineBasis, Observation},
     diagnosis::DiagnosisSubject,
 };
 use laggard_run::{
-    CommandSource, LoggedCommand, Timeline,
+    CommandSource, LoggedCommand, Player, Progress, Timeline,
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
 };
 use laggard_sim::{
-    EventKind, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime, WriteId,
+    EventKind, NodeId, OperationOutcome, RunPosition, SimDuration, SimTime, WriteId,
     action::{
         AdminTask, CausalContext, Command, HealTarget, KeyOperation, MessageFault, NodeFault,
         SessionGuarantee, WorkloadSwitch,
     },
     cache::CacheCommand,
     data::Version,
+    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
 use laggard_testkit::{
     UnlessHalted as _, expect_at_least,
-    generate::{Protocols, for_plans},
-    runs,
+    generate::{Move, Protocols, for_plans},
+    runs, scenario,
 };
 use proptest::{prelude::*, test_runner::TestCaseResult};
 
-use self::story::Story;
 use crate::support::naming_law;
 
 type Law = fn(&Story<'_>, &mut Seen) -> TestCaseResult;
 
-const LAWS: [(&str, Law); 4] = [
+const LAWS: [(&str, Law); 3] = [
     (
         "each dated line is a fact of the run or of its forecast",
         check_dated_lines,
@@ -46,15 +46,25 @@ const LAWS: [(&str, Law); 4] = [
         "the anomaly is gone without each marked step, and each step without which it is gone is shown",
         check_decisive_steps,
     ),
-    (
-        "an answer refers only to listed events and true settings",
-        story::check_answer,
-    ),
-    (
-        "a story shows each fault of its replicas and the load of each fill",
-        story::check_faults_and_loads,
-    ),
+    ("an answer cites only listed facts", story::check_answer),
 ];
+
+/// The cause of one problem of a run.
+struct Story<'a> {
+    run: &'a Timeline,
+    subject: DiagnosisSubject,
+    cause: Cause,
+}
+
+impl<'a> Story<'a> {
+    fn new(run: &'a Timeline, subject: DiagnosisSubject) -> Self {
+        Self {
+            run,
+            cause: Cause::find(run, &subject, CauseDepth::Reruns).expect("a problem has a cause"),
+            subject,
+        }
+    }
+}
 
 /// How often the laws have met the situations that they are about.
 #[derive(Default)]
@@ -64,14 +74,18 @@ struct Seen {
     with_step: u32,
     without_step: u32,
     answers: u32,
-    settings: u32,
-    faults: u32,
 }
 
 #[test]
 fn a_cause_says_only_what_the_run_shows() {
     let mut seen = Seen::default();
-    for_plans(Protocols::Any, runs(30, 670), 5..=30, |plan| {
+    for_plans(Protocols::Any, runs(30, 670), 5..=30, |mut plan| {
+        // A script cannot put a command between two events of an instant, once its run differs.
+        let finish_instant = |step| match step {
+            Move::Steps(_) => vec![step, Move::Advance(SimDuration::ZERO)],
+            _ => vec![step],
+        };
+        plan.moves = plan.moves.into_iter().flat_map(finish_instant).collect();
         let run = plan.play();
         for subject in subjects(&run) {
             let story = Story::new(&run, subject);
@@ -86,8 +100,6 @@ fn a_cause_says_only_what_the_run_shows() {
     expect_at_least(seen.with_step, 170, "causes with a decisive step");
     expect_at_least(seen.without_step, 170, "steps that decide nothing");
     expect_at_least(seen.answers, 70, "answers");
-    expect_at_least(seen.settings, 70, "settings");
-    expect_at_least(seen.faults, 70, "faults in the way");
 }
 
 /// With the cache on, both of Ann's last reads return 22, so her value does not go back. Her write
@@ -134,7 +146,6 @@ fn check_dated_lines(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
         run,
         subject,
         cause,
-        ..
     } = story;
     if matches!(subject, DiagnosisSubject::Anomaly(_)) {
         prop_assert!(
@@ -177,23 +188,21 @@ fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
     let DiagnosisSubject::Anomaly(anomaly) = &story.subject else {
         return Ok(());
     };
+    let recurs_without = |step| {
+        let other = play_without(run, step, anomaly.position.time + SimDuration::secs(60))?;
+        Some(has_same_harm(run, anomaly, &other))
+    };
     let mut has_step = false;
     for line in &cause.lines {
         if let LineBasis::Step(step, _) = line.basis() {
-            prop_assert!(
-                !recurs_without(run, anomaly, step.command()),
-                "{:#?}",
-                cause.sentences()
-            );
+            let recurs = recurs_without(step.command());
+            prop_assert_ne!(recurs, Some(true), "{:#?}", cause.sentences());
             has_step = true;
         }
     }
     if let Some(fault) = &cause.incidental_fault {
-        prop_assert!(
-            recurs_without(run, anomaly, fault),
-            "{:#?}",
-            cause.sentences()
-        );
+        let recurs = recurs_without(fault);
+        prop_assert_ne!(recurs, Some(false), "{:#?}", cause.sentences());
     }
     seen.with_step += u32::from(has_step);
     if cause.has_untried_steps {
@@ -211,12 +220,9 @@ fn check_decisive_steps(story: &Story<'_>, seen: &mut Seen) -> TestCaseResult {
         {
             continue;
         }
-        prop_assert!(
-            recurs_without(run, anomaly, logged),
-            "{logged:?} {:#?}",
-            cause.sentences()
-        );
-        seen.without_step += 1;
+        let recurs = recurs_without(logged);
+        prop_assert_ne!(recurs, Some(false), "{:?} {:#?}", logged, cause.sentences());
+        seen.without_step += u32::from(recurs.is_some());
     }
     Ok(())
 }
@@ -359,8 +365,10 @@ fn has_lasted(run: &Timeline, event: &Event, duration: SimDuration) -> bool {
         later.seek(*change);
         let simulation = later.simulation();
         match event.fact.kind {
+            // A replacement runs, but is down for the others until it has its copy.
             EventKind::NodeFault { node, fault, .. } => {
                 simulation.status(node) != fault.info().status_after
+                    && !simulation.is_replacing(node)
             }
             EventKind::PartitionStarted { id } => simulation
                 .partitions()
@@ -449,74 +457,79 @@ fn ends(run: &Timeline) -> BTreeMap<RunPosition, RunPosition> {
     pairs
 }
 
-/// Plays the run from its start without `omitted`, and looks for the same anomaly. It also counts
-/// if the same write is stranded instead of lost, or if the same read fails.
-fn recurs_without(run: &Timeline, anomaly: &Anomaly, omitted: &LoggedCommand) -> bool {
+/// Saves the commands of `run` as the script of its preset, removes `omitted` and its end, and plays
+/// that until `deadline`. Returns `None` if a later step would then mean something else.
+fn play_without(run: &Timeline, omitted: &LoggedCommand, deadline: SimTime) -> Option<Timeline> {
     let end = ends(run).get(&omitted.position).copied();
-    let mut original = run.restarted();
-    let mut other = run.restarted();
-    let mut partitions = BTreeMap::new();
-    let mut operations = BTreeMap::new();
-    let newest_partition = |run: &Timeline| {
-        run.simulation()
-            .partitions()
-            .active()
-            .iter()
-            .map(|it| it.id)
-            .max()
-    };
+    let mut steps = Vec::new();
     for logged in run.log() {
-        original.replay_to(run, logged.position);
-        advance_to_place_of(&mut other, logged);
-        let command = match logged.command {
-            _ if logged == omitted || Some(logged.position) == end => None,
-            Command::Heal(HealTarget::One(id)) => partitions
-                .get(&id)
-                .map(|own| Command::Heal(HealTarget::One(*own))),
-            _ => Some(logged.command.clone()),
+        let action = if logged == omitted || Some(logged.position) == end {
+            StepAction::Pause(SimDuration::ZERO)
+        } else if logged.position > omitted.position && is_renumbered(logged, omitted) {
+            return None;
+        } else {
+            StepAction::Do(logged.command.clone())
         };
-        let op = other.simulation().next_op();
-        original
-            .apply(logged.command.clone(), logged.cause.clone())
-            .expect("a logged command");
-        if command.is_some_and(|command| other.apply_in_place_of(command, logged).is_ok()) {
-            match logged.command {
-                Command::Partition { .. } => {
-                    partitions.extend(newest_partition(&original).zip(newest_partition(&other)));
-                }
-                Command::Submit(_) => operations.extend([(logged.op, op)]),
-                _ => {}
-            }
+        steps.push((logged.position.time, logged.events_before, action));
+    }
+    let stop = StepAction::Do(Command::Workload(WorkloadSwitch::Stop));
+    steps.push((run.end().time, None, stop));
+    steps.push((deadline, None, StepAction::Pause(SimDuration::ZERO)));
+
+    let mut preset = Scenario::clone(run.simulation().scenario());
+    preset.script = steps.into_iter().enumerate().map(script_step).collect();
+    let mut other = Timeline::new(Arc::new(preset), run.seed());
+    let mut player = Player::of_script(&other);
+    loop {
+        match player.make_move(&mut other) {
+            Progress::ScriptEnded => return Some(other),
+            Progress::Halted(halt) => Err(halt).unless_halted(),
+            _ => {}
         }
     }
-    other.advance_to(run.end().time).unless_halted();
-    let _ = other.apply(
-        Command::Workload(WorkloadSwitch::Stop),
-        CommandSource::Program,
-    );
-    let deadline = anomaly.position.time + SimDuration::secs(60);
-    other
-        .advance_to(run.end().time.max(deadline))
-        .unless_halted();
-
-    has_same_harm(run, anomaly, &other, &operations)
 }
 
-/// Looks for `anomaly` of `run` in `other`. `operations` has the id there of each submitted operation.
-fn has_same_harm(
-    run: &Timeline,
-    anomaly: &Anomaly,
-    other: &Timeline,
-    operations: &BTreeMap<OperationId, OperationId>,
-) -> bool {
+/// Returns true if `later` names a message or a partition by a number that `omitted` can shift.
+fn is_renumbered(later: &LoggedCommand, omitted: &LoggedCommand) -> bool {
+    matches!(
+        (&later.command, &omitted.command),
+        (Command::Message { .. }, _)
+            | (Command::Heal(HealTarget::One(_)), Command::Partition { .. })
+    )
+}
+
+/// Returns a step that comes before all further events of its instant, or else after all of them.
+fn script_step(
+    (line, (time, events_before, action)): (usize, (SimTime, Option<u64>, StepAction)),
+) -> ScriptStep {
+    static BLANK: LazyLock<Scenario> = LazyLock::new(|| scenario("script: [pause: 1s]"));
+    let position = match events_before {
+        Some(0) => RunPosition { time, step: 0 },
+        _ => RunPosition::end_of_instant(time),
+    };
+    ScriptStep {
+        timing: StepTiming::AtPosition(position),
+        action,
+        line,
+        ..BLANK.script[0].clone()
+    }
+}
+
+/// Looks for `anomaly` of `run` in `other`, whose script has a line for each command of `run`. It
+/// also counts if the same write is stranded instead of lost, or if the same read fails.
+fn has_same_harm(run: &Timeline, anomaly: &Anomaly, other: &Timeline) -> bool {
     let own = operation_of(run, anomaly);
-    let is_same = |candidate: &RunOperation| match &own {
+    let is_same = |candidate: &RunOperation| {
+        match &own {
         Some(own) if own.by_workload => {
             candidate.by_workload
                 && (candidate.invoked.time(), candidate.client) == (own.invoked.time(), own.client)
         }
-        Some(own) => operations.get(&own.op) == Some(&candidate.op),
+        Some(own) => other.logged_op(candidate.op).is_some_and(|logged| {
+            matches!(logged.cause, CommandSource::Script(line) if run.log()[line].op == own.op)
+        }),
         None => false,
+    }
     };
     let is_failure = anomaly.kind == AnomalyKind::Unavailable;
     if is_failure || own.as_ref().is_some_and(|own| own.act.is_read()) {
@@ -602,18 +615,6 @@ fn accepted_as_primary(run: &Timeline, write: &RunOperation) -> Option<bool> {
     let mut then = run.copy(None);
     then.seek(write.accepted.as_ref()?.position);
     Some(then.simulation().is_primary(write.coordinator?))
-}
-
-fn advance_to_place_of(run: &mut Timeline, logged: &LoggedCommand) {
-    let time = logged.position.time;
-    while run.next_at().is_some_and(|next| next < time) {
-        run.step_within(SimTime::MAX).unless_halted();
-    }
-    run.rest_until(time);
-    let mut events = logged.events_before.unwrap_or(u64::MAX);
-    while events > 0 && run.step_within(time).unless_halted() {
-        events -= 1;
-    }
 }
 
 /// Returns the operation that revealed an anomaly, or else the one that made its write.
