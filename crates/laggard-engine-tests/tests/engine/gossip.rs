@@ -16,7 +16,7 @@ use laggard_sim::{
         ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
         VersionVector,
     },
-    net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
+    net::ActivePartitions,
     protocol::{
         ActorIds, AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs,
         ReplicaOutput, Topology, chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
@@ -92,10 +92,7 @@ impl LockstepReplicas {
             attempts: None,
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),
-            network: &Network::new(
-                0,
-                LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::ZERO)),
-            ),
+            network: &self.scenario.network,
             clock: LocalTime(0),
             placement: Placement::new(&self.topology, &self.scenario.settings),
             settings: &self.scenario.settings,
@@ -138,20 +135,14 @@ impl LockstepReplicas {
             opened.extend(sent.into_iter().map(|(to, body)| (from, to, body)));
         }
         // A replica answers from its state at the start of the round. A push is not answered.
-        let start = if style == AntiEntropyMode::Push {
-            Vec::new()
-        } else {
-            replicas.clone()
-        };
         let mut answers = Vec::new();
-        for (from, to, body) in &opened {
-            if let Some(mut answering) = start.get(to.index()).cloned() {
-                let sent = self.act(&mut answering, message(*from, body));
+        if style != AntiEntropyMode::Push {
+            for (from, to, body) in &opened {
+                let sent = self.act(&mut replicas[to.index()].clone(), message(*from, body));
                 answers.extend(sent.into_iter().map(|(back, body)| (*to, back, body)));
             }
-            self.act(&mut replicas[to.index()], message(*from, body));
         }
-        for (from, to, body) in &answers {
+        for (from, to, body) in opened.iter().chain(&answers) {
             self.act(&mut replicas[to.index()], message(*from, body));
         }
         self.replicas = replicas;
