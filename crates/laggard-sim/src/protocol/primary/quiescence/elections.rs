@@ -9,7 +9,7 @@ use crate::{
 };
 
 impl Simulation {
-    /// Returns true if elections may recur, and a possible winner can talk to a member that would
+    /// Returns true if elections may recur, and a possible winner can connect to a member that would
     /// take data from it.
     pub(crate) fn election_may_change_data(&self) -> bool {
         let Some(policy) = self.settings().primary() else {
@@ -35,7 +35,13 @@ impl Simulation {
     fn would_take_data(&self, receiver: NodeId, source: NodeId, policy: &PrimaryPolicy) -> bool {
         let may_lead_region = || policy.regions.is_some() && self.may_lead(receiver, policy);
         let copies_from_source = || self.group(source).contains(&receiver) || may_lead_region();
-        self.can_talk(receiver, source)
+        // A new leader feeds the index without being asked, and needs no answer from it.
+        let can_connect = if self.settings().is_index(receiver) {
+            self.can_reach(source, receiver)
+        } else {
+            self.can_talk(receiver, source)
+        };
+        can_connect
             && self.differ(receiver, source)
             && !policy.arbiters().contains(&receiver)
             && copies_from_source()
