@@ -76,8 +76,9 @@ impl Simulation {
             && !self.has_cache_traffic()
             && !self.has_change_before_store()
             && !self.is_transfer_scheduled()
-            // A delayed standby may wait for days, and the look-ahead would have to play them.
+            // A delayed standby or a commit may wait for days, and the look-ahead would have to play them.
             && !self.has_standby_with_backlog()
+            && !self.node_ids().any(|node| self.hides_commit_until_timeout(node))
             && !self.may_come(AwaitedChange::Data)
     }
 

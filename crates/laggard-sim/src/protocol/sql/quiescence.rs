@@ -7,8 +7,8 @@ use super::{
     ApplyState, LeaderLock, ProcessState, ReceiverState, ReplicationFault, SqlMessage, SqlRole,
     SqlServer,
     message::{SqlMessageBody, StandbyReport},
-    policy::{AdminOrder, SemiSyncMode},
-    replica::StandbyLink,
+    policy::{AdminOrder, SemiSyncMode, SqlPolicy},
+    replica::{CommitStage, PendingCommit, StandbyLink},
 };
 use crate::{
     action::NodeStatus,
@@ -321,6 +321,18 @@ impl Simulation {
                 )
                 && server.hidden_writes().next().is_some()
         })
+    }
+
+    /// Returns true if the running server `node` hides a semi-synchronous commit, which it will show
+    /// after its timeout at the latest.
+    pub(crate) fn hides_commit_until_timeout(&self, node: NodeId) -> bool {
+        let is_semi_sync = |policy: &SqlPolicy| policy.semi_sync != SemiSyncMode::Off;
+        let is_hidden = |commit: &PendingCommit| commit.stage == CommitStage::Hidden;
+        self.settings().sql().is_some_and(is_semi_sync)
+            && self.is_up(node)
+            && self.sql_server(node).is_some_and(|server| {
+                server.is_running() && server.commits.pending.iter().any(is_hidden)
+            })
     }
 
     /// Returns true if `message` is a standby's report that may complete a waiting commit.

@@ -20,7 +20,7 @@ use super::forecast::{AwaitedChange, ChangeForecast};
 use crate::{
     action::{AntiEntropy, AntiEntropySchedule},
     base::{RunPosition, SimDuration, SimTime},
-    protocol::{AdminCommand, EventKind, MessageKind, ReplicaEvent, Timer},
+    protocol::{AdminCommand, EventKind, MessageKind, ReplicaEvent, Timer, sql::SqlTimer},
     sim::halt_reason::Halt,
     sim::{Fact, Simulation, simulation::ScheduledEvent},
 };
@@ -226,6 +226,12 @@ impl LookAhead {
     fn is_pending_work(&self, event: &ScheduledEvent) -> bool {
         match event {
             ScheduledEvent::Arrival(message) => self.copy.will_arrive(message),
+            // This timer stays after its commit has ended, and may be a day away.
+            ScheduledEvent::Timer {
+                node,
+                timer: Timer::Sql(SqlTimer::SemiSyncTimeout(_)),
+                ..
+            } if self.awaited == AwaitedChange::Data => self.copy.hides_commit_until_timeout(*node),
             ScheduledEvent::Timer { timer, .. } => timer.continues_work(),
             ScheduledEvent::Timeout(op)
             | ScheduledEvent::ReadRetry(op)

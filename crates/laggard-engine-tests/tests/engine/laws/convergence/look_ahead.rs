@@ -6,6 +6,7 @@ use laggard_sim::{
     EventKind, Probability, Simulation,
     action::Command,
     net::{LinkChange, LinkSelector},
+    work,
 };
 use laggard_testkit::{
     Cluster, expect_at_least,
@@ -142,5 +143,26 @@ fn a_value_that_resurrects_in_ten_days_is_foreseen() {
         cluster.delete().at("a").send();
         cluster.wait_ms(10_000);
         assert_eq!(cluster.simulation().settled(), is_settled);
+    }
+}
+
+/// The write at b makes the servers differ for ever, so only a look-ahead can tell that they are settled.
+#[test]
+fn a_commit_that_may_wait_for_a_day_costs_no_day_of_looking_ahead() {
+    for is_confirmed in [true, false] {
+        let mut cluster = Cluster::new(
+            "system: mariadb
+cluster: {replication: {mariadb: {semi_sync: after_sync, rpl_semi_sync_master_timeout: 1d}}}
+data: {x: 0}",
+        );
+        if !is_confirmed {
+            cluster.isolate("a");
+        }
+        for node in ["a", "b"] {
+            cluster.write(node).at(node).send();
+            cluster.wait_ms(1_000);
+        }
+        let ask = || work::with_share(1, || cluster.simulation().settled());
+        assert_eq!(work::limited(5_000, ask), Some(is_confirmed));
     }
 }
