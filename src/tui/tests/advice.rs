@@ -3,7 +3,7 @@
 use crate::tui::keys::Action;
 use laggard_sim::{
     SimDuration,
-    scenario::{ScriptStep, StepAction, StepTiming},
+    scenario::{ScriptStep, StepAction},
 };
 use laggard_testkit::{for_draws, runs};
 use proptest::{collection::vec, sample::select};

@@ -9,7 +9,7 @@ use laggard_sim::{
     },
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 
 use super::{

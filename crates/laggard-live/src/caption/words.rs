@@ -5,7 +5,7 @@ use laggard_explain::{
     sentences::{name_list, short_name},
 };
 use laggard_run::check::run_history::{Fault, RunOperation};
-use laggard_sim::{NodeId, OperationOutcome, WriteId, data::Version};
+use laggard_sim::{NodeId, WriteId, data::Version};
 use unicode_width::UnicodeWidthStr;
 
 use super::Captions;

@@ -242,7 +242,7 @@ impl KeyChart {
     pub(crate) fn hide_changes_of(&mut self, hidden: NodeId) {
         let hidden = self.holdings_of(hidden);
         let lists = self.holdings.iter().chain(&self.caches);
-        let others = lists.filter(|list| !std::ptr::eq(&list[..], hidden));
+        let others = lists.filter(|list| !std::ptr::eq(list.as_slice(), hidden));
         let changes = others.flat_map(|list| list.iter().skip(1).map(|it| it.from.time));
         let marks = self.marks.iter().map(|mark| mark.position.time);
         let times: BTreeSet<SimTime> = changes.chain(marks).collect();

@@ -15,7 +15,7 @@ use laggard_sim::{
         ConsistencyLevel, DigestKind, KeyOperation, SettingChange,
     },
     data::Value,
-    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
+    scenario::{Scenario, ScriptStep, StepAction},
 };
 use tokio::{
     task::JoinHandle,
