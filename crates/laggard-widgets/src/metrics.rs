@@ -62,7 +62,9 @@ pub struct Metrics<'a> {
 impl Widget for Metrics<'_> {
     fn render(self, mut area: Rect, buffer: &mut Buffer) {
         let Some(measured) = self.snapshot.measurements() else {
-            let note = self.styles.span("hidden for the question", ColourRole::Dim);
+            let note = self
+                .styles
+                .span("The figures are hidden for the question.", ColourRole::Dim);
             return note.render(area, buffer);
         };
         let writes = measured.time_to_consistency();
