@@ -369,12 +369,17 @@ fn has_outcome(
     let before = subject_of(original, anomaly);
     let after = before.and_then(|it| changed.history().counterpart(it));
     match tested.outcome {
-        // The checker may accept a read that still misses the write, if that write is lost.
+        // The checker may accept a read that still misses a write, if that write is lost.
         FixOutcome::NoEffect => {
-            let missed = writer_of(original, anomaly.write);
-            let missed = missed.and_then(|it| changed.history().counterpart(it)?.write());
-            let found = after.and_then(RunOperation::found);
-            recurs || found.is_some_and(|found| missed.is_none_or(|it| !found.contains_id(it)))
+            let staleness = before.and_then(|read| read.staleness.as_ref());
+            let missing = staleness.iter().flat_map(|stale| stale.missing.iter());
+            let still_misses = |write: &WriteId| {
+                let writer = writer_of(original, Some(*write));
+                let same = writer.and_then(|it| changed.history().counterpart(it)?.write());
+                let found = after.and_then(RunOperation::found);
+                found.is_some_and(|found| same.is_none_or(|it| !found.contains_id(it)))
+            };
+            recurs || missing.chain(&anomaly.write).any(still_misses)
         }
         FixOutcome::Prevents | FixOutcome::MayNeedSimplification => {
             let now_fails = before.is_some_and(has_succeeded) && !after.is_some_and(has_succeeded);
