@@ -282,10 +282,13 @@ impl<'a> Symptom<'a> {
     /// Returns true if a write that failed at a primary is accepted in `other` by a server that is
     /// no primary. Only MariaDB and MySQL allow that.
     fn is_errant_in(&self, other: &Timeline) -> bool {
-        let Some(failed) = self.witness.filter(|witness| !has_succeeded(witness)) else {
+        let (DiagnosisSubject::Anomaly(anomaly), Some(failed)) = (self.subject, self.witness)
+        else {
             return false;
         };
-        other.simulation().settings().has_binlog()
+        // The witness of another anomaly has not failed, although it may have no answer yet.
+        anomaly.kind == AnomalyKind::Unavailable
+            && other.simulation().settings().has_binlog()
             && other
                 .history()
                 .counterpart(failed)
