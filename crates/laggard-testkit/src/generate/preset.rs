@@ -6,6 +6,7 @@
 mod cluster;
 
 use std::{
+    mem::{self, Discriminant},
     panic::{self, AssertUnwindSafe},
     sync::Arc,
 };
@@ -15,7 +16,7 @@ use laggard_preset::{
     file::{StepConfig, to_inline_yaml},
 };
 use laggard_sim::{
-    RunPosition, SimTime, Simulation,
+    EventKind, RunPosition, SimTime, Simulation,
     action::{Command, OperationKind, SettingChange},
     net::PartitionShape,
     scenario::{Scenario, StepAction, StepTiming},
@@ -112,7 +113,10 @@ impl RecordedRun {
             );
         }
         Trace {
-            facts: facts.iter().map(|fact| fact.position).collect(),
+            facts: facts
+                .iter()
+                .map(|fact| (fact.position, mem::discriminant(&fact.kind)))
+                .collect(),
             final_values,
         }
     }
@@ -121,7 +125,7 @@ impl RecordedRun {
 /// What two runs must share to count as the same.
 #[derive(PartialEq)]
 struct Trace {
-    facts: Vec<RunPosition>,
+    facts: Vec<(RunPosition, Discriminant<EventKind>)>,
     final_values: Vec<Vec<String>>,
 }
 
