@@ -69,7 +69,6 @@ use words::Question;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_value};
 
-pub use crate::promotion::{Promotion, promotions};
 use crate::{
     conflicts::{hidden_edit, kept_conflict},
     subject::DiagnosisSubject,

@@ -86,6 +86,7 @@ pub use headless::{describe_failure, measure, run, trace};
 pub use lagging_replica::lagging_replica;
 pub use message_label::MessageLabel;
 pub use narrate::{EventCategory, EventLine, Narrator, node_of, operation_of};
+pub use promotion::{Promotion, promotions};
 pub use quiescence::{EndlessWait, is_quiescent, why_never};
 pub use reported_read::ReportedRead;
 pub use short_timers::ShortTimer;

@@ -2,7 +2,7 @@
 //! fail, join or leave.
 
 use laggard_explain::{
-    cause::{Promotion, promotions},
+    Promotion, promotions,
     sentences::{
         Failure, count_word, member_consequence, member_headline, mid_sentence, short_duration,
         short_name,

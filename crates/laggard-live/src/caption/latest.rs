@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use laggard_explain::cause::{Promotion, promotions};
+use laggard_explain::{Promotion, promotions};
 use laggard_run::{
     LoggedCommand,
     check::{

@@ -1,7 +1,7 @@
 //! The replicas of a protocol with a leader: their logs, whom they follow, and what their monitors
 //! believe.
 
-use laggard_explain::cause::{Promotion, promotions};
+use laggard_explain::{Promotion, promotions};
 use laggard_sim::{
     NodeId, SimDuration,
     data::ConflictResolution,

@@ -1,6 +1,6 @@
 //! The story of a run: the last commands, and what came of them by itself.
 
-use laggard_explain::cause::promotions;
+use laggard_explain::promotions;
 use laggard_run::{
     CommandSource, LoggedCommand,
     check::{WriteRecord, run_history::RunOperation},
