@@ -47,6 +47,7 @@ script:
     claim: {all: [{read: last, returns: 10}, {replica: db, key: price, holds: 12}]}
   - pause: 5s
   - read: {by: ben, key: price}
+    show: full_messages
 
 expect:
   - {read: last, returns: 10}

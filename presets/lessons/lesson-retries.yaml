@@ -38,7 +38,7 @@ script:
   - judge: {a: {replica: ams, key: likes, holds: 11}, b: {replica: ams, key: likes, holds: 12}}
     answer: b
   - say: It shows 12. The second attempt looked like a new like, so Amsterdam counted it too. Ann got only one OK, but her like was counted twice.
-    show: messages
+    show: full_messages
     claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 12}]}
   - set: {client: ann, on_timeout: {retry_after: 1s, idempotency_key: true}}
     show: replicas

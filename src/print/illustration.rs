@@ -6,7 +6,7 @@ use laggard_sim::scenario::Drawing;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_widgets::{
     cluster::ClusterPicture,
-    diagram::{DiagramRoom, Timeline},
+    diagram::{DiagramRoom, Form, Timeline},
     drawings::ScriptDrawing,
     drawn::Drawn,
 };
@@ -58,9 +58,17 @@ impl Illustrator {
                 size: Size::new(DIAGRAM_WIDTH, DIAGRAM_HEIGHT),
                 spare_rows: 0,
             };
-            let picture = Timeline::default()
-                .picture(snapshot, styles, Vec::new(), room)
-                .on_paper();
+            let picture_in = |form| {
+                let timeline = Timeline {
+                    form,
+                    ..Timeline::default()
+                };
+                timeline.picture(snapshot, styles, Vec::new(), room)
+            };
+            let full =
+                (snapshot.drawing() == Drawing::Messages).then(|| picture_in(Some(Form::Full)));
+            let full = full.filter(|full| full.heights()[0] <= DIAGRAM_HEIGHT);
+            let picture = full.unwrap_or_else(|| picture_in(None)).on_paper();
             let [height, _] = picture.heights();
             let mut buffer = empty_buffer(Size::new(DIAGRAM_WIDTH, height));
             picture.draw(buffer.area, &mut buffer);

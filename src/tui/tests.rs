@@ -76,6 +76,7 @@ mod search;
 mod sessions;
 mod setting_laws;
 mod settings;
+mod side_laws;
 mod sizes;
 mod sql;
 mod stage_laws;

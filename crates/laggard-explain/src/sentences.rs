@@ -52,7 +52,7 @@ pub use cache_races::outdated_entry_text;
 pub use command_errors::command_error_text;
 pub use commands::{
     CommandLabel, CommandWords, commands_text, fault_label, next_message_text, replicas_label,
-    tampering_label, tampering_predicate,
+    sides_text, tampering_label, tampering_predicate,
 };
 pub use conditions::{condition_text, step_text};
 pub use explanations::{

@@ -2,7 +2,7 @@
 //! depend on what came before or after.
 
 use laggard_explain::sentences::{CommandLabel, CommandWords};
-use laggard_run::{LoggedCommand, Timeline};
+use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     action::{Command, ConsistencyLevel, HealTarget, NodeFault, SettingChange},
     net::{LatencyDistribution, LinkChange},
@@ -71,6 +71,11 @@ fn latency_percent_at(run: &Timeline, logged: &LoggedCommand) -> u32 {
 pub fn replaces_label(later: &LoggedCommand, earlier: &LoggedCommand) -> bool {
     match (&earlier.command, &later.command) {
         (Command::Traffic(_), Command::Traffic(_)) => true,
+        // A key that moves a replica heals the earlier sides, and sets new ones.
+        (Command::Partition { shape: old, .. }, Command::Partition { shape: new, .. }) => {
+            let is_by_key = matches!(earlier.cause, CommandSource::Key(_));
+            is_by_key && later.continues_action && old.is_wall() && new.is_wall()
+        }
         (old, new) => new.replaces(old) || common_level(earlier, later).is_some(),
     }
 }

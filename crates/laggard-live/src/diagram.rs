@@ -6,11 +6,13 @@
 //! recorder   repeats the run, and notes the events that matter
 //! trace      the events and the messages that it has noted
 //! rows       puts the events into rows, and decides which arrows bend
+//! lifelines  puts the actors into their order
 //! brief      sums the rows up in words, and folds them until they fit
 //! order      the causes of a row, and logical clocks
 //! ```
 
 pub mod brief;
+mod lifelines;
 mod model;
 mod order;
 mod recorder;
@@ -49,9 +51,6 @@ pub struct RunDiagram {
     pub chatter: ChatterCounts,
     /// The time from which events are drawn, if earlier ones are forgotten.
     pub begins: Option<SimTime>,
-    /// The most rows that the diagram has had at any step so far. Its height may shrink, because a
-    /// message that has had no effect loses its rows.
-    pub greatest_height: usize,
     /// The number of requests on keys that are not shown.
     pub other_requests: u64,
 }

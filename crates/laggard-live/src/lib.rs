@@ -85,6 +85,7 @@ mod reload_report;
 mod replayer;
 pub mod saved;
 pub mod sentences;
+pub mod sides;
 mod snapshot;
 mod speed;
 mod story_check;

@@ -12,7 +12,7 @@
 //!                               not drawn: 44 heartbeats
 //! ```
 //!
-//! That is the full form. A story that is too long for it is drawn in the brief form.
+//! That is the full form. The screen opens in the brief form, which tells the story in words.
 //! [`DiagramPicture`] draws any [`Diagram`], and [`Timeline`] gives it that of a run.
 
 mod arrows;

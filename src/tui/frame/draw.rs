@@ -570,15 +570,17 @@ impl<'a> Canvas<'a> {
         }
         self.frame.diagram = picture.and_then(|picture| {
             // The brief form first gives up its last row, which the footer may have room for.
-            let is_short = picture.is_brief() && picture.heights()[0] > area.height + self.blank();
+            let below = self.blank() * row_if(picture.is_brief());
+            let is_short = picture.heights()[0] > area.height + below;
             let above = self.blank_above(area) * row_if(is_short);
-            picture.draw(
-                area.union(Rect {
-                    y: area.y - above,
-                    ..area
-                }),
-                self.buffer,
-            )
+            let area = area.union(Rect {
+                y: area.y - above,
+                ..area
+            });
+            if let Some((body, _)) = self.frame.views.last_mut() {
+                *body = area;
+            }
+            picture.draw(area, self.buffer)
         });
         let Some(layout) = &self.frame.diagram else {
             let mut ribbons = Ribbons::new(

@@ -116,7 +116,7 @@ fn a_client_of_the_traffic_has_the_side_of_its_home() {
 
 #[test]
 fn a_click_on_a_name_chooses_that_client() {
-    for (keys, width) in [("", 80), ("", 50), ("⇥", 80)] {
+    for (keys, width) in [("", 80), ("", 50), ("⇥m", 80)] {
         let mut driver = after(&format!("3iwi1{keys}"));
         let screen = driver.text(width, 30);
         let mut rows = (0..).zip(screen.lines());

@@ -23,6 +23,13 @@ fn played(preset: &str, steps: &[(&str, usize)]) -> Driver {
     driver
 }
 
+/// Works like [`played`], and goes on to the full form.
+fn in_full(preset: &str, steps: &[(&str, usize)]) -> Driver {
+    let mut driver = played(preset, steps);
+    driver.keys("m");
+    driver
+}
+
 fn layout(driver: &mut Driver) -> DiagramLayout {
     driver.buffer(80, 24);
     driver.ui.frame.diagram.clone().expect("a diagram")
@@ -55,7 +62,7 @@ fn fits(driver: &mut Driver) -> bool {
 }
 
 #[test]
-fn a_story_that_is_too_long_for_the_full_form_keeps_its_cause() {
+fn a_long_story_keeps_its_cause() {
     let improvised = [("K►►⎋1p2p1w3w", 5), ("P", 12)];
     let waiting_copy = [("3p1w", 1), ("P", 5), ("1w", 1), ("3r", 0), ("2r", 0)];
     let wrong_clock = [("2:skew⏎-30s⏎1w", 5), ("2w", 5), ("r", 0), ("w", 5)];
@@ -94,10 +101,14 @@ fn the_full_form_draws_the_causes_that_are_no_messages_and_lets_a_copy_wait_at_i
     ];
     let improvised = stories
         .into_iter()
-        .map(|steps| played("favorite-color", steps));
+        .map(|steps| in_full("favorite-color", steps));
     let presets = ["mysql-replica-gives-up", "mariadb-zero-lag"]
         .into_iter()
-        .map(at_end_of_script);
+        .map(at_end_of_script)
+        .map(|mut driver| {
+            driver.keys("m");
+            driver
+        });
     let screens = improvised.chain(presets).map(|mut it| it.text(80, 24));
     insta::assert_snapshot!(screens.collect::<Vec<_>>().join("\n"));
 }
@@ -252,7 +263,7 @@ fn the_stories_of_the_textbook() {
         ),
         ("redis-failover", &[("pw", 8), ("2w", 1), ("P", 30)]),
     ];
-    let screens = stories.map(|(preset, steps)| played(preset, steps).text(80, 24));
+    let screens = stories.map(|(preset, steps)| in_full(preset, steps).text(80, 24));
     insta::assert_snapshot!(screens.join("\n"));
 }
 
@@ -265,27 +276,27 @@ fn a_phone_has_three_replicas_and_its_clients_become_notes() {
 /// The first of the textbook's stories has the picture before the wait.
 #[test]
 fn a_long_wait_keeps_the_earlier_rows_and_adds_only_the_arrivals() {
-    let mut driver = played("favorite-color", &[("w", 1), ("i3r ", 60)]);
+    let mut driver = in_full("favorite-color", &[("w", 1), ("i3r ", 60)]);
     insta::assert_snapshot!(driver.text(80, 24));
 }
 
 #[test]
 fn two_keys_are_both_shown() {
-    let mut driver = played("favorite-color", &[("W1 key=x⏎ ", 1), ("W2 key=y⏎", 9)]);
+    let mut driver = in_full("favorite-color", &[("W1 key=x⏎ ", 1), ("W2 key=y⏎", 9)]);
     driver.assert_shows(&["copy x=1", "copy y=2"]);
 }
 
 #[test]
 fn a_redirected_read_and_a_clients_lost_request_are_arrows() {
     let keys = ":read your writes⏎:session fallback⏎►⎋w2r";
-    played("favorite-color", &[(keys, 4)]).assert_shows(&["too old"]);
+    in_full("favorite-color", &[(keys, 4)]).assert_shows(&["too old"]);
     let preset = "{title: Cut, clients: [{name: ann, at: a}], data: {x: 0}, script: [{isolate: ann}, {say: Done.}]}";
-    Driver::played(scenario(preset), "n|w|⇥").assert_shows(&["client's link is cut", "×"]);
+    Driver::played(scenario(preset), "n|w|⇥m").assert_shows(&["client's link is cut", "×"]);
 }
 
 #[test]
 fn the_arrow_keys_choose_each_row_in_turn_and_take_the_playhead_there() {
-    let mut driver = played("favorite-color", &[("w ", 9)]);
+    let mut driver = in_full("favorite-color", &[("w ", 9)]);
     let diagram = layout(&mut driver).diagram;
     let rows = 0..diagram.rows.len();
     for (key, row) in rows
@@ -332,7 +343,7 @@ fn a_click_chooses_a_row_or_a_replica_and_the_wheel_scrolls() {
 
 #[test]
 fn enter_dims_what_is_no_cause_and_m_draws_what_was_counted() {
-    let mut driver = played("favorite-color", &[("w", 1), ("i3r", 0)]);
+    let mut driver = in_full("favorite-color", &[("w", 1), ("i3r", 0)]);
     let before = driver.buffer(80, 24);
     driver.keys("⏎");
     let after = driver.buffer(80, 24);
@@ -378,7 +389,7 @@ fn a_story_at_rest_offers_the_diagram() {
 #[test]
 fn a_long_story_forgets_its_beginning_and_says_so() {
     let mut driver = played("favorite-color", &[(":primary⏎w", 12)]);
-    driver.keys("m");
+    driver.keys("mm");
     for _ in 0..40 {
         driver.wait_secs(20).keys("w");
     }

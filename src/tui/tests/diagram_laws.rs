@@ -116,15 +116,22 @@ pub(super) fn stays_on_its_side(
     cells: &[Position],
     state_at: impl Fn(u16) -> Option<Arc<State>>,
 ) -> Verdict {
+    let diagram = diagram(moment);
     for pair in layout(moment).lifelines.windows(2) {
-        let (Actor::Replica(node), _, left) = pair[0] else {
-            continue;
+        let [left, right] = [0, 1].map(|end| {
+            let mut lifelines = diagram.lifelines.iter();
+            lifelines
+                .position(|it| it.actor == pair[end].0)
+                .expect("a lifeline")
+        });
+        let has_wall = |state: Arc<State>| {
+            let mut walls = diagram.walls(&state).into_iter();
+            walls.any(|wall| (left + 1..=right).contains(&wall))
         };
-        let wall = left.midpoint(pair[1].2);
+        let wall = pair[0].2.midpoint(pair[1].2);
         let is_beyond = |at: &&Position| at.x != wall && (at.x < wall) != (tail.x < wall);
         let mut beyond = cells.iter().filter(is_beyond);
-        let wrong =
-            beyond.find(|at| state_at(at.y).is_some_and(|state| state.walls.contains(&node)));
+        let wrong = beyond.find(|at| state_at(at.y).is_some_and(has_wall));
         require(wrong.is_none(), || {
             format!("the line from {tail} is behind a wall at {wrong:?}")
         })?;

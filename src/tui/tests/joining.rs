@@ -26,7 +26,7 @@ fn a_joined_client_is_drawn_above_a_card_until_the_run_is_rewound() {
     driver.assert_shows(&["Ann will make the next read or write"]);
     driver.keys("w|");
     assert!(shows_ann(&mut driver));
-    driver.ui.view = View::Timeline;
+    driver.keys("⇥m");
     let text = driver.text(120, 40);
     assert!(
         driver.ui.frame.clients.len() == 2 && text.contains("green"),

@@ -221,7 +221,7 @@ impl Moment {
 }
 
 /// Returns for each replica the lowest id on its side. The cut of a single link makes no sides.
-fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
+pub(super) fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
     let shapes = snapshot
         .view
         .partitions

@@ -200,7 +200,7 @@ fn the_wires_the_timeline_and_the_events_show_messages_and_statuses() {
         }
     }
     driver.assert_shows(&["elect", "leader, term 3"]);
-    election("|||⇥").assert_shows(&["─ elect ─", "─ vote ─", "leader, term 3"]);
+    election("|||⇥m").assert_shows(&["─ elect ─", "─ vote ─", "leader, term 3"]);
     election("||⇥⇥").assert_shows(&["received from replica b: ('vote',3)"]);
 }
 

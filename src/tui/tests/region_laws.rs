@@ -22,11 +22,7 @@ const RAFT: &str = "K►►▼►▼►►▼►⎋";
 
 #[test]
 fn narrow_cards_get_their_verdict_across_the_screen() {
-    for (keys, seconds) in [
-        ("K►►⎋w2r", 0),
-        ("K►►⎋1p2p1w3w||||P", 7),
-        (&format!("{RAFT}1p2p1w"), 21),
-    ] {
+    for (keys, seconds) in [("K►►⎋w2r", 0), (&format!("{RAFT}1p2p1w"), 21)] {
         let mut driver = Driver::built_in("favorite-color");
         driver.keys(keys);
         driver.wait_secs(seconds);

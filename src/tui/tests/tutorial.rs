@@ -79,7 +79,7 @@ fn the_keys_of_the_readme_give_what_it_promises_at_any_pace() {
 
         // The copies have met the wall, as in the picture.
         let mut driver = follow("Now change the cluster", pace);
-        driver.assert_shows(&["Ann", "Ben", "partition", "healed"]);
+        driver.assert_shows(&["Ann", "Ben", "tokyo cut off", "healed"]);
         let tally = driver.snapshot().findings.tally;
         assert!(tally.partition >= 3, "{pace} s: {tally:?}");
 

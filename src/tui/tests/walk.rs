@@ -50,8 +50,8 @@ pub(super) use self::{
 };
 use super::{
     advice_laws, brief_laws, captions, card_laws, contrast, diagram_laws, first_write, grid_laws,
-    highlight_laws, idle, incidents, label_laws, last_action, network_laws, ribbon_laws, story,
-    synonyms, traffic,
+    highlight_laws, idle, incidents, label_laws, last_action, network_laws, ribbon_laws, side_laws,
+    story, synonyms, traffic,
 };
 use crate::{
     presets::builtin_presets,
@@ -77,6 +77,7 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         label_laws::LAWS,
         last_action::LAWS,
         network_laws::LAWS,
+        side_laws::LAWS,
         story::LAWS,
         synonyms::LAWS,
         ribbon_laws::LAWS,

@@ -47,7 +47,7 @@ fn each_zone_has_a_row_with_its_name_and_the_marks_of_the_quorums() {
     assert_eq!(row_of("Ben read  12 "), row_of(" at hkg"), "{text}");
     let names = |card| text.lines().nth(row_of(card)).expect("a row");
     assert_eq!(names("1 ams").matches(" W ").count(), 2, "{text}");
-    assert_eq!(names("7 hkg").matches(" R A ").count(), 2, "{text}");
+    assert_eq!(names("7 hkg").matches(" R  side A ").count(), 2, "{text}");
     let order = ["6 yul", "━━━", "9 tyo"].map(row_of);
     assert!(order.is_sorted_by(|one, other| one < other), "{text}");
 }

@@ -58,12 +58,15 @@ impl Ui {
     pub(crate) fn show_next_form(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let form = if self.view == View::Timeline {
             let layout = self.diagram_layout(snapshot);
-            self.views.timeline.diagram.next_form(layout.as_ref())
+            self.views
+                .timeline
+                .diagram
+                .next_form(snapshot, layout.as_ref())
         } else {
-            Some(Form::AllMessages)
+            Form::AllMessages
         };
         let state = &mut self.views.timeline.diagram;
-        state.form = form;
+        state.form = Some(form);
         state.top = None;
         self.show_view(View::Timeline)
     }

@@ -1,12 +1,12 @@
-//! Finds the two writes of a conflict, and says what decided between them.
+//! Finds the writes of a conflict, and says what decided between them.
 
 use laggard_run::{
     Timeline,
     check::{AnomalyKind, LossReason, WriteRecord},
 };
 use laggard_sim::{
-    KeyId, WriteId,
-    data::{CausalOrder, ConflictResolution, Version},
+    KeyId, SharedSort,
+    data::{CausalOrder, ConflictResolution, Timestamp, Version},
 };
 
 use super::{
@@ -14,17 +14,19 @@ use super::{
     words::RunWords,
 };
 
-/// Two writes of one key that have met at a replica.
+const UNSEEN: &str = "neither saw the other";
+
+/// Writes of one key that have met at a replica.
 #[derive(Debug)]
 pub struct Conflict<'a> {
     /// The rule that decides between them.
     pub rule: ConflictResolution,
-    /// The write that the rule prefers. Of two siblings, it is the newer one.
+    /// The write that the rule prefers. Of siblings, it is the newest.
     pub winner: &'a WriteRecord,
-    /// The other write.
+    /// The write that has lost most recently, or the winner's nearest rival.
     pub loser: &'a WriteRecord,
-    /// The number of further siblings beside these two.
-    others: usize,
+    /// All writes, in the order in which they were made.
+    pub writes: Vec<&'a WriteRecord>,
     words: RunWords<'a>,
 }
 
@@ -43,6 +45,24 @@ impl<'a> Conflict<'a> {
             Self::among_siblings(words, rule, newest)
         } else {
             Self::by_timestamps(words, rule, newest)
+        }
+    }
+
+    fn new(
+        words: RunWords<'a>,
+        rule: ConflictResolution,
+        [winner, loser]: [&'a WriteRecord; 2],
+        others: impl Iterator<Item = &'a WriteRecord>,
+    ) -> Self {
+        let mut writes: Vec<_> = others.chain([winner, loser]).collect();
+        writes.shared_sort_by_key(|record| record.version.id);
+        writes.dedup_by_key(|record| record.version.id);
+        Self {
+            rule,
+            winner,
+            loser,
+            writes,
+            words,
         }
     }
 
@@ -88,17 +108,15 @@ impl<'a> Conflict<'a> {
         } else {
             (rival, newest)
         };
-        Some(Self {
-            rule,
-            winner,
-            loser,
-            others: held.all_versions().len() - 2,
-            words,
-        })
+        // A deleted revision that has lost is no conflict any more.
+        let siblings = held.all_versions().iter();
+        let siblings = siblings.filter(|it| !(rule.keeps_revisions() && it.value.is_tombstone()));
+        let others = siblings.filter_map(|version| record(version.id));
+        Some(Self::new(words, rule, [winner, loser], others))
     }
 
-    /// Finds the write that was most recently dropped under last-write-wins, and the write that
-    /// beat it.
+    /// Finds the write that was most recently dropped under last-write-wins, the write that beat it,
+    /// and the others that have lost to that one since `newest` was made.
     fn by_timestamps(
         words: RunWords<'a>,
         rule: ConflictResolution,
@@ -119,85 +137,120 @@ impl<'a> Conflict<'a> {
             |record: &&WriteRecord| record.dropped_for.map(|dropped| dropped.position.step);
         let last_loser = ledger.records(key).filter(is_loser).max_by_key(drop_step)?;
         // Prefer a write that the checker has reported as lost.
-        let loser = match lost_since(words, since).filter(is_loser) {
+        let loser = match lost_since(words, since).next().filter(is_loser) {
             Some(lost) => lost,
             None if drop_step(&last_loser) >= Some(since) => last_loser,
             None => return None,
         };
-        // The write that beat the loser may itself have been beaten. Timestamps grow along this
+        // The write that beat a loser may itself have been beaten. Timestamps grow along this
         // chain, so the loop ends.
-        let mut winner = loser;
-        while let Some(dropped) = winner.dropped_for {
-            let next = ledger.record(key, dropped.winner)?;
-            if !rule.prefers(&next.version, &winner.version) {
-                return None;
+        let winner_against = |loser: &'a WriteRecord| {
+            let mut winner = loser;
+            while let Some(dropped) = winner.dropped_for {
+                let next = ledger.record(key, dropped.winner)?;
+                if !rule.prefers(&next.version, &winner.version) {
+                    return None;
+                }
+                winner = next;
             }
-            winner = next;
-        }
-
+            (!winner.version.descends_from(&loser.version)).then_some(winner)
+        };
+        let winner = winner_against(loser)?;
         let simulation = words.simulation();
-        let is_kept = simulation
-            .node_ids()
-            .any(|node| simulation.held(node, key).contains_id(winner.version.id));
-        if !is_kept || winner.version.descends_from(&loser.version) {
+        let mut nodes = simulation.node_ids();
+        if !nodes.any(|node| simulation.held(node, key).contains_id(winner.version.id)) {
             return None;
         }
-        Some(Self {
-            rule,
-            winner,
-            loser,
-            others: 0,
-            words,
-        })
+        let dropped = ledger
+            .records(key)
+            .filter(|it| drop_step(it) >= Some(since));
+        let others = dropped.chain(lost_since(words, since)).filter(|other| {
+            is_loser(other)
+                && winner_against(other).is_some_and(|it| it.version.id == winner.version.id)
+        });
+        Some(Self::new(words, rule, [winner, loser], others))
     }
 
-    /// Returns both writes in the order in which they were made.
-    pub fn in_order(&self) -> [&'a WriteRecord; 2] {
-        if self.winner.version.id < self.loser.version.id {
-            [self.winner, self.loser]
-        } else {
-            [self.loser, self.winner]
-        }
-    }
-
-    /// Returns true if the later write was made on top of the earlier one.
+    /// Returns true if there are two writes, and the later was made on top of the earlier one.
     pub fn is_sequence(&self) -> bool {
-        let [earlier, later] = self.in_order();
-        later.version.descends_from(&earlier.version)
+        matches!(self.writes[..], [earlier, later] if later.version.descends_from(&earlier.version))
     }
 
-    /// Returns the newest version in the ledger from which both writes descend.
+    /// Returns the newest version in the ledger from which all writes descend.
     pub fn ancestor(&self) -> Option<&'a Version> {
         let ledger = self.words.ledger();
-        let [earlier, later] = self.in_order();
         let is_shared = |version: &&Version| {
-            earlier.version.descends_from(version) && later.version.descends_from(version)
+            let mut writes = self.writes.iter();
+            writes.all(|write| write.version.descends_from(version))
         };
         ledger
             .records(self.words.key)
             .map(|record| &*record.version)
-            .take_while(|version| version.id < earlier.version.id)
+            .take_while(|version| version.id < self.writes[0].version.id)
             .filter(is_shared)
             .last()
             .or_else(|| ledger.initial_version(self.words.key))
     }
 
-    /// Returns the sentence between the two writes in several forms, the longest first.
+    /// Returns the sentence beside the writes in several forms, the longest first.
     pub fn sentences(&self) -> Vec<String> {
-        let relation = self.relation();
-        let mut forms: Vec<String> = self
-            .reasons()
-            .iter()
-            .map(|reason| format!("{relation}{reason}"))
-            .collect();
-        forms.push(relation);
-        forms
+        let (relation, reasons) = match self.writes[..] {
+            [earlier, later] => (self.relation(earlier, later), self.reasons()),
+            _ => (self.relation_of_all(), Vec::from_iter(self.common_reason())),
+        };
+        let forms = reasons.iter().map(|reason| format!("{relation}{reason}"));
+        forms.chain([relation.clone()]).collect()
     }
 
-    /// Describes how the two writes are causally related.
-    fn relation(&self) -> String {
-        let [earlier, later] = self.in_order();
-        if self.is_sequence() {
+    /// Returns true if each loser has an earlier timestamp, and no wrong clock or retry is to blame.
+    pub fn is_won_by_latest_stamp(&self) -> bool {
+        let words = self.words;
+        let write = |record: &WriteRecord| words.write(words.key, record.version.id);
+        let is_earlier = |loser: &&WriteRecord| {
+            let (Some(winner), Some(loser)) = (&write(self.winner), &write(loser)) else {
+                return false;
+            };
+            let pair = WritePair {
+                words,
+                winner,
+                loser,
+            };
+            matches!(
+                pair.tiebreak(),
+                Tiebreak::LaterStamp { .. } | Tiebreak::SameClient
+            )
+        };
+        let writes = self.writes.iter();
+        let mut losers = writes.filter(|it| it.version.id != self.winner.version.id);
+        self.rule.uses_timestamps() && losers.all(is_earlier)
+    }
+
+    /// Describes how three or more writes are causally related.
+    fn relation_of_all(&self) -> String {
+        let is_unseen = |(index, later): (usize, &&WriteRecord)| {
+            let mut earlier = self.writes[..index].iter();
+            earlier.all(|earlier| self.relation(earlier, later) == UNSEEN)
+        };
+        if self.writes.iter().enumerate().all(is_unseen) {
+            "none saw the others".to_owned()
+        } else {
+            format!("{} writes conflict", self.writes.len())
+        }
+    }
+
+    /// Returns the phrase that says what has decided among three or more writes.
+    fn common_reason(&self) -> Option<String> {
+        if self.rule.uses_timestamps() {
+            let is_plain = self.is_won_by_latest_stamp();
+            is_plain.then(|| "; latest timestamp wins".to_owned())
+        } else {
+            (!self.rule.keeps_revisions()).then(|| ", so all are kept".to_owned())
+        }
+    }
+
+    /// Describes how two writes are causally related.
+    fn relation(&self, earlier: &WriteRecord, later: &WriteRecord) -> String {
+        if later.version.descends_from(&earlier.version) {
             return format!("written on top of v{}", earlier.version.number);
         }
         let limit = self.words.simulation().settings().truncate_at;
@@ -212,7 +265,7 @@ impl<'a> Conflict<'a> {
         } else if has_one_writer || (self.rule.keeps_revisions() && was_known(earlier, later)) {
             "neither builds on the other"
         } else {
-            "neither saw the other"
+            UNSEEN
         };
         relation.to_owned()
     }
@@ -221,11 +274,12 @@ impl<'a> Conflict<'a> {
     /// longest first.
     fn reasons(&self) -> Vec<String> {
         if !self.rule.uses_timestamps() && !self.rule.keeps_revisions() {
-            return match self.others {
-                0 if self.is_sequence() => vec![", but their shared vector cannot tell".to_owned()],
-                0 => vec![", so both are kept".to_owned()],
-                others => vec![format!("; {} siblings in all", others + 2)],
+            let reason = if self.is_sequence() {
+                ", but their shared vector cannot tell"
+            } else {
+                ", so both are kept"
             };
+            return vec![reason.to_owned()];
         }
 
         let words = self.words;
@@ -270,11 +324,17 @@ impl<'a> Conflict<'a> {
         }
     }
 
-    /// Returns the timestamps of both writes in the order in which the writes were made, with
-    /// enough precision to tell them apart.
-    pub fn stamps(&self) -> [String; 2] {
-        let stamps = self.in_order().map(|record| record.version.stamp);
-        stamp_texts(stamps, self.words.simulation().settings().clocks)
+    /// Returns the timestamp of each write, with enough precision to tell them apart.
+    pub fn stamps(&self) -> Vec<String> {
+        let stamps: Vec<_> = self.writes.iter().map(|it| it.version.stamp).collect();
+        let clocks = self.words.simulation().settings().clocks;
+        // The pair whose texts need the most digits sets the precision of each.
+        let text = |own: &Timestamp| {
+            let others = stamps.iter().filter(|other| !std::ptr::eq(*other, own));
+            let texts = others.map(|other| stamp_texts([*own, *other], clocks));
+            texts.map(|[text, _]| text).max_by_key(String::len)
+        };
+        stamps.iter().filter_map(text).collect()
     }
 }
 
@@ -284,15 +344,12 @@ fn was_known(earlier: &WriteRecord, later: &WriteRecord) -> bool {
     earlier.version.id < later.version.id && since.is_some_and(|since| since <= later.accepted.time)
 }
 
-/// Returns the last write of the key that was lost in or after `step`.
-fn lost_since(words: RunWords<'_>, step: u64) -> Option<&WriteRecord> {
+/// Returns the writes of the key that were lost in or after `step`, the last one first.
+fn lost_since(words: RunWords<'_>, step: u64) -> impl Iterator<Item = &WriteRecord> {
     let ledger = words.ledger();
-    let write: WriteId = ledger
-        .anomalies()
-        .iter()
-        .rev()
-        .take_while(|anomaly| anomaly.position.step >= step)
-        .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == words.key)?
-        .write?;
-    ledger.record(words.key, write)
+    let newest_first = ledger.anomalies().iter().rev();
+    newest_first
+        .take_while(move |anomaly| anomaly.position.step >= step)
+        .filter(move |anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == words.key)
+        .filter_map(move |anomaly| ledger.record(words.key, anomaly.write?))
 }

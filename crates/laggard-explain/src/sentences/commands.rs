@@ -18,7 +18,7 @@ use laggard_sim::{
 };
 use laggard_support::text::join;
 
-pub use self::label::{CommandLabel, replicas_label};
+pub use self::label::{CommandLabel, replicas_label, sides_text};
 use self::{
     clients::{joining_predicate, session_rules},
     label::link_label,

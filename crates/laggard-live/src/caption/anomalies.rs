@@ -1,7 +1,7 @@
 //! The captions for stale reads, lost writes and broken guarantees.
 
 use laggard_explain::{
-    cause::loss_summary,
+    cause::{Conflict, loss_summary},
     lagging_replica,
     sentences::{
         CopyState, WriteKind, WriteWords, guarantee_text, mid_sentence, possessive, short_duration,
@@ -9,10 +9,10 @@ use laggard_explain::{
 };
 use laggard_run::{
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
-    number_words::times_text,
+    number_words::{count_word, times_text},
 };
 use laggard_sim::{
-    OperationId, OperationOutcome,
+    KeyId, OperationId, OperationOutcome, SharedSort,
     action::SessionGuarantee,
     data::{ConflictResolution, KeyState, Version},
 };
@@ -87,25 +87,68 @@ impl Captions<'_> {
         )
     }
 
+    /// Tells one loss, and counts those that have come with it.
     fn lost_write_caption(&self, anomaly: &Anomaly) -> Caption {
-        let operation = self.write_of(anomaly);
-        let lead = match operation.and_then(|operation| self.run_words().write_words(operation)) {
-            Some(write) => format!(
-                "{} {}, and that acknowledged write is lost.",
-                write.client,
-                write.saved()
-            ),
-            None => "An acknowledged write is lost.".into(),
-        };
+        let words_of = |loss: &Anomaly| self.run_words().write_words(self.write_of(loss)?);
+        let kind = CaptionKind::LostWrite(self.write_of(anomaly).map(|operation| operation.op));
         let summary = anomaly
             .write
             .map(|write| loss_summary(&self.snapshot.run, anomaly.key, write));
-        let kind = CaptionKind::LostWrite(operation.map(|operation| operation.op));
-        Caption::new(
-            kind,
-            lead,
-            summary.map_or_else(String::new, |summary| format!("{}.", capitalize(&summary))),
-        )
+        let mut losses: Vec<&Anomaly> = self.snapshot.latest_losses(anomaly.key).collect();
+        if losses.len() < 2 || !losses.iter().any(|loss| loss.write == anomaly.write) {
+            let lead = match words_of(anomaly) {
+                Some(write) => format!(
+                    "{} {}, and that acknowledged write is lost.",
+                    write.client,
+                    write.saved()
+                ),
+                None => "An acknowledged write is lost.".into(),
+            };
+            let rest = summary.map_or_default(|summary| format!("{}.", capitalize(&summary)));
+            return Caption::new(kind, lead, rest);
+        }
+
+        losses.shared_sort_by_key(|loss| loss.write);
+        let count = format!(
+            "{} acknowledged writes are lost",
+            capitalize(&count_word(losses.len()))
+        );
+        let value = |words: Option<WriteWords>| {
+            words
+                .filter(|it| it.kind == WriteKind::Value)
+                .map(|it| it.text)
+        };
+        let values: Option<Vec<_>> = losses.iter().map(|loss| value(words_of(loss))).collect();
+        let named = values.and_then(|values| {
+            let (last, others) = values.split_last()?;
+            Some(format!("{count}: {} and {last}.", others.join(", ")))
+        });
+        let lead = named.filter(|lead| fits_row(lead));
+        let winner = self.winner_by_stamp(anomaly.key, &losses);
+        let winner = winner.and_then(|write| value(self.run_words().write_words(write)));
+        let rest = match (winner, summary) {
+            (Some(winner), _) => {
+                format!("The write of {winner} won, because its timestamp was the latest.")
+            }
+            (None, Some(summary)) => {
+                let last = value(words_of(anomaly)).unwrap_or("one of them".to_owned());
+                format!("As for {last}, {summary}.")
+            }
+            (None, None) => String::new(),
+        };
+        Caption::new(kind, lead.unwrap_or(format!("{count}.")), rest)
+    }
+
+    /// Returns the write that has beaten all `losses` with a later timestamp.
+    fn winner_by_stamp(&self, key: KeyId, losses: &[&Anomaly]) -> Option<&RunOperation> {
+        let conflict = Conflict::latest(&self.snapshot.run, key)?;
+        let has_taken_part = |loss: &&Anomaly| {
+            let mut writes = conflict.writes.iter();
+            writes.any(|record| Some(record.version.id) == loss.write)
+        };
+        let is_cause = losses.iter().all(has_taken_part) && conflict.is_won_by_latest_stamp();
+        let winner = self.snapshot.operations.operation(conflict.winner.op);
+        winner.filter(|_| is_cause)
     }
 
     fn lost_update_caption(&self, anomaly: &Anomaly) -> Caption {

@@ -11,12 +11,15 @@ use laggard_sim::{
 use laggard_support::text::join;
 
 use super::Selection;
+use crate::sides::Sides;
 
 /// Lifelines, and the events on them from the oldest to the newest.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Diagram {
     /// The lifelines from left to right.
     pub lifelines: Vec<Lifeline>,
+    /// The side of each lifeline, from the left, in the latest partition. That one decides their order.
+    pub sides: BTreeMap<Actor, usize>,
     /// The keys that are shown, each with its name.
     pub keys: Vec<(KeyId, Arc<str>)>,
     /// The messages that are drawn.
@@ -82,8 +85,8 @@ pub struct Lifeline {
 pub struct State {
     /// An actor that is missing here does not exist yet, or is a client that has not acted.
     pub actors: BTreeMap<Actor, ActorState>,
-    /// The replicas that a wall separates from their right neighbour.
-    pub walls: Vec<NodeId>,
+    /// The sides of the partition that stands.
+    pub sides: Sides,
 }
 
 /// What one lifeline shows.
@@ -147,11 +150,9 @@ pub struct Row {
 /// The words for a change that belongs to no single lifeline.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Banner {
-    /// A wall begins in this row.
-    Wall,
-    /// The walls stand elsewhere from this row on.
-    MovedWall,
-    /// Links that no wall can show are cut.
+    /// The replicas have new sides from this row on.
+    Wall(String),
+    /// Single links are cut.
     Cut(String),
     /// A partition or a cut has ended.
     Healed(String),
@@ -353,10 +354,9 @@ impl Banner {
     /// Returns the words of the banner.
     pub fn text(&self) -> String {
         match self {
-            Self::Wall => "partition".to_owned(),
-            Self::MovedWall => "new sides".to_owned(),
             Self::Order(order) | Self::Clock(order) => order.to_string(),
-            Self::Cut(text)
+            Self::Wall(text)
+            | Self::Cut(text)
             | Self::Healed(text)
             | Self::Setting(text)
             | Self::Act(text)
@@ -384,8 +384,7 @@ impl State {
         let (Actor::Replica(one), Actor::Replica(other)) = (one, other) else {
             return false;
         };
-        let between = one.min(other)..one.max(other);
-        self.walls.iter().any(|wall| between.contains(wall))
+        self.sides.separate(one, other)
     }
 
     /// Returns true if `actor` runs.
@@ -460,6 +459,36 @@ impl Diagram {
                 state.contents.clone_from(&contents);
             }
         }
+    }
+
+    /// Returns the index of each lifeline that has a wall of `state` on its left. There is none if the
+    /// replicas of a side do not stand together, which only those of the latest partition must.
+    pub fn walls(&self, state: &State) -> Vec<usize> {
+        let mut walls = Vec::new();
+        if !state.sides.has_wall() {
+            return walls;
+        }
+        let latest_side = |index: usize| self.sides.get(&self.lifelines[index].actor);
+        let mut previous: Option<(usize, usize)> = None;
+        for (index, lifeline) in self.lifelines.iter().enumerate() {
+            let Actor::Replica(node) = lifeline.actor else {
+                continue;
+            };
+            let Some(side) = state.sides.index_of(node) else {
+                continue;
+            };
+            if let Some((left, left_side)) = previous.replace((index, side))
+                && left_side != side
+            {
+                // A client or a later replica may stand between the two.
+                let border = (left + 1..index).find(|it| latest_side(*it) != latest_side(left));
+                walls.push(border.unwrap_or(index));
+            }
+        }
+        if walls.len() + 1 != state.sides.groups().len() {
+            walls.clear();
+        }
+        walls
     }
 
     /// Returns the name of the lifeline of `actor`.

@@ -6,7 +6,8 @@
 //! arrives, so its sending reserves a number at once, and may be inserted or removed later.
 //!
 //! ```text
-//! states     notes changes of values, roles and partitions
+//! states     notes changes of values and roles
+//! network    notes partitions, cut links and the sides of the clients
 //! messages   decides which messages between replicas are drawn
 //! clients    notes requests, answers and verdicts
 //! caches     notes the messages of caches
@@ -16,6 +17,7 @@
 mod caches;
 mod clients;
 mod messages;
+mod network;
 mod reasons;
 mod states;
 
@@ -23,8 +25,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClusterView, EventKind, Fact, KeyId, LazyValue, OperationId, RunPosition, SimTime, Simulation,
-    WriteId, data::Version,
+    ClientId, ClusterView, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
+    SimTime, Simulation, WriteId, data::Version,
 };
 
 pub use self::messages::{Chatter, ChatterCounts};
@@ -41,9 +43,6 @@ use crate::replayer::{Detail, Replayer};
 const MAX_EVENTS: usize = 2_048;
 /// The number of recent versions that can be looked up for a label.
 const MAX_VERSIONS: usize = 1_024;
-
-/// A diagram that has been taller than this fits no screen, so its height is no longer followed.
-const MAX_FOLLOWED_HEIGHT: usize = 100;
 
 /// What a step needs to know beyond the simulation.
 #[derive(Clone, Copy)]
@@ -69,10 +68,10 @@ pub(crate) struct Recorder {
     trace: Trace,
     next_id: u64,
     begins: Option<SimTime>,
-    /// See [`RunDiagram::greatest_height`].
-    greatest_height: usize,
-    /// True if `trace` has changed since its height was measured.
-    has_changed: bool,
+    /// The row of a partition that the user is still building with keys.
+    open_partition: Option<u64>,
+    /// For each client, the replica that it has asked last, and the one beside which it was then.
+    last_asked: BTreeMap<ClientId, (NodeId, Option<NodeId>)>,
     /// The number of requests on keys that are not shown.
     other_requests: u64,
     /// The number of the script's steps whose acts have begun.
@@ -98,8 +97,8 @@ impl Recorder {
             trace: Trace::default(),
             next_id: 0,
             begins: (beginning.step > 0).then_some(beginning.time),
-            greatest_height: 0,
-            has_changed: false,
+            open_partition: None,
+            last_asked: BTreeMap::new(),
             other_requests: 0,
             passed_steps: 0,
             diagram: None,
@@ -155,7 +154,6 @@ impl Recorder {
                 judged: future.as_ref().unwrap_or(timeline),
                 view,
             });
-            self.follow_height();
             if self.trace.events.len() > MAX_EVENTS {
                 self.forget_oldest();
             }
@@ -178,25 +176,13 @@ impl Recorder {
             diagram: Arc::clone(diagram),
             chatter: self.flights.chatter,
             begins: self.begins,
-            greatest_height: self.greatest_height.max(diagram.rows.len()),
             other_requests: self.other_requests,
-        }
-    }
-
-    fn follow_height(&mut self) {
-        if std::mem::take(&mut self.has_changed)
-            && self.selection == Selection::Relevant
-            && self.greatest_height <= MAX_FOLLOWED_HEIGHT
-        {
-            let height = rows::height(&self.trace, self.selection);
-            self.greatest_height = self.greatest_height.max(height);
         }
     }
 
     /// Notes that the trace has changed.
     fn outdate(&mut self) {
         self.diagram = None;
-        self.has_changed = true;
     }
 
     fn is_before(&self, end: RunPosition, timeline: &Timeline) -> bool {

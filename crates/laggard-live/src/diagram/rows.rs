@@ -1,22 +1,20 @@
-//! Puts the events of a trace into rows, and the actors into their order.
+//! Puts the events of a trace into rows.
 //!
 //! An arrow is straight, in the row of its arrival, unless something happens during its flight that
 //! would then seem to precede its sending. Otherwise its sending gets a row, and the arrow bends.
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_sim::{KeyId, NodeId, SharedSort, SimTime, Simulation};
+use laggard_sim::{KeyId, SimTime, Simulation};
 
 use super::{
-    Selection,
-    model::{Actor, Arrow, Diagram, Fate, Lifeline, Row, Sign, State},
+    Selection, lifelines,
+    model::{Actor, Arrow, Diagram, Fate, Row, Sign, State},
     trace::{Event, EventRole, Message, Trace},
 };
 
 /// Stands for a row of an arrow until its end is reached.
 const UNKNOWN: usize = usize::MAX;
-/// From this many replicas on, they stand in the order in which a write reached them.
-const MIN_REPLICAS_FOR_STAIRCASE: usize = 8;
 
 pub(super) fn arrange(
     trace: &Trace,
@@ -42,6 +40,7 @@ pub(super) fn arrange(
     };
     let mut diagram = Diagram {
         lifelines: Vec::new(),
+        sides: BTreeMap::new(),
         keys: keys.iter().map(name).collect(),
         selection,
         start: Arc::clone(&trace.start),
@@ -50,14 +49,8 @@ pub(super) fn arrange(
         arrows,
         operations: trace.operations.clone(),
     };
-    diagram.lifelines = lifelines(&diagram, simulation);
+    lifelines::add(&mut diagram, &trace.places, simulation);
     diagram
-}
-
-/// Returns the [height](Diagram::height) of the diagram of `trace`.
-pub(super) fn height(trace: &Trace, selection: Selection) -> usize {
-    let Arranger { rows, arrows, .. } = Arranger::of(trace, selection);
-    rows.len() + usize::from(arrows.values().any(|arrow| arrow.fate.is_open()))
 }
 
 struct Arranger<'a> {
@@ -241,100 +234,4 @@ fn share_row(row: &mut Row, later: &Row) {
 /// has dropped all such messages of a broadcast, they end in the row of their sending.
 fn crosses_wall(message: &Message, sending: &Row) -> bool {
     sending.state.separates(message.from, message.to)
-}
-
-/// Puts the replicas in the middle. Each client and cache stands at the edge that is nearer to the
-/// first lifeline that it talks to, or else at the emptier edge.
-fn lifelines(diagram: &Diagram, simulation: &Simulation) -> Vec<Lifeline> {
-    let mut line: Vec<Actor> = replicas_in_order(diagram, simulation)
-        .into_iter()
-        .map(Actor::Replica)
-        .collect();
-    let mut edges = [0, 0];
-    let caches = diagram
-        .end
-        .actors
-        .keys()
-        .filter(|actor| matches!(actor, Actor::Cache(_)));
-    for (index, cache) in caches.enumerate() {
-        line.insert(if index % 2 == 0 { 0 } else { line.len() }, *cache);
-    }
-    let ends = diagram
-        .arrows
-        .iter()
-        .flat_map(|arrow| [(arrow.from, Some(arrow.to)), (arrow.to, Some(arrow.from))]);
-    let signed = diagram
-        .rows
-        .iter()
-        .flat_map(|row| &row.signs)
-        .map(|(actor, _)| (*actor, None));
-    // The first message of a client may have been lost or forgotten.
-    let others = diagram.operations.values();
-    let others = others.map(|operation| (Actor::Client(operation.client), None));
-    let middle = line.clone();
-    for (client, partner) in ends
-        .chain(signed)
-        .chain(others)
-        .filter(|(actor, _)| actor.is_client())
-    {
-        if line.contains(&client) {
-            continue;
-        }
-        // A writer first talks to the store, but belongs beside its cache.
-        let mut own = diagram
-            .arrows
-            .iter()
-            .filter(|arrow| arrow.from == client)
-            .map(|arrow| arrow.to);
-        let partner = own.find(|to| matches!(to, Actor::Cache(_))).or(partner);
-        let place = middle
-            .iter()
-            .position(|actor| Some(*actor) == partner)
-            .unwrap_or(0);
-        let has_one_cache = middle
-            .iter()
-            .filter(|actor| matches!(actor, Actor::Cache(_)))
-            .count()
-            == 1;
-        let is_left = if has_one_cache || 2 * place + 1 == middle.len() {
-            edges[0] <= edges[1]
-        } else {
-            2 * place < middle.len()
-        };
-        edges[usize::from(!is_left)] += 1;
-        line.insert(if is_left { 0 } else { line.len() }, client);
-    }
-    let names = simulation.names();
-    let name = |actor| match actor {
-        Actor::Client(client) => names.person(client),
-        Actor::Cache(cache) => names.cache_name(cache).unwrap_or("cache").to_owned(),
-        Actor::Replica(node) => names.node(node).to_owned(),
-        // A run has no such actor.
-        Actor::Process(index) => index.to_string(),
-    };
-    line.into_iter()
-        .map(|actor| Lifeline {
-            actor,
-            name: name(actor),
-        })
-        .collect()
-}
-
-/// Returns the replicas by their numbers. Many replicas without a wall between them stand in the
-/// order of their first new values, which makes gossip a staircase.
-fn replicas_in_order(diagram: &Diagram, simulation: &Simulation) -> Vec<NodeId> {
-    let mut nodes: Vec<NodeId> = simulation.node_ids().collect();
-    let has_walls = !diagram.start.walls.is_empty()
-        || diagram.rows.iter().any(|row| !row.state.walls.is_empty());
-    if nodes.len() >= MIN_REPLICAS_FOR_STAIRCASE && !has_walls {
-        let changes = || diagram.rows.iter().flat_map(|row| &row.signs);
-        nodes.shared_sort_by_key(|node| {
-            changes()
-                .position(|(actor, sign)| {
-                    *actor == Actor::Replica(*node) && matches!(sign, Sign::Value(_))
-                })
-                .unwrap_or(usize::MAX)
-        });
-    }
-    nodes
 }

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_sim::OperationId;
+use laggard_sim::{ClientId, NodeId, OperationId};
 
 use super::model::{Actor, Fate, Label, Operation, Row, State};
 
@@ -41,4 +41,6 @@ pub(super) struct Trace {
     pub(super) events: BTreeMap<u64, Event>,
     pub(super) messages: BTreeMap<u64, Message>,
     pub(super) operations: BTreeMap<OperationId, Arc<Operation>>,
+    /// The replica beside which each client has last stood during a partition.
+    pub(super) places: BTreeMap<ClientId, NodeId>,
 }

@@ -131,7 +131,7 @@ impl Snapshot {
         let mut operations: Vec<&RunOperation> = current.chain(named).collect();
 
         let mut candidates = Vec::new();
-        for loss in keys.iter().filter_map(|key| self.latest_loss(*key)) {
+        for loss in keys.iter().flat_map(|key| self.latest_losses(*key)) {
             let is_recent = latest.is_some_and(|it| it.invoked.position.step <= loss.position.step);
             if loss.key != self.focus.key && !is_recent {
                 continue;
@@ -158,12 +158,6 @@ impl Snapshot {
             Topic::Alarm(_) => (false, true, Reverse(it.step)),
         });
         candidates.into_iter().map(|it| it.announcement).collect()
-    }
-
-    /// Returns the latest loss of a write of `key`, unless a question hides it.
-    fn latest_loss(&self, key: KeyId) -> Option<&Anomaly> {
-        let loss = self.logged_losses().find(|loss| loss.key == key)?;
-        (!self.script.has_question() && self.is_lost(loss.write?)).then_some(loss)
     }
 
     fn loss_without_operation(&self, loss: &Anomaly) -> Option<Candidate> {

@@ -11,8 +11,7 @@ use super::{Snapshot, freshness::ReplicaFreshness, highlight::Highlight};
 impl Snapshot {
     /// Returns true if a replica has left the cluster and does not run. The screen leaves it out.
     pub fn is_gone(&self, node: NodeId) -> bool {
-        let replica = self.view.replica(node);
-        replica.membership == Membership::Left && replica.status != NodeStatus::Up
+        crate::sides::is_gone(&self.view, node)
     }
 
     /// Returns the replicas that are not [gone](Self::is_gone), sorted by id.

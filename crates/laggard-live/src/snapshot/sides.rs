@@ -1,7 +1,5 @@
 //! On which side of a partition the clients are.
 
-use std::iter::once;
-
 use laggard_run::{
     LoggedCommand,
     check::run_history::{FaultKind, RunOperation},
@@ -12,7 +10,7 @@ use laggard_sim::{
     net::{ClientMessage, ClientRoute},
 };
 
-use crate::snapshot::Snapshot;
+use crate::{sides::replica_on_side, snapshot::Snapshot};
 
 /// The number of recent operations that are searched for a client's last one.
 const SEARCHED_OPERATIONS: usize = 256;
@@ -120,18 +118,7 @@ impl Snapshot {
 
         let named = last.and_then(|operation| self.named_replica(operation, view.policy.route));
         let place = self.run.simulation().client_place(client, named);
-        let is_reached = |node: &NodeId| {
-            let route = ClientRoute {
-                client,
-                place,
-                node: *node,
-            };
-            self.view
-                .walls()
-                .all(|wall| !wall.shape.blocks_client(route, ClientMessage::Request))
-        };
-        let mut candidates = once(asked).chain(place).chain(self.node_ids());
-        Some(candidates.find(is_reached).unwrap_or(asked))
+        Some(replica_on_side(&self.view, client, asked, place))
     }
 
     /// Returns the replica that the command or the workload named for `operation`. Returns `None`

@@ -5,7 +5,7 @@ use laggard_run::check::{
     Anomalies, Anomaly, AnomalyKind,
     run_history::{OperationStatus, RunOperation},
 };
-use laggard_sim::WriteId;
+use laggard_sim::{KeyId, WriteId};
 
 use super::{Snapshot, mitigation::Mitigation};
 use crate::incident::{Incident, IncidentKind};
@@ -106,6 +106,19 @@ impl Snapshot {
         newest_first
             .filter(|anomaly: &&Anomaly| anomaly.kind == AnomalyKind::LostWrite)
             .take(usize::try_from(count).unwrap_or(usize::MAX))
+    }
+
+    /// Returns the latest loss of a write of `key`, and then the others since the last write of that
+    /// key. A question hides them.
+    pub(crate) fn latest_losses(&self, key: KeyId) -> impl Iterator<Item = &Anomaly> {
+        let newest = self.run.ledger().records(key).last();
+        let since = newest.map_or(0, |record| record.accepted.step);
+        let losses = self.logged_losses().filter(move |loss| loss.key == key);
+        let latest = losses.enumerate();
+        let latest = latest.take_while(move |(index, it)| *index == 0 || it.position.step >= since);
+        latest.map(|(_, loss)| loss).filter(|loss| {
+            !self.script.has_question() && loss.write.is_some_and(|write| self.is_lost(write))
+        })
     }
 
     fn loss_of(&self, operation: &RunOperation) -> Option<Verdict> {

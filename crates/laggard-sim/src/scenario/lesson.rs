@@ -26,9 +26,9 @@ pub enum Drawing {
     /// The usual picture of the replicas.
     #[default]
     Replicas,
-    /// The message diagram, which shows who sent what to whom.
+    /// The message diagram, which shows who sent what to whom. The screen draws its brief form.
     Messages,
-    /// The message diagram in its brief form, even if the full one would fit.
+    /// The message diagram in its brief form, also in a figure that has room for the full one.
     BriefMessages,
     /// The message diagram in its full form, which scrolls if it does not fit.
     FullMessages,

@@ -108,6 +108,10 @@ impl<'a> BelowCards<'a> {
         let has_room_for_both = area.height >= MIN_HEIGHT_FOR_WIRES_AND_FORK + verdict_rows;
         let fork_gap = row_if(read + box_end == 0 || has_room_for_both);
         let mut fork = budget.take((fork_gap + Fork::MIN_HEIGHT) * row_if(wants_fork(scene)));
+        let fork_rows = scene.fork.as_ref().map_or(0, Fork::least_height);
+        if fork > 0 {
+            fork += budget.take_up_to(fork_gap + fork_rows - fork);
+        }
         let has_wires = fork == 0 || has_room_for_both;
 
         let mut trunk = budget.take(row_if(has_wires && above.zones.len() > 1));
@@ -154,7 +158,7 @@ impl<'a> BelowCards<'a> {
         trunk += budget.take(trunks.lanes().saturating_sub(trunk));
         detail_rows += budget.take_up_to(most_details.saturating_sub(detail_rows));
         if fork > 0 {
-            fork += budget.take(Fork::HEIGHT - Fork::MIN_HEIGHT);
+            fork += budget.take_up_to(fork_gap + Fork::HEIGHT - fork);
         }
         // The rows that remain become space: above the details, and between the lanes.
         detail_gap += budget.take(row_if(detail_rows > 0 && box_end + detail_gap == 0));
@@ -202,14 +206,14 @@ impl<'a> BelowCards<'a> {
         }
         if let Some(fork) = &scene.fork {
             let area = self.layers.fork;
-            let width = Constraint::Length(fork.width(area.width));
+            let width = Constraint::Length(fork.width(area));
             fork.render(area.centered_horizontally(width), buffer);
         }
     }
 }
 
 /// Returns true if there is a fork, and the user is not changing a link, for which the wires stay.
-fn wants_fork(scene: &Scene<'_>) -> bool {
+pub(super) fn wants_fork(scene: &Scene<'_>) -> bool {
     scene.fork.is_some() && scene.picked_link.is_none()
 }
 

@@ -1,4 +1,4 @@
-//! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the
+//! Draws a conflict as a fork: the common ancestor, each write, what decided between them, and the
 //! outcome of each.
 //!
 //! ```text
@@ -16,7 +16,11 @@ use std::collections::BTreeSet;
 use laggard_explain::cause::Conflict;
 use laggard_live::Snapshot;
 use laggard_run::check::WriteRecord;
-use laggard_sim::{ActorId, data::Version, scenario::Drawing};
+use laggard_sim::{
+    ActorId,
+    data::{Version, VersionVector},
+    scenario::Drawing,
+};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -38,20 +42,23 @@ const MIN_VALUE_WIDTH: usize = 6;
 const MAX_VALUE_WIDTH: usize = 18;
 /// In a cluster up to this size, version vectors also list the replicas that have written nothing.
 const MAX_FULL_VECTOR: usize = 3;
+const LOST: &str = " LOST ";
 
 /// The picture of the latest conflict of the shown key.
 pub struct Fork<'a> {
     styles: Styles<'a>,
     /// `None` if the key had no value before.
     ancestor: Option<Chip>,
-    /// The two writes, in the order in which they were made.
-    writes: [Chip; 2],
+    /// The writes, in the order in which they were made.
+    writes: Vec<Chip>,
+    /// The index of the write that the rule prefers.
+    winner: usize,
     /// True if the second write descends from the first, so that they are drawn as a sequence.
     is_sequence: bool,
-    /// The facts about both writes, the most important first.
+    /// The facts about the writes, the most important first.
     columns: Vec<Column>,
     /// What became of each write, such as `kept` or `LOST`.
-    outcomes: [Span<'static>; 2],
+    outcomes: Vec<Span<'static>>,
     /// The sentence between the writes, the longest form first.
     sentences: Vec<String>,
 }
@@ -63,11 +70,11 @@ struct Chip {
     version: u32,
 }
 
-/// One fact about each of the two writes.
+/// One fact about each of the writes.
 struct Column {
     /// The word before the figures, which a narrow fork omits.
     label: &'static str,
-    cells: [String; 2],
+    cells: Vec<String>,
     role: ColourRole,
 }
 
@@ -106,7 +113,7 @@ impl Column {
     }
 
     fn cell_width(&self) -> usize {
-        self.cells[0].width().max(self.cells[1].width())
+        self.cells.iter().map(|it| it.width()).max().unwrap_or(0)
     }
 }
 
@@ -119,17 +126,24 @@ impl<'a> Fork<'a> {
     /// Returns the fork of the [latest conflict](Snapshot::latest_conflict) of the shown key.
     pub fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         let conflict = snapshot.latest_conflict()?;
-        let records = conflict.in_order();
+        let records = conflict.writes.iter();
+        let winner = conflict.winner.version.id;
         let labels = ValueLabels::of(snapshot, snapshot.focus.key);
         Some(Self {
             styles,
             ancestor: conflict
                 .ancestor()
                 .map(|version| Chip::of(version, &labels)),
-            writes: records.map(|record| Chip::of(&record.version, &labels)),
+            writes: records
+                .clone()
+                .map(|record| Chip::of(&record.version, &labels))
+                .collect(),
+            winner: records.clone().position(|it| it.version.id == winner)?,
             is_sequence: conflict.is_sequence(),
             columns: columns(&conflict, snapshot),
-            outcomes: records.map(|record| outcome(record, &conflict, snapshot, styles)),
+            outcomes: records
+                .map(|record| outcome(record, &conflict, snapshot, styles))
+                .collect(),
             sentences: conflict.sentences(),
         })
     }
@@ -167,7 +181,7 @@ impl<'a> Fork<'a> {
 
     /// Returns the width of everything but the columns.
     fn fixed_width(&self, dimensions: Dimensions) -> usize {
-        let outcome = self.outcomes[0].width().max(self.outcomes[1].width());
+        let outcome = self.outcomes.iter().map(Span::width).max().unwrap_or(0);
         let arrow = "╭─► ".width();
         self.trunk(dimensions).width()
             + arrow
@@ -242,14 +256,46 @@ impl<'a> Fork<'a> {
             .span(fitting.cloned().unwrap_or_default(), ColourRole::Text)
     }
 
-    /// Returns the number of columns that the fork takes if `room` is free.
-    pub(super) fn width(&self, room: u16) -> u16 {
-        let widest = self.lines(room.into()).iter().map(Line::width).max();
-        cells(widest.unwrap_or(0)).min(room)
+    /// Returns the rows that give each write its branch.
+    pub(super) fn least_height(&self) -> u16 {
+        cells(self.writes.len()).clamp(Self::MIN_HEIGHT, Self::HEIGHT)
     }
 
-    /// Returns the five rows of the full form.
-    fn lines(&self, width: usize) -> [Line<'static>; 5] {
+    /// Returns the number of columns that the fork takes in `area`.
+    pub(super) fn width(&self, area: Rect) -> u16 {
+        let lines = self.lines(area.width.into(), area.height.into());
+        cells(lines.iter().map(Line::width).max().unwrap_or(0)).min(area.width)
+    }
+
+    /// Returns what stands on each of at most `rows` branches. If the writes are more, the last branch
+    /// counts those that have none. The winner always has one.
+    fn branches(
+        &self,
+        rows: usize,
+        spans_of: impl Fn(usize) -> Vec<Span<'static>>,
+    ) -> Vec<Vec<Span<'static>>> {
+        let mut shown: Vec<usize> = (0..self.writes.len()).collect();
+        if shown.len() <= rows {
+            return shown.into_iter().map(spans_of).collect();
+        }
+        let mut hidden = Vec::new();
+        while shown.len() >= rows.max(2) {
+            hidden.push(shown.remove(usize::from(shown[0] == self.winner)));
+        }
+        let is_lost = |index: &&usize| self.outcomes[**index].content == LOST;
+        let mut rest = vec![
+            self.styles
+                .span(format!("{} more", hidden.len()), ColourRole::Text),
+        ];
+        if let lost @ 1.. = hidden.iter().filter(is_lost).count() {
+            let count = Span::styled(format!(" {lost}{LOST}"), self.styles.alarm());
+            rest.extend([Span::raw(" "), count]);
+        }
+        shown.into_iter().map(spans_of).chain([rest]).collect()
+    }
+
+    /// Returns the fork in at most `rows` rows, which are at least [`Self::MIN_HEIGHT`].
+    fn lines(&self, width: usize, rows: usize) -> Vec<Line<'static>> {
         let dimensions = self.dimensions(width);
         let trunk = self.trunk(dimensions);
         let indent = Line::raw(" ".repeat(trunk.width()));
@@ -259,49 +305,54 @@ impl<'a> Fork<'a> {
             line.extend(rest);
             line
         };
-        let first = self.write_spans(0, dimensions, width);
-        let second = self.write_spans(1, dimensions, width);
-        let sentence =
-            |wire: &str| vec![self.sentence(width.saturating_sub(trunk.width() + wire.width()))];
+        let told = |start: &Line<'static>, wire: &str| {
+            let room = width.saturating_sub(trunk.width() + wire.width());
+            row(start, wire, vec![self.sentence(room)])
+        };
+        let mut branches = self.branches(rows, |index| self.write_spans(index, dimensions, width));
+        let is_spacious = rows >= Self::HEIGHT.into();
+        let (first, last) = (branches.remove(0), branches.pop().unwrap_or_default());
+        let mut lines = Vec::new();
         if self.is_sequence {
-            [
-                row(&trunk, "──► ", first),
-                row(&indent, "     │", Vec::new()),
-                row(&indent, "     ▼ ", sentence("     ▼ ")),
-                Line::default(),
-                row(&indent, "    ", second),
-            ]
-        } else {
+            lines.push(row(&trunk, "──► ", first));
+            lines.extend(is_spacious.then(|| row(&indent, "     │", Vec::new())));
+            lines.extend([told(&indent, "     ▼ "), row(&indent, "    ", last)]);
+            return lines;
+        }
+        lines.push(row(&indent, "╭─► ", first));
+        if branches.is_empty() {
+            let stem = is_spacious.then(|| row(&indent, "│", Vec::new()));
             let junction = if dimensions.gap > 1 {
                 "┤    "
             } else {
                 "┤ "
             };
-            [
-                row(&indent, "╭─► ", first),
-                row(&indent, "│", Vec::new()),
-                row(&trunk, junction, sentence(junction)),
-                row(&indent, "│", Vec::new()),
-                row(&indent, "╰─► ", second),
-            ]
+            lines.extend(stem.clone());
+            lines.push(told(&trunk, junction));
+            lines.extend(stem);
+            lines.push(row(&indent, "╰─► ", last));
+            return lines;
         }
+        let middle = (branches.len() - 1) / 2;
+        for (index, branch) in branches.into_iter().enumerate() {
+            lines.push(if index == middle && dimensions.has_ancestor {
+                row(&trunk, "┼─► ", branch)
+            } else {
+                row(&indent, "├─► ", branch)
+            });
+        }
+        lines.push(row(&indent, "╰─► ", last));
+        lines.extend((lines.len() < rows).then(|| told(&indent, "     ")));
+        lines
     }
 }
 
 impl Widget for &Fork<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        if area.height < Fork::MIN_HEIGHT {
-            return;
+        if area.height >= Fork::MIN_HEIGHT {
+            let lines = self.lines(area.width.into(), area.height.into());
+            Paragraph::new(lines).render(area, buffer);
         }
-        let [first, upper, middle, lower, second] = self.lines(usize::from(area.width));
-        let lines = if area.height < Fork::HEIGHT {
-            vec![first, middle, second]
-        } else if self.is_sequence {
-            vec![first, upper, middle, second]
-        } else {
-            vec![first, upper, middle, lower, second]
-        };
-        Paragraph::new(lines).render(area, buffer);
     }
 }
 
@@ -309,7 +360,7 @@ fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
-/// Returns the word for what has become of one of the two writes.
+/// Returns the word for what has become of one of the writes.
 fn outcome(
     record: &WriteRecord,
     conflict: &Conflict<'_>,
@@ -328,7 +379,7 @@ fn outcome(
         .iter()
         .any(|loss| loss.write == write)
     {
-        Span::styled(" LOST ", styles.alarm())
+        Span::styled(LOST, styles.alarm())
     } else {
         // This write does not count as lost, because some replica still holds it or it was never
         // acknowledged.
@@ -336,15 +387,15 @@ fn outcome(
     }
 }
 
-/// Returns the facts about both writes, beginning with the one by which the conflict rule decides.
+/// Returns the facts about the writes, beginning with the one by which the conflict rule decides.
 fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
-    let records = conflict.in_order();
+    let records = || conflict.writes.iter();
     let secondary = |cells| Column {
         label: "",
         cells,
         role: ColourRole::Dim,
     };
-    let writers = secondary(records.map(|record| writer(record, snapshot)));
+    let writers = secondary(records().map(|record| writer(record, snapshot)).collect());
 
     let mut columns = Vec::new();
     if conflict.rule.uses_timestamps() {
@@ -357,13 +408,15 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
     } else if conflict.rule.keeps_revisions() {
         columns.push(Column {
             label: "revision ",
-            cells: records.map(|record| record.version.revisions.generation().to_string()),
+            cells: records()
+                .map(|record| record.version.revisions.generation().to_string())
+                .collect(),
             role: ColourRole::Title,
         });
         columns.push(writers);
     } else {
         if knows_vectors(snapshot) {
-            columns.extend(vectors(records, snapshot).map(secondary));
+            columns.extend(vectors(&conflict.writes, snapshot).map(secondary));
         }
         columns.push(writers);
     }
@@ -386,25 +439,27 @@ fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
     }
 }
 
-/// Returns the version vectors of both writes, or `None` if they would mislead.
+/// Returns the version vectors of the writes, or `None` if they would mislead.
 ///
 /// One vector can dominate the other although the writes are concurrent, because a dotted version
 /// does not claim to have seen its coordinator's earlier writes.
-fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2]> {
-    let [earlier, later] = records.map(|record| record.version.history());
-    let is_sequence = records[1].version.descends_from(&records[0].version);
-    let looks_like_sequence = later.includes(&earlier);
-    if earlier.includes(&later) || looks_like_sequence != is_sequence {
-        return None;
+fn vectors(records: &[&WriteRecord], snapshot: &Snapshot) -> Option<Vec<String>> {
+    let vectors: Vec<_> = records.iter().map(|it| it.version.history()).collect();
+    for (index, later) in vectors.iter().enumerate() {
+        for (earlier, record) in vectors[..index].iter().zip(records) {
+            let is_sequence = records[index].version.descends_from(&record.version);
+            if earlier.includes(later) || later.includes(earlier) != is_sequence {
+                return None;
+            }
+        }
     }
 
-    let mut actors: BTreeSet<ActorId> = BTreeSet::new();
-    actors.extend(earlier.entries().map(|(actor, _)| actor));
-    actors.extend(later.entries().map(|(actor, _)| actor));
+    let entries = vectors.iter().flat_map(VersionVector::entries);
+    let mut actors: BTreeSet<ActorId> = entries.map(|(actor, _)| actor).collect();
     if snapshot.node_ids().count() <= MAX_FULL_VECTOR {
         actors.extend(snapshot.view.first_actors());
     }
-    Some([earlier, later].map(|vector| {
+    let texts = vectors.iter().map(|vector| {
         let entries: Vec<String> = actors
             .iter()
             .map(|actor| {
@@ -416,5 +471,6 @@ fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2
             })
             .collect();
         format!("[{}]", entries.join(", "))
-    }))
+    });
+    Some(texts.collect())
 }

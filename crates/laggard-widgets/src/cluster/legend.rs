@@ -137,7 +137,10 @@ impl Entries {
         } else {
             // Spans without a blank between them are one word, such as a name and its ending.
             let words = line.spans.split(|span| span.content == " ");
-            let words = words.flat_map(|word| word.chunk_by(|one, next| one.style == next.style));
+            let is_joined = |one: &Span<'_>, next: &Span<'_>| {
+                one.style == next.style || matches!(&*next.content, "'s" | "r")
+            };
+            let words = words.flat_map(|word| word.chunk_by(is_joined));
             let spans = words.map(|parts| {
                 let text: String = parts.iter().map(|part| &*part.content).collect();
                 Span::styled(text, parts[0].style)

@@ -31,7 +31,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     anomaly_steps::AnomalySteps,
     banner::{Banner, LETTERED_HEIGHT, Tone},
-    below_cards::{Above, BelowCards},
+    below_cards::{Above, BelowCards, wants_fork},
     canvas::{Canvas, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
     counter_sums::has_counters,
@@ -429,7 +429,7 @@ impl<'a> CardRow<'a> {
         if let Some(verdict) = enlarged
             && !below.layers.verdict.is_empty()
         {
-            labels.extend(verdict.subject_label(scene.snapshot));
+            labels.extend(verdict.full_label(scene.snapshot));
             let band = below.layers.verdict;
             scene.report(verdict.banner.draw_word(band, scene.styles, buffer));
         }
@@ -492,6 +492,10 @@ impl<'a> CardRow<'a> {
         let Place::Replica(node) = verdict.place else {
             return None;
         };
+        // A fork says which writes are lost.
+        if verdict.is_loss() && wants_fork(scene) {
+            return None;
+        }
         let card = self.columns.iter().find(|column| column.node == node);
         let has_letters = |width| verdict.banner.has_letters_within(width, scene.styles);
         // A verdict takes at most half of the rows that its key has on a card.
@@ -600,6 +604,7 @@ impl<'a> CardRow<'a> {
             (Layer::Clients, areas.clients),
             (Layer::Names, areas.names),
             (Layer::Cards, areas.cards),
+            (Layer::Fork, layers.fork),
             (Layer::Sides, layers.sides),
             (Layer::Verdict, layers.verdict),
         ];

@@ -7,7 +7,10 @@ use std::{
 };
 
 use laggard_explain::sentences::short_duration;
-use laggard_live::{Highlight, Highlights, Place, Snapshot};
+use laggard_live::{
+    Highlight, Highlights, Place, Snapshot,
+    sides::{Sides, in_usual_order, ring_places},
+};
 use laggard_sim::{
     KeyId, NodeId, SharedSort, SimDuration,
     protocol::{RoleKind, chain::ChainPosition},
@@ -76,7 +79,7 @@ pub(super) struct Scene<'a> {
     /// The rows at the bottom of the area that the cards must do without.
     reserved_rows: u16,
     /// The groups of replicas between which walls stand.
-    wall_sides: Vec<Vec<NodeId>>,
+    wall_sides: Sides,
     /// The replicas that are drawn, sorted by id.
     pub(super) replicas: Vec<NodeId>,
     /// For each replica, its place in the order of the rings.
@@ -112,9 +115,9 @@ impl<'a> Scene<'a> {
             slide: options.slide,
             is_low: options.is_low,
             reserved_rows: options.reserved_rows,
-            wall_sides: snapshot.view.divide_by_walls(&replicas),
+            wall_sides: Sides::of(&snapshot.view),
             replicas,
-            ring_places: ring_places(snapshot),
+            ring_places: ring_places(&snapshot.view),
             views: key_views(snapshot, &keys),
             acting: options.acting,
             drawn_keys: RefCell::default(),
@@ -175,26 +178,13 @@ impl<'a> Scene<'a> {
         nodes
     }
 
-    /// Groups `nodes` by their side of the partition, and sorts each side by zone and then in ring
-    /// order. Empty sides are left out. The sides are sorted by the mean place of their cards, so that
-    /// a partition moves few cards, and none if each side already stands together.
+    /// Groups `nodes` by their side of the partition, and puts each side in the usual order. Empty sides
+    /// are left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
-        let zones = &self.snapshot.view.zones;
-        let mut order = nodes.to_vec();
-        order.shared_sort_by_key(|node| {
-            let zone = zones.iter().position(|zone| *zone == zones[node.index()]);
-            (zone, self.ring_places[node.index()])
-        });
-        let mut sides = Vec::new();
-        for side in &self.wall_sides {
-            let is_on_side = |place: &usize| side.binary_search(&order[*place]).is_ok();
-            sides.push((0..order.len()).filter(is_on_side).collect::<Vec<usize>>());
-        }
-        sides.retain(|places| !places.is_empty());
-        let scaled_sum = |one: &[usize], other: &[usize]| one.iter().sum::<usize>() * other.len();
-        sides.shared_sort_by(|one, other| scaled_sum(one, other).cmp(&scaled_sum(other, one)));
-        let nodes_at = |places: Vec<usize>| places.into_iter().map(|place| order[place]).collect();
-        sides.into_iter().map(nodes_at).collect()
+        let mut order = in_usual_order(&self.snapshot.view, nodes);
+        self.wall_sides.sort(&mut order);
+        let sides = order.chunk_by(|one, other| !self.has_wall_between(*one, *other));
+        sides.map(<[_]>::to_vec).collect()
     }
 
     /// Returns the rows of `area` without those that are reserved, unless too few would remain.
@@ -211,18 +201,17 @@ impl<'a> Scene<'a> {
     }
 
     pub(super) fn has_walls(&self) -> bool {
-        self.wall_sides.len() > 1
+        self.wall_sides.has_wall()
     }
 
     pub(super) fn has_wall_between(&self, one: NodeId, other: NodeId) -> bool {
-        self.side_of(one).binary_search(&other).is_err()
+        self.wall_sides.separate(one, other)
     }
 
     /// Returns the replicas that no wall separates from `node`, sorted by id.
     fn side_of(&self, node: NodeId) -> &[NodeId] {
-        let mut sides = self.wall_sides.iter();
-        let side = sides.find(|side| side.binary_search(&node).is_ok());
-        side.map_or(&[], Vec::as_slice)
+        let side = self.wall_sides.index_of(node);
+        side.map_or(&self.replicas, |side| &self.wall_sides.groups()[side])
     }
 
     /// Returns the banner that says what clients can do on the side of `node`. If that is uncertain,
@@ -549,17 +538,6 @@ impl<'a> Scene<'a> {
             (siblings, _) => vec![dim(&format!("{siblings} siblings"))],
         }
     }
-}
-
-/// Returns the place of each replica in the order of the rings. Replicas on no ring come last.
-fn ring_places(snapshot: &Snapshot) -> Vec<usize> {
-    let tokens = snapshot.view.rings.iter().flat_map(|ring| &ring.tokens);
-    let last_place = tokens.clone().count();
-    let mut places = vec![last_place; snapshot.view.replicas.len()];
-    for (place, (_, node)) in tokens.enumerate() {
-        places[node.index()] = place;
-    }
-    places
 }
 
 /// Returns a view of each key. If only the owners have cards, and those of all keys would be too many

@@ -35,34 +35,28 @@ impl<'a> Verdict<'a> {
         })
     }
 
-    /// Returns the label that stands for the verdict on its card, if the word is drawn elsewhere. It
-    /// says what the verdict is about, such as `Ann's read`.
-    pub(super) fn subject_label(&self, snapshot: &Snapshot) -> Option<(NodeId, Banner)> {
+    pub(super) fn is_loss(&self) -> bool {
+        self.topic.is_loss()
+    }
+
+    /// Returns the label that stands for the verdict on its card, if the large word is drawn elsewhere:
+    /// `Ann's read STALE`. The word stands alone only if it cannot be taken to be about the card's value.
+    pub(super) fn full_label(&self, snapshot: &Snapshot) -> Option<(NodeId, Banner)> {
         let Place::Replica(node) = self.place else {
             return None;
         };
-        let forms = match self.topic {
+        let subjects = match self.topic {
             topic if topic.is_loss() => self.banner.subject.clone(),
             Topic::Verdict(op, _) => {
                 operation_subject(snapshot.operations.operation(*op)?, snapshot)
             }
             Topic::Alarm(_) => return None,
         };
-        Some((node, Banner::new(self.banner.tone, forms)))
-    }
-
-    /// Works like [`Self::subject_label`] for a card that stands far from the large word. The label
-    /// then has the word too.
-    pub(super) fn full_label(&self, snapshot: &Snapshot) -> Option<(NodeId, Banner)> {
-        let (node, subject) = self.subject_label(snapshot)?;
         let word = self.banner.forms.first()?;
-        let forms = subject.forms.iter().map(|form| format!("{form} {word}"));
-        let last = if self.banner.needs_subject {
-            &subject.forms
-        } else {
-            &self.banner.forms
-        };
-        let forms = forms.chain(last.iter().cloned());
+        let mut forms: Vec<_> = subjects.iter().map(|it| format!("{it} {word}")).collect();
+        if !self.banner.needs_subject {
+            forms.extend_from_slice(&self.banner.forms);
+        }
         Some((node, Banner::new(self.banner.tone, forms)))
     }
 }
@@ -78,7 +72,9 @@ pub(super) fn banner_of(announcement: &Announcement, snapshot: &Snapshot) -> Ban
                 Tone::Mitigation
             };
             Banner {
-                needs_subject: kind.is_trouble() && !subject.is_empty(),
+                needs_subject: kind.is_trouble()
+                    && !subject.is_empty()
+                    && !matches!(kind, VerdictKind::Failed(_)),
                 subject,
                 ..Banner::new(tone, [kind.word()])
             }

@@ -241,7 +241,7 @@ impl Scene<'_> {
         let recent = &self.window.recent;
         let rows = arrow.leaves.max(recent.start)..arrow.enters.min(recent.end);
         let rows = self.diagram.rows.get(rows)?.iter();
-        let walls = rows.flat_map(|row| self.columns.walls(&row.state));
+        let walls = rows.flat_map(|row| self.columns.walls(self.diagram, &row.state));
         walls
             .filter(|wall| between(tail, tip).contains(wall))
             .min_by_key(|wall| wall.abs_diff(tail))
@@ -259,7 +259,7 @@ impl Scene<'_> {
         }
         let walls = self
             .columns
-            .walls(state)
+            .walls(self.diagram, state)
             .filter(|wall| between(tail, receiver).contains(wall));
         walls.min_by_key(|wall| wall.abs_diff(tail))
     }

@@ -1,6 +1,6 @@
 //! Gives each lifeline its column, and decides how much detail there is room for.
 
-use laggard_live::diagram::{Actor, Lifeline, State};
+use laggard_live::diagram::{Actor, Diagram, Lifeline, State};
 use laggard_term::paint::cells;
 use ratatui::layout::Rect;
 
@@ -136,12 +136,12 @@ impl Columns {
     }
 
     /// Returns the column of each wall of `state`.
-    pub(super) fn walls(&self, state: &State) -> impl Iterator<Item = u16> {
-        let has_wall = |actor| matches!(actor, Actor::Replica(node) if state.walls.contains(&node));
-        let pairs = self
-            .list
-            .windows(2)
-            .filter(move |pair| has_wall(pair[0].0.actor));
-        pairs.map(|pair| pair[0].1.midpoint(pair[1].1))
+    pub(super) fn walls(&self, diagram: &Diagram, state: &State) -> impl Iterator<Item = u16> {
+        diagram.walls(state).into_iter().filter_map(|wall| {
+            let x = |lifeline: &Lifeline| self.x(lifeline.actor);
+            let (left, right) = diagram.lifelines.split_at(wall);
+            let left = left.iter().rev().find_map(x)?;
+            Some(left.midpoint(right.iter().find_map(x)?))
+        })
     }
 }

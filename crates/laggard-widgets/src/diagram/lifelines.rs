@@ -101,7 +101,7 @@ impl<W> Scene<'_, W> {
                 self.draw_bar(canvas, Position::new(*x, y), actor, state, key, is_bright);
             }
         }
-        for x in self.columns.walls(after) {
+        for x in self.columns.walls(self.diagram, after) {
             canvas.put(
                 x,
                 y,

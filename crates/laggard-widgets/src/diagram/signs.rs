@@ -288,7 +288,7 @@ impl Scene<'_> {
         let trouble = styles.style(ColourRole::Trouble);
         let text = banner.text();
         let (style, state) = match banner {
-            Banner::Wall | Banner::MovedWall | Banner::Cut(_) => (styles.alarm(), row + 1),
+            Banner::Wall(_) | Banner::Cut(_) => (styles.alarm(), row + 1),
             Banner::Healed(_) => (trouble, row),
             Banner::Order(_) | Banner::Clock(_) => (trouble, row + 1),
             Banner::Setting(_) | Banner::Act(_) => (styles.style(ColourRole::Accent), row + 1),
@@ -296,11 +296,9 @@ impl Scene<'_> {
         };
         let mut places: Vec<u16> = self
             .columns
-            .walls(self.diagram.state_before(state))
+            .walls(self.diagram, self.diagram.state_before(state))
             .collect();
-        if places.is_empty()
-            || !matches!(banner, Banner::Wall | Banner::MovedWall | Banner::Healed(_))
-        {
+        if places.is_empty() || !matches!(banner, Banner::Wall(_) | Banner::Healed(_)) {
             places = vec![canvas.area.x + canvas.area.width / 2];
         }
         let text = clip(&text, usize::from(canvas.area.width).saturating_sub(2), "…");

@@ -37,7 +37,7 @@ pub struct Timeline {
     pub top: Option<u64>,
     /// True if everything but the causes of the chosen row is dimmed.
     pub shows_causes: bool,
-    /// The form that the user has asked for. Without one, the script or the room decides.
+    /// The form that the user has asked for. Without one, the script decides.
     pub form: Option<Form>,
 }
 
@@ -95,8 +95,8 @@ impl Timeline {
         let run = snapshot.diagram(self.selection(snapshot));
         let mut picture = self.full_picture(&run, snapshot, styles);
         picture.marked = marked;
-        let rows = room.size.height.saturating_sub(picture.head_height() + 1);
-        if self.wants_brief_form(&run, snapshot, rows)
+        if self.form(snapshot) == Form::Brief
+            && run.diagram.selection == Selection::Relevant
             && let Some(widths) = Widths::new(&run.diagram, room.size.width)
         {
             let height = (room.size.height + room.spare_rows).saturating_sub(1);
@@ -154,23 +154,25 @@ impl Timeline {
         }
     }
 
-    /// Returns true if the brief form is asked for, or if the full one has ever had more than `rows`.
-    fn wants_brief_form(&self, run: &RunDiagram, snapshot: &Snapshot, rows: u16) -> bool {
+    /// Returns the form that is asked for. A script that shows the full form keeps it between the steps
+    /// that show a diagram.
+    fn form(&self, snapshot: &Snapshot) -> Form {
+        let mut shown = snapshot.scenario.script.iter().map(|step| step.show);
         match (self.form, snapshot.drawing()) {
-            _ if run.diagram.selection != Selection::Relevant => false,
-            (Some(form), _) => form == Form::Brief,
-            (None, Drawing::BriefMessages) => true,
-            (None, Drawing::FullMessages) => false,
-            (None, _) => run.greatest_height > rows.into(),
+            (Some(form), _) => form,
+            (None, Drawing::Messages | Drawing::BriefMessages) => Form::Brief,
+            (None, _) if shown.any(|it| it == Some(Drawing::FullMessages)) => Form::Full,
+            (None, _) => Form::Brief,
         }
     }
 
-    /// Returns the form that follows the one in `layout`, or `None` for the first one.
-    pub fn next_form(&self, layout: Option<&DiagramLayout>) -> Option<Form> {
-        match self.form {
-            Some(Form::AllMessages) => None,
-            _ if layout.is_some_and(|layout| layout.brief.is_some()) => Some(Form::Full),
-            _ => Some(Form::AllMessages),
+    /// Returns the form that follows the present one. `layout` has the full form in the place of the
+    /// brief one if that has no room.
+    pub fn next_form(&self, snapshot: &Snapshot, layout: Option<&DiagramLayout>) -> Form {
+        match self.form(snapshot) {
+            Form::Brief if layout.is_none_or(|layout| layout.brief.is_some()) => Form::Full,
+            Form::Brief | Form::Full => Form::AllMessages,
+            Form::AllMessages => Form::Brief,
         }
     }
 
@@ -267,7 +269,7 @@ impl DiagramLayout {
                 .lifelines
                 .first()
                 .map_or(*area, |(_, name, _)| area.union(*name));
-            if !diagram.rows[now].state.walls.is_empty() {
+            if !diagram.walls(&diagram.rows[now].state).is_empty() {
                 drawn.add([Highlight::Partition], wall_sign(styles), area);
             }
             for (outage, row) in self.outages(now) {

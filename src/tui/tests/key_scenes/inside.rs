@@ -20,6 +20,7 @@ pub(super) const SCENES: &[Scene] = &[
             hides(Main, "to-latest", "End", &[" past "]),
             lead("↑↑", &[" past "]),
             hides(Main, "down", "Down", &[" past "]),
+            shows(Main, "all-messages", "m", &["copy green"]),
             shows(Main, "all-messages", "m", &["fewer messages"]),
             shows(Main, "inspect", "Enter", &["what may have caused"]),
         ],

@@ -70,7 +70,7 @@ fn a_click_on_a_row_of_the_diagram_travels_in_time() {
     program.send("wg");
     program.advance_until("The replicas have converged");
     program.send("\t");
-    let (column, row) = place(&program, "copy green");
+    let (column, row) = place(&program, "lima gets");
     program.send(&format!("\x1b[<0;{column};{row}M"));
     program.assert_shows(&["past"]);
 }

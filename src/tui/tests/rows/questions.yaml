@@ -12,7 +12,7 @@
       - read: {key: seat, at: b}
       - say: Green has won.
   steps:
-    - {keys: (resize 120x40) Tab n (2 s), shows: [a-b answer, copy red], lacks: [LOST]}
+    - {keys: (resize 120x40) Tab n (2 s), shows: [a-b answer, c gets red], lacks: [LOST]}
     - {keys: b Enter (2 s), shows: [red LOST]}
 
 - rule: the events do not say what a hidden cache has stored

@@ -31,4 +31,4 @@
   steps:
     - {keys: w, shows: [Ann increments by 1]}
     - {keys: (500 ms), shows: [Ann incremented by 1]}
-    - {keys: Tab (resize 120x36), shows: [increment +1]}
+    - {keys: Tab m (resize 120x36), shows: [increment +1]}

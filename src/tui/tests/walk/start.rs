@@ -55,7 +55,7 @@ pub(crate) const DESIGNS: [&str; 17] = [
 ];
 
 /// Beginnings that lead to an anomaly more often than random gestures do.
-pub(super) const OPENINGS: [&str; 10] = [
+pub(super) const OPENINGS: [&str; 12] = [
     "",
     "w; 2 r;",
     "1 p 2 p 1 w; 3 w; (4 s); P; (7 s);",
@@ -66,6 +66,8 @@ pub(super) const OPENINGS: [&str; 10] = [
     "3 c 1 w; (6 s); 3 C;",
     "w d x Esc×2; (4 s);",
     "3 p 1 w; (1 s); P; (4 s);",
+    "2 p w 1 w; (4 s); P 3 p; 3 w;",
+    "1 p 2 p 3 p×2 1 w 3 w 5 w; (4 s); P; (9 s); (9 s);",
 ];
 
 const CACHES: [&str; 4] = [

@@ -12,6 +12,8 @@ use crate::sentences::text::short_name;
 
 /// More replicas than this are counted, and not named.
 const MAX_NAMES: usize = 2;
+/// A partition with more sides does not name them.
+const MAX_SIDES: usize = 4;
 
 /// What a command has done, such as `tokyo crashed`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,22 +64,33 @@ impl CommandLabel {
                 Self::new(format!("{}↔{replica}", clients(cut)), "cut")
             }
             PartitionShape::Groups(ref groups)
-            | PartitionShape::GroupsWithClients { ref groups, .. } => Self::of_sides(groups, names),
+            | PartitionShape::GroupsWithClients { ref groups, .. } => {
+                // The replicas that are in no group form a side too.
+                let listed = groups.concat();
+                let all = (0..names.replicas().len()).map(NodeId::at);
+                let others = all.filter(|node| !listed.contains(node)).collect();
+                let mut sides = [groups, &[others][..]].concat();
+                sides.retain(|side| !side.is_empty());
+                Self::of_sides(&sides, names)
+            }
         }
     }
 
-    /// Names the smaller of two sides. The replicas that are in no group form a side too.
-    fn of_sides(groups: &[Vec<NodeId>], names: &DisplayNames) -> Self {
-        let listed = groups.concat();
-        let all = (0..names.replicas().len()).map(NodeId::at);
-        let others: Vec<NodeId> = all.filter(|node| !listed.contains(node)).collect();
-        let sides = groups.iter().chain([&others]);
-        let sides: Vec<_> = sides.filter(|side| !side.is_empty()).collect();
-        let [one, other] = sides[..] else {
-            return Self::plain("partition");
-        };
-        let smaller = if one.len() <= other.len() { one } else { other };
-        Self::new(replicas_label(smaller, names), "cut off")
+    /// Names the smaller of two `sides`, and each of three or four.
+    pub fn of_sides(sides: &[Vec<NodeId>], names: &DisplayNames) -> Self {
+        match sides {
+            [one, other] => {
+                let smaller = if one.len() <= other.len() { one } else { other };
+                Self::new(replicas_label(smaller, names), "cut off")
+            }
+            _ if (3..=MAX_SIDES).contains(&sides.len()) => {
+                let mut sides = sides.to_vec();
+                sides.sort();
+                let labels = sides.iter().map(|side| replicas_label(side, names));
+                Self::plain(format!("partition {}", join(labels, "|")))
+            }
+            _ => Self::plain("partition"),
+        }
     }
 }
 
@@ -96,6 +109,11 @@ pub fn replicas_label(nodes: &[NodeId], names: &DisplayNames) -> String {
         return format!("{} replicas", nodes.len());
     }
     join(nodes.iter().map(|node| short_name(names.node(*node))), "+")
+}
+
+/// Names all replicas of each side: `oslo lima | tokyo`.
+pub fn sides_text(sides: &[Vec<NodeId>], names: &DisplayNames) -> String {
+    join(sides.iter().map(|side| join(names.nodes(side), " ")), " | ")
 }
 
 pub(super) fn link_label(scope: LinkSelector, names: &DisplayNames) -> String {

@@ -13,7 +13,7 @@ use laggard_support::{
 };
 
 use super::{Brief, Line, LineKind, Pins, Tally, Word, count_messages, pins::with_related};
-use crate::diagram::{Actor, Banner, Content, Diagram, Fate, Sign, State};
+use crate::diagram::{Actor, Content, Diagram, Fate, Sign, State};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rung {
@@ -35,13 +35,15 @@ enum Rung {
     FoldRequests,
     /// Drops the lines that change no lifeline.
     DropIdle,
-    /// Folds faults and verdicts too.
+    /// Folds faults too.
     FoldEvents,
     /// Drops the folds that change no lifeline.
     DropIdleFolds,
+    /// Folds the lines with verdicts, which no other rung takes. The fold counts them by their words.
+    FoldVerdicts,
 }
 
-const RUNGS: [Rung; 10] = [
+const RUNGS: [Rung; 11] = [
     Rung::DropNoise,
     Rung::FoldFlights,
     Rung::FoldCopies,
@@ -52,6 +54,7 @@ const RUNGS: [Rung; 10] = [
     Rung::DropIdle,
     Rung::FoldEvents,
     Rung::DropIdleFolds,
+    Rung::FoldVerdicts,
 ];
 
 /// One attempt to fit some acts.
@@ -71,7 +74,8 @@ struct Ladder<'a> {
     tells_arrivals: bool,
 }
 
-/// Returns as many acts as fit `rows`, beginning with the act that has the playhead.
+/// Returns the act that has the playhead, and as many others as fit `rows` with all their writes and
+/// verdicts.
 pub(super) fn fit(
     mut lines: Vec<Line>,
     diagram: &Diagram,
@@ -108,12 +112,10 @@ pub(super) fn fit(
         start.unwrap_or(0)..row(span.end).unwrap_or(diagram.rows.len())
     };
     let present_act = rows_of(acts[present].clone());
-    // The acts of a script belong together, and so do a problem and its cause.
+    // A problem and its cause belong together.
     let is_joined = |act: &Range<usize>| {
-        let mut rows = lines[act.start].rows.iter();
         let is_cause = |line: &Line| pins.is_in_cause(line, diagram);
-        rows.any(|row| matches!(diagram.rows[*row].banner, Some(Banner::Act(_))))
-            || (lines[..act.start].iter().any(is_cause) && lines[act.start..].iter().any(is_cause))
+        lines[..act.start].iter().any(is_cause) && lines[act.start..].iter().any(is_cause)
     };
     let climb = |shown: &Range<usize>, keeps_wanted: bool, spared: Range<usize>| {
         let span = span(shown);
@@ -144,14 +146,12 @@ pub(super) fn fit(
         for neighbours in [earlier.collect::<Vec<_>>(), later.collect()] {
             for (act, border) in neighbours {
                 let more = shown.start.min(act)..shown.end.max(act + 1);
-                let kept = if is_joined(&acts[border]) {
-                    0..0
-                } else {
-                    spared.clone()
-                };
+                let is_joined = is_joined(&acts[border]);
+                let kept = if is_joined { 0..0 } else { spared.clone() };
                 let attempt = climb(&more, true, kept.clone());
                 let has_folded = attempt.lines.len() < span(&more).len();
                 if attempt.excess > 0
+                    || (!is_joined && attempt.hidden_news() > ladder.hidden_news())
                     || (has_folded && !is_complete(&lines[acts[act].clone()], diagram))
                 {
                     break;
@@ -307,6 +307,13 @@ impl Ladder<'_> {
         self.apply(&RUNGS);
     }
 
+    /// Returns the number of writes and verdicts that have no line of their own.
+    fn hidden_news(&self) -> u64 {
+        let folds = self.lines.iter().filter(|line| line.is_fold);
+        let tallies = folds.map(|fold| &fold.tally).chain([&self.dropped]);
+        tallies.map(|it| it.writes + it.verdicts.len() as u64).sum()
+    }
+
     fn apply(&mut self, rungs: &[Rung]) {
         for &rung in rungs {
             if self.excess == 0 {
@@ -346,7 +353,8 @@ impl Ladder<'_> {
             | Rung::FoldAllCopies
             | Rung::FoldOtherKeys
             | Rung::FoldRequests
-            | Rung::FoldEvents => {
+            | Rung::FoldEvents
+            | Rung::FoldVerdicts => {
                 let mut height = 0;
                 let run = lines.iter().take_while(|line| {
                     let is_needed = height <= self.excess;
@@ -380,6 +388,7 @@ impl Ladder<'_> {
         if line.is_pinned
             || (line.is_wanted && self.keeps_wanted)
             || (is_spared && rung > Rung::FoldAllCopies)
+            || (!line.tally.verdicts.is_empty() && rung != Rung::FoldVerdicts)
         {
             return false;
         }
@@ -399,7 +408,7 @@ impl Ladder<'_> {
                 let is_other_key = line.key.is_some_and(|key| key != line.colour_key);
                 line.kind <= LineKind::Request && (line.tally.writes == 0 || is_other_key)
             }
-            Rung::FoldEvents => line.kind < LineKind::Act,
+            Rung::FoldEvents | Rung::FoldVerdicts => line.kind < LineKind::Act,
             // The heading of the screen states the settings that the first line has chosen.
             Rung::DropIdleFolds => line.kind < LineKind::Act || self.lines.is_empty(),
         }
@@ -416,7 +425,7 @@ impl Ladder<'_> {
             .actors
             .keys()
             .filter(|actor| actor.holds_values());
-        before.walls == line.state.walls
+        before.sides == line.state.sides
             && holders.all(|actor| look(before, *actor) == look(&line.state, *actor))
     }
 
@@ -505,7 +514,12 @@ impl Ladder<'_> {
             LineKind::Repeat | LineKind::Noise | LineKind::Copy => self.words_for_copies(&fold),
             _ => words_for_tally(&fold.tally),
         };
-        for words in forms.into_iter().chain([vec![plain("and more")]]) {
+        let last = fold
+            .tally
+            .verdicts
+            .is_empty()
+            .then(|| vec![plain("and more")]);
+        for words in forms.into_iter().chain(last) {
             fold.words = [vec![plain("…")], words].concat();
             if (self.height_of)(&fold) == 1 {
                 break;
@@ -619,8 +633,8 @@ fn words_for_tally(tally: &Tally) -> Vec<Vec<Word>> {
             .parts(),
             &verdicts,
         ),
-        count(Vec::from_iter(requests.clone()), &verdicts),
-        count(Vec::from_iter(requests), &[]),
+        count(Vec::from_iter(requests), &verdicts),
+        count(Vec::new(), &verdicts),
     ];
     forms.retain(|words| !words.is_empty());
     forms

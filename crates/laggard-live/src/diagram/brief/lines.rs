@@ -64,8 +64,8 @@ struct OpenRequest {
 struct Mishap<'a> {
     content: &'a Content,
     fate: Fate,
-    /// A wall stops a write once from each side.
-    goes_right: bool,
+    /// The side of the sender, because a wall stops a write once from each side.
+    side: Option<usize>,
 }
 
 impl<'a> Writer<'a> {
@@ -115,7 +115,7 @@ impl<'a> Writer<'a> {
                 line.words.push(Word::Heading(text.clone()));
             }
             Banner::Remark(text) => line.say(text),
-            Banner::Wall | Banner::MovedWall | Banner::Cut(_) | Banner::Healed(_) => {
+            Banner::Wall(_) | Banner::Cut(_) | Banner::Healed(_) => {
                 line.tally.events = 1;
                 line.words.push(Word::Trouble(banner.text()));
                 self.said.clear();
@@ -596,7 +596,13 @@ impl<'a> Writer<'a> {
         let mishap = Mishap {
             content,
             fate: arrow.fate,
-            goes_right: arrow.fate == Fate::Blocked && arrow.from < arrow.to,
+            side: match (arrow.fate, arrow.from) {
+                (Fate::Blocked, Actor::Replica(node)) => {
+                    let state = self.diagram.state_before(arrow.enters + 1);
+                    state.sides.index_of(node)
+                }
+                _ => None,
+            },
         };
         if self.said.contains(&mishap) {
             return LineKind::Repeat;

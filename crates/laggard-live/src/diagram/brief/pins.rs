@@ -54,15 +54,17 @@ impl Pins {
         // The simultaneous arrivals of a broadcast share a row, and are told apart by their receivers.
         let message = line.arrows.iter().find(|arrow| !arrow.is_reply);
         let receiver = message.map(|arrow| diagram.arrows[arrow.index].to);
-        let is_named = |here: RunPosition| {
+        let is_shared = |row| diagram.arrows.iter().filter(|it| it.enters == row).count() > 1;
+        line.rows.iter().any(|&row| {
+            let here = diagram.rows[row].position;
             self.events.iter().any(|(position, node)| match receiver {
-                Some(Actor::Replica(own)) => (position.time, *node) == (here.time, Some(own)),
+                Some(Actor::Replica(own)) => {
+                    (position.time, *node) == (here.time, Some(own))
+                        && (position.step == here.step || is_shared(row))
+                }
                 _ => position.step == here.step,
             })
-        };
-        line.rows
-            .iter()
-            .any(|row| is_named(diagram.rows[*row].position))
+        })
     }
 
     /// Pins the first lost copy of each write that the cause names.
@@ -115,7 +117,7 @@ fn banner_of<'a>(line: &Line, diagram: &'a Diagram) -> Option<&'a Banner> {
 /// Returns true if the network is cut after `line`, and `None` if the line does not change it.
 fn leaves_cut(line: &Line, diagram: &Diagram) -> Option<bool> {
     match banner_of(line, diagram)? {
-        Banner::Wall | Banner::MovedWall | Banner::Cut(_) => Some(true),
+        Banner::Wall(_) | Banner::Cut(_) => Some(true),
         Banner::Healed(_) => Some(false),
         _ => None,
     }
@@ -131,6 +133,7 @@ fn pin_standing_faults(past: &mut [Line], diagram: &Diagram) {
     let Some(last) = past.last() else {
         return;
     };
+    let has_wall = last.state.sides.has_wall();
     let actors = last.state.actors.keys().copied();
     let down: Vec<Actor> = actors.filter(|actor| is_down(last, *actor)).collect();
     let mut pin_last = |is_wanted: &dyn Fn(&Line) -> Option<bool>| {
@@ -146,6 +149,9 @@ fn pin_standing_faults(past: &mut [Line], diagram: &Diagram) {
             .then_some(true)
     };
     pin_last(&|line| leaves_cut(line, diagram));
+    if has_wall {
+        pin_last(&|line| matches!(banner_of(line, diagram)?, Banner::Wall(_)).then_some(true));
+    }
     pin_last(&|line| {
         has_sign(
             line,

@@ -193,9 +193,11 @@ impl Recorder {
             return;
         };
         request.node = node;
-        let client = Actor::Client(request.client);
+        let client = request.client;
         let label = request.label.clone();
         let level = request.level.take();
+        self.follow_client(client, op, node, step);
+        let client = Actor::Client(client);
         let is_dropped = step.facts.iter().any(|fact| {
             matches!(fact.kind, EventKind::ClientMessageDropped { op: lost, message: ClientMessage::Request, .. } if lost == op)
         });

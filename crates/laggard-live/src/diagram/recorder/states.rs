@@ -1,21 +1,19 @@
-//! Notes what changes at the replicas and the caches, and in the network between them.
+//! Notes what changes at the replicas and the caches.
 
 use std::sync::Arc;
 
 use laggard_explain::sentences::fault_label;
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, Simulation,
-    action::{Command, Membership, NodeFault, NodeStatus, Protocol},
+    action::{Membership, NodeFault, NodeStatus, Protocol},
     cache::CacheEventKind,
-    net::PartitionShape,
     protocol::{MembershipEvent, ReplicaRole, RoleKind, primary::ReplicationEvent},
 };
-use laggard_support::text::join;
 
 use super::{Recorder, Step};
 use crate::diagram::{
     Selection,
-    model::{Actor, ActorState, Banner, Content, Presence, Sign},
+    model::{Actor, ActorState, Content, Presence, Sign},
 };
 
 impl Recorder {
@@ -23,7 +21,7 @@ impl Recorder {
     pub(super) fn adopt_state(&mut self) {
         self.state = Arc::default();
         self.update_actors(true);
-        Arc::make_mut(&mut self.state).walls = walls(self.simulation()).unwrap_or_default();
+        self.update_sides();
         self.changes.clear();
     }
 
@@ -47,6 +45,10 @@ impl Recorder {
             )
         });
         self.update_actors(may_change_roles || is_chain);
+        // A replica may have come or gone.
+        if may_change_roles && !self.simulation().partitions().active().is_empty() {
+            self.update_sides();
+        }
     }
 
     fn update_actors(&mut self, may_change_roles: bool) {
@@ -130,38 +132,6 @@ impl Recorder {
             }
             self.add_mark(signs);
         }
-    }
-
-    fn record_network(&mut self, step: Step<'_>) {
-        // A replica changes sides by a heal and a new partition, which are one action.
-        let next = step.judged.logged_at(self.position().step + 1);
-        if next.is_some_and(|it| {
-            it.continues_action && matches!(it.command, Command::Partition { .. })
-        }) {
-            return;
-        }
-        let simulation = self.simulation();
-        let walls = walls(simulation);
-        let active = simulation.partitions().active();
-        let cuts = join(
-            active.iter().map(|cut| cut_text(&cut.shape, simulation)),
-            "; ",
-        );
-        let has_begun = step
-            .facts
-            .iter()
-            .any(|fact| matches!(fact.kind, EventKind::PartitionStarted { .. }));
-        let banner = match &walls {
-            _ if active.is_empty() => Banner::Healed("healed".to_owned()),
-            Some(_) if !has_begun => Banner::Healed("healed in part".to_owned()),
-            Some(walls) if self.state.walls.iter().all(|old| walls.contains(old)) => Banner::Wall,
-            Some(_) => Banner::MovedWall,
-            None if has_begun => Banner::Cut(cuts),
-            None => Banner::Healed(format!("healed, except {cuts}")),
-        };
-        Arc::make_mut(&mut self.state).walls = walls.unwrap_or_default();
-        self.flights.allow_repeats();
-        self.add_banner(banner);
     }
 
     /// Gives a row to each change that no message has brought, and to what a replica has decided.
@@ -291,56 +261,4 @@ fn membership_words(event: MembershipEvent) -> Option<&'static str> {
         Event::CleanedUp => "cleaned up",
         Event::CopyBegan | Event::ReplacementFailed => return None,
     })
-}
-
-/// Returns the replicas that have a wall on their right, or `None` if walls between neighbours would
-/// not show exactly the links that are cut.
-fn walls(simulation: &Simulation) -> Option<Vec<NodeId>> {
-    let partitions = simulation.partitions();
-    if !partitions.active().iter().all(|cut| cut.shape.is_wall()) {
-        return None;
-    }
-    let nodes: Vec<NodeId> = simulation.node_ids().collect();
-    let pairs = nodes
-        .windows(2)
-        .filter(|pair| partitions.blocks(pair[0], pair[1]));
-    let walls: Vec<NodeId> = pairs.map(|pair| pair[0]).collect();
-    let side = |node: NodeId| walls.partition_point(|wall| *wall < node);
-    let is_shown =
-        |from: NodeId, to: NodeId| partitions.blocks(from, to) == (side(from) != side(to));
-    let is_exact = nodes
-        .iter()
-        .all(|from| nodes.iter().all(|to| is_shown(*from, *to)));
-    (is_exact && walls.is_empty() == partitions.active().is_empty()).then_some(walls)
-}
-
-fn cut_text(shape: &PartitionShape, simulation: &Simulation) -> String {
-    let names = simulation.names();
-    let list = |nodes: &[NodeId]| join(names.nodes(nodes), " ");
-    match shape {
-        PartitionShape::Isolate(node) => format!("{} cut off", names.node(*node)),
-        PartitionShape::Link(from, to) => {
-            format!("cut {} ↔ {}", names.node(*from), names.node(*to))
-        }
-        PartitionShape::OneWay { from, to } => {
-            format!("cut {} → {}", names.node(*from), names.node(*to))
-        }
-        PartitionShape::Clients(_) => "a client's link is cut".to_owned(),
-        PartitionShape::Groups(_) | PartitionShape::GroupsWithClients { .. } => {
-            let mut sides: Vec<Vec<NodeId>> = Vec::new();
-            for node in simulation.node_ids() {
-                match sides.iter_mut().find(|side| !shape.blocks(side[0], node)) {
-                    Some(side) => side.push(node),
-                    None => sides.push(vec![node]),
-                }
-            }
-            match &sides[..] {
-                [_] => "clients cut off".to_owned(),
-                _ => format!(
-                    "partition: {}",
-                    join(sides.iter().map(|side| list(side)), " | ")
-                ),
-            }
-        }
-    }
 }

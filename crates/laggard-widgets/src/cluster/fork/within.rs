@@ -19,40 +19,43 @@ const NARROW_ROW_OVERHEAD: usize = 15;
 
 impl Fork<'_> {
     /// Returns the fullest form that fits into `width` columns and `rows` rows. It is empty if not
-    /// even the two writes fit.
+    /// even two writes fit.
     pub(crate) fn lines_within(&self, width: u16, rows: usize) -> Vec<Line<'static>> {
         if rows < 2 {
             return Vec::new();
         }
         if width >= MIN_WIDE_FORK && rows >= Self::MIN_HEIGHT.into() {
-            let [first, upper, middle, lower, second] = self.lines(width.into());
-            return if rows < Self::HEIGHT.into() || self.is_sequence {
-                vec![first, middle, second]
-            } else {
-                vec![first, upper, middle, lower, second]
-            };
+            return self.lines(width.into(), rows.min(Self::HEIGHT.into()));
         }
 
+        let branches = self.branches(rows, |index| self.narrow_spans(index, width));
+        let count = branches.len();
         let sentences = self.sentences.iter();
         let mut sentences = sentences.map(|sentence| wrap(sentence, width.saturating_sub(2)));
-        let sentence = sentences.find(|lines| lines.len() + 2 <= rows);
-        let mut lines = vec![self.narrow_row("╭ ", 0, width)];
-        for text in sentence.unwrap_or_default() {
-            lines.push(self.wire("│ ") + self.styles.span(text, ColourRole::Text));
+        let sentence = sentences.find(|lines| lines.len() + count <= rows);
+        let mut lines = Vec::new();
+        for (index, spans) in branches.into_iter().enumerate() {
+            let wire = match index {
+                0 => "╭ ",
+                _ if index + 1 == count => "╰ ",
+                _ => "├ ",
+            };
+            lines.push(Line::from_iter([self.wire(wire)].into_iter().chain(spans)));
         }
-        lines.push(self.narrow_row("╰ ", 1, width));
+        let told = sentence.into_iter().flatten();
+        let told = told.map(|text| self.wire("│ ") + self.styles.span(text, ColourRole::Text));
+        lines.splice(1..1, told);
         lines
     }
 
-    /// Returns the row of the write at `index`, with its outcome.
-    fn narrow_row(&self, wire: &str, index: usize, width: u16) -> Line<'static> {
+    /// Returns the write at `index`, with its outcome.
+    fn narrow_spans(&self, index: usize, width: u16) -> Vec<Span<'static>> {
         let value_width = usize::from(width).saturating_sub(NARROW_ROW_OVERHEAD);
         let write = &self.writes[index];
-        Line::from(vec![
-            self.wire(wire),
+        vec![
             self.styles.chip(&write.value, write.label(value_width)),
             Span::raw(" "),
             self.outcomes[index].clone(),
-        ])
+        ]
     }
 }

@@ -41,6 +41,8 @@ const USUAL_NAME_WIDTH: usize = 7;
 const MIN_TILE_WIDTH: u16 = 4;
 /// From this width on, a tile of one row has room for its name.
 const MIN_WIDTH_FOR_NAME: u16 = 12;
+/// From this width on, a row has room for `side A` beside a name and another mark.
+const MIN_WIDTH_FOR_SIDE: usize = 20;
 /// From this width on, the text of a cell keeps a column away from both edges.
 const MIN_WIDTH_FOR_MARGINS: u16 = 9;
 
@@ -183,7 +185,7 @@ impl Cells<'_> {
             0
         };
         let marks = fitted(
-            self.marks(node),
+            self.marks(node, width),
             width - lead,
             text.width().max(usual_width),
         );
@@ -216,7 +218,7 @@ impl Cells<'_> {
     }
 
     /// Returns the marks of a replica, the most important first.
-    fn marks(&self, node: NodeId) -> Vec<ReplicaMark> {
+    fn marks(&self, node: NodeId, width: usize) -> Vec<ReplicaMark> {
         let snapshot = self.scene.snapshot;
         let replica = snapshot.view.replica(node);
         let styles = self.scene.styles;
@@ -245,8 +247,12 @@ impl Cells<'_> {
         {
             marks.push(mark(&[" ↔ ", "↔"], Some(ColourRole::Accent)));
         }
-        if let Some(letter) = self.sides.letter_of(node) {
-            marks.push(mark(&[letter], None));
+        let letter = self.sides.letter_of(node);
+        let has_words = width >= MIN_WIDTH_FOR_SIDE;
+        match letter {
+            Some(letter) if has_words => marks.push(mark(&[&format!(" side {letter}")], None)),
+            Some(letter) => marks.push(mark(&[letter], None)),
+            None => {}
         }
         if let Some(role) = replica
             .role
@@ -255,7 +261,10 @@ impl Cells<'_> {
             let name = RoleLabel::of(role).name;
             marks.push(mark(&[&name, &name[..1]], Some(ColourRole::Selected)));
         }
-        marks.extend(ReplicaMark::of_quorums(self.quorums, node, styles));
+        // Right beside the letter of a side, that of a quorum would be read as one word.
+        if letter.is_none() || has_words {
+            marks.extend(ReplicaMark::of_quorums(self.quorums, node, styles));
+        }
         if self.cut_links.iter().any(|ends| ends.contains(&node)) {
             marks.push(mark(&[marks::CUT], Some(ColourRole::Trouble)));
         }
@@ -308,7 +317,7 @@ impl Cells<'_> {
         if self.scene.selected == Some(node) {
             return Some('►');
         }
-        self.marks(node).first()?.forms.last()?.chars().next()
+        self.marks(node, 1).first()?.forms.last()?.chars().next()
     }
 }
 

@@ -33,6 +33,8 @@ pub enum Layer {
     Names,
     /// The values and versions.
     Cards,
+    /// The writes of a conflict.
+    Fork,
     /// What each side of a partition can do.
     Sides,
     /// A verdict that has no room for large letters on its card.

@@ -29,7 +29,7 @@ impl DiagramPicture<'_> {
                 sentences.push(format!("At first, {name} is {}.", values.join(" or ")));
             }
         }
-        if !brief.start.walls.is_empty() {
+        if brief.start.sides.has_wall() {
             sentences.push("A partition has begun earlier.".to_owned());
         }
         for holder in &holders {

@@ -122,7 +122,7 @@ impl Scene<'_, Page<'_>> {
             sender => self.columns.x(sender)?,
         };
         let receiver = self.columns.x(arrow.to)?;
-        let walls = self.columns.walls(&line.state);
+        let walls = self.columns.walls(self.diagram, &line.state);
         let walls = walls.filter(|wall| between(tail_x, receiver).contains(wall));
         let wall = walls.min_by_key(|wall| wall.abs_diff(tail_x));
         // A wall between replicas stops no client and no cache, whose arrow would seem to pierce it.
@@ -211,7 +211,7 @@ impl Scene<'_, Page<'_>> {
         let walls: Vec<u16> = self
             .window
             .lines()
-            .flat_map(|(.., line)| self.columns.walls(&line.state))
+            .flat_map(|(.., line)| self.columns.walls(self.diagram, &line.state))
             .collect();
         let columns = side(route.goes_left()).chain(side(!route.goes_left()));
         let mut columns = columns.filter(|x| !walls.contains(x));

@@ -1,0 +1,48 @@
+- rule: a replica in the middle that is cut off gets a wall, and the Timeline opens in the brief form
+  preset: favorite-color
+  steps:
+    - keys: 2 p w 1 w (5 s) Tab
+      shows: [1 oslo 3 tokyo 2 lima, lima cut off ┃, Ann writes green OK, green is blocked]
+
+- rule: a new replica stands on its side of the wall
+  preset: favorite-color
+  steps:
+    - {keys: '3 p : "add replica" Enter 1 w (5 s) Tab', shows: [oslo lima rome tokyo]}
+
+- rule: the keys that build one partition are one event
+  preset: favorite-color
+  steps:
+    - keys: ': "replicas 5" Enter 1 p 2 p 3 p p'
+      shows: [partition oslo+lima|tokyo|rome+cairo]
+      lacks: [cut off ›]
+    - {keys: Tab, counts: {partition into 3 sides: 1}, lacks: [cut off]}
+    - {keys: m, counts: {partition into 3 sides: 1}, lacks: [cut off]}
+
+- rule: an earlier partition that needs another order names its sides
+  preset: favorite-color
+  steps:
+    - keys: 3 p w P 2 p w Tab
+      shows: [1 oslo 3 tokyo 2 lima, "partition: oslo lima | tokyo", lima cut off]
+
+- rule: all writes of one conflict are shown together
+  preset: favorite-color
+  steps:
+    - keys: ': "replicas 5" Enter 1 p 2 p 3 p p 1 w (300 ms) 3 w (300 ms) 5 w (4 s) P (16 s)'
+      shows: ["Two acknowledged writes are lost: green and red.", ╭─► green v2, ┼─► red v3, ╰─► lilac v4]
+      counts: {LOST: 4}
+    - {keys: Tab, shows: [green LOST, red LOST], lacks: [1 LOST]}
+
+- rule: a band has its verdict, and a label is whole
+  preset: favorite-color
+  steps:
+    - keys: '(resize 60x18) : "replicas 5" Enter : "quorum" Enter 1 p 2 p 1 w (17 s)'
+      shows: ["Ann's write of"]
+      lacks: [WA, "Ann 's"]
+      counts: {TIMEOUT: 3}
+
+- rule: an act is shown with its writes, or not at all
+  preset: couchdb-notes
+  steps:
+    - keys: n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) Tab
+      shows: [Deleting the winner, ↑ before]
+      lacks: ["writes,", "… 2 writes", "… 1 write"]
