@@ -43,7 +43,7 @@ pub(super) use self::{
     args::Args,
     measured::{expand_changes, find_preset},
     paths::expand_presets,
-    serve::Server,
+    serve::{RunningServer, Server},
     watch::watcher,
 };
 use self::{

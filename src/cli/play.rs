@@ -14,7 +14,7 @@ use laggard_term::guard::{EnterError, TerminalGuard};
 use super::{
     args::{PlayArgs, ServerArgs},
     edition,
-    edition::Server,
+    edition::{RunningServer, Server},
     error::{CliError, CliResult},
     input::{is_unknown_name, load, unknown_name_error},
     linear::answer_lines,
@@ -126,11 +126,12 @@ fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult 
 
 fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> CliResult {
     let appearance = resolve_appearance(&args.appearance)?;
-    let class = args
+    let (class, _server) = args
         .server
         .serve
         .map(|address| open_class(address, &args.server))
-        .transpose()?;
+        .transpose()?
+        .unzip();
     flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
         EnterError::NoTerminal => CliError::terminal(PlayError::NoTerminal),
@@ -147,7 +148,7 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 
 /// Starts the server through which phones vote. A server needs a cluster, so it gets an empty
 /// cluster that is unrelated to the game.
-fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
+fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<(GameClass, RunningServer)> {
     let server = Server::open(address, args.code.as_deref(), &args.host)?;
     let info = server.info();
     let classroom = Arc::<Classroom>::default();
@@ -162,12 +163,13 @@ fn open_class(address: SocketAddr, args: &ServerArgs) -> CliResult<GameClass> {
         auto_pause: AutoPause::Never,
         clock: ClockState::Running,
     };
-    server
+    let (_, server) = server
         .spawn(empty, options, None, Arc::clone(&classroom))
         .map_err(PlayError::Server)?;
-    Ok(GameClass {
+    let class = GameClass {
         classroom,
         server: info,
         shown_address: Some(0),
-    })
+    };
+    Ok((class, server))
 }

@@ -23,7 +23,7 @@ use super::{
         ThemeArg,
     },
     config,
-    edition::{self, Server},
+    edition::{self, RunningServer, Server},
     error::{CliError, CliResult},
     homework,
     input::{EmptyLessonList, apply_seed, expand_lesson_lists, find_lesson, load, load_quietly},
@@ -246,8 +246,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         clock: ClockState::Running,
     };
     let screen = async move {
-        let handle = match spawn_actor(scenario, start, server, Arc::clone(&ui.class)) {
-            Ok(handle) => handle,
+        let (handle, _server) = match spawn_actor(scenario, start, server, Arc::clone(&ui.class)) {
+            Ok(spawned) => spawned,
             Err(error) => return Ending::after_saving(Err(error), []),
         };
         for effect in first_effects {
@@ -321,17 +321,18 @@ fn spawn_actor(
     options: LaboratoryOptions,
     server: Option<Server>,
     class: Arc<Classroom>,
-) -> std::io::Result<ActorHandle> {
+) -> std::io::Result<(ActorHandle, Option<RunningServer>)> {
     let folder = JournalFolder::of_user();
     if let Some(server) = server {
-        return server.spawn(scenario, options, folder, class);
+        let (handle, server) = server.spawn(scenario, options, folder, class)?;
+        return Ok((handle, Some(server)));
     }
     let journal = JournalWriter::new(folder, class);
     if scenario.settings.program().is_some() {
-        return spawn_on_own_thread(scenario, options, journal);
+        return Ok((spawn_on_own_thread(scenario, options, journal)?, None));
     }
     let (handle, _task) = spawn_with_journal(scenario, options, journal);
-    Ok(handle)
+    Ok((handle, None))
 }
 
 /// Returns the sentence that says who can reach the server, and where.

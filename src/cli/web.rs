@@ -169,6 +169,9 @@ pub(super) fn expand_presets(arguments: &[String], _: fn(&str) -> bool) -> CliRe
 /// The server's type. It has no values, because a page cannot open a port.
 pub(super) enum Server {}
 
+/// A page has no server that could run.
+pub(super) enum RunningServer {}
+
 impl Server {
     pub(super) fn open(_: SocketAddr, _: Option<&str>, _: &[String]) -> CliResult<Self> {
         Err(NeedsInstalledProgram("HTTP server".into()).into())
@@ -184,7 +187,7 @@ impl Server {
         _: LaboratoryOptions,
         _: Option<JournalFolder>,
         _: Arc<Classroom>,
-    ) -> io::Result<ActorHandle> {
+    ) -> io::Result<(ActorHandle, RunningServer)> {
         match self {}
     }
 }

@@ -254,7 +254,9 @@ mod tests {
             .route(
                 "/class",
                 get(async || {
-                    Body::from_stream(tokio_stream::pending::<Result<String, axum::Error>>())
+                    Body::from_stream(
+                        futures_util::stream::pending::<Result<String, axum::Error>>(),
+                    )
                 }),
             )
             .layer(from_fn_with_state(Arc::clone(&service), track_participant))

@@ -13,7 +13,7 @@ use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use crate::{
     context::{self, CONTEXT},
     etag,
-    problem::HttpError,
+    problem::{HttpError, HttpResult},
 };
 
 const REPLICA: HeaderName = HeaderName::from_static("laggard-replica");
@@ -30,14 +30,11 @@ pub(crate) fn headers(
     operation: &RunOperation,
     snapshot: &Snapshot,
 ) -> Result<HeaderMap, HttpError> {
+    check_success(operation, snapshot)?;
     let mut headers = HeaderMap::new();
     let mut add_header = |name: HeaderName, text: &str| {
         headers.insert(name, HeaderValue::from_str(text).expect("visible ASCII"));
     };
-
-    if let Some(outcome) = operation.answer.as_ref().filter(|outcome| !outcome.is_ok()) {
-        return Err(operation_error(operation, outcome, snapshot));
-    }
 
     add_header(REPLICA, &header_name(&replica_name(operation, snapshot)));
     let client = snapshot
@@ -108,12 +105,20 @@ pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> Str
     view.map_or_else(String::new, |replica| replica.name.to_string())
 }
 
-/// Returns an error that says why an operation failed and what may help.
-fn operation_error(
+/// Fails with the error of an operation that has failed.
+pub(crate) fn check_success(operation: &RunOperation, snapshot: &Snapshot) -> HttpResult<()> {
+    match &operation.answer {
+        Some(outcome) if !outcome.is_ok() => Err(operation_error(operation, outcome, snapshot)),
+        _ => Ok(()),
+    }
+}
+
+/// Returns the label, the reason and the advice for the `outcome` of an operation.
+pub(crate) fn describe_outcome(
     operation: &RunOperation,
     outcome: &OperationOutcome,
     snapshot: &Snapshot,
-) -> HttpError {
+) -> OutcomeText {
     let contact = operation
         .contacts
         .last()
@@ -125,13 +130,21 @@ fn operation_error(
         Some(replica) => replica.name.to_string(),
         None => String::new(),
     };
-    let OutcomeText { reason, advice, .. } = outcome_text(
+    outcome_text(
         outcome,
         &replica,
         operation.act.kind(),
         &snapshot.view.names,
-    );
+    )
+}
 
+/// Returns an error that says why an operation failed and what may help.
+fn operation_error(
+    operation: &RunOperation,
+    outcome: &OperationOutcome,
+    snapshot: &Snapshot,
+) -> HttpError {
+    let OutcomeText { reason, advice, .. } = describe_outcome(operation, outcome, snapshot);
     if !outcome.is_refusal() {
         return HttpError::new(StatusCode::GATEWAY_TIMEOUT, format!("{reason}."), advice);
     }

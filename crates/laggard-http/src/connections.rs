@@ -246,11 +246,11 @@ mod tests {
         assert_eq!(status(vec![b'x'; MAX_BODY].into()).await, 200);
         assert_eq!(status(vec![b'x'; MAX_BODY + 1].into()).await, 413);
         assert_eq!(
-            status(Body::from_stream(tokio_stream::iter(chunks))).await,
+            status(Body::from_stream(futures_util::stream::iter(chunks))).await,
             413,
             "it has no end"
         );
-        let never = tokio_stream::pending::<Result<Bytes, Infallible>>();
+        let never = futures_util::stream::pending::<Result<Bytes, Infallible>>();
         assert_eq!(status(Body::from_stream(never)).await, 408);
     }
 }

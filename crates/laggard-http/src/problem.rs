@@ -11,7 +11,7 @@ pub(crate) type HttpResult<T = Response> = Result<T, HttpError>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HttpError {
-    status: StatusCode,
+    pub(crate) status: StatusCode,
     /// A sentence that says what went wrong.
     pub(crate) detail: String,
     /// A sentence that says what to try.
@@ -52,6 +52,13 @@ impl HttpError {
 
     pub(crate) fn bad_request(detail: impl Into<String>, advice: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, detail, advice)
+    }
+
+    pub(crate) fn with_advice(self, advice: &str) -> Self {
+        Self {
+            advice: advice.into(),
+            ..self
+        }
     }
 
     pub(crate) fn is_not_found(&self) -> bool {

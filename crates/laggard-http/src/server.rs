@@ -20,7 +20,7 @@ use crate::{
     cluster,
     connections::{accept, read_body},
     events, history, metrics, openapi,
-    phones::endpoints as phones,
+    phones::{endpoints as phones, updates},
     problem::HttpError,
     request_log::log_request,
     routes,
@@ -71,7 +71,7 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
         ("", get(phones::page)),
         ("notes", get(phones::notes)),
         ("join", post(phones::join).delete(phones::leave)),
-        ("class", get(phones::follow).post(phones::read_or_write)),
+        ("class", get(updates::follow).post(phones::read_or_write)),
         ("vote", post(phones::vote)),
     ];
 
@@ -81,7 +81,8 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
     all.map(|(path, handlers)| (format!("/{path}"), handlers))
 }
 
-/// Serves HTTP on `listener` until the future is dropped.
+/// Serves HTTP on `listener` until the future is dropped, or until the class has
+/// [ended](Classroom::end) and the phones have been told so.
 ///
 /// `listener` and `server` come from [`listen`](crate::listen). Operations go to the network actor
 /// behind `handle`, and phones join `class`.
@@ -107,13 +108,17 @@ pub async fn run(
         Arc::clone(&class),
     ));
     tokio::spawn(expire_slots(Arc::clone(&service)));
+    tokio::spawn(updates::announce_run_changes(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
     let control = Arc::new(AccessControl {
         server,
         class,
         pass,
     });
-    accept(listener, router(service, control)).await;
+    tokio::select! {
+        () = accept(listener, router(Arc::clone(&service), control)) => {}
+        () = updates::wait_for_farewell(&service) => {}
+    }
     Ok(())
 }
 

@@ -13,12 +13,12 @@ use axum::{
 use laggard_live::{
     ActorHandle, CallError, CallerKind, ClockMode, CopyCall, CopyOperation, ExternalCall,
     PausedClockPolicy, Snapshot,
-    class::participants::{Classroom, HttpSession, Participant, ParticipantClients, SlotKind},
+    class::participants::{Classroom, HttpSession, Participant, SlotKind},
 };
 use laggard_preset::problem::nearest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, ClusterView, NodeId,
+    ClientId, ClusterView, NodeId, OperationOutcome,
     action::{
         CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation,
         OperationKind, ReadConsistency, RoutingPolicy, SessionGuarantee,
@@ -52,6 +52,11 @@ pub(crate) struct ClusterService {
     pub(crate) copy_operations: CopyOperations,
     /// The latest batch of events, for the listeners of `GET /events`.
     pub(crate) events: watch::Sender<EventBatch>,
+    /// Tells the open pages of phones that the run has changed. Each of them holds one receiver.
+    pub(crate) run_changes: watch::Sender<()>,
+    /// The result of the last call of [`Self::snapshot_of_key`] that had to change the focus, after
+    /// the snapshot that it came from.
+    refocused: std::sync::Mutex<Option<[Arc<Snapshot>; 2]>>,
     slot_limits: std::sync::Mutex<SlotLimits>,
     /// Held while a slot begins or expires, so that only one slot changes at a time.
     pub(crate) admission_lock: Mutex<()>,
@@ -84,7 +89,7 @@ pub(crate) struct RequestContext {
     /// The time to live of the value that a PUT writes.
     pub(crate) ttl: Option<laggard_sim::SimDuration>,
     client: ClientSpec,
-    participant: Option<Arc<ParticipantClients>>,
+    participant: Option<Participant>,
     /// The participant's client from before the names were shown or hidden, which has to leave.
     renamed_client: Option<ClientId>,
     /// The IP address of a student, or `None` for the teacher.
@@ -102,6 +107,12 @@ pub(crate) struct RequestContext {
 pub(crate) struct CompletedOperation {
     pub(crate) operation: RunOperation,
     pub(crate) headers: HeaderMap,
+}
+
+/// An operation that has ended, with success or not.
+#[derive(Debug)]
+pub(crate) struct EndedOperation {
+    pub(crate) operation: RunOperation,
     /// True if the operation ran in a copy of the run, so that the history does not contain it.
     pub(crate) is_from_copy: bool,
 }
@@ -124,6 +135,8 @@ impl ClusterService {
             class,
             copy_operations: CopyOperations::default(),
             events,
+            run_changes: watch::Sender::default(),
+            refocused: std::sync::Mutex::default(),
             slot_limits: std::sync::Mutex::default(),
             admission_lock: Mutex::default(),
             replay_lock: Mutex::default(),
@@ -143,17 +156,57 @@ impl ClusterService {
         Arc::clone(&self.handle.snapshots.borrow())
     }
 
+    /// Returns the last published snapshot with the focus on `key`, if the run has that key. All
+    /// phones share it, so that its expensive answers are computed once.
+    pub(crate) fn snapshot_of_key(&self, key: &str) -> Arc<Snapshot> {
+        let snapshot = self.snapshot();
+        let key = snapshot.key_or_focus(key);
+        if key == snapshot.focus.key {
+            return snapshot;
+        }
+        let mut last = self
+            .refocused
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        last.take_if(|[source, result]| !Arc::ptr_eq(source, &snapshot) || result.focus.key != key);
+        let [_, result] = last.get_or_insert_with(|| {
+            let result = Arc::new(snapshot.with_focus(key));
+            [snapshot, result]
+        });
+        Arc::clone(result)
+    }
+
     pub(crate) async fn has_key(&self, key: &str) -> bool {
         contains_key(&self.snapshot(), key)
             || contains_key(&*self.handle.fresh_snapshot().await, key)
     }
 
+    /// Performs an operation, and fails if the cluster does not serve it.
     pub(crate) async fn run_operation(
         &self,
         request: &RequestContext,
         key: &str,
         action: KeyOperation,
     ) -> HttpResult<CompletedOperation> {
+        let EndedOperation {
+            operation,
+            is_from_copy,
+        } = self.attempt_operation(request, key, action).await?;
+        let headers = if is_from_copy {
+            answer::copy_headers(&operation, &self.snapshot())?
+        } else {
+            answer::headers(&operation, &self.snapshot())?
+        };
+        Ok(CompletedOperation { operation, headers })
+    }
+
+    /// Performs an operation, and returns it whatever the cluster has answered.
+    pub(crate) async fn attempt_operation(
+        &self,
+        request: &RequestContext,
+        key: &str,
+        action: KeyOperation,
+    ) -> HttpResult<EndedOperation> {
         let (caller, in_copy) = self.admit(request, key, &action)?;
         let RequestContext {
             client,
@@ -166,6 +219,10 @@ impl ClusterService {
             renamed_client,
             ..
         } = request.clone();
+        let at = match &participant {
+            Some(phone) if at.is_none() => self.choose_replica(phone, key, action.kind()).await,
+            _ => at,
+        };
         if let Some(operation) = in_copy {
             return self
                 .run_in_copy(CopyCall {
@@ -194,7 +251,7 @@ impl ClusterService {
         };
         let call = ExternalCall {
             client,
-            participant,
+            participant: participant.map(|phone| phone.clients),
             at,
             key: key.into(),
             action,
@@ -211,12 +268,25 @@ impl ClusterService {
             Some(limit) => self.call_within(call, limit).await?,
             None => self.handle.call(call).await?,
         };
-        let headers = answer::headers(&operation, &self.snapshot())?;
-        Ok(CompletedOperation {
+        Ok(EndedOperation {
             operation,
-            headers,
             is_from_copy: false,
         })
+    }
+
+    /// Returns the next replica of a phone's side, or `None` if there is no partition.
+    async fn choose_replica(
+        &self,
+        phone: &Participant,
+        key: &str,
+        kind: OperationKind,
+    ) -> Option<NodeId> {
+        self.snapshot().view.walls().next()?;
+        if self.clock_mode == ClockMode::OnRequest {
+            // The age of the last snapshot depends on the wall clock, and the response must not.
+            self.handle.fresh_snapshot().await;
+        }
+        phone.take_next_replica(&self.snapshot_of_key(key), kind)
     }
 
     /// Checks a request. Returns the rights of its caller, and its operation if a copy of the run has
@@ -276,14 +346,18 @@ impl ClusterService {
         }
     }
 
-    async fn run_in_copy(&self, call: CopyCall) -> HttpResult<CompletedOperation> {
+    async fn run_in_copy(&self, call: CopyCall) -> HttpResult<EndedOperation> {
         let asked = call.operation.clone();
         let operation = self.handle.call_copy(call).await?;
-        let headers = answer::copy_headers(&operation, &self.snapshot())?;
-        class_guard::keep_write(asked, &self.class);
-        Ok(CompletedOperation {
+        if operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+        {
+            class_guard::keep_write(asked, &self.class);
+        }
+        Ok(EndedOperation {
             operation,
-            headers,
             is_from_copy: true,
         })
     }
@@ -344,7 +418,7 @@ impl ClusterService {
         let client = if let Some(phone) = &phone {
             // A phone always acts as its participant.
             let name = self.class.state().public_name(phone, &snapshot.scenario);
-            new_client(&name, next_replica(&snapshot))
+            new_client(&name, phone.place(&snapshot).home)
         } else if let Some(session) = parts.extensions.get::<HttpSession>() {
             session_client(&session.name, next_replica(&snapshot))
         } else {
@@ -365,7 +439,7 @@ impl ClusterService {
                 is_student: phone.is_some() || (address.is_some() && is_remote),
                 participant: phone.as_ref().map(|phone| phone.number),
             },
-            participant: phone.map(|phone| phone.clients),
+            participant: phone,
             address,
             at: options
                 .at

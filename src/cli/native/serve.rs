@@ -4,8 +4,9 @@ use std::{
     io,
     net::{Ipv4Addr, SocketAddr, TcpListener},
     path::PathBuf,
-    sync::Arc,
+    sync::{Arc, mpsc},
     thread,
+    time::Duration,
 };
 
 use super::sample_requests::sample_requests;
@@ -24,6 +25,9 @@ use crate::cli::{
     input::{apply_overrides, load},
     output::{flush, print, print_error, report_failure},
 };
+
+/// The longest time that quitting waits until the phones have been told that the class has ended.
+const MAX_FAREWELL_TIME: Duration = Duration::from_secs(1);
 
 /// The reason why `--resume` fails.
 #[derive(Debug, thiserror::Error)]
@@ -225,6 +229,20 @@ pub(in crate::cli) struct Server {
     info: Arc<ServerInfo>,
 }
 
+/// A server that answers on a thread of its own. Dropping it ends the class.
+pub(in crate::cli) struct RunningServer {
+    class: Arc<Classroom>,
+    /// Gets the server's result when it has stopped.
+    stopped: mpsc::Receiver<io::Result<()>>,
+}
+
+impl Drop for RunningServer {
+    fn drop(&mut self) {
+        self.class.end();
+        drop(self.stopped.recv_timeout(MAX_FAREWELL_TIME));
+    }
+}
+
 impl Server {
     /// Opens the port. Requests wait there until [`Self::spawn`] is called.
     pub(in crate::cli) fn open(
@@ -253,19 +271,20 @@ impl Server {
         start: LaboratoryOptions,
         folder: Option<JournalFolder>,
         class: Arc<Classroom>,
-    ) -> io::Result<ActorHandle> {
+    ) -> io::Result<(ActorHandle, RunningServer)> {
         let journal = JournalWriter::new(folder, Arc::clone(&class));
         let handle = spawn_cluster(scenario, start, journal, &self)?;
 
-        let answers = self.answer(handle.clone(), class);
+        let answers = self.answer(handle.clone(), Arc::clone(&class));
         let network = runtime()?;
+        let (result, stopped) = mpsc::channel();
         thread::Builder::new()
             .name("network".into())
-            .spawn(move || network.block_on(answers))?;
-        Ok(handle)
+            .spawn(move || drop(result.send(network.block_on(answers))))?;
+        Ok((handle, RunningServer { class, stopped }))
     }
 
-    /// Answers requests until the program ends.
+    /// Answers requests until the class or the program ends.
     async fn answer(self, handle: ActorHandle, class: Arc<Classroom>) -> io::Result<()> {
         laggard_http::run(self.listener, self.info, handle, class).await
     }
@@ -285,7 +304,7 @@ fn spawn_cluster(
         hosts: server.hosts.clone(),
         clock: server.info.clock,
     };
-    let (sender, receiver) = std::sync::mpsc::channel();
+    let (sender, receiver) = mpsc::channel();
     let run_actor = move || {
         let cluster = runtime()?;
         let _context = cluster.enter();

@@ -1,5 +1,5 @@
-//! A class takes part by phone. In a private network namespace, a phone-sized browser opens the
-//! address in the QR code on the screen.
+//! A class takes part by phone, each of which is a phone-sized browser. The tests of access codes
+//! run in a private network namespace.
 
 use std::{
     env, fs,
@@ -12,7 +12,7 @@ use std::{
 use rustix::process::Signal;
 use serde_json::json;
 
-use super::{Home, Pty, Terminal};
+use super::{Home, Pty, Terminal, served};
 use crate::support::{chromium::Browser, namespace::is_inside};
 
 /// A preset in which messages take ten minutes, so every read at the other replica is stale.
@@ -174,6 +174,74 @@ fn a_phone_with_an_old_code_waits_for_its_class_and_its_vote_counts_after_a_kill
     drop(screen);
 }
 
+/// This is the experiment of `docs/tutorials/first-class.md`.
+#[test]
+#[ignore = "needs Chromium"]
+fn six_phones_write_on_both_sides_of_a_partition_and_learn_who_has_won() {
+    let phones: Option<Vec<Browser>> = (0..6).map(|_| Browser::phone()).collect();
+    let Some(mut phones) = phones else {
+        return;
+    };
+    let home = Home::new();
+    let mut screen = home.start(&["favorite-color", "--serve"]);
+    screen.wait_text("take part at");
+    let address = format!("http://{}/", served::address(&screen));
+    let homes = ["oslo", "lima", "tokyo"].into_iter().cycle();
+    for (index, (phone, home)) in phones.iter_mut().zip(homes).enumerate() {
+        phone.open(&address);
+        joins_as(phone, &format!("student{index}"));
+        wait_for_place(phone, home);
+    }
+
+    screen.send("3p");
+    let sides = ["oslo + lima", "oslo + lima", "tokyo"].into_iter().cycle();
+    for (phone, side) in phones.iter_mut().zip(sides) {
+        wait_for_place(phone, side);
+    }
+    let [first, second, third, .., sixth] = &mut phones[..] else {
+        unreachable!("there are six phones");
+    };
+    first.press("green");
+    first.wait_text("written at oslo");
+    first.press("read");
+    first.wait_text("read at lima");
+    third.press("red");
+    third.wait_text("written at tokyo");
+    sixth.press("read");
+    sixth.wait_text("read at tokyo");
+    sixth.wait("document.getElementById('value').textContent === 'red'");
+
+    screen.send("P");
+    wait_for_place(first, "✗ red won");
+    first.wait_text("Every replica now holds red (v3).");
+    wait_for_place(third, "✓ It survived");
+    wait_for_place(second, "lima");
+
+    // Tokyo alone has no quorum.
+    screen.send(":quorum\r3p");
+    wait_for_place(sixth, "tokyo");
+    sixth.wait_text("You cannot reach oslo + lima.");
+    sixth.press("green");
+    sixth.wait("document.querySelector('#last li').innerText.includes('TIMEOUT')");
+    sixth.wait_text("The write may have happened. Read to find out.");
+
+    screen.send("q");
+    screen.wait_exit();
+    for phone in &mut phones {
+        phone.wait_text("The class has ended.");
+    }
+}
+
+/// Waits for the large letters that give the phone's home, its side or the fate of its write.
+#[track_caller]
+fn wait_for_place(phone: &mut Browser, text: &str) {
+    let place = "document.getElementById('place-main')";
+    phone.wait(&format!(
+        "{place}.checkVisibility() && {place}.textContent === {}",
+        json!(text)
+    ));
+}
+
 /// Leaves the class. The link has no border, unlike the answer buttons, and it asks for
 /// confirmation.
 fn leaves(phone: &mut Browser) {
@@ -237,8 +305,15 @@ fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
 }
 
 fn joins(phone: &mut Browser) {
+    joins_as(phone, "Ada");
+}
+
+fn joins_as(phone: &mut Browser, name: &str) {
     phone.wait("!document.getElementById('join').hidden");
-    phone.run("document.getElementById('name').value = 'Ada'");
+    phone.run(&format!(
+        "document.getElementById('name').value = {}",
+        json!(name)
+    ));
     phone.press("join");
 }
 

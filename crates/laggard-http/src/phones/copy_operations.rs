@@ -1,21 +1,19 @@
 //! Remembers the last operations of each phone that ran in a copy of the run, because the history
 //! of the run itself does not contain them.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use std::collections::BTreeMap;
 
 use laggard_live::class::participants::ClassState;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::SimTime;
+use tokio::sync::watch;
 
 /// A phone lists this many operations.
 pub(super) const MAX_OPERATIONS: usize = 5;
 
 /// The operations of each participant, keyed by the participant's number, newest first.
 #[derive(Debug, Default)]
-pub(crate) struct CopyOperations(Mutex<BTreeMap<u32, Vec<ListedOperation>>>);
+pub(crate) struct CopyOperations(watch::Sender<BTreeMap<u32, Vec<ListedOperation>>>);
 
 /// An operation in the list on a phone.
 #[derive(Debug, Clone)]
@@ -32,18 +30,19 @@ pub(super) struct ListedOperation {
 impl CopyOperations {
     /// Remembers an operation, and forgets the participants who have left.
     pub(super) fn add(&self, participant: u32, operation: ListedOperation, class: &ClassState) {
-        let mut all = self.lock();
-        if !all.contains_key(&participant) {
-            all.retain(|number, _| class.present().any(|present| present.number == *number));
-        }
-        let own = all.entry(participant).or_default();
-        own.insert(0, operation);
-        own.truncate(MAX_OPERATIONS);
+        self.0.send_modify(|all| {
+            if !all.contains_key(&participant) {
+                all.retain(|number, _| class.present().any(|present| present.number == *number));
+            }
+            let own = all.entry(participant).or_default();
+            own.insert(0, operation);
+            own.truncate(MAX_OPERATIONS);
+        });
     }
 
     /// Returns a participant's operations since the last undo or change of preset.
     pub(super) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
-        let all = self.lock();
+        let all = self.0.borrow();
         let Some(own) = all.get(&participant) else {
             return Vec::new();
         };
@@ -53,7 +52,8 @@ impl CopyOperations {
             .collect()
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u32, Vec<ListedOperation>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Returns a receiver that is notified of every new operation.
+    pub(super) fn follow(&self) -> watch::Receiver<BTreeMap<u32, Vec<ListedOperation>>> {
+        self.0.subscribe()
     }
 }

@@ -1,35 +1,31 @@
-//! The endpoints for phones: the page itself, join and leave, read and write, vote, and a stream of
-//! changes. The page with the speaker's notes is here too.
+//! The endpoints for phones: the page itself, join and leave, read and write, and vote. The
+//! page with the speaker's notes is here too.
 
 use axum::{
     Extension,
     body::Bytes,
     http::{HeaderMap, StatusCode, header, request::Parts},
-    response::{
-        IntoResponse as _, Response,
-        sse::{Event, KeepAlive, Sse},
-    },
+    response::{IntoResponse as _, Response},
 };
 use laggard_live::class::speaker_notes::speaker_notes;
-use laggard_sim::action::KeyOperation;
+use laggard_sim::action::{KeyOperation, OperationKind};
 use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json};
-use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};
 
 use super::{
     copy_operations::ListedOperation,
     identity::{find_participant, require_participant},
-    phone_state::{listed_json, phone_state},
+    phone_state::listed_json,
 };
 use crate::{
-    access::{StudentAddress, TOKEN_COOKIE, cookie, phone_token, random_token},
-    admission,
+    access::{StudentAddress, TOKEN_COOKIE, phone_token, random_token},
+    admission, answer,
     class_guard::phone_access,
     offers::WriteTarget,
     problem::{HttpError, HttpResult},
     resource::{json_error_text, json_response},
-    service::ServiceState,
+    service::{ClusterService, ServiceState},
 };
 
 /// The page for phones, which loads no other files.
@@ -187,9 +183,34 @@ pub(crate) struct OperationRequest {
 
 /// Reads or writes the key on the screen, or the participant's own.
 pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Bytes) -> HttpResult {
-    let request = service.request_context(&parts)?;
-    let OperationRequest { write, own } =
-        parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
+    let request: OperationRequest = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
+    let kind = match request.write {
+        Some(_) => OperationKind::Write,
+        None => OperationKind::Read,
+    };
+    let response = perform(&service, &parts, request).await;
+    response.map_err(|error| with_advice_for_page(error, kind))
+}
+
+/// Replaces advice about parameters, headers and keys of the screen, which the page does not have.
+fn with_advice_for_page(error: HttpError, kind: OperationKind) -> HttpError {
+    let advice = match error.status {
+        StatusCode::NOT_FOUND => "Write a value first.",
+        StatusCode::CONFLICT => "Read, and then try again.",
+        StatusCode::GATEWAY_TIMEOUT | StatusCode::INTERNAL_SERVER_ERROR
+            if kind == OperationKind::Write =>
+        {
+            "The write may have happened. Read to find out."
+        }
+        status if status.is_server_error() => "Watch the screen, and try again later.",
+        _ => return error,
+    };
+    error.with_advice(advice)
+}
+
+async fn perform(service: &ClusterService, parts: &Parts, request: OperationRequest) -> HttpResult {
+    let OperationRequest { write, own } = request;
+    let request = service.request_context(parts)?;
     let participant = require_participant(&service.class, &parts.headers)?;
 
     let snapshot = service.snapshot();
@@ -212,7 +233,7 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
         snapshot.view.key_name(shown)
     };
 
-    let done = service.run_operation(&request, key, action).await?;
+    let done = service.attempt_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
     let at = if is_own_key {
         snapshot.view.position.time
@@ -226,12 +247,13 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
         run_version: class.run_version,
     };
     let json = listed_json(&listed, &snapshot, None);
+    let verdict = answer::check_success(&listed.operation, &snapshot);
     if done.is_from_copy {
         service
             .copy_operations
             .add(participant.number, listed, &class);
     }
-    Ok(json_response(&json))
+    verdict.map(|()| json_response(&json))
 }
 
 fn check_value(text: &str) -> Result<&str, HttpError> {
@@ -254,26 +276,4 @@ fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, Http
             let detail = format!("The request cannot be parsed{}.", json_error_text(&error));
             HttpError::bad_request(detail, format!("Send {example}."))
         })
-}
-
-/// Sends a phone's state whenever it changes. A vote changes the state of its own phone only.
-pub(crate) async fn follow(
-    service: ServiceState,
-    headers: HeaderMap,
-) -> Sse<impl Stream<Item = Result<Event, axum::Error>>> {
-    let token = cookie(&headers, TOKEN_COOKIE).map(str::to_owned);
-    let mut last_sent = None;
-    let states = WatchStream::new(service.class.follow()).filter_map(move |class| {
-        let participant = token.as_ref().and_then(|token| class.by_token(token));
-        let version = (
-            class.phone_version,
-            participant.and_then(|participant| participant.vote),
-        );
-        if last_sent.replace(version) == Some(version) {
-            return None;
-        }
-        let state = phone_state(&class, participant, &service);
-        Some(Event::default().json_data(state))
-    });
-    Sse::new(states).keep_alive(KeepAlive::default())
 }

@@ -15,7 +15,10 @@ use laggard_sim::{OperationOutcome, SharedSort, SimTime, data::Value, scenario::
 use laggard_support::text::compact_value;
 use serde::Serialize;
 
-use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
+use super::{
+    copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS},
+    partition_state::{FateJson, PlaceJson, fate_json, place_json},
+};
 use crate::{answer, class_guard::phone_access, offers::WriteTarget, service::ClusterService};
 
 /// The number of recent operations that are searched for those of a participant.
@@ -31,6 +34,9 @@ pub(super) struct PhoneState<'a> {
     /// Whether the teacher has removed the participant.
     #[serde(rename = "out")]
     is_removed: bool,
+    /// Whether the teacher has ended the class. This is the last state of the stream.
+    #[serde(rename = "ended")]
+    has_ended: bool,
     /// The key that the screen shows.
     key: String,
     /// What the phone may do.
@@ -52,6 +58,10 @@ pub(super) struct PhoneState<'a> {
     question: Option<QuestionJson<'a>>,
     /// The participant's last operations, newest first.
     last: Vec<OperationJson>,
+    /// The phone's home replica and its side; `null` until the phone has joined.
+    place: Option<PlaceJson>,
+    /// What has become of the participant's last write of `key`, if a partition has healed since.
+    fate: Option<FateJson>,
 }
 
 #[derive(Debug, Serialize)]
@@ -93,6 +103,8 @@ pub(super) struct OperationJson {
     time: String,
     /// Whether the client still waits for the answer.
     waits: bool,
+    /// The screen's label for a failure, such as `TIMEOUT 1/2`.
+    failure: Option<String>,
     /// The reason why the operation failed.
     why: Option<String>,
     /// The newest value at the time of a read, once the screen has revealed it.
@@ -108,9 +120,9 @@ pub(super) fn phone_state<'a>(
     participant: Option<&'a Participant>,
     service: &ClusterService,
 ) -> PhoneState<'a> {
-    let snapshot = &*service.snapshot();
+    let snapshot = &*service.snapshot_of_key(&class.screen.key);
     let copied = &service.copy_operations;
-    let key = snapshot.key_or_focus(&class.screen.key);
+    let key = snapshot.focus.key;
     let access = phone_access(class, snapshot);
     let offers = match access {
         PhoneAccess::Votes => Vec::new(),
@@ -126,11 +138,16 @@ pub(super) fn phone_state<'a>(
         Some(participant) if !class.shows_names(&snapshot.scenario) => Some(participant.number),
         _ => None,
     };
+    let last_write = participant.and_then(|participant| {
+        operations_in_run(participant, snapshot)
+            .find(|operation| operation.key == key && operation.accepted.is_some())
+    });
     PhoneState {
         title: snapshot.scenario.title.clone(),
         name: participant.map(|participant| &*participant.name),
         is_removed: participant
             .is_some_and(|participant| participant.status == ParticipantStatus::Removed),
+        has_ended: class.has_ended,
         key: snapshot.view.key_name(key).to_owned(),
         access,
         offers,
@@ -143,6 +160,8 @@ pub(super) fn phone_state<'a>(
         last: participant.map_or_else(Vec::new, |participant| {
             latest_operations(participant, class, snapshot, copied)
         }),
+        place: participant.map(|participant| place_json(participant, snapshot)),
+        fate: last_write.and_then(|write| fate_json(write, snapshot)),
     }
 }
 
@@ -188,8 +207,20 @@ fn question_json<'a>(
     }
 }
 
-fn short_text(value: &Value) -> String {
+pub(super) fn short_text(value: &Value) -> String {
     compact_value(&value.to_string()).into()
+}
+
+/// Returns a participant's recent operations in the run itself, newest first.
+fn operations_in_run<'a>(
+    participant: &Participant,
+    snapshot: &'a Snapshot,
+) -> impl Iterator<Item = &'a RunOperation> + use<'a> {
+    let client = participant.client(&snapshot.view);
+    let newest_first = snapshot.operations.operations.iter().rev();
+    newest_first
+        .take(MAX_SEARCHED)
+        .filter(move |operation| Some(operation.client) == client)
 }
 
 /// Returns a participant's last operations, newest first.
@@ -199,16 +230,7 @@ fn latest_operations(
     snapshot: &Snapshot,
     copied: &CopyOperations,
 ) -> Vec<OperationJson> {
-    let client = participant.client(&snapshot.view);
-    let operations = snapshot
-        .operations
-        .operations
-        .iter()
-        .rev()
-        .take(MAX_SEARCHED);
-    let own = operations
-        .filter(|operation| Some(operation.client) == client)
-        .take(MAX_OPERATIONS);
+    let own = operations_in_run(participant, snapshot).take(MAX_OPERATIONS);
     let own = own.map(|operation| {
         (
             operation.invoked.time(),
@@ -275,6 +297,7 @@ fn operation_json(
     } else {
         None
     };
+    let failure = operation.answer.as_ref().filter(|outcome| !outcome.is_ok());
 
     OperationJson {
         did: operation.act.verb(),
@@ -283,7 +306,9 @@ fn operation_json(
         at: answer::replica_name(operation, snapshot),
         time: operation.invoked.time().to_string(),
         waits: operation.answer.is_none(),
-        why: answer::headers(operation, snapshot)
+        failure: failure
+            .map(|outcome| answer::describe_outcome(operation, outcome, snapshot).label),
+        why: answer::check_success(operation, snapshot)
             .err()
             .map(|problem| problem.detail),
         truth,

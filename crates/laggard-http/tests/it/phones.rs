@@ -1,6 +1,8 @@
 //! Tests that a class cannot change a scripted run. Phones read and write through every endpoint at
 //! every prompt, and the run stays the same. Nothing that a student types reaches the run either.
 
+mod sides;
+
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
     net::{SocketAddr, TcpStream},

@@ -17,7 +17,10 @@ mod voting;
 use std::{
     collections::BTreeSet,
     net::IpAddr,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicUsize, Ordering},
+    },
 };
 
 use laggard_sim::{
@@ -57,6 +60,9 @@ pub struct ClassState {
     /// True if the server has no screen, so that no text can reach a projector.
     #[serde(skip)]
     pub is_headless: bool,
+    /// True once the teacher has quit. A journal does not keep it, because a class can be resumed.
+    #[serde(skip)]
+    pub has_ended: bool,
     /// The number of the current round of voting.
     #[serde(default)]
     pub round: u64,
@@ -133,6 +139,10 @@ pub struct Participant {
     /// False if this process knows the participant only from a journal.
     #[serde(skip)]
     pub has_joined_this_process: bool,
+    /// The number of requests that the load balancer has kept on the participant's side. The log
+    /// has the replica of each, so a replay does not need it.
+    #[serde(skip)]
+    turns: Arc<AtomicUsize>,
 }
 
 /// The clients of the cluster that belong to one participant.
@@ -326,6 +336,14 @@ impl Classroom {
         });
     }
 
+    /// Tells the phones that the class has ended.
+    pub fn end(&self) {
+        self.change_for_phones(|class| {
+            class.has_ended = true;
+            true
+        });
+    }
+
     /// Stores the value of a participant's own key. `None` means that the key was deleted.
     pub fn keep_own_value(&self, number: u32, value: Option<String>) {
         self.change(|class| {
@@ -368,6 +386,11 @@ impl Participant {
         named
             .find(|(client, _)| self.clients.contains(*client))
             .map(|(client, _)| client)
+    }
+
+    /// Counts a request, and returns the number of earlier ones.
+    pub(super) fn take_turn(&self) -> usize {
+        self.turns.fetch_add(1, Ordering::Relaxed)
     }
 
     fn is_here(&self) -> bool {
@@ -432,6 +455,7 @@ impl ClassState {
             token: token.into(),
             address,
             has_joined_this_process: true,
+            turns: Arc::default(),
         });
         Ok(name)
     }

@@ -11,7 +11,10 @@ use std::sync::Arc;
 use laggard_run::{CommandSource, LoggedCommand, check::run_history::RunOperation};
 use laggard_sim::{
     ClientId, CommandError, KeyId, NodeId, RunPosition, SimTime, Simulation,
-    action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, OperationKind},
+    action::{
+        ClientChange, ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation,
+        OperationKind,
+    },
     scenario::PhoneAccess,
 };
 
@@ -275,7 +278,8 @@ impl Laboratory {
 }
 
 /// Returns the id of the calling client. If it has yet to join, appends the `commands` for that,
-/// which first remove another person's client of the same name.
+/// which first remove another person's client of the same name. A participant's client moves to the
+/// home in `client`.
 fn resolve_client(
     simulation: &Simulation,
     client: ClientSpec,
@@ -283,7 +287,20 @@ fn resolve_client(
     commands: &mut Vec<Command>,
 ) -> ClientId {
     if let Some(existing) = simulation.client_named(&client.name) {
-        if participant.is_none_or(|clients| clients.contains(existing)) {
+        let Some(clients) = participant else {
+            return existing;
+        };
+        if clients.contains(existing) {
+            if simulation.client_place(existing, None) != Some(client.node) {
+                let change = ClientChange {
+                    node: Some(client.node),
+                    ..ClientChange::default()
+                };
+                commands.push(Command::SetClient {
+                    client: existing,
+                    change,
+                });
+            }
             return existing;
         }
         commands.push(Command::Leave(existing));

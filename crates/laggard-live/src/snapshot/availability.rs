@@ -1,11 +1,15 @@
-//! Whether the clients on one side of a partition can still write and read.
+//! Whether the clients on one side of a partition can still write and read, and at which replicas.
 //!
 //! The simulation tries both on a copy of itself, at most once for each snapshot. The result is not
 //! carried over to later snapshots, because a failover changes it without any command.
 
 use laggard_sim::{
     NodeId, OperationOutcome,
-    action::{ConsistencyLevel, Membership, OperationKind, Protocol, ReadConsistency, quorum},
+    action::{
+        ConsistencyLevel, Membership, OperationKind, Protocol, ReadConsistency, ReadPreference,
+        quorum,
+    },
+    protocol::ReplicaRole,
 };
 
 use crate::snapshot::Snapshot;
@@ -60,13 +64,13 @@ impl CopyCount {
     }
 }
 
-/// What a probe has found out about one replica, or about a whole side.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What a probe has found out about one replica, or about a whole side, from worst to best.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum ProbeResult {
-    Served,
     Failed,
     /// The probe ended before the answer came, or the replicas of a side gave different results.
     Uncertain,
+    Served,
 }
 
 impl ProbeResult {
@@ -83,7 +87,12 @@ impl ProbeResult {
 #[derive(Debug)]
 pub(crate) struct ProbedSide {
     replicas: Vec<NodeId>,
-    availability: Option<SideAvailability>,
+    /// The replicas that were probed.
+    contacts: Vec<NodeId>,
+    /// The result of a write at each of `contacts`.
+    writes: Vec<ProbeResult>,
+    /// The result of a read at each of `contacts`.
+    reads: Vec<ProbeResult>,
 }
 
 impl SideAvailability {
@@ -133,25 +142,80 @@ impl Snapshot {
     /// Returns what a client on the side of `node` can do now. Returns `None` if that is uncertain,
     /// or if it could give away the answer to a question.
     pub fn side_availability(&self, node: NodeId) -> Option<SideAvailability> {
-        // A cache answers some reads by itself, a user's program must not run during a frame, and the
-        // copies cannot be counted while the members change.
-        if self.script.has_question()
-            || self.view.transfer.is_some()
-            || self.has_cache()
-            || self.view.runs_program()
-        {
+        // A cache answers some reads by itself, and the copies cannot be counted while the members
+        // change.
+        if self.script.has_question() || self.view.transfer.is_some() || self.has_cache() {
             return None;
         }
+        let side = self.probed_side(node)?;
+        let [write, read] = [&side.writes, &side.reads].map(|results| self.judge_side(results));
+        if [write, read].contains(&ProbeResult::Uncertain) {
+            return None;
+        }
+        Some(SideAvailability {
+            can_write: write == ProbeResult::Served,
+            can_read: read == ProbeResult::Served,
+            basis: self.basis_of(&side.replicas),
+        })
+    }
+
+    /// Returns the replicas of `side` that are the most likely to serve an operation on the focused
+    /// key, in order. There is at least one. The probes behind [`Self::side_availability`] decide,
+    /// so these replicas do what the side's label promises.
+    pub(crate) fn best_contacts(&self, side: &[NodeId], kind: OperationKind) -> Vec<NodeId> {
+        let mut candidates = self.possible_contacts(side);
+        candidates.retain(|node| !self.view.settings.is_index(*node));
+        if candidates.is_empty() {
+            return side.to_vec();
+        }
+
+        let primary = self.view.settings.primary();
+        let prefers_leader = kind == OperationKind::Write
+            || primary.is_some_and(|policy| policy.reads_from == ReadPreference::Primary);
+        let probed = self.probed_side(side[0]);
+        let rank = |node: NodeId| {
+            let result = probed.and_then(|probed| self.expected_result(probed, node, kind));
+            let is_leader = self
+                .view
+                .replica(node)
+                .role
+                .is_some_and(ReplicaRole::is_leader);
+            (
+                result.unwrap_or(ProbeResult::Uncertain),
+                prefers_leader && is_leader,
+            )
+        };
+        let best = candidates.iter().copied().map(rank).max();
+        candidates.retain(|node| Some(rank(*node)) == best);
+        candidates
+    }
+
+    /// Returns the result of the probe at `node`, or else at the replica that stands for it.
+    fn expected_result(
+        &self,
+        side: &ProbedSide,
+        node: NodeId,
+        kind: OperationKind,
+    ) -> Option<ProbeResult> {
+        let contacts = || side.contacts.iter();
+        let index = contacts()
+            .position(|contact| *contact == node)
+            .or_else(|| contacts().position(|contact| self.are_alike(*contact, node)))?;
+        Some(match kind {
+            OperationKind::Write => side.writes[index],
+            OperationKind::Read => side.reads[index],
+        })
+    }
+
+    fn probed_side(&self, node: NodeId) -> Option<&ProbedSide> {
         let sides = self.focus.probed_sides.get_or_init(|| self.probe_sides());
-        sides
-            .iter()
-            .find(|side| side.replicas.contains(&node))?
-            .availability
+        sides.iter().find(|side| side.replicas.contains(&node))
     }
 
     fn probe_sides(&self) -> Vec<ProbedSide> {
         let copies = usize::from(self.view.settings.copies);
-        if copies > MAX_COPIES {
+        // A user's program must not run during a frame.
+        if copies > MAX_COPIES || self.view.runs_program() {
             return Vec::new();
         }
         let sides = self
@@ -171,39 +235,40 @@ impl Snapshot {
         // A side gets a label only if both results are certain, so the reads need no probe.
         if writes
             .iter()
-            .all(|result| *result == ProbeResult::Uncertain)
+            .all(|results| self.judge_side(results) == ProbeResult::Uncertain)
         {
             return Vec::new();
         }
         let reads = self.probe(&contacts, OperationKind::Read);
-        let availability = |index: usize, side: &[NodeId]| {
-            if [writes[index], reads[index]].contains(&ProbeResult::Uncertain) {
-                return None;
-            }
-            Some(SideAvailability {
-                can_write: writes[index] == ProbeResult::Served,
-                can_read: reads[index] == ProbeResult::Served,
-                basis: self.basis_of(side),
-            })
-        };
+        let results = writes.into_iter().zip(reads);
         sides
             .into_iter()
-            .enumerate()
-            .map(|(index, replicas)| ProbedSide {
-                availability: availability(index, &replicas),
+            .zip(contacts)
+            .zip(results)
+            .map(|((replicas, contacts), (writes, reads))| ProbedSide {
                 replicas,
+                contacts,
+                writes,
+                reads,
             })
             .collect()
     }
 
-    /// Returns the replicas of a side that a probe asks: the owners of the key, or any serving
-    /// replicas if the side has no owner. On a large side, one replica stands for all that have its
-    /// zone and its role. A replica with a cut link is always asked, because its result may differ.
-    fn choose_contacts(&self, side: &[NodeId]) -> Vec<NodeId> {
+    /// Returns the replicas of a side that a client would ask: the owners of the key, or any serving
+    /// replicas if the side has no owner.
+    fn possible_contacts(&self, side: &[NodeId]) -> Vec<NodeId> {
         let mut candidates = self.serving_owners(side);
         if candidates.is_empty() {
             candidates.extend(side.iter().filter(|node| self.serves_clients(**node)));
         }
+        candidates
+    }
+
+    /// Returns the replicas of a side that a probe asks. On a large side, one replica stands for all
+    /// that [are like it](Self::are_alike). A replica with a cut link is always asked, because its
+    /// result may differ.
+    fn choose_contacts(&self, side: &[NodeId]) -> Vec<NodeId> {
+        let candidates = self.possible_contacts(side);
         if candidates.len() <= MAX_FULLY_PROBED {
             return candidates;
         }
@@ -214,23 +279,28 @@ impl Snapshot {
             .iter()
             .filter_map(|cut| cut.shape.single_link());
         let cut_ends: Vec<NodeId> = cuts.flat_map(<[NodeId; 2]>::from).collect();
-        let mut represented = Vec::new();
+        let (cut, whole): (Vec<_>, Vec<_>) = candidates
+            .into_iter()
+            .partition(|node| cut_ends.contains(node));
         let mut contacts = Vec::new();
-        for node in candidates {
-            let zone_and_role = (self.view.zone_of(node), self.view.replica(node).role);
-            if cut_ends.contains(&node) {
-                contacts.push(node);
-            } else if !represented.contains(&zone_and_role) {
-                represented.push(zone_and_role);
+        for node in whole {
+            if !contacts.iter().any(|other| self.are_alike(*other, node)) {
                 contacts.push(node);
             }
         }
+        contacts.extend(cut);
         contacts
     }
 
-    /// Returns for each side whether its `contacts` serve an operation. The sides cannot affect
-    /// each other, so they share one copy of the simulation.
-    fn probe(&self, contacts: &[Vec<NodeId>], kind: OperationKind) -> Vec<ProbeResult> {
+    /// Returns true if two replicas have the same zone and the same role.
+    fn are_alike(&self, one: NodeId, other: NodeId) -> bool {
+        let zone_and_role = |node| (self.view.zone_of(node), self.view.replica(node).role);
+        zone_and_role(one) == zone_and_role(other)
+    }
+
+    /// Returns for each side whether each of its `contacts` serves an operation. The sides cannot
+    /// affect each other, so they share one copy of the simulation.
+    fn probe(&self, contacts: &[Vec<NodeId>], kind: OperationKind) -> Vec<Vec<ProbeResult>> {
         let simulation = self.run.simulation();
         // On a lossy network, only an answer that needs no message is certain.
         let is_lossy = simulation
@@ -241,21 +311,25 @@ impl Snapshot {
         let max_steps = if is_lossy { 0 } else { MAX_PROBE_STEPS };
         let answers = simulation.probe(&contacts.concat(), self.focus.key, kind, max_steps);
 
-        let has_leader = !simulation.settings().protocol.has_no_leader();
         let mut results = answers
             .iter()
             .map(|answer| ProbeResult::of(answer.as_ref()));
-        let judge_side = |side: &Vec<NodeId>| {
-            let results: Vec<_> = results.by_ref().take(side.len()).collect();
-            // Clients look for the leader, so one replica that serves them is enough. In a
-            // leaderless cluster they may use any replica, so all must give the same result.
-            if has_leader && results.contains(&ProbeResult::Served) {
-                ProbeResult::Served
-            } else {
-                unanimous(&results)
-            }
-        };
-        contacts.iter().map(judge_side).collect()
+        contacts
+            .iter()
+            .map(|side| results.by_ref().take(side.len()).collect())
+            .collect()
+    }
+
+    /// Returns the result for a side from those of its replicas.
+    fn judge_side(&self, results: &[ProbeResult]) -> ProbeResult {
+        // Clients look for the leader, so one replica that serves them is enough. In a leaderless
+        // cluster they may use any replica, so all must give the same result.
+        let has_leader = !self.view.settings.protocol.has_no_leader();
+        if has_leader && results.contains(&ProbeResult::Served) {
+            ProbeResult::Served
+        } else {
+            unanimous(results)
+        }
     }
 
     fn basis_of(&self, side: &[NodeId]) -> Basis {
