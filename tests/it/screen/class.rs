@@ -164,6 +164,13 @@ fn a_phone_with_an_old_code_waits_for_its_class_and_its_vote_counts_after_a_kill
     phone.wait_text("You were right. The answer is b (blue).");
     screen.wait_text("1 of 1 were right");
 
+    screen.send("q");
+    screen.wait_exit();
+    phone.wait_text("The class has ended.");
+    screen = start("FIRST");
+    screen.send(":resume\r");
+    phone.wait_text("You were right.");
+
     // Nobody resumes the class this time.
     screen.signal(Signal::KILL);
     screen.wait_exit();

@@ -130,6 +130,7 @@ impl Reader<'_> {
         let words: Vec<&str> = command.split_whitespace().collect();
         let mut driver = match words[..] {
             ["laggard"] => Driver::launched("favorite-color"),
+            ["laggard", preset, "--serve=lan"] => Driver::launched(preset),
             ["laggard", "lesson", name, ..] => Driver::built_in(&format!("lesson-{name}")),
             [
                 "laggard",
