@@ -14,6 +14,7 @@ use laggard_live::{
     ActorHandle, CallError, CallerKind, ClockMode, CopyCall, CopyOperation, ExternalCall,
     PausedClockPolicy, Snapshot,
     class::participants::{Classroom, HttpSession, Participant, SlotKind},
+    sides::PHONE_SOURCE,
 };
 use laggard_preset::problem::nearest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
@@ -126,8 +127,8 @@ const PREFER: HeaderName = HeaderName::from_static("prefer");
 impl ClusterService {
     pub(crate) fn new(handle: ActorHandle, clock_mode: ClockMode, class: Arc<Classroom>) -> Self {
         let (events, _) = watch::channel(EventBatch::default());
-        let command_sources =
-            ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
+        let command_sources = [PHONE_SOURCE, "GET", "PUT", "PATCH", "DELETE"]
+            .map(|word| CommandSource::Key(word.into()));
         tokio::spawn(publish_events(handle.snapshots.clone(), events.clone()));
         Self {
             handle,
@@ -379,7 +380,7 @@ impl ClusterService {
             let source = self.command_source(if kind == SlotKind::Session {
                 "session"
             } else {
-                "phone"
+                PHONE_SOURCE
             });
             // The cluster refuses to remove its last client.
             let _ = self
@@ -402,7 +403,7 @@ impl ClusterService {
         let replicas = || snapshot.view.replicas.iter().map(|replica| &*replica.name);
         let phone = find_participant(&self.class, &parts.headers)?;
         let source = if phone.is_some() {
-            "phone"
+            PHONE_SOURCE
         } else {
             parts.method.as_str()
         };

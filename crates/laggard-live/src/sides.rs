@@ -1,10 +1,14 @@
 //! The sides of a partition, which every view draws.
 
+use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
     ClientId, ClusterView, NodeId, SharedSort,
-    action::{Membership, NodeStatus},
+    action::{Command, Membership, NodeStatus},
     net::{ClientMessage, ClientRoute},
 };
+
+/// The name of the key in the log for each command of a phone.
+pub const PHONE_SOURCE: &str = "phone";
 
 /// The groups of replicas that no [wall](ClusterView::walls) separates, from left to right. Each is
 /// sorted by id. Without a partition there is no group.
@@ -91,6 +95,16 @@ pub fn ring_places(view: &ClusterView) -> Vec<usize> {
 pub(crate) fn is_gone(view: &ClusterView, node: NodeId) -> bool {
     let replica = view.replica(node);
     replica.membership == Membership::Left && replica.status != NodeStatus::Up
+}
+
+/// Returns the replica to which a request has taken its client. A phone stays at its home, because
+/// its load balancer names the replica.
+pub(crate) fn named_replica(logged: &LoggedCommand) -> Option<NodeId> {
+    match (&logged.command, &logged.cause) {
+        (_, CommandSource::Key(key)) if **key == *PHONE_SOURCE => None,
+        (Command::Submit(request), _) => request.node,
+        _ => None,
+    }
 }
 
 /// Returns the replica beside which `client` stands, after it has `asked` one from `place`. That is

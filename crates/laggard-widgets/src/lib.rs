@@ -18,6 +18,7 @@
 #![warn(missing_docs)]
 
 pub mod absence;
+mod clipping;
 pub mod cluster;
 pub mod diagram;
 pub mod drawings;

@@ -45,9 +45,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::cluster::cache_title;
 use crate::drawn::Drawn;
 use crate::spacing::TabHeights;
+use crate::{clipping::clip_replica, cluster::cache_title};
 use commands::Named;
 use grid::{Content, Grid};
 use rows::{Lane, Rows};
@@ -282,7 +282,12 @@ impl<'a> Ribbons<'a> {
             let room = usize::from(area.width) - 1;
             let name = match lane.cache() {
                 Some(cache) => cache_title(self.snapshot, cache, room),
-                None => clip(&self.name(lane), room, "…"),
+                None => match lane.nodes[..] {
+                    [node] if self.name(lane) == self.snapshot.view.replica_name(node) => {
+                        clip_replica(&self.snapshot.view, node, room)
+                    }
+                    _ => clip(&self.name(lane), room, "…"),
+                },
             };
             let role = match self.selected {
                 Some(node) if lane.nodes.contains(&node) => ColourRole::Accent,

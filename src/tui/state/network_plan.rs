@@ -23,7 +23,9 @@ pub(crate) struct Sides(Vec<Vec<NodeId>>);
 
 impl Sides {
     pub(crate) fn of(snapshot: &Snapshot) -> Self {
-        Self(snapshot.view.divide_by_walls(&snapshot.present_replicas()))
+        let mut sides = snapshot.sides();
+        sides.sort();
+        Self(sides)
     }
 
     /// Returns the sides after `p` on a replica. It leaves a cluster without a wall, or else crosses

@@ -346,7 +346,7 @@ fn a_caption_counts_a_third_concurrent_write() {
     driver.keys("1p2pp1wi2w");
     driver.assert_shows(&["Neither write saw the other"]);
     driver.keys("ii3w");
-    driver.assert_shows(&["A third write conflicts too"]);
+    driver.assert_shows(&["Three writes conflict in all"]);
 }
 
 #[test]

@@ -259,7 +259,13 @@ fn count_losses(rows: impl Iterator<Item = String>) -> usize {
         let places = (0..words.len()).filter(|index| words[*index].starts_with("LOST"));
         let number = |index: usize| words.get(index.checked_sub(1)?)?.parse().ok();
         places
-            .map(|index| number(index).filter(|_| is_count).unwrap_or(1))
+            .map(|index| {
+                if is_count {
+                    number(index).unwrap_or(1)
+                } else {
+                    1
+                }
+            })
             .sum::<usize>()
     };
     rows.map(count).sum()

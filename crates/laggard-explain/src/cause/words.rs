@@ -16,6 +16,8 @@ use crate::sentences::{
     mid_sentence, possessive, replicas_in_prose, short_name, values_text,
 };
 
+const KEEPS_THE_LAST: &str = "Each server keeps what it applies last.";
+
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
 /// The maximum width of a key, in columns. A question with a longer key would not fit on one line.
@@ -168,9 +170,18 @@ impl<'a> RunWords<'a> {
     /// Says what will become of two conflicting writes of one key.
     pub fn conflict_outlook(self, one: &Version, other: &Version) -> &'static str {
         if self.simulation().settings().has_binlog() {
-            "Each server keeps what it applies last."
+            KEEPS_THE_LAST
         } else {
             self.conflict_rule(one.key).text(one, other)
+        }
+    }
+
+    /// Works like [`Self::conflict_outlook`] for more than two writes of `key`.
+    pub fn outlook_of_many(self, key: KeyId) -> &'static str {
+        if self.simulation().settings().has_binlog() {
+            KEEPS_THE_LAST
+        } else {
+            self.conflict_rule(key).text_of_many()
         }
     }
 

@@ -234,6 +234,17 @@ impl ConflictRule {
             Self::LogOrder => "Only one of the logs can survive.",
         }
     }
+
+    /// Works like [`Self::text`] for more than two writes.
+    pub(crate) fn text_of_many(self) -> &'static str {
+        match self {
+            Self::LastWriteWins => "The latest timestamp will win.",
+            Self::Siblings => "All are kept as siblings.",
+            Self::Winner => "One will show, and the others are kept hidden.",
+            Self::Opaque => "The program decides which one stays.",
+            Self::LogOrder => "Only one of the logs can survive.",
+        }
+    }
 }
 
 /// Returns the label of an update that a counter includes `count` times, which is at least two.

@@ -5,10 +5,12 @@ use laggard_live::{
     class::{WriteFate, participants::Participant},
 };
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{NodeId, data::Version};
+use laggard_sim::{
+    NodeId,
+    data::{Value, Version},
+};
+use laggard_support::text::compact_value;
 use serde::Serialize;
-
-use super::phone_state::short_text;
 
 /// Where a phone is in the network.
 #[derive(Debug, Serialize)]
@@ -76,4 +78,8 @@ fn version_json(version: &Version, snapshot: &Snapshot) -> VersionJson {
         value: short_text(&version.value),
         version: snapshot.view.names.version(version.name()),
     }
+}
+
+pub(super) fn short_text(value: &Value) -> String {
+    compact_value(&value.to_string()).into()
 }

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use super::{
     copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS},
-    partition_state::{FateJson, PlaceJson, fate_json, place_json},
+    partition_state::{FateJson, PlaceJson, fate_json, place_json, short_text},
 };
 use crate::{answer, class_guard::phone_access, offers::WriteTarget, service::ClusterService};
 
@@ -205,10 +205,6 @@ fn question_json<'a>(
         untold: question.answer == AnswerState::Unspecified,
         outcome,
     }
-}
-
-pub(super) fn short_text(value: &Value) -> String {
-    compact_value(&value.to_string()).into()
 }
 
 /// Returns a participant's recent operations in the run itself, newest first.

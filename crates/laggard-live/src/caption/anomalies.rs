@@ -91,9 +91,9 @@ impl Captions<'_> {
     fn lost_write_caption(&self, anomaly: &Anomaly) -> Caption {
         let words_of = |loss: &Anomaly| self.run_words().write_words(self.write_of(loss)?);
         let kind = CaptionKind::LostWrite(self.write_of(anomaly).map(|operation| operation.op));
-        let summary = anomaly
-            .write
-            .map(|write| loss_summary(&self.snapshot.run, anomaly.key, write));
+        let summary_of =
+            |loss: &Anomaly| Some(loss_summary(&self.snapshot.run, loss.key, loss.write?));
+        let summary = summary_of(anomaly);
         let mut losses: Vec<&Anomaly> = self.snapshot.latest_losses(anomaly.key).collect();
         if losses.len() < 2 || !losses.iter().any(|loss| loss.write == anomaly.write) {
             let lead = match words_of(anomaly) {
@@ -115,7 +115,7 @@ impl Captions<'_> {
         );
         let value = |words: Option<WriteWords>| {
             words
-                .filter(|it| it.kind == WriteKind::Value)
+                .filter(|it| it.kind == WriteKind::Value && !it.text.contains(' '))
                 .map(|it| it.text)
         };
         let values: Option<Vec<_>> = losses.iter().map(|loss| value(words_of(loss))).collect();
@@ -126,14 +126,13 @@ impl Captions<'_> {
         let lead = named.filter(|lead| fits_row(lead));
         let winner = self.winner_by_stamp(anomaly.key, &losses);
         let winner = winner.and_then(|write| value(self.run_words().write_words(write)));
-        let rest = match (winner, summary) {
+        let is_alike = |loss: &&Anomaly| summary_of(loss) == summary;
+        let rest = match (winner, &summary) {
             (Some(winner), _) => {
                 format!("The write of {winner} won, because its timestamp was the latest.")
             }
-            (None, Some(summary)) => {
-                let last = value(words_of(anomaly)).unwrap_or("one of them".to_owned());
-                format!("As for {last}, {summary}.")
-            }
+            (None, Some(text)) if losses.iter().all(is_alike) => format!("In each case, {text}."),
+            (None, Some(text)) => format!("In one case, {text}."),
             (None, None) => String::new(),
         };
         Caption::new(kind, lead.unwrap_or(format!("{count}.")), rest)
@@ -146,9 +145,10 @@ impl Captions<'_> {
             let mut writes = conflict.writes.iter();
             writes.any(|record| Some(record.version.id) == loss.write)
         };
-        let is_cause = losses.iter().all(has_taken_part) && conflict.is_won_by_latest_stamp();
-        let winner = self.snapshot.operations.operation(conflict.winner.op);
-        winner.filter(|_| is_cause)
+        if !losses.iter().all(has_taken_part) || !conflict.is_won_by_latest_stamp() {
+            return None;
+        }
+        self.snapshot.operations.operation(conflict.winner.op)
     }
 
     fn lost_update_caption(&self, anomaly: &Anomaly) -> Caption {

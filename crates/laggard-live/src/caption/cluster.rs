@@ -18,7 +18,7 @@ use laggard_sim::{
     data::{CausalOrder, KeyState, Version},
     protocol::{ReplicaRole, primary::PromotionCause, sql::ProcessState},
 };
-use laggard_support::text::capitalize;
+use laggard_support::{distinct, text::capitalize};
 
 use super::{
     Caption, CaptionKind, Captions,
@@ -334,8 +334,16 @@ impl Captions<'_> {
             ),
         );
         let pair = [written_version(first)?, written_version(second)?];
-        let extent = if self.has_third_concurrent_write(pair) {
-            "A third write conflicts too."
+        let more = self.count_further_conflicts(pair);
+        let outlook = match more {
+            0 => run_words.conflict_outlook(pair[0], pair[1]),
+            _ => run_words.outlook_of_many(pair[0].key),
+        };
+        let extent = if more > 0 {
+            &format!(
+                "{} writes conflict in all.",
+                capitalize(&count_word(more + 2))
+            )
         } else if self.rival_leaders().is_some()
             && !self.snapshot.view.split_brain_primaries().is_empty()
         {
@@ -343,7 +351,7 @@ impl Captions<'_> {
         } else {
             "Neither write saw the other."
         };
-        let rest = format!("{extent} {}", run_words.conflict_outlook(pair[0], pair[1]));
+        let rest = format!("{extent} {outlook}");
         Some(Caption::new(
             CaptionKind::Conflict([first.op, second.op]),
             lead,
@@ -380,13 +388,17 @@ impl Captions<'_> {
         Some(Caption::new(kind, lead, rest))
     }
 
-    fn has_third_concurrent_write(&self, pair: [&Version; 2]) -> bool {
+    /// Returns the number of other writes that replicas hold, and that conflict with both of `pair`.
+    fn count_further_conflicts(&self, pair: [&Version; 2]) -> usize {
         let states = self.snapshot.focus.convergence.groups.iter();
-        states.flat_map(|(held, _)| held.versions()).any(|third| {
-            pair.iter().all(|version| {
-                version.id != third.id && version.relation(third) == CausalOrder::Concurrent
-            })
-        })
+        let others = states
+            .flat_map(|(held, _)| held.versions())
+            .filter(|other| {
+                pair.iter().all(|version| {
+                    version.id != other.id && version.relation(other) == CausalOrder::Concurrent
+                })
+            });
+        distinct(others.map(|other| other.id)).len()
     }
 
     /// Returns two concurrent writes of the focused key that different replicas hold and that

@@ -41,7 +41,7 @@ impl Participant {
             view.walls()
                 .all(|wall| !wall.shape.blocks_client(route, ClientMessage::Request))
         };
-        let sides = view.divide_by_walls(&snapshot.present_replicas());
+        let sides = snapshot.sides();
         PhonePlace {
             home,
             side: sides.iter().position(is_reached),

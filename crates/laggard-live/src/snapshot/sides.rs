@@ -10,12 +10,23 @@ use laggard_sim::{
     net::{ClientMessage, ClientRoute},
 };
 
-use crate::{sides::replica_on_side, snapshot::Snapshot};
+use crate::{
+    sides::{Sides, named_replica, replica_on_side},
+    snapshot::Snapshot,
+};
 
 /// The number of recent operations that are searched for a client's last one.
 const SEARCHED_OPERATIONS: usize = 256;
 
 impl Snapshot {
+    /// Returns the [sides](Sides) of the partition, or all replicas as one side.
+    pub fn sides(&self) -> Vec<Vec<NodeId>> {
+        match Sides::of(&self.view).groups() {
+            [] => vec![self.present_replicas()],
+            sides => sides.to_vec(),
+        }
+    }
+
     /// Returns the usual delay of a message that is sent now from `from` to `to`.
     pub fn link_latency(&self, from: NodeId, to: NodeId) -> SimDuration {
         self.run.simulation().network().typical(from, to)
@@ -63,7 +74,7 @@ impl Snapshot {
         let mut commands = self.commands_during_partition().iter().rev();
         commands.find_map(|logged| match &logged.command {
             Command::Submit(operation) if operation.client == client => {
-                Some(operation.node.unwrap_or(home))
+                Some(named_replica(logged).unwrap_or(home))
             }
             _ => None,
         })
@@ -124,15 +135,11 @@ impl Snapshot {
     /// Returns the replica that the command or the workload named for `operation`. Returns `None`
     /// if the choice was left to the client's `route`.
     fn named_replica(&self, operation: &RunOperation, route: RoutingPolicy) -> Option<NodeId> {
-        match self
-            .run
-            .logged_op(operation.op)
-            .map(|logged| &logged.command)
-        {
-            Some(Command::Submit(asked)) => asked.node,
+        match self.run.logged_op(operation.op) {
+            Some(logged) => named_replica(logged),
             // The workload draws a replica for a client with a fixed route.
-            _ if route == RoutingPolicy::Fixed => operation.contacts.first().copied(),
-            _ => None,
+            None if route == RoutingPolicy::Fixed => operation.contacts.first().copied(),
+            None => None,
         }
     }
 }

@@ -158,7 +158,7 @@ impl<'a> BelowCards<'a> {
         trunk += budget.take(trunks.lanes().saturating_sub(trunk));
         detail_rows += budget.take_up_to(most_details.saturating_sub(detail_rows));
         if fork > 0 {
-            fork += budget.take_up_to(fork_gap + Fork::HEIGHT - fork);
+            fork += budget.take_up_to(fork_gap + Fork::HEIGHT.max(fork_rows + 1) - fork);
         }
         // The rows that remain become space: above the details, and between the lanes.
         detail_gap += budget.take(row_if(detail_rows > 0 && box_end + detail_gap == 0));

@@ -239,6 +239,7 @@ impl<'a> CacheAndStore<'a> {
         let title = cache_title(self.scene.snapshot, cache, top.width.into());
         let name = CardName {
             name: &title,
+            others: &[],
             digit: None,
             is_selected: false,
         };

@@ -22,6 +22,7 @@ use super::{
     letters::{BlockLetters, LetterSize},
 };
 use crate::{
+    clipping::clip_apart,
     drawn::{Drawn, LargeWord, WordKind},
     spacing::split_top,
 };
@@ -356,6 +357,8 @@ pub(super) fn frozen_fill(colour: &str, styles: Styles<'_>) -> Style {
 /// The name above a card.
 pub(super) struct CardName<'a> {
     pub(super) name: &'a str,
+    /// The names from which this one must differ if it is shortened.
+    pub(super) others: &'a [&'a str],
     /// The key that selects the card.
     pub(super) digit: Option<usize>,
     pub(super) is_selected: bool,
@@ -383,7 +386,8 @@ impl CardName<'_> {
         }
 
         let room = usize::from(width).saturating_sub(lead.width());
-        let mut name = clip(self.name, room, "…");
+        let name = clip_apart(self.name, self.others.iter(), room);
+        let mut name = name.unwrap_or_else(|| clip(self.name, room, "…"));
         if self.is_selected && width >= MIN_WIDTH_FOR_PADDED_NAME && name.width() < room {
             name.push(' ');
         }

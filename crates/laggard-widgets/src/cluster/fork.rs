@@ -42,6 +42,8 @@ const MIN_VALUE_WIDTH: usize = 6;
 const MAX_VALUE_WIDTH: usize = 18;
 /// In a cluster up to this size, version vectors also list the replicas that have written nothing.
 const MAX_FULL_VECTOR: usize = 3;
+/// The last of so many branches counts any further writes.
+const MAX_BRANCHES: u16 = 9;
 const LOST: &str = " LOST ";
 
 /// The picture of the latest conflict of the shown key.
@@ -258,7 +260,7 @@ impl<'a> Fork<'a> {
 
     /// Returns the rows that give each write its branch.
     pub(super) fn least_height(&self) -> u16 {
-        cells(self.writes.len()).clamp(Self::MIN_HEIGHT, Self::HEIGHT)
+        cells(self.writes.len()).clamp(Self::MIN_HEIGHT, MAX_BRANCHES)
     }
 
     /// Returns the number of columns that the fork takes in `area`.

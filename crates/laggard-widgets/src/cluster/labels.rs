@@ -7,6 +7,8 @@ use laggard_support::text::{clip, compact_value};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
 
+use crate::clipping::clip_apart;
+
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;
 /// The number of upcoming values that are also considered when block letters are sized, so that a
@@ -87,8 +89,10 @@ impl ValueLabels {
     }
 
     /// Returns [`Self::text`] in at most `width` columns.
-    pub(super) fn short(&self, value: &Value, width: usize) -> String {
-        clip(&self.text(value), width, "…")
+    pub(crate) fn short(&self, value: &Value, width: usize) -> String {
+        let text = self.text(value);
+        let others = self.values.iter().map(|other| self.text(other));
+        clip_apart(&text, others, width).unwrap_or_else(|| clip(&text, width, "…"))
     }
 
     /// Returns the fields of a value if it is a JSON object with more than one.

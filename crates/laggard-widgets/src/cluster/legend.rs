@@ -34,7 +34,10 @@ use super::{
     transfer::Transfer,
     value_groups::{ValueGroup, ValueGroups},
 };
-use crate::{drawn::Statement, flow::wrap_spans, role_label::RoleLabel, spacing::split_top};
+use crate::{
+    clipping::clip_replica, drawn::Statement, flow::wrap_spans, role_label::RoleLabel,
+    spacing::split_top,
+};
 use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.
@@ -293,11 +296,7 @@ impl<'a> Legend<'a> {
     }
 
     fn name(&self, node: NodeId) -> String {
-        clip(
-            self.scene.snapshot.view.replica_name(node),
-            MAX_NAME_WIDTH,
-            "…",
-        )
+        clip_replica(&self.scene.snapshot.view, node, MAX_NAME_WIDTH)
     }
 
     /// Adds each client's line with the name of its replica. In a column, what does not fit gets the

@@ -26,8 +26,8 @@ use super::{
     scene::Scene,
     strip::replica_cell,
 };
-use crate::spacing::row_if;
 use crate::spacing::split_top;
+use crate::{clipping::clip_replica, spacing::row_if};
 
 /// The rows of the ring with one key.
 pub(super) const MIN_RING_HEIGHT: u16 = 2;
@@ -303,7 +303,7 @@ fn divides_keys(ring: &RingView, scene: &Scene<'_>) -> bool {
 
 /// Returns a replica's name between two blanks. The first becomes `×` if the replica is not up.
 fn stop_label(scene: &Scene<'_>, node: NodeId) -> String {
-    let name = clip(scene.snapshot.view.replica_name(node), MAX_NAME_WIDTH, "…");
+    let name = clip_replica(&scene.snapshot.view, node, MAX_NAME_WIDTH);
     if scene.snapshot.view.is_up(node) {
         format!(" {name} ")
     } else {

@@ -430,7 +430,10 @@ impl<'a> Scene<'a> {
     }
 
     fn name(&self, node: NodeId, width: u16) -> Line<'static> {
+        let replicas = self.snapshot.view.replicas.iter();
+        let others: Vec<&str> = replicas.map(|replica| &*replica.name).collect();
         let name = CardName {
+            others: &others,
             name: self.snapshot.view.replica_name(node),
             digit: self.shows_digits().then(|| node.index() + 1),
             is_selected: self.selected == Some(node),

@@ -11,6 +11,7 @@ use super::{
     placement::{Placement, row_along},
     scene::Scene,
 };
+use crate::clipping::clip_replica;
 
 /// The rows of the strip and of the marks below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;
@@ -91,11 +92,11 @@ impl Widget for Strip<'_> {
 pub(super) fn replica_cell(scene: &Scene<'_>, node: NodeId, width: u16) -> (String, Style) {
     let styles = scene.styles;
     let width = usize::from(width);
-    let name = scene.snapshot.view.replica_name(node);
+    let name = |room| clip_replica(&scene.snapshot.view, node, room);
     let label = |lead: &str| match width {
         0..=2 if lead.is_empty() => "·".to_owned(),
         0..=2 => lead.to_owned(),
-        _ => clip(&format!("{lead}{name}"), width, "…"),
+        _ => format!("{lead}{}", name(width - lead.chars().count())),
     };
     if !scene.snapshot.view.is_up(node) {
         return (label("×"), styles.style(ColourRole::Trouble));

@@ -172,7 +172,7 @@ impl<'a> UntoldRow<'a> {
 
     fn partition_forms(&self) -> Forms {
         let snapshot = self.words.snapshot;
-        let mut sides = snapshot.view.divide_by_walls(&snapshot.present_replicas());
+        let mut sides = snapshot.sides();
         sides.shared_sort_by_key(Vec::len);
         let long = match &sides[..] {
             [smaller, _] => format!("PARTITION cuts off {}", snapshot.replicas_label(smaller)),

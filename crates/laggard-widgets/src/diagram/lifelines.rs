@@ -18,7 +18,7 @@ use super::{
     canvas::{Canvas, Use},
     window::Slot,
 };
-use crate::cluster::colour_of;
+use crate::{clipping::clip_apart, cluster::colour_of};
 
 /// The replicas that a digit selects.
 const DIGITS: usize = 9;
@@ -35,7 +35,7 @@ impl<W> Scene<'_, W> {
                 .flatten();
             let distances = neighbours.filter_map(|other| Some(list.get(other)?.1.abs_diff(*x)));
             let room = usize::from(distances.min().unwrap_or(canvas.area.width) - 1);
-            let mut name = clip(&lifeline.name, room, "…");
+            let mut name = lifeline.name.clone();
             if let Actor::Replica(node) = lifeline.actor
                 && node.index() < DIGITS
                 && self.picture.first_row.is_none()
@@ -51,7 +51,7 @@ impl<W> Scene<'_, W> {
                 _ => ColourRole::Title,
             };
             // At an edge, the name has less room on one side.
-            let mut width = cells(name.width());
+            let mut width = cells(name.width().min(room));
             let mut left = canvas.centred_on(*x, width);
             while width > 1
                 && left + width > x + cells(room) / 2 + 1 + cells(room % 2)
@@ -61,11 +61,18 @@ impl<W> Scene<'_, W> {
                 width -= 1;
                 left = canvas.centred_on(*x, width);
             }
-            canvas.text(
-                left,
-                y,
-                &self.styles.span(clip(&name, width.into(), "…"), role),
-            );
+            if name.width() > width.into() {
+                let others = list.iter().map(|(other, _)| &other.name);
+                name = clip_apart(&lifeline.name, others, width.into()).unwrap_or_else(|| {
+                    match lifeline.actor {
+                        Actor::Replica(node) => (node.index() + 1).to_string(),
+                        _ => clip(&lifeline.name, width.into(), "…"),
+                    }
+                });
+                width = cells(name.width());
+                left = canvas.centred_on(*x, width);
+            }
+            canvas.text(left, y, &self.styles.span(name, role));
             places.push((lifeline.actor, Rect::new(left, y, width, 1), *x));
         }
         places

@@ -370,6 +370,7 @@ impl Note {
         let is_free = |usage| usage == Use::Free;
         let is_background = |usage| matches!(usage, Use::Free | Use::Lifeline | Use::Wall);
         let passes_behind = |usage| is_background(usage) || usage == Use::Upright;
+        let spares_walls = |usage| passes_behind(usage) && usage != Use::Wall;
         let near = MAX_DISTANCE;
         let far = canvas.area.width;
         let attempts: &[(&dyn Fn(Use) -> bool, u16)] = match self.kind {
@@ -379,7 +380,7 @@ impl Note {
                 (&passes_behind, near),
                 (&passes_behind, far),
             ],
-            NoteKind::Remark => &[(&is_free, near), (&passes_behind, near)],
+            NoteKind::Remark => &[(&is_free, near), (&spares_walls, near)],
         };
         attempts.iter().find_map(|(may_cover, distance)| {
             self.forms.iter().find_map(|form| {

@@ -67,6 +67,10 @@ impl Words {
     /// Returns the values in at most `width` columns. `absent` is the word for a content without an
     /// entry.
     pub(super) fn values(&self, content: &Content, width: usize, absent: &str) -> String {
+        let labels = self.keys.iter().find(|(id, ..)| *id == content.key);
+        if let ([value], Some((.., labels))) = (content.held(), labels) {
+            return labels.short(value, width);
+        }
         let text = match content.values.as_deref() {
             None => absent.to_owned(),
             Some([]) if width < NOTHING.len() => "-".to_owned(),

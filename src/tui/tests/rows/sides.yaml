@@ -30,7 +30,7 @@
     - keys: ': "replicas 5" Enter 1 p 2 p 3 p p 1 w (300 ms) 3 w (300 ms) 5 w (4 s) P (16 s)'
       shows: ["Two acknowledged writes are lost: green and red.", ╭─► green v2, ┼─► red v3, ╰─► lilac v4]
       counts: {LOST: 4}
-    - {keys: Tab, shows: [green LOST, red LOST], lacks: [1 LOST]}
+    - {keys: Tab, shows: [partition into 3 sides, Ann writes green, green LOST, red LOST], lacks: [1 LOST]}
 
 - rule: a band has its verdict, and a label is whole
   preset: favorite-color
@@ -46,3 +46,24 @@
     - keys: n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) n (9 s) Tab
       shows: [Deleting the winner, ↑ before]
       lacks: ["writes,", "… 2 writes", "… 1 write"]
+
+- rule: the keys of one partition are one event although copies travel meanwhile
+  preset: favorite-color
+  steps:
+    - keys: ': "replicas 5" Enter w 2 p (1 s) 3 p (1500 ms) 4 p p Tab'
+      counts: {partition into 3 sides: 1}
+      lacks: [cut off]
+
+- rule: a loss has the timestamp of the write that its row names
+  preset: favorite-color
+  steps:
+    - keys: ': "replicas 5" Enter 1 p 2 p p 3 p p 1 w (1 s) 2 w (1 s) 3 w (1 s) 4 w (4 s)'
+      shows: [Four writes conflict in all. The latest timestamp will win.]
+    - {keys: P (16 s) Tab (resize 120x40), shows: [stamp 1.0 s < 3.0 s]}
+
+- rule: names and values that are cut still differ
+  preset: |
+    cluster: {replicas: [node-east-1, node-east-2, node-east-3, node-west-1, node-west-2, node-west-3]}
+    data: {k: start}
+  steps:
+    - {keys: w Tab, shows: [ast-1, ast-2, est-3], lacks: [node-…]}

@@ -89,7 +89,7 @@ impl Class {
 
 /// Returns the sides as the cards show them.
 fn sides_of_cards(snapshot: &Snapshot) -> Vec<Vec<NodeId>> {
-    snapshot.view.divide_by_walls(&snapshot.present_replicas())
+    snapshot.sides()
 }
 
 fn draw_cluster(seed: u64, rng: &mut StdRng) -> Scenario {

@@ -29,6 +29,8 @@ enum Rung {
     JoinWrites,
     /// Folds adjacent copies of any keys.
     FoldAllCopies,
+    /// Leaves out the kind of the message that has caused a loss, which a pinned line can also do.
+    ShortenLosses,
     /// Folds the lines of the keys whose colours are not shown.
     FoldOtherKeys,
     /// Folds requests and copies.
@@ -43,12 +45,13 @@ enum Rung {
     FoldVerdicts,
 }
 
-const RUNGS: [Rung; 11] = [
+const RUNGS: [Rung; 12] = [
     Rung::DropNoise,
     Rung::FoldFlights,
     Rung::FoldCopies,
     Rung::JoinWrites,
     Rung::FoldAllCopies,
+    Rung::ShortenLosses,
     Rung::FoldOtherKeys,
     Rung::FoldRequests,
     Rung::DropIdle,
@@ -339,6 +342,7 @@ impl Ladder<'_> {
         let first = &lines[0];
         match rung {
             Rung::JoinWrites => self.join_write(lines),
+            Rung::ShortenLosses => self.shorten_loss(first),
             Rung::DropNoise | Rung::DropIdle | Rung::DropIdleFolds => {
                 if !self.may_take(rung, first) || !self.changes_nothing(first) {
                     return 0;
@@ -396,7 +400,7 @@ impl Ladder<'_> {
             Rung::DropNoise => line.kind <= LineKind::Noise,
             Rung::FoldFlights => line.kind == LineKind::Flight,
             Rung::FoldEqualCopies => line.kind == LineKind::Copy && only_value(line).is_some(),
-            Rung::FoldCopies | Rung::JoinWrites | Rung::FoldAllCopies => {
+            Rung::FoldCopies | Rung::JoinWrites | Rung::FoldAllCopies | Rung::ShortenLosses => {
                 line.kind <= LineKind::Copy
             }
             Rung::FoldOtherKeys => {
@@ -427,6 +431,27 @@ impl Ladder<'_> {
             .filter(|actor| actor.holds_values());
         before.sides == line.state.sides
             && holders.all(|actor| look(before, *actor) == look(&line.state, *actor))
+    }
+
+    /// Turns `anti-entropy brings red` into `oslo gets red` before a loss, if that saves a row.
+    fn shorten_loss(&mut self, line: &Line) -> usize {
+        let words = line.words.iter();
+        let words: Vec<_> = words.filter(|it| !matches!(it, Word::Sender(_))).collect();
+        let [
+            Word::Plain(lead),
+            Word::Values(_, Some(holder)),
+            Word::Badge(Some(_), _),
+            ..,
+        ] = words[..]
+        else {
+            return 0;
+        };
+        if !lead.ends_with(" brings") {
+            return 0;
+        }
+        let mut short = line.clone();
+        short.words[0] = Word::Plain(format!("{} gets", self.diagram.name(*holder)));
+        self.replace(std::slice::from_ref(line), short)
     }
 
     /// Joins a write with the copies and the OK that follow it directly.

@@ -320,7 +320,14 @@ impl<'a> Writer<'a> {
             self.add_replies(open.as_ref().map_or(row, |it| it.row), operation, &mut line);
         }
         for sign in signs {
-            add_detail(sign, &mut line);
+            match sign {
+                // The number of replies is why an operation has failed.
+                Sign::Note(forms) if alarm.is_some() && found.is_none() => {
+                    let reason = forms.first().map(|text| Word::Reason(text.clone(), None));
+                    line.words.extend(reason);
+                }
+                _ => add_detail(sign, &mut line),
+            }
         }
         if operation.is_read {
             line.words

@@ -54,13 +54,16 @@ impl Pins {
         // The simultaneous arrivals of a broadcast share a row, and are told apart by their receivers.
         let message = line.arrows.iter().find(|arrow| !arrow.is_reply);
         let receiver = message.map(|arrow| diagram.arrows[arrow.index].to);
-        let is_shared = |row| diagram.arrows.iter().filter(|it| it.enters == row).count() > 1;
         line.rows.iter().any(|&row| {
             let here = diagram.rows[row].position;
+            let above = row
+                .checked_sub(1)
+                .map_or(0, |it| diagram.rows[it].position.step);
+            let steps = here.step.min(above + 1)..=here.step;
             self.events.iter().any(|(position, node)| match receiver {
                 Some(Actor::Replica(own)) => {
                     (position.time, *node) == (here.time, Some(own))
-                        && (position.step == here.step || is_shared(row))
+                        && steps.contains(&position.step)
                 }
                 _ => position.step == here.step,
             })

@@ -371,10 +371,10 @@ impl Recorder {
         } = *outcome.last_answer()
             && required > 1
         {
-            let counts = format!("{received} of {required}");
+            let long = format!("needed {required} replies, got {received}");
             signs.push((
                 replica,
-                Sign::Note(vec![format!("only {counts} replied"), counts]),
+                Sign::Note(vec![long, format!("{received} of {required}")]),
             ));
         }
         self.add_mark(signs).outcome_of = Some(op);

@@ -11,11 +11,8 @@ use laggard_support::text::join;
 
 use super::{Recorder, Step};
 use crate::{
-    diagram::{
-        model::{Banner, Fate},
-        trace::EventRole,
-    },
-    sides::{Sides, replica_on_side},
+    diagram::{model::Banner, trace::EventRole},
+    sides::{Sides, named_replica, replica_on_side},
 };
 
 impl Recorder {
@@ -45,10 +42,7 @@ impl Recorder {
         node: NodeId,
         step: Step<'_>,
     ) {
-        let named = match step.judged.logged_op(op).map(|logged| &logged.command) {
-            Some(Command::Submit(request)) => request.node,
-            _ => None,
-        };
+        let named = step.judged.logged_op(op).and_then(named_replica);
         let place = self.simulation().client_place(client, named);
         self.last_asked.insert(client, (node, place));
         if self.state.sides.has_wall() {
@@ -106,18 +100,10 @@ impl Recorder {
         }
     }
 
-    /// Returns true if nothing but copies has been drawn since the row `id`, and no wall has stopped
-    /// one. The sides of that row have then decided nothing.
+    /// Returns true if nothing but messages between replicas has been drawn since the row `id`.
     fn has_only_spread_since(&self, id: u64) -> bool {
         let mut later = self.trace.events.range(id + 1..).map(|(_, event)| event);
-        later.all(|event| match event.kind {
-            EventRole::Send => true,
-            EventRole::End(message) => {
-                let message = self.trace.messages.get(&message);
-                event.row.request.is_none() && message.is_some_and(|it| it.fate == Fate::Arrived)
-            }
-            EventRole::Mark => false,
-        })
+        later.all(|event| event.kind != EventRole::Mark && event.row.request.is_none())
     }
 }
 

@@ -247,7 +247,14 @@ impl Recorder {
     pub(super) fn deciding_stamps(&self, lost: &Version, step: Step<'_>) -> Option<Sign> {
         let settings = self.simulation().settings();
         let record = step.judged.ledger().record(lost.key, lost.id)?;
-        let winner = self.shown_version(Some(record.dropped_for?.winner))?;
+        // The row of the loss names the write that has replaced the last copy.
+        let stored = step.facts.iter().filter_map(|fact| match fact.kind {
+            EventKind::Stored { write, .. } => self.shown_version(Some(write)),
+            _ => None,
+        });
+        let mut stored = stored.filter(|it| it.key == lost.key && it.stamp > lost.stamp);
+        let first = self.shown_version(Some(record.dropped_for?.winner));
+        let winner = stored.next_back().or(first)?;
         let [own, other] = stamp_texts([lost.stamp, winner.stamp], settings.clocks);
         let text = match record.loss_reason() {
             _ if !settings.conflict_resolution(lost.key).uses_timestamps() => return None,

@@ -25,7 +25,10 @@ impl Fork<'_> {
             return Vec::new();
         }
         if width >= MIN_WIDE_FORK && rows >= Self::MIN_HEIGHT.into() {
-            return self.lines(width.into(), rows.min(Self::HEIGHT.into()));
+            return self.lines(
+                width.into(),
+                rows.min(Self::HEIGHT.max(self.least_height()).into()),
+            );
         }
 
         let branches = self.branches(rows, |index| self.narrow_spans(index, width));

@@ -18,6 +18,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::square::{Cell, Square};
 use crate::{
+    clipping::clip_replica,
     cluster::{
         canvas::middle,
         card::frozen_fill,
@@ -159,9 +160,8 @@ impl Cells<'_> {
         if area.height == 1 {
             return self.draw_row(node, label, first_row, buffer);
         }
-        let name = self.scene.snapshot.view.replica_name(node);
         let room = usize::from(area.width) - 1;
-        let name = format!(" {}", clip(name, room, "…"));
+        let name = format!(" {}", clip_replica(&self.scene.snapshot.view, node, room));
         if let Some(style) = ReplicaMark::of_verdict(self.scene, node).and_then(|mark| mark.style) {
             buffer.set_style(first_row, style);
         }
