@@ -11,7 +11,7 @@ use laggard_live::{
     },
 };
 use laggard_run::check::run_history::{OperationStatus, RunOperation};
-use laggard_sim::{OperationOutcome, SharedSort, SimTime, data::Value, scenario::PhoneAccess};
+use laggard_sim::{OperationOutcome, SharedSort, SimTime, scenario::PhoneAccess};
 use laggard_support::text::compact_value;
 use serde::Serialize;
 

@@ -2,7 +2,6 @@
 
 use laggard_live::Highlight;
 use laggard_sim::{NodeId, SharedSort};
-use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
