@@ -50,3 +50,4 @@ script:
 
 expect:
   - stale_reads: 2
+  - violated: monotonic_reads

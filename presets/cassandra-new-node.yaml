@@ -42,3 +42,4 @@ expect:
   - {stale_reads: 1}
   - {lost_writes: 0}
   - converged
+  - violated: monotonic_reads

@@ -49,3 +49,4 @@ script:
 expect:
   - {replica: rome, key: photo, holds: embarrassing}
   - {replica: oslo, key: photo, lacks: embarrassing}
+  - violated: monotonic_reads

@@ -47,3 +47,4 @@ script:
 expect:
   - converged
   - {replica: lima, key: secret, holds: love-letter}
+  - violated: monotonic_reads

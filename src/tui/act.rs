@@ -201,6 +201,7 @@ impl Ui {
             Inspect => self.toggle_side_panel(SidePanel::Details),
             Filter => self.open_filter(),
             Compare => self.compare(snapshot),
+            Keep => self.keep_other_run(snapshot)?,
             Settings => self.toggle_settings(),
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),

@@ -16,6 +16,7 @@ mod client_messages;
 mod clock;
 mod comparison;
 pub(super) mod contrast;
+mod control_laws;
 mod course;
 mod deciding;
 mod diagram;

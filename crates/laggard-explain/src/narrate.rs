@@ -10,7 +10,7 @@ mod words;
 
 use std::sync::Arc;
 
-use laggard_run::{CommandSource, Timeline};
+use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     EventKind::{
         self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
@@ -33,7 +33,7 @@ use self::{
     operations::EndedOperation,
     words::{FactWords, KnownWrite},
 };
-use crate::sentences::Detail;
+use crate::sentences::{CommandWords, Detail, with_true_latency};
 
 /// The line of a script step that does not come from a file.
 const UNKNOWN_LINE: usize = 0;
@@ -230,8 +230,9 @@ impl Narrator<'_> {
     }
 
     /// Returns the sentence for a command that no fact reports.
-    pub(crate) fn command_sentence(self, command: &Command) -> Phrase {
-        crate::sentences::CommandWords::of(command, &self.timeline.simulation().names()).sentence
+    pub(crate) fn command_sentence(self, logged: &LoggedCommand) -> Phrase {
+        let command = with_true_latency(&logged.command, logged.position, self.timeline);
+        CommandWords::of(&command, &self.timeline.simulation().names()).sentence
     }
 
     /// Returns the words that follow the sentence of a stale read.

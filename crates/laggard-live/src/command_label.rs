@@ -1,12 +1,9 @@
 //! The label of a command within its run. Most labels are those of [`CommandWords`], and the others
 //! depend on what came before or after.
 
-use laggard_explain::sentences::{CommandLabel, CommandWords};
+use laggard_explain::sentences::{CommandLabel, CommandWords, with_true_latency};
 use laggard_run::{CommandSource, LoggedCommand, Timeline};
-use laggard_sim::{
-    action::{Command, ConsistencyLevel, HealTarget, NodeFault, SettingChange},
-    net::{LatencyDistribution, LinkChange},
-};
+use laggard_sim::action::{Command, ConsistencyLevel, HealTarget, NodeFault, SettingChange};
 use laggard_support::text::pluralize;
 
 /// Returns the label of a command of `run`.
@@ -18,18 +15,10 @@ pub(crate) fn command_label(run: &Timeline, logged: &LoggedCommand) -> CommandLa
     let names = run.simulation().names();
     let settings = run.simulation().settings();
     let label_of = |command: &Command| CommandWords::of(command, &names).label;
-    let mut label = label_of(&logged.command);
+    let mut label = label_of(&with_true_latency(&logged.command, logged.position, run));
     match logged.command {
         Command::Fault(NodeFault::Stop, _) if !has_stopped_at_once(run, logged) => {
             "told to stop".clone_into(&mut label.predicate);
-        }
-        Command::SetLink {
-            scope,
-            change: LinkChange::Delay(ref delay),
-        } => {
-            let delay = delay.typical().scaled(latency_percent_at(run, logged));
-            let change = LinkChange::Delay(LatencyDistribution::Fixed(delay));
-            label = label_of(&Command::SetLink { scope, change });
         }
         Command::Set(SettingChange::WriteLevel(level)) if settings.primary().is_some() => {
             // The level counts the primary too.
@@ -52,19 +41,6 @@ pub(crate) fn command_label(run: &Timeline, logged: &LoggedCommand) -> CommandLa
 fn has_stopped_at_once(run: &Timeline, stop: &LoggedCommand) -> bool {
     let mut faults = run.history().faults.iter().rev();
     faults.any(|fault| fault.position.position.step == stop.position.step + 1)
-}
-
-/// Returns the percentage by which all delays were scaled when a command was given.
-fn latency_percent_at(run: &Timeline, logged: &LoggedCommand) -> u32 {
-    let before = run
-        .log()
-        .partition_point(|it| it.position < logged.position);
-    let mut newest_first = run.log()[..before].iter().rev();
-    let changed = newest_first.find_map(|earlier| match earlier.command {
-        Command::Set(SettingChange::LatencyPercent(percent)) => Some(percent),
-        _ => None,
-    });
-    changed.unwrap_or(run.simulation().scenario().network.latency_percent)
 }
 
 /// Returns true if the label of `later` makes that of the command right before it needless.

@@ -211,6 +211,21 @@ impl ComparisonRun {
         has_arrived
     }
 
+    /// Returns the other run and the name of its change. It first gets the commands of `main_run` that
+    /// still wait for an answer there.
+    pub(crate) fn into_run(mut self, main_run: &Timeline) -> (Timeline, String) {
+        let name = match &self.with {
+            CompareWith::Branch(_) => "the other branch".to_owned(),
+            CompareWith::Change(change) => change.description.clone(),
+        };
+        let mut steps = usize::MAX;
+        while let Some(time) = self.waits_until
+            && self.repeat_until(main_run, time, &mut steps) == Ok(true)
+            && self.waits_until != Some(time)
+        {}
+        (self.replay.run, name)
+    }
+
     /// Compares the answers since the last call. Returns a sentence if a client has just received a
     /// different answer in the two runs for the first time.
     pub(crate) fn take_new_difference(&mut self, main_run: &Timeline) -> Option<String> {
@@ -283,9 +298,22 @@ impl ComparisonRun {
     /// Repeats the main run's new commands and advances to its playhead. Deducts the work from
     /// `steps`, and returns false if they run out.
     fn repeat_commands(&mut self, main_run: &Timeline, steps: &mut usize) -> Result<bool, Halt> {
-        let log = &main_run.log()[..main_run.applied_commands()];
-        let playhead = main_run.position();
         self.replay.retain(main_run);
+        if !self.repeat_until(main_run, main_run.position().time, steps)? {
+            return Ok(false);
+        }
+        let applied = main_run.applied_commands();
+        self.replay.advance_to(main_run.position(), applied, steps)
+    }
+
+    /// Repeats the new commands that are due by `limit`. Returns false if the `steps` run out.
+    fn repeat_until(
+        &mut self,
+        main_run: &Timeline,
+        limit: SimTime,
+        steps: &mut usize,
+    ) -> Result<bool, Halt> {
+        let log = &main_run.log()[..main_run.applied_commands()];
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {
             let mut timed = TimedCommand::new(
@@ -294,7 +322,7 @@ impl ComparisonRun {
                 self.replay.repeated.last().map(|last| &last.timed),
             );
             timed.follow_as_written();
-            match self.replay.repeat_changed(&timed, playhead.time, steps) {
+            match self.replay.repeat_changed(&timed, limit, steps) {
                 Ok(()) => {}
                 Err(ReplayDelay::OutOfSteps) => return Ok(false),
                 Err(ReplayDelay::Halted(halt)) => return Err(halt),
@@ -304,7 +332,7 @@ impl ComparisonRun {
                 }
             }
         }
-        self.replay.advance_to(playhead, log.len(), steps)
+        Ok(true)
     }
 }
 

@@ -1,6 +1,8 @@
 //! An anomaly as the screen presents it: the operations that make it up, its large word and its
 //! textbook name. This module only groups what the checkers have found.
 
+mod asked;
+
 use std::sync::Arc;
 
 use laggard_explain::sentences::{guarantee_text, times_label};

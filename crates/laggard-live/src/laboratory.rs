@@ -287,6 +287,7 @@ impl Laboratory {
                 self.compare_with(with);
                 self.play_comparison();
             }
+            Request::KeepOtherRun => self.keep_other_run(),
             Request::Explain(about) => self.diagnoses.explain(about),
             Request::ExplainLatest(about) => self.diagnoses.explain_latest(about),
             Request::KeepProblem(problem) => self.diagnoses.kept_problem = Some(problem),

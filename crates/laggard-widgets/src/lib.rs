@@ -27,7 +27,6 @@ pub mod events;
 pub mod flow;
 mod junction;
 pub mod lanes;
-pub mod latency_range;
 pub mod list_window;
 pub mod members;
 pub mod metrics;

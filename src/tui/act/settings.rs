@@ -2,13 +2,13 @@
 
 use std::{mem, sync::Arc};
 
+use laggard_explain::sentences::LatencyRange;
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_preset::settings::{Restart, Setting, network::LATENCY};
 use laggard_sim::{
     SimDuration,
     action::{Command, SettingChange},
 };
-use laggard_widgets::latency_range::LatencyRange;
 use ratatui::layout::Position;
 
 use crate::tui::{
@@ -295,7 +295,22 @@ impl Ui {
         Ok(requests.map(Effect::Request).into())
     }
 
-    pub(super) fn check_start_over(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
+    /// Goes on with the other run of the comparison.
+    pub(super) fn keep_other_run(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let Some(comparison) = &snapshot.comparison else {
+            return Err(refusal(
+                "there is no comparison; e finds a fix, and Enter compares it",
+            ));
+        };
+        self.check_start_over(snapshot)?;
+        let selection = self.selection.in_other_run(&comparison.other, snapshot);
+        self.remember_run(snapshot);
+        self.reset();
+        self.selection = selection;
+        Ok(vec![Effect::Request(LaboratoryRequest::KeepOtherRun)])
+    }
+
+    pub(crate) fn check_start_over(&self, snapshot: &Snapshot) -> Result<(), Refusal> {
         let scenario = &snapshot.scenario;
         if scenario.lesson.is_some() || scenario.goal.is_some() || self.exercise.is_active() {
             return Err(Refusal::LessonKeepsRun);
@@ -326,5 +341,5 @@ fn slowest_delay(choice: &RowChoice, snapshot: &Snapshot) -> SimDuration {
         Some(RowChange::Command(Command::Set(SettingChange::LatencyPercent(percent)))) => percent,
         _ => snapshot.view.latency_percent,
     };
-    LatencyRange::at_percent(percent, snapshot).slowest
+    LatencyRange::at_percent(percent, snapshot.run().simulation()).slowest
 }

@@ -195,7 +195,7 @@ impl<'a> Canvas<'a> {
             && !self.ui.is_export
             && matches!(self.open_panel(), None | Some(Panel::Prompt));
         let diagram = self.frame.diagram.as_ref();
-        let change = diagram.and_then(|it| it.first_change_of_settings(self.snapshot));
+        let change = diagram.and_then(|it| it.row_before_new_settings(self.snapshot));
         Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view))
             .with_first_settings(change.map(|row| self.snapshot.before_row(row)))
             .with_drawn_keys(self.frame.network.keys.clone())

@@ -99,7 +99,7 @@ fn heading(
     Paragraph::new(title).render(Rect { height, ..left }, &mut buffer);
     clock.render(right, &mut buffer);
 
-    let change = layout.first_change_of_settings(snapshot);
+    let change = layout.row_before_new_settings(snapshot);
     Header::new(ui, snapshot, None)
         .with_first_settings(change.map(|row| snapshot.before_row(row)))
         .render_rules_row(

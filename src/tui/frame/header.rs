@@ -19,7 +19,6 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::latency_range::LatencyRange;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -52,6 +51,8 @@ const MIN_KEY_WIDTH: usize = 5;
 const MIN_WIDTH_BESIDE_TABS: usize = 18;
 /// The minimum width at which the server's address is shown next to the clock.
 const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
+/// A row of this width always has the latency. A narrower one prefers the essential rules.
+const MIN_WIDTH_FOR_LATENCY: u16 = 78;
 /// The tabs leave this many columns for the clock, so that they stay in place when it pauses.
 const CLOCK_WIDTH: u16 = 17;
 
@@ -363,10 +364,18 @@ impl<'a> Header<'a> {
         frame: &mut LastFrame,
     ) {
         let lead = self.span(AT_FIRST, ColourRole::Accent);
-        let [left, rest] =
+        let [left, mut rest] =
             Layout::horizontal([Constraint::Length(cells(lead.width())), Constraint::Fill(1)])
                 .areas(area);
         lead.render(left, buffer);
+        if let Some(latency) = latency_text(first)
+            && area.width >= MIN_WIDTH_FOR_LATENCY
+        {
+            let latency = adjustable_value("latency", latency, false, self.ui.styles());
+            let right;
+            [rest, right] = split_right(rest, &latency);
+            latency.render(right, buffer);
+        }
         let changes = ChangedSettings::of(first, self.ui.frame.changed_settings.as_ref());
         let mut rules = Rules::of(first, &Selection::default(), &changes.list);
         rules.avoid(&untaught_terms(&first.scenario, self.snapshot.script.next));
@@ -395,7 +404,12 @@ impl<'a> Header<'a> {
         } else if let Some(latency) = self.latency() {
             let [left, right] = split_right(area, &latency);
             let is_changed = changes.list.iter().any(|it| *it.setting == LATENCY);
-            if is_changed || rules.has_room_for_essentials(left.width) {
+            // A lesson needs the rules that it speaks of.
+            let is_lesson = self.snapshot.scenario.lesson.is_some();
+            if is_changed
+                || (area.width >= MIN_WIDTH_FOR_LATENCY && !is_lesson)
+                || rules.has_room_for_essentials(left.width)
+            {
                 self.render_latency(latency, right, buffer, frame);
                 rest = left;
             } else {
@@ -482,5 +496,5 @@ fn latency_text(snapshot: &Snapshot) -> Option<String> {
     if snapshot.view.replicas.len() < 2 {
         return None;
     }
-    Some(LatencyRange::of(snapshot).to_string())
+    Some(snapshot.latency().to_string())
 }

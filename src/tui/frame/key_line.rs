@@ -1,11 +1,18 @@
-//! The bottom row of the screen: up to five keys that are useful at this moment, and the keys
-//! for the other views and for help.
+//! The bottom row of the screen: the keys that are useful at this moment, and those for the other
+//! views and for help.
+//!
+//! Below the cards, the row stands still. Write, read, partition and crash have fixed places, and what
+//! the moment suggests has one more.
+//!
+//! ```text
+//! w Ann writes     r read  p cut off  c crash   e why?        Tab views  ? help
+//! ```
 
 use laggard_explain::sentences::is_second_person;
 use laggard_live::PauseKind;
-use laggard_live::{GoalAttempt, GoalProgress, Snapshot, caption::CaptionKind};
+use laggard_live::{GoalAttempt, GoalProgress, Snapshot};
 use laggard_run::script::LessonPrompt;
-use laggard_sim::LinkCut;
+use laggard_sim::{LinkCut, NodeStatus};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -21,6 +28,7 @@ use ratatui::{
     text::{Line, Span},
     widgets::{StatefulWidget, Widget},
 };
+use unicode_width::UnicodeWidthStr;
 
 use super::coach;
 use crate::tui::{
@@ -35,11 +43,18 @@ const MAX_KEYS: usize = 5;
 const GAP: u16 = 3;
 /// A narrower screen has shorter labels.
 const NARROW_WIDTH: u16 = 58;
-const MAX_NAME_WIDTH: usize = 8;
-/// On a narrower screen, only the first of the keys that write and read names the client.
-const MIN_WIDTH_FOR_BOTH_NAMES: u16 = 100;
-/// A narrower line has no room to say what the next tab shows.
-const MIN_WIDTH_FOR_OFFER: u16 = 78;
+/// The keys with fixed places. A narrow screen has the first ones.
+const FIXED_KEYS: [(Action, &str); 4] = [
+    (Action::Write, "write"),
+    (Action::Read, "read"),
+    (Action::Isolate, "cut off"),
+    (Action::Crash, "crash"),
+];
+const FIXED_GAP: u16 = 2;
+/// The place of the key that writes has room for a client's name of this width.
+const MAX_NAME_WIDTH: usize = 6;
+/// For each fixed key beyond the second, the least width of a row that has it.
+const MIN_WIDTHS_FOR_FIXED: [u16; 2] = [68, 76];
 const VIEWS: &str = "views";
 
 /// A key and what it does now.
@@ -54,9 +69,11 @@ pub(crate) struct KeyHint {
 #[derive(Debug)]
 pub(crate) struct KeyLine<'a> {
     styles: Styles<'a>,
-    pub(crate) hints: Vec<KeyHint>,
-    /// The key for the other views, where no tab bar names them.
-    views: Option<KeyHint>,
+    /// The keys with fixed places. If there are any, only the first of `hints` that fits is shown.
+    fixed: Vec<KeyHint>,
+    hints: Vec<KeyHint>,
+    /// The forms of the key for the other views, where no tab bar names them. The longest is first.
+    views: Vec<KeyHint>,
     help: Option<KeyHint>,
     /// The name of the client that will write or read.
     acting: Option<String>,
@@ -68,6 +85,8 @@ struct Hints {
     list: Vec<KeyHint>,
     /// True if the Timeline tab is the message diagram.
     has_diagram: bool,
+    /// True if the list has suggestions for the place after the fixed keys.
+    has_fixed_keys: bool,
 }
 
 impl Hints {
@@ -92,12 +111,9 @@ impl Hints {
             Action::PauseOrRun if snapshot.clock.is_running() => "pause",
             Action::PauseOrRun if snapshot.playhead.is_in_past() => "replay",
             Action::PauseOrRun => "run",
-            Action::Isolate if snapshot.view.walls().next().is_some() => "change sides",
-            Action::Isolate => "cut off",
             Action::RunUntilConverged => "until all agree",
             Action::Inspect => "details",
             Action::PreviousSentence => "back",
-            Action::Compare if snapshot.comparison.is_some() => "end comparison",
             _ => keys::entry(action).map_or("", |entry| entry.label),
         };
         self.add(action, label);
@@ -135,19 +151,14 @@ impl<'a> KeyLine<'a> {
             layer,
             list: Vec::new(),
             has_diagram: Timeline::has_diagram(snapshot, width),
+            has_fixed_keys: false,
         };
         if !ui.status.warnings.is_empty() {
             hints.add(Action::Close, "close the warning");
         }
 
         match layer {
-            KeymapLayer::Main | KeymapLayer::Table => {
-                add_main_keys(&mut hints, ui, snapshot);
-                let target = ui.selection.target();
-                if target.is_some_and(|node| snapshot.view.settings.is_index(node)) {
-                    hints.list.retain(|hint| hint.action != Some(Action::Write));
-                }
-            }
+            KeymapLayer::Main | KeymapLayer::Table => add_main_keys(&mut hints, ui, snapshot),
             KeymapLayer::Question => add_question_keys(&mut hints, ui, snapshot),
             KeymapLayer::Help if ui.overlay.shows_help_page() => {
                 hints.add(Action::Down, "all keys and gestures");
@@ -176,22 +187,25 @@ impl<'a> KeyLine<'a> {
             && ui.summary_page == SummaryPage::Hidden
             && ui.selection.link.is_none()
             && !ui.views.join.is_open;
-        let views = if shows_picture_alone {
-            let offers_diagram =
-                hints.has_diagram && width >= MIN_WIDTH_FOR_OFFER && is_story_at_rest(snapshot);
-            hint(
-                layer,
-                Action::NextView,
-                if offers_diagram {
-                    "how it happened"
-                } else {
-                    VIEWS
-                },
-            )
-        } else {
-            None
-        };
+        let mut views = Vec::new();
+        if shows_picture_alone && snapshot.comparison.is_some() {
+            views.extend(hint(layer, Action::Compare, "end"));
+        } else if shows_picture_alone {
+            if hints.has_diagram && is_story_at_rest(snapshot) {
+                views.extend(hint(layer, Action::NextView, "timeline"));
+            }
+            views.extend(hint(layer, Action::NextView, VIEWS));
+        }
+        let mut fixed = Vec::new();
+        if hints.has_fixed_keys {
+            let count = 2 + MIN_WIDTHS_FOR_FIXED.partition_point(|least| *least <= width);
+            let keys = FIXED_KEYS[..count].iter();
+            fixed.extend(keys.filter_map(|(action, label)| hint(layer, *action, label)));
+            let is_fixed = |hint: &KeyHint| fixed.iter().any(|it| it.action == hint.action);
+            hints.list.retain(|hint| !is_fixed(hint));
+        }
         Self {
+            fixed,
             views,
             acting: ui
                 .selection
@@ -212,7 +226,8 @@ impl<'a> KeyLine<'a> {
         Self {
             styles,
             hints,
-            views: None,
+            fixed: Vec::new(),
+            views: Vec::new(),
             acting: None,
             help: hint(layer, Action::Help, "help"),
         }
@@ -229,37 +244,15 @@ impl<'a> KeyLine<'a> {
         if label.is_empty() {
             return Line::from(key);
         }
-        let label = self
-            .label_with_client(hint, screen_width)
-            .unwrap_or_else(|| label.to_owned());
-        Line::from(vec![
-            key,
-            Span::raw(" "),
-            self.styles.span(label, ColourRole::Dim),
-        ])
-    }
-
-    /// Returns the label of a key that writes or reads, such as `Ann writes`.
-    fn label_with_client(&self, hint: &KeyHint, screen_width: u16) -> Option<String> {
-        let verb_of = |hint: &KeyHint| match hint.action? {
-            Action::Write => Some("writes"),
-            Action::Read => Some("reads"),
-            _ => None,
-        };
-        let verb = verb_of(hint)?;
-        if screen_width < NARROW_WIDTH {
-            return None;
+        let mut label = label.to_owned();
+        if hint.action == Some(Action::Write) && screen_width >= NARROW_WIDTH {
+            if let Some(name) = &self.acting {
+                label = format!("{name} writes");
+            }
+            let room = MAX_NAME_WIDTH + " writes".len();
+            label += &" ".repeat(room.saturating_sub(label.width()));
         }
-        let name = self.acting.as_ref()?;
-        let follows_name = self
-            .hints
-            .windows(2)
-            .any(|pair| verb_of(&pair[0]).is_some() && pair[1] == *hint);
-        Some(if follows_name && screen_width < MIN_WIDTH_FOR_BOTH_NAMES {
-            verb.to_owned()
-        } else {
-            format!("{name} {verb}")
-        })
+        key + Span::raw(" ") + self.styles.span(label, ColourRole::Dim)
     }
 
     fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
@@ -277,26 +270,47 @@ impl StatefulWidget for &KeyLine<'_> {
         let screen_width = buffer.area.width;
         let width = |hint: &KeyHint| cells(self.line(hint, screen_width).width());
         let mut rest = area;
-        for hint in self.help.iter().chain(&self.views) {
-            let [others, place] = Layout::horizontal([Fill(1), Length(width(hint))])
-                .spacing(2)
-                .areas(rest);
+        let take_right =
+            |hint: &KeyHint, rest: &mut Rect, buffer: &mut Buffer, frame: &mut LastFrame| {
+                let [others, place] = Layout::horizontal([Fill(1), Length(width(hint))])
+                    .spacing(2)
+                    .areas(*rest);
+                self.render_hint(hint, place, buffer, frame);
+                *rest = others;
+            };
+        let take_left = |hint: &KeyHint,
+                         gap: u16,
+                         rest: &mut Rect,
+                         buffer: &mut Buffer,
+                         frame: &mut LastFrame| {
+            let [place, others] = Layout::horizontal([Length(width(hint)), Fill(1)]).areas(*rest);
             self.render_hint(hint, place, buffer, frame);
-            rest = others;
+            [_, *rest] = Layout::horizontal([Length(gap), Fill(1)]).areas(others);
+        };
+        if let Some(help) = &self.help {
+            take_right(help, &mut rest, buffer, frame);
         }
-
+        for (index, hint) in self.fixed.iter().enumerate() {
+            let gap = if index + 1 < self.fixed.len() {
+                FIXED_GAP
+            } else {
+                GAP
+            };
+            take_left(hint, gap, &mut rest, buffer, frame);
+        }
+        // The first hint matters more than the key for the views.
+        let wanted = self.hints.first().map_or(0, width) + 2;
+        let mut views = self.views.iter();
+        if let Some(views) = views.find(|views| width(views) + wanted <= rest.width) {
+            take_right(views, &mut rest, buffer, frame);
+        }
         for hint in &self.hints {
-            if width(hint) > rest.width {
-                continue;
+            if width(hint) <= rest.width {
+                take_left(hint, GAP, &mut rest, buffer, frame);
+                if !self.fixed.is_empty() {
+                    break;
+                }
             }
-            let [place, _, others] = Layout::horizontal([
-                Length(width(hint)),
-                Length(GAP.min(rest.width - width(hint))),
-                Fill(1),
-            ])
-            .areas(rest);
-            self.render_hint(hint, place, buffer, frame);
-            rest = others;
         }
     }
 }
@@ -525,8 +539,7 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             if snapshot.scenario.lesson.is_some() {
                 hints.add(Action::NextSentence, "begin");
             } else {
-                hints.add_all(&[Action::Write, Action::Read], snapshot);
-                hints.add(Action::NextSentence, "play the script");
+                hints.add(Action::NextSentence, "play script");
             }
         }
         None => {}
@@ -535,7 +548,7 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
 fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     match ui.view {
-        View::Replicas => add_replica_keys(hints, ui, snapshot),
+        View::Replicas | View::Metrics => add_replica_keys(hints, ui, snapshot),
         View::Timeline => {
             if hints.has_diagram {
                 hints.add_group("↑↓", "choose a row");
@@ -568,111 +581,54 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 snapshot,
             );
         }
-        View::Metrics if snapshot.run().simulation().workload_running() => {
-            let fault = if snapshot.view.partitions.is_empty() {
-                Action::Isolate
-            } else {
-                Action::Heal
-            };
-            hints.add_all(
-                &[fault, Action::Settings, Action::Explain, Action::PauseOrRun],
-                snapshot,
-            );
-        }
-        View::Metrics => hints.add_all(
-            &[
-                Action::PauseOrRun,
-                Action::Write,
-                Action::Read,
-                Action::Settings,
-            ],
-            snapshot,
-        ),
     }
 }
 
-/// Adds the keys that lead on from the latest event, for a user whom no script or goal guides.
-fn add_advised_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) {
-    if coach::has_finished_tour(ui, snapshot) {
-        hints.add_usual(Action::Settings, snapshot);
-        hints.add_usual(Action::OpenPreset, snapshot);
+/// Adds what the moment suggests, the most useful first. A lesson that speaks has no fixed keys.
+fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let is_within_script = coach::is_within_script(snapshot);
+    let has_goal = snapshot.session.goal_attempt.is_some();
+    hints.has_fixed_keys = snapshot.scenario.lesson.is_none() || has_goal || !is_within_script;
+    let is_running = snapshot.clock.is_running();
+    if snapshot.comparison.is_some() && ui.check_start_over(snapshot).is_ok() {
+        hints.add_usual(Action::Keep, snapshot);
     }
-    // During a partition the advice alternates between these keys. `add_replica_keys` adds them in
-    // a fixed order, so that they do not move.
-    let is_added_later = |action: &Action| {
-        !snapshot.view.partitions.is_empty()
-            && matches!(action, Action::Heal | Action::Write | Action::Read)
-    };
-    if let Some(action) =
-        coach::advised_action(ui, snapshot).filter(|action| !is_added_later(action))
+    if snapshot.playhead.is_in_past() {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if snapshot.caption().kind.is_trouble() && !snapshot.script.has_question() {
+        hints.add_usual(Action::Explain, snapshot);
+    }
+    if snapshot.clock.pause() == Some(PauseKind::Chosen) && !is_within_script {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if !is_within_script
+        && !has_goal
+        && let Some(action) = coach::advised_action(ui, snapshot)
     {
         hints.add_usual(action, snapshot);
     }
-    if !snapshot.clock.is_running() {
+    let waits = !is_within_script || snapshot.script.waits_for.is_some();
+    if !is_running && waits {
         hints.add_usual(Action::PauseOrRun, snapshot);
-    }
-    if matches!(latest, CaptionKind::LostWrite(_)) {
-        hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
-    }
-}
-
-fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
-    let latest = snapshot.caption().kind;
-    let has_several_keys = snapshot.view.keys.len() > 1;
-    let has_workload =
-        snapshot.clock.is_running() && snapshot.run().simulation().workload_running();
-    let is_busy = has_workload || snapshot.is_busy();
-    if is_busy {
-        hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);
-    } else if latest.is_trouble() && !snapshot.script.has_question() {
-        hints.add_usual(Action::Explain, snapshot);
-    }
-    if snapshot.comparison.is_some() {
-        hints.add_all(&[Action::PauseOrRun, Action::Compare], snapshot);
-    }
-    if snapshot.playhead.is_in_past() {
-        hints.add_all(
-            &[
-                Action::PauseOrRun,
-                Action::StepBack,
-                Action::StepForward,
-                Action::ToLatest,
-            ],
-            snapshot,
-        );
-    }
-
-    let is_guided = coach::is_within_script(snapshot) || snapshot.session.goal_attempt.is_some();
-    if !is_guided && !is_busy {
-        add_advised_keys(hints, ui, snapshot, latest);
     }
     if !snapshot.view.partitions.is_empty() {
         hints.add_usual(Action::Heal, snapshot);
     }
-
-    if coach::is_within_script(snapshot) {
-        if !snapshot.clock.is_running() && snapshot.script.waits_for.is_some() {
-            hints.add_usual(Action::PauseOrRun, snapshot);
-        }
-        hints.add_usual(Action::Explain, snapshot);
-        let last = if has_several_keys {
-            Action::NextKey
-        } else {
-            Action::Settings
-        };
-        hints.add_usual(last, snapshot);
-        return;
+    if snapshot.view.replica(ui.selection.replica).status != NodeStatus::Up {
+        hints.add_usual(Action::Restart, snapshot);
     }
-
-    hints.add_all(&[Action::Write, Action::Read], snapshot);
-    if has_several_keys {
+    if snapshot.is_busy() || snapshot.run().simulation().workload_running() {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if coach::has_finished_tour(ui, snapshot) {
+        hints.add_usual(Action::OpenPreset, snapshot);
+    }
+    if is_within_script {
+        hints.add_usual(Action::Explain, snapshot);
+    }
+    if snapshot.view.keys.len() > 1 {
         hints.add_usual(Action::NextKey, snapshot);
     }
-    if snapshot.session.goal_attempt.is_some() {
-        hints.add_usual(Action::Client, snapshot);
-    }
-    if snapshot.view.replicas.len() > 1 {
-        hints.add_all(&[Action::Isolate, Action::PickLink], snapshot);
-    }
-    hints.add_all(&[Action::PauseOrRun, Action::Settings], snapshot);
+    hints.add_usual(Action::Settings, snapshot);
 }

@@ -326,6 +326,9 @@ actions! {
         ": the same seed under another setting from the beginning"
         ", or an abandoned future"
         "; pressed again, end.",
+    Keep "keep" Views Hidden "keep the fix" aliases "apply use-this adopt keep-fix apply-fix", Main: key('k') =>
+        "Go on with the right-hand run of a comparison"
+        ", with its settings and its history. Undo returns to the other.",
     Names "names" Views Hidden "names" also "privacy participants" =>
         "Show the names of participants in place of their numbers"
         ", or hide the names again.",

@@ -148,12 +148,12 @@ fn shift_tab_is_not_tab() {
 
 /// Each alias of a key counts separately, and a range counts as one key.
 #[test]
-fn at_most_49_keys_are_bound_on_the_main_screen() {
+fn at_most_50_keys_are_bound_on_the_main_screen() {
     let chords = TABLE
         .iter()
         .flat_map(|entry| entry.keys_in(KeymapLayer::Main));
     let keys: Vec<String> = chords.map(KeyChord::to_string).collect();
-    assert!(keys.len() <= 49, "{} keys: {keys:?}", keys.len());
+    assert!(keys.len() <= 50, "{} keys: {keys:?}", keys.len());
 }
 
 #[test]

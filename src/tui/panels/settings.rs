@@ -24,7 +24,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::{latency_range::LatencyRange, spacing::row_if};
+use laggard_widgets::spacing::row_if;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -210,7 +210,7 @@ impl<'a> SettingsPanel<'a> {
         } else if *setting == ACKS {
             "followers".to_owned()
         } else if *setting == LATENCY {
-            LatencyRange::of(self.snapshot).to_string()
+            self.snapshot.latency().to_string()
         } else {
             String::new()
         }
@@ -269,7 +269,7 @@ impl<'a> SettingsPanel<'a> {
     /// Returns a slider with a dot at the latency of the slowest link, and notes where its cells
     /// are. If `area` is too narrow, returns the latency as text.
     fn latency(&self, focus: Focus, area: Rect, layout: &mut SettingsLayout) -> Line<'static> {
-        let range = LatencyRange::of(self.snapshot);
+        let range = self.snapshot.latency();
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
             .flat_map(|decade| {
                 TRACK_STEPS.map(|step| SimDuration(step * NANOS_PER_MICRO * 10_u64.pow(decade)))

@@ -1,6 +1,6 @@
 //! Turns actions on the cluster into commands, or refuses them.
 
-use laggard_explain::sentences::ratio;
+use laggard_explain::sentences::LatencyRange;
 use laggard_live::{Snapshot, SqlStatus, next_value, sentences::Refusal};
 use laggard_preset::settings::network::LATENCY;
 use laggard_sim::{
@@ -13,7 +13,6 @@ use laggard_sim::{
     protocol::{primary::MemberRole, sql::SqlRole},
     scenario::DatabaseSystem,
 };
-use laggard_widgets::latency_range::LatencyRange;
 
 use super::{Selection, refusal};
 use crate::tui::keys::{self, Action};
@@ -168,9 +167,9 @@ impl CommandPlan {
         };
         let command = choice.and_then(|choice| choice.command().cloned());
         let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
-            return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
+            return Err(Refusal::LatencyLimit(snapshot.latency().to_string()));
         };
-        let range = LatencyRange::at_percent(next, snapshot);
+        let range = LatencyRange::at_percent(next, snapshot.run().simulation());
         let text = format!("latency {range}, for messages sent from now on");
         Ok(Self::new(
             Command::Set(SettingChange::LatencyPercent(next)),

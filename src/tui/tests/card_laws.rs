@@ -162,7 +162,8 @@ impl Moment {
         let is_right = others.all(|(other, _)| !marked.contains(&self.newest.client_name(other)));
         let key_line = before.rows().last().ok_or("no key line")?;
         let is_announced = key_line.split_once(" w ").is_none_or(|(_, label)| {
-            label.starts_with(&name) || key_line.contains(&format!("r {name}"))
+            let shown = label.split([' ', '…']).next().unwrap_or_default();
+            name.starts_with(shown)
         });
         require(is_right && is_announced, || {
             format!("{name} has acted after {marked:?} and {key_line:?}")

@@ -217,7 +217,11 @@ fn a_script_asks_for_a_form_and_marks_an_act() {
 #[test]
 fn the_heading_has_the_settings_of_the_first_row() {
     let mut driver = at_end_of_script("quorum");
-    driver.assert_shows(&["at first: 3 copies · write waits for 2", "write level ONE"]);
+    driver.assert_shows(&[
+        "at first: write waits for 2",
+        "latency 400 ms",
+        "write level ONE",
+    ]);
     // Here, only the act after the change is in view.
     let text = at_end_of_script("split-brain").text(80, 24);
     assert!(
@@ -383,7 +387,7 @@ fn a_story_at_rest_offers_the_diagram() {
     let mut driver = Driver::built_in("favorite-color");
     driver.assert_shows(&["Tab views"]);
     driver.keys("w2r");
-    driver.assert_shows(&["Tab how it happened"]);
+    driver.assert_shows(&["Tab timeline"]);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use laggard_preset::settings::{
     Setting, SettingKind,
     cluster::{REPLICAS, REPLICATION},
+    network::LATENCY,
     requests::COPIES,
 };
 use laggard_sim::ClientId;
@@ -98,9 +99,15 @@ fn changed_settings_get_room_first_and_a_wider_header_never_names_fewer() {
         let known = driver.ui.frame.changed_settings.as_ref().expect("a header");
         let changed: Vec<_> = known.list.iter().map(|it| it.setting.label).collect();
         // The cards show the number of copies too, and the latency has a place of its own.
-        let is_usual = |label: &&str| !changed.contains(label) && *label != COPIES.label;
+        let is_usual = |label: &&str| {
+            !changed.contains(label) && ![COPIES.label, LATENCY.label].contains(label)
+        };
         let mut narrower = Vec::new();
         for width in WIDTHS {
+            // From this width on, the latency comes first.
+            if width == 80 {
+                narrower.clear();
+            }
             let mut stated = stated(&mut driver, width);
             let screen = driver.text(width, 30);
             let is_shown = |label: &&str| stated.contains(label);

@@ -74,6 +74,13 @@ fn in_cells(text: &str, moment: &Moment) -> Vec<String> {
 
 /// Returns true if the cells still hold the text that a picture has drawn for an item.
 fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> bool {
+    // A sign that ASCII spells out pushes the rest of its row to the right.
+    let spill = u16::from(moment.styles().glyphs.is_ascii());
+    let area = &ratatui::layout::Rect {
+        width: area.width + spill,
+        ..*area
+    }
+    .intersection(moment.buffer.area);
     let large = moment.large_words(WordKind::Verdict);
     let large = large.filter(|word| word.area.intersects(*area));
     let cells = large.map(|word| word.text.clone());

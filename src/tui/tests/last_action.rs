@@ -64,7 +64,7 @@ fn the_captions_of_settings_and_faults() {
     The clock of oslo was set 10 s ahead.
     The write with the later timestamp wins.
 
-    The latency is now 150% of its base value.
+    The latency is now 3–4.5 s.
     This applies to messages sent from now on.
 
     The write level is now QUORUM.

@@ -390,7 +390,7 @@ fn after_a_rewind_a_row_of_time_can_be_clicked_and_dragged() {
     let cards = driver.ui.frame.cards.clone();
     let end = driver.snapshot().playhead.branch_end;
     driver.rewind();
-    driver.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "End "]);
+    driver.assert_shows(&["●╌", "╌partition╌", "╌heal╌", "5 s ago", "Space replay"]);
     assert_eq!(driver.ui.frame.cards, cards);
 
     let track = driver

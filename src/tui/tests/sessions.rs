@@ -115,6 +115,35 @@ fn undo_returns_from_the_settings_and_every_kept_session_can_be_resumed() {
 }
 
 #[test]
+fn a_kept_comparison_is_a_run_like_any_other_and_can_be_resumed() {
+    for keys in ["w2re|⏎|||||", "w2re|⏎", "w|| ,,2w|:branches⏎beside⏎|"] {
+        let home = tempfile::tempdir().expect("a folder");
+        let folder = JournalFolder(home.path().into());
+        let mut driver = Driver::with_journals(built_in("favorite-color"), &folder);
+        driver.keys(keys);
+        let before = run_of(&driver);
+        let other = driver.snapshot().comparison.clone().expect("a comparison");
+        driver.keys("k");
+        let kept = driver.snapshot();
+        assert_eq!(kept.view.settings, other.other.view.settings, "{keys}");
+        assert!(
+            kept.run().log().starts_with(other.other.run().log()),
+            "{keys}"
+        );
+        let after = run_of(&driver);
+
+        driver.keys("3wu");
+        assert_eq!(run_of(&driver), after, "{keys}");
+        driver.keys("u");
+        assert_eq!(run_of(&driver), before, "{keys}");
+        driver.keys(":redo⏎3w|");
+        let last = run_of(&driver);
+        drop(driver);
+        assert!(resumed_runs(&folder).contains(&last), "{keys}");
+    }
+}
+
+#[test]
 fn the_run_before_a_stray_change_can_be_resumed_after_a_kill() {
     let home = tempfile::tempdir().expect("a folder");
     let folder = JournalFolder(home.path().into());

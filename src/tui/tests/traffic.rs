@@ -475,7 +475,7 @@ fn without_a_fault_no_replica_lags_for_longer_than_the_slowest_link_takes() {
         let longest = chart.columns.iter().map(|column| column.lag).max();
         assert_eq!(longest, Some(SimDuration::secs(seconds)));
         assert_eq!(
-            driver.text(80, 24).contains("▲ latency ×2"),
+            driver.text(80, 24).contains("▲ latency 4–6 s"),
             !keys.is_empty()
         );
     }

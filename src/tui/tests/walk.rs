@@ -49,9 +49,9 @@ pub(super) use self::{
     walker::Walker,
 };
 use super::{
-    advice_laws, brief_laws, captions, card_laws, contrast, diagram_laws, first_write, grid_laws,
-    highlight_laws, idle, incidents, label_laws, last_action, network_laws, ribbon_laws, side_laws,
-    story, synonyms, traffic,
+    advice_laws, brief_laws, captions, card_laws, contrast, control_laws, diagram_laws,
+    first_write, grid_laws, highlight_laws, idle, incidents, label_laws, last_action, network_laws,
+    ribbon_laws, side_laws, story, synonyms, traffic,
 };
 use crate::{
     presets::builtin_presets,
@@ -69,6 +69,7 @@ static LAWS: LazyLock<Vec<Law>> = LazyLock::new(|| {
         captions::LAWS,
         card_laws::LAWS,
         contrast::LAWS,
+        control_laws::LAWS,
         first_write::LAWS,
         grid_laws::LAWS,
         highlight_laws::LAWS,

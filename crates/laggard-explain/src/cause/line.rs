@@ -63,10 +63,8 @@ impl CauseLine {
     pub(crate) fn new(timeline: &Timeline, basis: LineBasis) -> Self {
         let sentence = match &basis {
             LineBasis::Event(event) | LineBasis::Step(_, Some(event)) => event.sentence(timeline),
-            LineBasis::Step(step, None) => {
-                Narrator { timeline }.command_sentence(&step.command().command)
-            }
-            LineBasis::Command(logged) => Narrator { timeline }.command_sentence(&logged.command),
+            LineBasis::Step(step, None) => Narrator { timeline }.command_sentence(step.command()),
+            LineBasis::Command(logged) => Narrator { timeline }.command_sentence(logged),
         };
         Self {
             basis,

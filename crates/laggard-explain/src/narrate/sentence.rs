@@ -14,7 +14,7 @@ use laggard_support::text::pluralize;
 use super::{replicas::node_fault_predicate, words::FactWords};
 use crate::sentences::{
     CommandWords, RequestRouter, ending_text, guarantee_text, membership_event_text,
-    short_duration, tampering_predicate,
+    short_duration, tampering_predicate, with_true_latency,
 };
 
 /// The attempt that "again" describes without a number.
@@ -391,7 +391,8 @@ impl FactWords<'_> {
             EventKind::PartitionHealed { id, .. } => self.partition_end(id).into(),
 
             EventKind::ConfigChanged(ref command) => {
-                CommandWords::of(command, &self.names).sentence
+                let command = with_true_latency(command, self.position, self.timeline);
+                CommandWords::of(&command, &self.names).sentence
             }
             EventKind::Ordered { ref command, wait } => self.order_sentence(command, wait),
             EventKind::Cache(ref event) => self.cache_sentence(event),

@@ -12,7 +12,7 @@ use laggard_sim::{
     },
     cache::{CacheCommand, CacheFault, CacheMessageKind},
     client_name, in_prose,
-    net::{ClientMessage, DeliveryOrder, LinkChange, LinkSelector},
+    net::{ClientMessage, DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     phrase,
     units::spaced_duration,
 };
@@ -25,8 +25,9 @@ use self::{
 };
 use super::{
     cache_events::{cache_event_noun, cache_message_text},
+    latency::LatencyRange,
     sql::order_text,
-    text::{ratio, short_duration, short_name},
+    text::{short_duration, short_name},
     write_words::possessive,
 };
 
@@ -266,11 +267,23 @@ impl Wording<'_> {
             LinkSelector::OneWay { from, to } => format!("from {} to {}", name(from), name(to)),
         };
         let (noun, label, sentence) = match change {
-            LinkChange::Delay(delay) => (
-                "latency",
-                format!("takes {}", short_duration(delay.typical())),
-                format!("The latency {links} became {}", spaced_duration(delay)),
-            ),
+            LinkChange::Delay(delay) => {
+                let range = LatencyRange::of_delay(delay);
+                let time = match delay {
+                    LatencyDistribution::Uniform { .. } => range.to_string(),
+                    _ => spaced_duration(delay),
+                };
+                if scope == LinkSelector::All {
+                    let label = CommandLabel::plain(format!("latency {range}"));
+                    return CommandWords {
+                        noun: "latency".to_owned(),
+                        forecast: Some("a setting changes".to_owned()),
+                        ..self.plain(label, format!("The latency became {time}"))
+                    };
+                }
+                let sentence = format!("The latency {links} became {time}");
+                ("latency", format!("takes {range}"), sentence)
+            }
             LinkChange::Loss(share) => (
                 "loss",
                 format!("loses {share}"),
@@ -306,10 +319,6 @@ impl Wording<'_> {
 
     fn setting(self, change: &SettingChange) -> CommandWords {
         let words = ChangeWords::new(change, self.names);
-        let label = match change {
-            SettingChange::LatencyPercent(percent) => format!("latency ×{}", ratio(*percent)),
-            _ => words.label(),
-        };
         let sentence = format!("An operator {}", words.predicate());
         CommandWords {
             noun: match change {
@@ -317,7 +326,7 @@ impl Wording<'_> {
                 _ => words.setting.label.to_owned(),
             },
             forecast: Some("a setting changes".to_owned()),
-            ..self.plain(CommandLabel::plain(label), sentence)
+            ..self.plain(CommandLabel::plain(words.label()), sentence)
         }
     }
 

@@ -66,11 +66,18 @@ impl Captions<'_> {
         {
             return self.link_caption(from, to, LinkTopic::Latency);
         }
+        if let Command::Set(SettingChange::LatencyPercent(_))
+        | Command::SetLink {
+            change: LinkChange::Delay(_),
+            ..
+        } = command
+        {
+            let lead = format!("The latency is now {}.", self.snapshot.latency());
+            return Caption::new(CaptionKind::Command, lead, FROM_NOW_ON);
+        }
         let rest = match command {
             Command::Skew { .. } => self.timestamp_rule_text().to_owned(),
-            Command::SetLink { .. } | Command::Set(SettingChange::LatencyPercent(_)) => {
-                FROM_NOW_ON.to_owned()
-            }
+            Command::SetLink { .. } => FROM_NOW_ON.to_owned(),
             Command::Set(change) => self
                 .meaning_of(change)
                 .map_or_else(String::new, |meaning| format!("{}.", capitalize(&meaning))),

@@ -91,6 +91,8 @@ pub enum LaboratoryRequest {
     TryFixes,
     /// Shows another run beside the main run. `None` ends the comparison.
     Comparison(Option<CompareWith>),
+    /// Goes on with the other run of the comparison. Undo returns to the present one.
+    KeepOtherRun,
     /// Does nothing but publish a snapshot, for an animation between two events.
     Frame,
     /// Opens another scenario, and forgets all earlier runs.
@@ -129,13 +131,16 @@ pub struct NewRun {
 impl LaboratoryRequest {
     /// Returns true if another run may take the place of the present one.
     pub(crate) fn may_leave_the_run(&self) -> bool {
-        use LaboratoryRequest::{LeaveSettings, Load, Open, Redo, Reload, Restart, Try, Undo};
+        use LaboratoryRequest::{
+            KeepOtherRun, LeaveSettings, Load, Open, Redo, Reload, Restart, Try, Undo,
+        };
         matches!(
             self,
             Load(..)
                 | Open(..)
                 | Reload(..)
                 | Restart(_)
+                | KeepOtherRun
                 | LeaveSettings { .. }
                 | Try
                 | Undo

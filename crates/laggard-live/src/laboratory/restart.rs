@@ -16,7 +16,7 @@ use super::{
 use crate::{
     notification::Notification,
     sentences::StatusMessage,
-    snapshot::{ClockState, RestartsView},
+    snapshot::{ClockState, RestartsView, counterpart_of_key},
 };
 
 /// Undo can return to this many earlier runs.
@@ -88,6 +88,44 @@ impl Laboratory {
         }
         self.keep_for_undo(kept);
         self.visit = Some(Visit::Restarted);
+    }
+
+    /// Goes on with the other run of the comparison, with its settings and its history.
+    pub(super) fn keep_other_run(&mut self) {
+        let Some(comparison) = self.comparison.take_if(|other| !other.lags) else {
+            return self.notify(StatusMessage::NoComparison(
+                "there is no other run to keep".into(),
+            ));
+        };
+        let (timeline, change) = comparison.into_run(&self.timeline);
+        let scenario = Arc::clone(timeline.simulation().scenario());
+        let options = LaboratoryOptions {
+            seed: timeline.seed(),
+            auto_pause: self.stops.auto_pause,
+            clock: self.clock(),
+        };
+        let mut kept = Self::new(scenario, options);
+        kept.focus =
+            counterpart_of_key(self.focus, &self.timeline, &timeline).unwrap_or(kept.focus);
+        kept.stops.seen_read = timeline.ledger().last_read.as_ref().map(|read| read.op);
+        kept.timeline = timeline;
+        kept.speed = self.speed;
+        let first = self.first_scenario.as_ref().unwrap_or(&self.scenario);
+        kept.first_scenario = Some(Arc::clone(first));
+        // A change may add steps to the script, so its next step is found by its line.
+        let next = self.scenario.script.get(self.script.next);
+        let mut steps = kept.scenario.script.iter();
+        let next = steps.position(|step| {
+            next.is_some_and(|next| step.line == next.line && step.text == next.text)
+        });
+        let now = kept.timeline.position().time;
+        kept.runner
+            .go_to(next.unwrap_or(kept.scenario.script.len()), now);
+        kept.refresh_script_view();
+
+        let old = self.switch_to(kept);
+        self.keep_for_undo(self.kept_run(old, format!("going on with {change}")));
+        self.notify(StatusMessage::OtherRunKept(change));
     }
 
     /// Ends the visit. If the visit has replaced a run of the preset `back_to`, the settings are as

@@ -29,7 +29,7 @@ pub enum Refusal {
     RegionsElect,
     #[error("{0} already acts as the primary")]
     AlreadyPrimary(String),
-    #[error("latency ×{0} is the limit")]
+    #[error("a latency of {0} is the limit")]
     LatencyLimit(String),
     #[error("this counter only grows")]
     GrowOnlyCounter,

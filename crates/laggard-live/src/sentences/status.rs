@@ -42,6 +42,8 @@ pub enum StatusMessage {
     SameSettings,
     #[error("your previous run is kept, and u leads back to it")]
     RunKept,
+    #[error("the run goes on with {0}; u goes back")]
+    OtherRunKept(String),
     #[error("a new run; u no longer reaches the oldest, because it keeps only {0}")]
     OldestRunDropped(usize),
     #[error("stopped: everything is as it was before")]
@@ -132,6 +134,7 @@ impl StatusMessage {
                 | Self::Redone(_)
                 | Self::SameSettings
                 | Self::RunKept
+                | Self::OtherRunKept(_)
                 | Self::OldestRunDropped(_)
                 | Self::ReplayCancelled
                 | Self::Anomaly(_)

@@ -1,5 +1,6 @@
 //! On which side of a partition the clients are.
 
+use laggard_explain::sentences::LatencyRange;
 use laggard_run::{
     LoggedCommand,
     check::run_history::{FaultKind, RunOperation},
@@ -25,6 +26,11 @@ impl Snapshot {
             [] => vec![self.present_replicas()],
             sides => sides.to_vec(),
         }
+    }
+
+    /// Returns the usual delays of the messages that are sent now.
+    pub fn latency(&self) -> LatencyRange {
+        LatencyRange::of(self.run.simulation())
     }
 
     /// Returns the usual delay of a message that is sent now from `from` to `to`.

@@ -60,6 +60,18 @@ impl Snapshot {
     ///
     /// An open question hides every verdict but a failure, which the client itself has seen.
     pub fn verdict_on(&self, operation: &RunOperation) -> Option<Verdict> {
+        let verdict = self.recorded_verdict_on(operation)?;
+        let VerdictKind::Anomaly(incident) = verdict.kind else {
+            return Some(verdict);
+        };
+        Some(Verdict {
+            kind: VerdictKind::Anomaly(incident.as_asked(&self.run)?),
+            ..verdict
+        })
+    }
+
+    /// Works like [`Self::verdict_on`], but also for a guarantee that the script does not speak of.
+    pub fn recorded_verdict_on(&self, operation: &RunOperation) -> Option<Verdict> {
         let failure = failure_of(operation);
         if self.script.has_question() {
             return failure;

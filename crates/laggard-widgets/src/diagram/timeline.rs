@@ -315,15 +315,17 @@ impl DiagramLayout {
         Some(self.diagram.rows.get(row)?.id)
     }
 
-    /// Returns the first row whose settings differ from those at the top of the picture, if it is in
-    /// view or has happened. The heading has to state the settings before it.
-    pub fn first_change_of_settings(&self, snapshot: &Snapshot) -> Option<&Row> {
+    /// Returns the last row with the settings of the top of the picture, if a change that is in view or
+    /// has happened follows it. The heading has to state these settings.
+    pub fn row_before_new_settings(&self, snapshot: &Snapshot) -> Option<&Row> {
         let past = self.diagram.rows_until(snapshot.view.position);
         let is_setting = |row: &&Row| matches!(row.banner, Some(Banner::Setting(_)));
         let is_heading = |row: &&Row| is_setting(row) || matches!(row.banner, Some(Banner::Act(_)));
         let end = self.recent_rows.end.max(past).min(self.diagram.rows.len());
-        let rows = self.diagram.rows.get(self.recent_rows.start..end)?.iter();
-        rows.skip_while(is_heading).find(is_setting)
+        let rows = self.diagram.rows.get(self.recent_rows.start..end)?;
+        let rows = &rows[rows.iter().take_while(is_heading).count()..];
+        let change = rows.iter().position(|row| is_setting(&row))?;
+        rows.get(change.checked_sub(1)?)
     }
 
     /// Returns the outages that stand in the row `now`, each with the row in view in which it began. A

@@ -210,7 +210,10 @@ impl<'a> RunRows<'a> {
         let Some(status) = self.snapshot.status_of(operation) else {
             return Routine.saying("OK");
         };
-        let verdict = self.snapshot.verdict_on(operation).map(|it| it.kind);
+        let verdict = self
+            .snapshot
+            .recorded_verdict_on(operation)
+            .map(|it| it.kind);
         if self.anomalies.lost(operation.op) {
             let how = match self.snapshot.findings.write_outcomes.get(&operation.op) {
                 Some(WriteOutcome::RolledBack) => "LOST: rolled back",

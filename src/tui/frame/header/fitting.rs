@@ -1,6 +1,6 @@
 //! Decides which rules a row has room for. A rule has one spelling, so it is shown whole or not at all.
 
-use laggard_preset::settings::Setting;
+use laggard_preset::settings::{Setting, cluster::REPLICATION};
 use laggard_sim::SharedSort;
 use unicode_width::UnicodeWidthStr;
 
@@ -33,7 +33,13 @@ pub(super) enum Rank {
 /// rule that a narrower one has.
 pub(super) fn fit(rules: &[Rule], width: usize) -> (Vec<&Rule>, Vec<&Rule>) {
     let mut by_rank: Vec<&Rule> = rules.iter().collect();
-    by_rank.shared_sort_by_key(|rule| rule.rank);
+    // The title mostly names the database too, so what a request waits for comes before that name.
+    by_rank.shared_sort_by_key(|rule| {
+        (
+            rule.rank,
+            rule.rank == Rank::Essential && rule.setting == Some(&REPLICATION),
+        )
+    });
     let mut used = 0;
     by_rank.retain(|rule| {
         used += rule.text.width() + SEPARATOR.width();

@@ -16,7 +16,6 @@ use laggard_sim::{
     },
 };
 use laggard_support::text::capitalize;
-use laggard_widgets::latency_range::LatencyRange;
 
 use crate::tui::state::{SettingRow, Ui, client_context, describe_tally, staleness_prediction};
 
@@ -32,7 +31,7 @@ pub(super) fn sentences(row: SettingRow, ui: &Ui, snapshot: &Snapshot) -> Vec<St
         return vec![sentence(REPLICA_MEANING), keys.to_owned()];
     }
     if *setting == LATENCY {
-        let range = LatencyRange::of(snapshot);
+        let range = snapshot.latency();
         return vec![
             format!("A message sent from now on typically takes {range}."),
             "Enter types one time for all links, in milliseconds.".to_owned(),

@@ -35,6 +35,7 @@ pub(super) const SCENES: &[Scene] = &[
             close("⎋", &["Replication"]),
             shows(Main, "compare", "V", &["Side by side, on one clock"]),
             close("⎋", &["Side by side, on one clock"]),
+            shows(Main, "keep", "k", &["there is no comparison"]),
             shows(Main, "filter", "/", &["filter:"]),
             close("⎋", &["filter:"]),
             close("⎋", &["/ filter"]),

@@ -41,7 +41,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
         "Reads and writes at QUORUM",
     ]);
     program.send("\x1b");
-    program.advance_until("Tab how it happened");
+    program.advance_until("Tab timeline");
 
     // The write reaches Lima first, because Lima is nearer than Tokyo.
     press_until(&mut program, ".", [2, 2, 1]);

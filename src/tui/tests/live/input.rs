@@ -29,7 +29,7 @@ fn cards_hints_and_tabs_take_clicks() {
     for (target, result) in [
         ("2 lima", "► 2 lima"),
         ("w Ann writes", "version 2"),
-        ("Tab how", "Metrics"),
+        ("Tab timeline", "Metrics"),
         ("Events", "write  green v2"),
         ("Space run", "running"),
     ] {
@@ -125,7 +125,7 @@ fn keys_typed_ahead_act_on_what_the_keys_before_them_did() {
 fn outside_a_text_field_esc_and_a_letter_both_count_if_they_arrive_together() {
     let mut program = open_paused();
     program.send("K\x1bw");
-    program.assert_shows(&["Ann saved green", "Tab how"]);
+    program.assert_shows(&["Ann saved green", "Tab timeline"]);
 }
 
 #[test]

@@ -11,6 +11,7 @@
 //! have an arc for each pair. A link that is cut, picked or unusual gets its own arc while there is room.
 //! Ordinary links between the boxes of two zones share an arc from box to box, the *trunk*.
 
+use laggard_explain::sentences::LatencyRange;
 use std::cmp::Reverse;
 
 use laggard_sim::{NodeId, SharedSort};
@@ -22,10 +23,7 @@ use super::{
     route::Route,
     wire::Wire,
 };
-use crate::{
-    cluster::{canvas::middle, placement::Placement},
-    latency_range::LatencyRange,
-};
+use crate::cluster::{canvas::middle, placement::Placement};
 
 /// With more cards than this, an arc for each pair would be a tangle.
 const MAX_CARDS_WITH_OWN_ARCS: usize = 3;

@@ -1,9 +1,10 @@
 //! The links between the replicas that have cards, and what is notable about each.
 
+use laggard_explain::sentences::LatencyRange;
 use laggard_live::Snapshot;
 use laggard_sim::{LinkCut, NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
 
-use crate::{cluster::scene::Scene, latency_range::LatencyRange};
+use crate::cluster::scene::Scene;
 
 /// The connection between two replicas, in both directions.
 #[derive(Debug, Clone)]

@@ -1,9 +1,9 @@
 //! A wire, which is a link together with its route.
 
+use laggard_explain::sentences::LatencyRange;
 use laggard_sim::NodeId;
 
 use super::{links::Link, route::Route};
-use crate::latency_range::LatencyRange;
 
 /// A link with its way across the screen.
 pub(crate) struct Wire<'a> {

@@ -1,0 +1,119 @@
+//! Laws of the controls that a newcomer sees first: the latency, and the row of keys.
+
+use laggard_explain::sentences::short_duration_range;
+use laggard_sim::{SimDuration, net::LatencyDistribution};
+use laggard_testkit::{rng, runs};
+use rand::seq::IndexedRandom as _;
+
+use super::walk::{Input, Law, Moment, Start, Verdict, Walker, parse, require};
+use crate::tui::keys::Action;
+
+pub(super) const LAWS: &[Law] = &[Law::when(
+    "the keys that write, read, partition and crash stay in their columns",
+    |it| !fixed_keys(it).is_empty(),
+    keys_stay,
+)];
+
+/// Returns each of these keys in the last row, with its column.
+fn fixed_keys(moment: &Moment) -> Vec<(Action, u16)> {
+    let last_row = moment.frame.hints.iter().map(|(area, _)| area.y).max();
+    let hints = moment.frame.hints.iter().filter(|(area, action)| {
+        Some(area.y) == last_row
+            && matches!(
+                action,
+                Action::Write | Action::Read | Action::Isolate | Action::Crash
+            )
+    });
+    hints.map(|(area, action)| (*action, area.x)).collect()
+}
+
+fn keys_stay(moment: &Moment) -> Verdict {
+    let now = fixed_keys(moment);
+    let earlier = moment
+        .history()
+        .filter(|it| it.frame.size == moment.frame.size);
+    let mut rows = earlier.map(fixed_keys).filter(|keys| !keys.is_empty());
+    let other = rows.find(|keys| *keys != now);
+    require(other.is_none(), || {
+        format!("they were at {other:?}, and are at {now:?}")
+    })
+}
+
+/// Returns the delays of all links, from the links themselves.
+fn range_of_links(moment: &Moment) -> String {
+    let network = moment.newest.run().simulation().network();
+    let mut delays: Vec<SimDuration> = Vec::new();
+    for from in moment.newest.node_ids() {
+        for to in moment.newest.node_ids().filter(|to| *to != from) {
+            delays.extend(match network.profile(from, to).delay {
+                LatencyDistribution::Uniform { min, max } => {
+                    [min, max].map(|end| end.scaled(network.latency_percent))
+                }
+                _ => [network.typical(from, to); 2],
+            });
+        }
+    }
+    delays.sort();
+    short_duration_range(delays[0], delays[delays.len() - 1])
+}
+
+#[test]
+fn each_latency_on_the_screen_is_the_time_that_the_links_take() {
+    let changes = [
+        "+",
+        "-",
+        "+ +",
+        "-×8",
+        "+×9",
+        r#": "latency 5s" Enter"#,
+        r#": "latency 80" Enter"#,
+        r#": "latency 250ms" Enter"#,
+    ];
+    let others = [
+        "",
+        "w",
+        "1 l 3 + Esc",
+        "2 l - Esc",
+        r#": "add replica" Enter"#,
+        r#": "hints" Enter"#,
+    ];
+    let mut rng = rng();
+    for _ in 0..runs(6, 60) {
+        let preset = ["favorite-color", "quorum", "redis-failover"]
+            .choose(&mut rng)
+            .expect("one");
+        let mut walker = Walker::new(Start::built_in(preset).open(), &[]);
+        let mut typed = format!("{preset}: w");
+        walker.give_all(&parse("w"));
+        for _ in 0..6 {
+            let [other, change] =
+                [&others[..], &changes].map(|it| it.choose(&mut rng).expect("one"));
+            let keys = format!("{other} {change}");
+            typed = format!("{typed} {keys}");
+            walker.give_all(&parse(&keys));
+            // The cards, the Timeline and the events.
+            for tab in 0..4 {
+                walker.give(Input::Look);
+                let moment = walker.moment().expect("a frame");
+                let (screen, range) = (moment.rows().join("\n"), range_of_links(moment));
+                let context = format!("{typed}, tab {tab}: {range}\n{screen}");
+                assert!(!screen.contains(['%']) || tab == 3, "{context}");
+                assert!(!screen.contains("latency ×"), "{context}");
+                let mut told = screen.match_indices("atency is now ");
+                let is_true =
+                    |(at, lead): (usize, &str)| screen[at + lead.len()..].starts_with(&range);
+                assert!(told.all(is_true), "{context}");
+                let has_control = screen.contains(&format!("latency - {range} +"));
+                assert!(has_control || screen.contains("at first: "), "{context}");
+                if let Some(story) = moment.frame.story.map(|area| moment.text_of(area))
+                    && let Some((_, last)) = story.rsplit_once("latency ")
+                    && !last.contains('›')
+                    && !moment.has_refusal
+                {
+                    assert_eq!(last.trim(), range, "{context}");
+                }
+                walker.give_all(&parse("Tab"));
+            }
+        }
+    }
+}
