@@ -265,8 +265,13 @@ impl Judge<'_> {
         if !outcome.removes_the_problem() || !self.is_about_final_value() {
             return None;
         }
-        // The final reads pass only one cache, but another one may keep an old value for good.
-        if self.damage().outdated.contains(&self.problem.key) {
+        // The final reads pass only one cache. Another may keep an old value for good, and any may be
+        // filled from a replica that differs.
+        let run = &self.recovered().run;
+        if self.damage().outdated.contains(&self.problem.key)
+            || (run.simulation().settings().cache.is_some()
+                && run.ledger().differs(self.problem.key))
+        {
             return None;
         }
         let [answer]: [ClientAnswer; 1] = self.final_answers().try_into().ok()?;
