@@ -103,6 +103,11 @@ class Node:
 
     def send(self, peer, message):
         peers = CALL.fields["peers"]
+        if not isinstance(peer, str):
+            raise TypeError(
+                f"node.send takes the name of one peer first, but got {describe(peer, 40)}. "
+                "To reach all peers, call it in a loop over node.peers."
+            )
         if peer not in peers and peer != self.name:
             raise ValueError(f"cannot send to {peer!r}, because the peers of {self.name} are {peers}")
         if len(CALL.sent) == MAX_MESSAGES:

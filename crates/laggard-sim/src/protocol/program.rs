@@ -46,7 +46,7 @@ pub use call::{
     CallError, CallEvent, CallResult, OutgoingMessage, Program, ProgramCall, ProgramReply,
     ProgramRequest, SourceLocation,
 };
-pub use failure::{FailureCause, ProgramFailure};
+pub use failure::{FailureCause, ProgramFailure, ValueOutlet};
 pub use message::MessageContent;
 pub use policy::ProgramPolicy;
 pub use record::{CallRecord, RecordedMessage};

@@ -15,7 +15,7 @@ pub struct ProgramFailure {
     pub node: NodeId,
     /// The name of the program.
     pub program: Arc<str>,
-    /// The handler that was called, such as `on_tick`, or `None` if no single call is at fault.
+    /// The method that is at fault, such as `on_tick`, or `None` if no single call is at fault.
     pub handler: Option<&'static str>,
     /// What went wrong.
     pub cause: FailureCause,
@@ -77,8 +77,13 @@ pub enum FailureCause {
     #[error("it sent a message to `{0}`, which is not one of its peers")]
     UnknownPeer(String),
     /// A shown or answered value is not a value that a client has written to that key.
-    #[error("it returned {value} for {key}, but no client wrote that. Return the value unchanged.")]
+    #[error(
+        "it {outlet} {value} for {key}, but no client wrote that. Give only the client's value, \
+         unchanged."
+    )]
     InventedValue {
+        /// How the value has left the program.
+        outlet: ValueOutlet,
         /// The key.
         key: Arc<str>,
         /// The value.
@@ -86,10 +91,12 @@ pub enum FailureCause {
     },
     /// A shown or answered value comes from outside the replica's state, or its mark was hidden.
     #[error(
-        "it returned {value} for {key}, but laggard cannot trace that value. Keep values in self, \
+        "it {outlet} {value} for {key}, but laggard cannot trace that value. Keep values in self, \
          not in a global, and do not compress or encode them."
     )]
     SharedValue {
+        /// How the value has left the program.
+        outlet: ValueOutlet,
         /// The key.
         key: Arc<str>,
         /// The value.
@@ -105,6 +112,31 @@ pub enum FailureCause {
         /// The part of the state that differs, if that is known.
         attribute: Option<String>,
     },
+}
+
+/// The ways in which a value leaves a program. Each is displayed as a verb.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::Display)]
+pub enum ValueOutlet {
+    /// The method `shows` has returned it.
+    #[strum(to_string = "returned")]
+    Shows,
+    /// It is the answer to a read.
+    #[strum(to_string = "replied with")]
+    Reply,
+}
+
+impl FailureCause {
+    /// Returns the method that is at fault in a call of `handler`. Every call ends with `shows`.
+    pub(super) fn method(&self, handler: &'static str) -> &'static str {
+        match self {
+            Self::InventedValue { outlet, .. } | Self::SharedValue { outlet, .. }
+                if *outlet == ValueOutlet::Shows =>
+            {
+                "shows"
+            }
+            _ => handler,
+        }
+    }
 }
 
 /// Returns the line that occurs most often.

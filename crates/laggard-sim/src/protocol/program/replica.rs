@@ -338,7 +338,7 @@ fn fail(
     let failure = Arc::new(ProgramFailure {
         node: ctx.me,
         program: policy.program.name().into(),
-        handler: Some(handler),
+        handler: Some(cause.method(handler)),
         cause,
     });
     *ctx.inputs.program_failure = Some(Arc::clone(&failure));

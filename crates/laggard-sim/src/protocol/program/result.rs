@@ -6,7 +6,7 @@ use laggard_support::text::is_unsafe_to_show;
 
 use super::{
     CallResult, FailureCause, OutgoingMessage, ProgramPolicy,
-    failure::most_frequent_line,
+    failure::{ValueOutlet, most_frequent_line},
     marks::{VersionSet, marked_value, request_id, split_mark},
     policy::MAX_BYTES,
 };
@@ -131,7 +131,7 @@ impl ResultChecker<'_> {
         let mut shown = Vec::with_capacity(self.keys.len());
         for (index, name) in self.keys.iter().enumerate() {
             let value = result.shows.get(&**name).and_then(Option::as_deref);
-            shown.push(self.version_of(value, KeyId::at(index), kept)?);
+            shown.push(self.version_of(ValueOutlet::Shows, value, KeyId::at(index), kept)?);
         }
         Ok(shown)
     }
@@ -188,7 +188,8 @@ impl ResultChecker<'_> {
             let outcome = if let Some(version) = &request.version {
                 OperationOutcome::Written(version.id)
             } else {
-                let found = self.version_of(reply.value.as_deref(), request.key, self.known)?;
+                let value = reply.value.as_deref();
+                let found = self.version_of(ValueOutlet::Reply, value, request.key, self.known)?;
                 OperationOutcome::Found(found.map_or_default(KeyState::One))
             };
             answers.push((request.op, outcome));
@@ -199,6 +200,7 @@ impl ResultChecker<'_> {
     /// Returns the version of `key` that has this marked value. It must be among `allowed`.
     fn version_of(
         &self,
+        outlet: ValueOutlet,
         marked: Option<&str>,
         key: KeyId,
         allowed: &VersionSet,
@@ -210,14 +212,22 @@ impl ResultChecker<'_> {
         if let Some((value, write)) = split_mark(marked, self.seed) {
             let Some(version) = allowed.get(write) else {
                 let value = self.excerpt(value);
-                return Err(FailureCause::SharedValue { key: name, value });
+                return Err(FailureCause::SharedValue {
+                    outlet,
+                    key: name,
+                    value,
+                });
             };
             if version.key == key && marked_value(version, self.seed) == marked {
                 return Ok(Some(Arc::clone(version)));
             }
         }
         let value = self.excerpt(marked);
-        Err(FailureCause::InventedValue { key: name, value })
+        Err(FailureCause::InventedValue {
+            outlet,
+            key: name,
+            value,
+        })
     }
 
     /// Returns the beginning of `text`, for an error message.
