@@ -110,11 +110,13 @@ fn each_solution_passes_its_stages_and_fails_the_next() {
 #[ignore = "needs Python"]
 fn a_hint_appears_only_for_the_failure_for_which_it_was_written() {
     let has_hint = |stage: &str, program: &str| {
+        let preset = built_in(stage);
+        let hint = laggard_explain::stage::hint(&preset).unwrap_or(laggard_preset::HINT_PREFIX);
         let output = laggard(["run", stage, "--program", program])
             .current_dir(repository().join("tests/programs"))
             .finish();
         assert_eq!(output.status.code(), Some(1), "{stage}, {program}");
-        String::from_utf8_lossy(&output.stdout).contains(laggard_preset::HINT_PREFIX)
+        String::from_utf8_lossy(&output.stdout).contains(hint)
     };
     for number in 2..=8 {
         let earlier = format!("stages/{}.py", number - 1);
@@ -127,6 +129,70 @@ fn a_hint_appears_only_for_the_failure_for_which_it_was_written() {
     assert!(!has_hint("lab-1", "wrong/reads_nothing.py"));
     assert!(!has_hint("lab-2", "wrong/largest_value_wins.py"));
     assert!(!has_hint("lab-4", "wrong/first_write_wins.py"));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_feedback_names_the_mistake() {
+    const STORE: &str = "self.values[request.key] = request.value";
+    const SEND: &str = "for peer in node.peers: node.send(peer, (request.key, request.value))";
+    const RECEIVE: &str = "# A peer has called node.send(peer, message).";
+    let sends = TEMPLATE.replace(STORE, &format!("{STORE}\n        {SEND}"));
+    let receives = |line: &str| sends.replace(RECEIVE, line);
+    let folder = tempfile::tempdir().expect("a folder");
+    for (stage, source, feedback) in [
+        (
+            "lab-1",
+            TEMPLATE.replace(STORE, "self.values[request.key] = (1, request.value)"),
+            "replica.py in shows: it returned (1, 'green v1') for color",
+        ),
+        (
+            "lab-1",
+            receives("self.values.update([message])")
+                .replace("self.shows(request.key)", "request.key"),
+            "replica.py in on_read: it replied with color for color",
+        ),
+        (
+            "lab-1",
+            TEMPLATE.replace(STORE, "node.send(node.peers, request.value)"),
+            "takes the name of one peer first, but got ['lima', 'tokyo']. To reach all peers, call it in a loop",
+        ),
+        (
+            "lab-1",
+            TEMPLATE.replace(STORE, "pass"),
+            r#"Hint: a client has written "green" at oslo. Why does on_write not store it?"#,
+        ),
+        (
+            "lab-1",
+            sends.clone(),
+            r#"Hint: a message has brought "green" to lima. Why does on_message not store it?"#,
+        ),
+        (
+            "lab-1",
+            receives("self.latest = message"),
+            r#"Hint: lima keeps "green" in self. Where does your method shows look for it?"#,
+        ),
+        (
+            "lab-3",
+            receives("self.values.setdefault(*message)")
+                + "\n    def on_tick(self, node):\n        \
+                for peer in node.peers:\n            \
+                for item in self.values.items(): node.send(peer, item)\n",
+            r#"Hint: when lima has both values, how does your rule rank "red" against "green"?"#,
+        ),
+        (
+            "lab-2",
+            include_str!("../programs/wrong/largest_value_wins.py").to_owned(),
+            r#"how does your rule rank "pink" against "red"?"#,
+        ),
+    ] {
+        fs::write(folder.path().join("replica.py"), source).expect("a file");
+        let output = laggard(["run", stage, "--program", "replica.py"])
+            .current_dir(&folder)
+            .finish();
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(text.contains(feedback), "no {feedback} in\n{text}");
+    }
 }
 
 fn solution(number: u8) -> PathBuf {

@@ -10,9 +10,11 @@
 //! | `unmet` | the failure for each kind of condition |
 //! | `replicas`, `operations` | the failures that concern a card, and those that concern a client |
 //! | `explanation` | the facts that led to a failure |
+//! | `hint` | the hint that fits a failure |
 
 mod explanation;
 mod failure;
+mod hint;
 mod operations;
 mod replicas;
 mod unmet;
@@ -24,6 +26,7 @@ use laggard_run::{Outcome, Player, Progress, RunOptions, RunReport, Timeline, sc
 use laggard_sim::{Seed, scenario::Scenario};
 
 pub use failure::{Requirement, StageFailure};
+pub use hint::hint;
 
 /// How a program has done in one run of a stage.
 #[derive(Debug, Clone, PartialEq)]
@@ -40,13 +43,6 @@ pub enum StageResult {
 /// Returns true if a run of `scenario` ends with a [`StageResult`].
 pub fn is_stage(scenario: &Scenario) -> bool {
     scenario.settings.program().is_some() && !scenario.is_saved_session() && scenario.has_checks()
-}
-
-/// Returns the hint with which the script ends. It is meant only for a program that has failed.
-pub fn hint(scenario: &Scenario) -> Option<&str> {
-    let last = scenario.script.last()?.prompt()?;
-    last.starts_with(laggard_preset::HINT_PREFIX)
-        .then_some(last)
 }
 
 /// Plays a stage until its first failure, or else to its end.
@@ -146,9 +142,7 @@ impl StageResult {
             // The hint is about the algorithm, and does not help with an exception.
             Self::Failed(failure) if failure.kind == Requirement::NoError => {}
             Self::Failed(failure) => {
-                if failure.fits_hint {
-                    sentences.extend(hint(scenario).map(str::to_owned));
-                }
+                sentences.extend(failure.hint.clone());
                 let lesson = stage.and_then(|stage| stage.lesson.as_ref());
                 sentences.extend(lesson.map(|name| format!("See also: laggard lesson {name}")));
             }

@@ -8,6 +8,8 @@ use laggard_sim::{
     protocol::program::ProgramFailure,
 };
 
+use super::hint::{hint_for_card, scripted_hint};
+
 /// The kinds of requirement that a program can break.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Requirement {
@@ -66,8 +68,8 @@ pub struct StageFailure {
     pub(super) subject: Option<FailureSubject>,
     /// True if the checker has reached its limits, so that the program may be right.
     pub(super) is_undecided: bool,
-    /// True if the hint of the stage was written for this failure.
-    pub(super) fits_hint: bool,
+    /// The hint that fits this failure.
+    pub(super) hint: Option<String>,
 }
 
 /// What the explanation of a failure follows.
@@ -100,7 +102,7 @@ impl StageFailure {
             proof: Vec::new(),
             subject: None,
             is_undecided: false,
-            fits_hint: fits_hint(run),
+            hint: scripted_hint(run),
         }
     }
 
@@ -120,6 +122,19 @@ impl StageFailure {
         Self::new(run, Requirement::Script, "The run must end.", finding)
     }
 
+    /// Adds the write that the card of [`Self::node`] should show, and the hint for that.
+    pub(super) fn missing_on_card(self, run: &Timeline, missed: Option<Arc<Version>>) -> Self {
+        let hint = match (self.node, &missed) {
+            (Some(node), Some(missed)) => hint_for_card(run, node, missed),
+            _ => scripted_hint(run),
+        };
+        Self {
+            subject: missed.map(FailureSubject::MissedWrite),
+            hint,
+            ..self
+        }
+    }
+
     pub(super) fn in_step(self, step: Option<usize>) -> Self {
         Self { step, ..self }
     }
@@ -129,13 +144,6 @@ impl StageFailure {
         let finding = Some(&self.finding).filter(|finding| !finding.is_empty());
         finding.into_iter().chain(&self.proof)
     }
-}
-
-/// A hint is on the last step. If that step has a claim, the hint is about what makes the claim false.
-fn fits_hint(run: &Timeline) -> bool {
-    let last = run.simulation().scenario().script.last();
-    let claim = last.and_then(|step| step.claim.as_ref());
-    claim.is_none_or(|claim| !run.meets(claim))
 }
 
 impl fmt::Display for StageFailure {

@@ -1,7 +1,5 @@
 //! The failures that concern what replicas show or send.
 
-use std::sync::Arc;
-
 use laggard_run::Timeline;
 use laggard_sim::{
     KeyId, NodeId, SharedSort, SimDuration, SimTime,
@@ -10,7 +8,7 @@ use laggard_sim::{
 use laggard_support::text::{join, pluralize};
 
 use super::{
-    failure::{FailureSubject, Requirement, StageFailure},
+    failure::{Requirement, StageFailure},
     words::{choice_text, latest_write, replica_list, state_text, write_text},
 };
 use crate::sentences::short_duration;
@@ -50,9 +48,9 @@ pub(super) fn wrong_value(
     StageFailure {
         key: Some(key),
         node: Some(node),
-        subject: missed.map(FailureSubject::MissedWrite),
         ..StageFailure::new(run, Requirement::Value, headline, finding)
     }
+    .missing_on_card(run, missed)
 }
 
 /// Describes several replicas of which none shows `value`, although one must.
@@ -69,10 +67,7 @@ pub(super) fn missing_everywhere(
         run.simulation().names().key(key),
         choice_text(&[value])
     );
-    StageFailure {
-        subject: latest_write(run, key, &[value]).map(FailureSubject::MissedWrite),
-        ..shown_values(run, nodes, key, headline)
-    }
+    shown_values(run, nodes, key, headline).missing_on_card(run, latest_write(run, key, &[value]))
 }
 
 /// Describes the first key on which the replicas differ, if there is one.
@@ -112,9 +107,9 @@ pub(super) fn shown_values(
     StageFailure {
         key: Some(key),
         node: groups.first().map(|(_, nodes)| nodes[0]),
-        subject: newest.map(|write| FailureSubject::MissedWrite(Arc::clone(write))),
         ..StageFailure::new(run, Requirement::Value, headline, finding)
     }
+    .missing_on_card(run, newest.cloned())
 }
 
 /// Groups `nodes` by what they show for `key`, the oldest value first.
