@@ -37,6 +37,9 @@ impl Ui {
                 self.program.shows_hint = !self.program.shows_hint;
                 return Ok(Vec::new());
             }
+            Action::NextSentence if let Some(next) = snapshot.next_stage() => {
+                return Ok(vec![Effect::OpenPreset(next.to_owned())]);
+            }
             Action::NextSentence | Action::PreviousSentence
                 if snapshot.script.steps == 0 && !is_stage(&snapshot.scenario) =>
             {
@@ -65,7 +68,7 @@ impl Ui {
         if matches!(self.overlay, Overlay::Question) {
             return self.on_question_action(Action::Reveal, snapshot);
         }
-        if snapshot.script.waits_for.is_some() {
+        if snapshot.script.waits_for.is_some() || snapshot.next_stage().is_some() {
             return self.control_time(Action::NextSentence, snapshot);
         }
         if let Some(goal) = &snapshot.clock.run_until {

@@ -18,7 +18,10 @@ use laggard_testkit::{
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::driver::Driver;
-use crate::cli::{Verbosity, run_text};
+use crate::{
+    cli::{Verbosity, run_text},
+    tui::state::Effect,
+};
 
 const CONDITIONS: &[&str] = &[
     "converged",
@@ -432,6 +435,22 @@ fn a_changed_run_does_not_count() {
     let stage = with_program(built_in("lab-1"), Gossip::default());
     let mut screen = Driver::played(Scenario::clone(&stage), "np");
     assert!(matches!(go_to_ending(&mut screen), StageEnding::Changed(_)));
+}
+
+#[test]
+fn n_opens_the_next_stage_only_after_a_pass() {
+    let opened_by_n = |stage: Arc<Scenario>| {
+        let mut screen = ended(&stage);
+        screen.keys("n");
+        screen.effects.iter().find_map(|effect| match effect {
+            Effect::OpenPreset(name) => Some(name.clone()),
+            _ => None,
+        })
+    };
+    let passed = with_program(built_in("lab-1"), Gossip::default());
+    assert_eq!(opened_by_n(passed).as_deref(), Some("lab-2"));
+    assert_eq!(opened_by_n(with_program(built_in("lab-1"), Template)), None);
+    assert_eq!(opened_by_n(built_in("lab-1").into()), None);
 }
 
 #[test]

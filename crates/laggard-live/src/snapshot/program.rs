@@ -30,6 +30,14 @@ impl Snapshot {
         Some(result.advice(&self.scenario).join(" ")).filter(|hint| !hint.is_empty())
     }
 
+    /// Returns the argument that opens the next stage, if the program has passed this one.
+    pub fn next_stage(&self) -> Option<&str> {
+        let Some(StageEnding::Judged(StageResult::Passed)) = self.script.stage_ending else {
+            return None;
+        };
+        self.scenario.stage.as_ref()?.next.as_deref()
+    }
+
     /// Returns the failure at which the run has stopped.
     pub fn program_failure(&self) -> Option<&ProgramFailure> {
         self.run.simulation().program_failure().map(AsRef::as_ref)
