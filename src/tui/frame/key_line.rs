@@ -528,6 +528,9 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add(Action::NextSentence, "skip the wait");
             hints.add_usual(Action::PreviousSentence, snapshot);
         }
+        None if snapshot.next_stage().is_some() => {
+            hints.add(Action::NextSentence, "the next stage");
+        }
         None if coach::is_within_script(snapshot) => {
             hints.add_all(&[Action::NextSentence, Action::PreviousSentence], snapshot);
         }

@@ -171,6 +171,7 @@ fn a_stage_ends_with_its_result() {
         "PASSED: Your program",
         "laggard grade",
         "The next stage is lab-3.",
+        "n the next stage",
     ]);
     assert!(!passed.text(80, 24).contains("Hint"));
 
