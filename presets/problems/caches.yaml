@@ -4,7 +4,9 @@
   vary:
     old: {from: 10, to: 19}
     new: {from: 20, to: 29}
-    fill: [{value: lease, words: with}, {value: always, words: without}]
+    fill:
+      - {value: lease, words: with, rule: "With leases, it also blocks the fill of an earlier miss, but never of a later one."}
+      - {value: always, words: without, rule: "Without leases, the cache accepts any fill that arrives later, however old it is."}
     source: [{at: db1, words: the primary}, {at: db2, words: a standby that is far behind}]
     load: {one: [{words: Ben misses the cache and loads the price, steps: [cache: {do: hold, message: fill}, read: {by: ben, key: price}]}]}
     arrival: {one: [{words: Ben's fill arrives at the cache, steps: [cache: {do: deliver, message: fill}]}]}
@@ -34,7 +36,7 @@
     - choice: $new
       when: {cache: price, holds: $new}
       say: The new $new. Ben loaded it from the primary, after Ann's commit.
-  rule: A delete removes a value that is already cached. With leases, it also blocks the fill of an earlier miss, but never of a later one.
+  rule: A delete removes a value that is already cached. $fill.rule
 
 - title: Two writers and a cache
   vary:

@@ -80,8 +80,12 @@
 - title: Who catches up?
   vary:
     method:
-      - {words: "A write is sent once to each replica, and no repair runs", policy: {n: 4}}
-      - {words: "Writes spread only by anti-entropy, which never stops", policy: {n: 4, replicate: gossip, anti_entropy: {every: 1s}}}
+      - words: A write is sent once to each replica, and no repair runs
+        policy: {n: 4}
+        rule: Without a repair, a replica has a write only if it was up and reachable when the write was sent. Nobody passes the write on later.
+      - words: Writes spread only by anti-entropy, which never stops
+        policy: {n: 4, replicate: gossip, anti_entropy: {every: 1s}}
+        rule: Anti-entropy repairs any replica as long as one copy of the write survives. It cannot bring back a write whose only copy is gone.
     down: [lima, rome, bern]
     rest: {all: [lima, rome, bern], except: $down}
     loss:
@@ -111,4 +115,4 @@
       say: Two hold rain. $Down was down when the write was sent, and nothing ever sends it again.
     - choice: 0
       say: No replica holds rain. The only copy was destroyed with Oslo, although Ann had got her OK.
-  rule: Anti-entropy repairs any replica as long as one copy of the write survives. It cannot bring back a write whose only copy is gone.
+  rule: $method.rule

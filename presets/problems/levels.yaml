@@ -15,11 +15,13 @@
         test: {replica: oslo, key: x, holds: 102}
         holds: Ann and Zoe add a like at the same time, and the counter merges both
         fails: a like is lost
+        rule: A counter that merges keeps the likes of every replica. If reads may be stale, a write needs only ONE.
       - words: A read of $thing must never miss an acknowledged write. Reads and writes use the same level
         data: 100
         reads_at_one: 0
         steps: &write_and_read [write: {by: ann, key: x, value: 80}, until: {write: last, outcome: ok}, read: {by: zoe, key: x}]
         test: &is_fresh {read: last, returns: 80}
+        rule: Reads that must be current need R + W > N. If both use the same level, each must reach more than half of the replicas.
         holds: Ann writes 80, and Zoe's read reaches at least one replica that has it
         fails: Ann writes 80 and gets her OK, but Zoe still reads the old 100
       - words: A read of $thing must never miss an acknowledged write. Reads must be fast, so they always use ONE
@@ -27,6 +29,7 @@
         reads_at_one: 1
         steps: *write_and_read
         test: *is_fresh
+        rule: Reads that must be current need R + W > N. A read at ONE may ask any replica, so a write must wait for ALL.
         holds: Ann writes 80 and waits for every replica, so Zoe can read it at any of them
         fails: Ann writes 80 and gets her OK, but Zoe still reads the old 100
       - words: Clients change $thing by reading it and writing the new value. No change may be lost. Reads and writes use the same level
@@ -40,6 +43,7 @@
           - write: {by: zoe, key: x, value: 70}
           - until: converged
         test: {replica: oslo, key: x, holds: 50}
+        rule: No level stops two clients from reading the same value. To read, change and write safely, use a conditional write.
         holds: both changes are kept
         fails: Ann and Zoe both read 100. Ann subtracts 20 and Zoe subtracts 30, so Zoe's 70 overwrites Ann's change
   ask: N = $n, and any message may be slow. $need.words. What is the lowest write level that is enough?
@@ -62,7 +66,7 @@
     that: $need.test
     holds: At $setting.name, $need.holds.
     fails: At $setting.name, $need.fails.
-  rule: Data that merges needs only ONE. Reads that must be current need R + W > N. To read, change and write safely, use a conditional write.
+  rule: $need.rule
 
 - title: The lowest level for writes
   vary:

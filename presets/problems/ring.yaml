@@ -86,7 +86,9 @@
     in_america: {from: 2, to: 3}
     europe: {first: $in_europe, of: [ams, ber, par]}
     america: {first: $in_america, of: [nyc, sfo, chi]}
-    write: &level [{value: local_quorum, words: a local quorum}, {value: quorum, words: a majority of all copies}]
+    write: &level
+      - {value: local_quorum, words: a local quorum, rule: a majority of the local copies}
+      - {value: quorum, words: a majority of all copies, rule: a majority of all copies}
     read: *level
     n: $(in_europe + in_america)
     counts: A majority of all $n copies is $(n / 2 + 1). Europe has $in_europe of them, and America has $in_america.
@@ -115,3 +117,4 @@
     - {choice: neither, when: {timed_out: 2}, say: Neither. $counts}
     - {choice: only Ann's, when: {write: last, outcome: ok}, say: Only Ann's. $counts}
     - {choice: only Ben's, when: {read: last, outcome: ok}, say: Only Ben's. $counts}
+  rule: Ann needs $write.rule, and Ben needs $read.rule. Only the copies on their own side can answer.

@@ -16,9 +16,21 @@
     remedies:
       pick: 2
       of:
-        - {name: sticky sessions, w: 1, route: sticky, guarantees: []}
-        - {name: session tokens, w: 1, route: round_robin, guarantees: [read_your_writes]}
-        - {name: W = $n, w: $n, route: round_robin, guarantees: []}
+        - name: sticky sessions
+          w: 1
+          route: sticky
+          guarantees: []
+          rule: A sticky session protects only itself, and only while its server is up.
+        - name: session tokens
+          w: 1
+          route: round_robin
+          guarantees: [read_your_writes]
+          rule: A token protects only the session that wrote, but it works at any server.
+        - name: W = $n
+          w: $n
+          route: round_robin
+          guarantees: []
+          rule: With W = $n, every server has the write before the OK, so all reads see it.
   ask: >
     N = $n and R = 1. Ann saves a photo on her phone. $fault.words. After the OK, $reader.words must never
     read the old photo. Consider $remedies.1.name and $remedies.2.name. Which of these remedies is enough by itself?
@@ -43,7 +55,7 @@
     that: {stale_reads: 0}
     holds: With $setting.name, web1 acknowledges the dog and $server.words. The read does not return the old cat.
     fails: With $setting.name, web1 acknowledges the dog and $server.words. The read goes to another server and returns the old cat.
-  rule: A sticky session helps only while its server is up, but a token works at any server. Both protect only the session that wrote.
+  rule: $remedies.1.rule $remedies.2.rule
 
 - title: What does the token do?
   vary:
