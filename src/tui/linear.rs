@@ -32,7 +32,7 @@ use super::{
 };
 use crate::course::lessons::opening_story;
 use commands::ReplCommand;
-use output::{LineOutput, to_plain_text};
+use output::{LineOutput, say_plain_lines};
 pub use state::Repl;
 pub(crate) use state::{StateLine, state_lines};
 
@@ -76,16 +76,15 @@ impl Repl {
             lines.push(format!("It has a script of {steps}: n runs the next one."));
         }
         lines.push("Type help for the commands, status for the state, or quit to end.".into());
-        lines
-            .iter()
-            .map(|line| to_plain_text(line) + "\n")
-            .collect()
+        let mut greeting = String::new();
+        say_plain_lines(&lines.join("\n"), &mut |line| greeting.extend([line, "\n"]));
+        greeting
     }
 
     /// Executes a line, and passes each line of the answer to `say`. Returns `Break` if the user
     /// quits.
     pub fn execute(&mut self, line: &str, say: LineOutput<'_>) -> ControlFlow<()> {
-        let say = &mut |text: &str| text.lines().for_each(|line| say(&to_plain_text(line)));
+        let say = &mut |text: &str| say_plain_lines(text, say);
         let line = line.trim();
         if line.is_empty() || line.starts_with('#') {
             return ControlFlow::Continue(());

@@ -9,7 +9,7 @@ use laggard_support::text::join;
 use laggard_widgets::drawings::operation_sentences;
 
 use super::{
-    output::{LineOutput, to_plain_text},
+    output::{LineOutput, say_plain_lines},
     state::Repl,
 };
 use crate::tui::state::{Assignment, Exercise, Overlay, SummaryPage};
@@ -126,7 +126,7 @@ impl Repl {
 
     /// Opens a homework, and prints its first question without an answer.
     pub(crate) fn with_homework(assignment: Assignment, say: LineOutput<'_>) -> Self {
-        let say = &mut |text: &str| say(&to_plain_text(text));
+        let say = &mut |text: &str| say_plain_lines(text, say);
         say(&format!(
             "This is the homework of {}. Each answer is saved for {}, the file to hand in.",
             assignment.homework.student, assignment.file
