@@ -1,6 +1,8 @@
 //! Describes messages, turns and moves in words for beginners.
 
-use laggard_explain::sentences::{CommandWords, Detail, cache_message_noun, short_duration};
+use laggard_explain::sentences::{
+    CommandWords, Detail, cache_message_noun, possessive, short_duration,
+};
 use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
     ClientId, NodeId, SimDuration, SimTime, WriteId,
@@ -322,7 +324,7 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
             expected: OperationCondition::Outcome(wanted),
         } => {
             let owner = client.map_or("the".into(), |client| {
-                format!("{}'s", timeline.simulation().names().client(client))
+                possessive(&timeline.simulation().names().person(client))
             });
             let result = match (kind, wanted) {
                 (_, ExpectedOutcome::Stale) => return None,
