@@ -10,6 +10,7 @@
 //! changed since.
 
 use std::{
+    collections::BTreeSet,
     io,
     path::{Path, PathBuf},
 };
@@ -37,6 +38,9 @@ pub struct Bookmark {
     pub said: Option<String>,
     /// All lessons, in order.
     pub course: Vec<String>,
+    /// The lessons whose script has been played to its end, in any course.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    finished: BTreeSet<String>,
     /// The id of the process that shows the lesson.
     process: u32,
     /// URL of the notes for the speaker's phone, while the screen serves HTTP.
@@ -65,15 +69,22 @@ pub(crate) struct OpenLesson<'a> {
 }
 
 impl Bookmark {
-    fn of(open: &OpenLesson<'_>, snapshot: &Snapshot) -> Option<Self> {
+    /// Returns the bookmark that takes the place of the one in `file`.
+    fn of(open: &OpenLesson<'_>, snapshot: &Snapshot, file: &Path) -> Option<Self> {
         let scenario = &snapshot.scenario;
         let is_lesson = scenario.lesson.is_some();
         if !is_lesson || open.is_exercise {
             return None;
         }
         let step = snapshot.script.next;
+        let lesson = absolute_name(open.preset?);
+        let mut finished = Self::read_from(file).map_or_default(|earlier| earlier.finished);
+        if step == scenario.script.len() {
+            finished.insert(lesson.clone());
+        }
         Some(Self {
-            lesson: absolute_name(open.preset?),
+            lesson,
+            finished,
             step,
             said: last_sentence(scenario, step),
             course: open
@@ -88,7 +99,16 @@ impl Bookmark {
 
     /// Returns the bookmark that was written last, if there is one.
     pub fn read() -> Option<Self> {
-        serde_yaml::from_str(&read_text(&bookmark_path()?).ok()?).ok()
+        Self::read_from(&bookmark_path()?)
+    }
+
+    fn read_from(file: &Path) -> Option<Self> {
+        serde_yaml::from_str(&read_text(file).ok()?).ok()
+    }
+
+    /// Returns true if `lesson` has ever been played to its end.
+    pub(crate) fn has_finished(&self, lesson: &str) -> bool {
+        self.finished.contains(lesson)
     }
 
     /// Returns true while the screen with this lesson is open.
@@ -214,7 +234,7 @@ impl BookmarkWriter {
         };
 
         self.last_position = position;
-        let Some(bookmark) = Bookmark::of(open, snapshot) else {
+        let Some(bookmark) = Bookmark::of(open, snapshot, &file) else {
             return Ok(());
         };
 

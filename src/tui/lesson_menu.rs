@@ -34,10 +34,14 @@ impl Ui {
                 entries.push(ListEntry::heading(&heading));
             }
             let label = format!("{} {}", index + 1, lesson_name(lesson));
+            let mut text = title(lesson);
+            if bookmark.has_finished(lesson) {
+                text += " (finished)";
+            }
             entries.push(ListEntry::new(
                 ListChoice::Lesson(lesson.clone()),
                 label,
-                title(lesson),
+                text,
             ));
         }
         self.open_list(ListKind::Course, entries);

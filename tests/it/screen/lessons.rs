@@ -64,6 +64,37 @@ fn a_later_lesson_can_have_measured_latencies() {
 }
 
 #[test]
+fn the_menu_marks_the_lessons_that_were_played_to_their_end() {
+    let home = Home::new();
+    for name in ["first", "second"] {
+        let lesson = format!(
+            "{{title: The {name} title, lesson: {{minutes: 1, predict: little, rule: None.}}, \
+             script: [{{say: It begins.}}, {{say: It ends., claim: converged}}]}}"
+        );
+        home.write(&format!("{name}.yaml"), lesson);
+    }
+    let mut pty = home.start(&["lesson", "first.yaml", "second.yaml"]);
+    for text in [
+        "It begins.",
+        "It ends.",
+        "next lesson",
+        "The second title",
+        "It begins.",
+    ] {
+        pty.send("n");
+        pty.wait_text(text);
+    }
+    quit(&mut pty);
+
+    let pty = home.start(&["lesson"]);
+    wait_text_without(
+        &pty,
+        "The first title (finished)",
+        "second title (finished)",
+    );
+}
+
+#[test]
 fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
     let home = Home::new();
     let made = Pty::start(home.command(&["new", "photo"]), 80, 24);
