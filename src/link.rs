@@ -2,9 +2,10 @@
 //! fragment, after the `#`, so no server receives it.
 //!
 //! ```text
-//! #split-brain   #lesson%20quorum         the words of a command line
+//! #split-brain   #lesson%20quorum         the words of a command line, which may be in quotes
 //! #quorum&set=levels%3Done                a preset with `--set`, whose value may contain spaces
 //! #preset=TEXT                            a preset of one's own
+//! #file=my.yaml&preset=TEXT               a file that was dropped on the page
 //! #split-brain&v=0.2.0&moment=TEXT        the version, and the seed, commands and result up to one moment
 //! ```
 //!
@@ -17,12 +18,15 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use laggard_live::{EncodeSessionError, Snapshot, saved};
 use laggard_preset::migrations::{NewerVersion, StoredVersion};
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_support::text::{is_unsafe_to_show, join};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
 use crate::presets::{LESSON_PREFIX, builtin_presets, builtin_text};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
+/// The double and the single quotes. Phones and word processors make them curly.
+const QUOTES: [[char; 4]; 2] = [['"', '“', '”', '„'], ['\'', '‘', '’', '‚']];
 
 /// The contents of a link.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -33,10 +37,19 @@ pub struct RunLink {
     pub overrides: Vec<String>,
     /// The text of a preset that is not built in.
     preset: Option<String>,
+    /// The preset, if it was dropped on the page.
+    pub file: Option<DroppedFile>,
     /// Seed, keys and script of a saved session.
     moment: Option<String>,
     /// The version of the program that made the link.
     pub version: Option<StoredVersion>,
+}
+
+/// A file as it was on the disk. Its mistakes, even in its encoding, are not those of the link.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DroppedFile {
+    pub name: String,
+    pub bytes: Vec<u8>,
 }
 
 /// The reason why a link cannot be read.
@@ -66,17 +79,28 @@ impl RunLink {
         let fragment = link.split_once('#').map_or("", |(_, fragment)| fragment);
         let mut parsed = Self::default();
         let mut words = Vec::new();
+        let mut preset = None;
+        let mut file_name = None;
         for field in fragment.split('&') {
             let field = percent_decode_str(field).decode_utf8_lossy();
             match field.split_once('=') {
-                Some(("preset", text)) => parsed.preset = Some(decode_field("preset", text)?),
-                Some(("moment", text)) => parsed.moment = Some(decode_field("moment", text)?),
+                Some(("preset", text)) => preset = Some(text.to_owned()),
+                Some(("file", name)) => file_name = Some(name.replace(is_unsafe_to_show, "")),
+                Some(("moment", text)) => parsed.moment = Some(decode_text("moment", text)?),
                 Some(("set", change)) => parsed.overrides.push(change.to_owned()),
                 Some(("v", version)) => parsed.version = Some(StoredVersion::parse(version)?),
                 // This is an unknown field. An option such as `--seed=3` has dashes in its name.
                 Some((name, _)) if name.chars().all(|c| c.is_ascii_lowercase()) => {}
-                _ => words.extend(field.split_whitespace().map(str::to_owned)),
+                _ => words.extend(split_words(&field)),
             }
+        }
+        match (preset, file_name) {
+            (Some(text), Some(name)) => {
+                let bytes = decode_bytes("preset", &text)?;
+                parsed.file = Some(DroppedFile { name, bytes });
+            }
+            (Some(text), None) => parsed.preset = Some(decode_text("preset", &text)?),
+            (None, _) => {}
         }
         let mut words = words.into_iter();
         while let Some(word) = words.next() {
@@ -146,7 +170,7 @@ impl RunLink {
     }
 
     /// Returns the preset or saved session that the link carries, or `None` if the link has only a
-    /// command line.
+    /// command line or a [file](Self::file).
     pub fn preset_text(&self) -> Result<Option<String>, LinkError> {
         let Some(moment) = &self.moment else {
             return Ok(self.preset.clone());
@@ -164,11 +188,54 @@ impl RunLink {
     }
 }
 
+/// Splits a command line at the whitespace that is not inside a quoted word.
+fn split_words(line: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    let mut rest = line.trim_start();
+    while !rest.is_empty() {
+        let (word, after) = split_quoted_word(rest).unwrap_or_else(|| {
+            let (word, after) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
+            (word.to_owned(), after)
+        });
+        words.push(word);
+        rest = after.trim_start();
+    }
+    words
+}
+
+/// Splits off the first word if it is in quotes, or has the form `--option="value"`. Unlike in a
+/// shell, any other quote is part of its word, as in `O'Brien` or in a value that is JSON.
+fn split_quoted_word(text: &str) -> Option<(String, &str)> {
+    let option = match text.split_inclusive(['=', ' ']).next() {
+        Some(option) if option.starts_with("--") && option.ends_with('=') => option,
+        _ => "",
+    };
+    let value = &text[option.len()..];
+    let quotes = QUOTES.into_iter().find(|kind| value.starts_with(*kind))?;
+    let inside = value.strip_prefix(quotes)?;
+    inside.match_indices(quotes).find_map(|(end, quote)| {
+        let after = &inside[end + quote.len()..];
+        let ends_word = after.chars().next().is_none_or(char::is_whitespace);
+        ends_word.then(|| (format!("{option}{}", &inside[..end]), after))
+    })
+}
+
+fn quote_if_needed(word: &str) -> String {
+    if word.contains(char::is_whitespace) {
+        format!("\"{word}\"")
+    } else {
+        word.to_owned()
+    }
+}
+
 /// Decodes the base64url text of the field `name`.
-fn decode_field(name: &str, text: &str) -> Result<String, LinkError> {
-    let damaged = || LinkError::Damaged(name.into());
-    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| damaged())?;
-    String::from_utf8(bytes).map_err(|_| damaged())
+fn decode_bytes(name: &str, text: &str) -> Result<Vec<u8>, LinkError> {
+    let bytes = URL_SAFE_NO_PAD.decode(text);
+    bytes.map_err(|_| LinkError::Damaged(name.into()))
+}
+
+fn decode_text(name: &str, text: &str) -> Result<String, LinkError> {
+    String::from_utf8(decode_bytes(name, text)?).map_err(|_| LinkError::Damaged(name.into()))
 }
 
 /// Writes the link from its `#` on. The version comes before the long fields, so that a truncated
@@ -177,7 +244,8 @@ impl fmt::Display for RunLink {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut fields = Vec::new();
         if !self.words.is_empty() {
-            fields.push(utf8_percent_encode(&self.words.join(" "), ESCAPED).to_string());
+            let line = join(self.words.iter().map(|word| quote_if_needed(word)), " ");
+            fields.push(utf8_percent_encode(&line, ESCAPED).to_string());
         }
         if let Some(version) = &self.version {
             fields.push(format!("v={version}"));
@@ -187,6 +255,10 @@ impl fmt::Display for RunLink {
         }
         if let Some(preset) = &self.preset {
             fields.push(format!("preset={}", URL_SAFE_NO_PAD.encode(preset)));
+        }
+        if let Some(DroppedFile { name, bytes }) = &self.file {
+            fields.push(format!("file={}", utf8_percent_encode(name, ESCAPED)));
+            fields.push(format!("preset={}", URL_SAFE_NO_PAD.encode(bytes)));
         }
         if let Some(moment) = &self.moment {
             fields.push(format!("moment={}", URL_SAFE_NO_PAD.encode(moment)));

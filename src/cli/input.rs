@@ -167,18 +167,19 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
         [lesson, name, ..] if lesson == "lesson" => builtin_text(&format!("{LESSON_PREFIX}{name}")),
         words => words.iter().find_map(|word| builtin_text(word)),
     };
-    let text = text
-        .as_deref()
-        .or(named)
-        .ok_or(ArgumentError::LinkWithoutPreset)?;
+    let (source, bytes) = match (&link.file, text.as_deref().or(named)) {
+        (Some(file), _) => (&*file.name, &*file.bytes),
+        (None, Some(text)) => ("the link", text.as_bytes()),
+        (None, None) => return Err(ArgumentError::LinkWithoutPreset.into()),
+    };
 
     let seed = link
         .words
         .windows(2)
         .find(|pair| pair[0] == "--seed")
         .and_then(|pair| pair[1].parse().ok());
-    let scenario = laggard_preset::parse("the link", text.as_bytes())
-        .map_err(|errors| CliError::document(&errors))?;
+    let scenario =
+        laggard_preset::parse(source, bytes).map_err(|errors| CliError::document(&errors))?;
     // A link comes from someone else, so no file that its overrides name is opened.
     let scenario = scenario
         .with_overrides(&link.overrides, &link.overrides)

@@ -31,7 +31,8 @@ pub(super) fn expand_first_argument(words: &mut Vec<OsString>) -> Result<bool, L
 /// Returns the arguments that a link stands for, without the program's name.
 fn expand(link: &str) -> Result<Vec<String>, LinkError> {
     let parsed = RunLink::parse(link)?;
-    let has_own_preset = parsed.preset_text()?.is_some() || !parsed.overrides.is_empty();
+    let has_own_preset =
+        parsed.preset_text()?.is_some() || parsed.file.is_some() || !parsed.overrides.is_empty();
     let passes_link = has_own_preset || names_preset_under_earlier_rules(&parsed);
     let mut words = parsed.words;
     if passes_link {

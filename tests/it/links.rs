@@ -1,7 +1,7 @@
 //! Links on the command line. `crates/laggard-web/test.js` opens them in the web page.
 
 use laggard::{
-    link::{LinkError, RunLink},
+    link::{DroppedFile, LinkError, RunLink},
     presets::builtin_presets,
 };
 use laggard_live::{AutoPause, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest};
@@ -147,4 +147,43 @@ fn a_link_of_another_version_is_refused_only_if_that_is_newer() {
     let (status, text) = output_of("#--linear%20quorum&v=99.0.0");
     assert_eq!(status, Some(2));
     assert!(text.contains("99.0.0 wrote it, which is newer"), "{text}");
+}
+
+#[test]
+fn only_quotes_around_a_whole_word_of_a_link_are_removed() {
+    for (written, name) in [
+        ("%22Ann%20Lee%22", "Ann Lee"),
+        ("'Ann Lee'", "Ann Lee"),
+        ("“Ann Lee”", "Ann Lee"),
+        (r#""Ann O'Brien""#, "Ann O'Brien"),
+        ("'Ann O'Brien'", "Ann O'Brien"),
+        ("O'Brien", "O'Brien"),
+        (r#"--name="Ann Lee""#, "--name=Ann Lee"),
+        (r#"data={"x":"y"}"#, r#"data={"x":"y"}"#),
+    ] {
+        let link = RunLink::parse(&format!("#lesson --student {written} --seed 7"));
+        let link = link.expect("a link");
+        assert_eq!(link.words, ["lesson", "--student", name, "--seed", "7"]);
+        assert_eq!(RunLink::parse(&link.to_string()), Ok(link));
+    }
+}
+
+#[test]
+fn a_dropped_file_has_the_errors_of_that_file() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let errors = |argument: &str| {
+        let output = laggard(["run", argument]).current_dir(&folder).finish();
+        assert_eq!(output.status.code(), Some(2), "{argument}");
+        String::from_utf8(output.stderr).expect("text")
+    };
+    for bytes in [&b"title: Mine\nnetwrok: {}\n"[..], b"title: K\xf6ln\n"] {
+        let name = "my own.yaml";
+        std::fs::write(folder.path().join(name), bytes).expect("a file");
+        let mut link = RunLink::default();
+        link.file = Some(DroppedFile {
+            name: name.into(),
+            bytes: bytes.into(),
+        });
+        assert_eq!(errors(&link.to_string()), errors(name));
+    }
 }
