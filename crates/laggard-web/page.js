@@ -23,6 +23,11 @@ const TOUCH_KEYS = [
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
 // The Esc key in the kitty keyboard protocol.
 const ESCAPE_KEY = "\x1b[27;1u";
+// The keys that `src/tui/keys/table.rs` combines with Ctrl, apart from those that every page leaves
+// to the browser. Key codes are what xterm.js reads, and they also work in a layout without these letters.
+const CONTROL_KEYS = { backspace: 8, left: 37, right: 39, h: 72, o: 79, u: 85, w: 87, y: 89 };
+// The program uses Tab, so this key leads from its screen to the links.
+const LEAVE_KEY = "F2";
 // `src/tui/game/progress_in_page.rs` sends the solved levels in this escape sequence.
 const PROGRESS = { sequence: 7000, item: "laggard-progress" };
 // The program keeps the answers of each homework in a hidden file. The latest ones are stored.
@@ -34,6 +39,25 @@ const encode = (text) => new TextEncoder().encode(text);
 const fromBase64 = (text) => Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
 const isGame = /^#play(%20|&|$)/.test(location.hash);
 const isTouch = matchMedia("(pointer: coarse)").matches;
+
+let hasEnded = false;
+
+// Returns true if a key press keeps the meaning that it has in any other page.
+function isBrowserKey(event) {
+  if (hasEnded || event.metaKey || event.altKey) return true;
+  if (event.ctrlKey) return event.shiftKey || !Object.values(CONTROL_KEYS).includes(event.keyCode);
+  // F1 opens the help in a list.
+  return event.key !== "F1" && /^(F\d+|Insert|Control|Shift)$/.test(event.key);
+}
+
+// Calls `take` for each key of the program that is pressed while `field` lacks the focus, as after a
+// click on the header. The keys that choose and follow a link stay with the browser.
+function onStrayKey(field, take) {
+  addEventListener("keydown", (event) => {
+    const isForLink = event.key === "Tab" || (["Enter", " "].includes(event.key) && event.target.closest("a, button"));
+    if (event.target !== field && !isForLink && !isBrowserKey(event)) take(event);
+  });
+}
 
 // Returns the WebAssembly module. laggard.html contains it, because a `file://` page cannot fetch.
 async function loadProgram() {
@@ -66,6 +90,8 @@ function openLines(send) {
   });
 
   field.focus();
+  // The space bar and the arrows scroll the log.
+  onStrayKey(field, ({ key }) => /^\S$/u.test(key) && field.focus());
   const decoder = new TextDecoder();
   let unfinished = "";
   const show = (bytes) => {
@@ -92,6 +118,7 @@ function openTerminal(send) {
   terminal.open($("screen"));
   // A tap on a card must not bring up the phone's keyboard; the key "type" does.
   if (isTouch) terminal.textarea.inputMode = "none";
+  shareKeyboard(terminal);
   terminal.focus();
 
   const fitScreen = () => {
@@ -113,6 +140,20 @@ function openTerminal(send) {
     return true;
   });
   return { cols: terminal.cols, rows: terminal.rows, show: (bytes) => terminal.write(bytes) };
+}
+
+// Gives the terminal the keys of the program wherever the focus is, and no others.
+function shareKeyboard(terminal) {
+  const { textarea } = terminal;
+  textarea.ariaLabel = `The screen of laggard. Press ${LEAVE_KEY} for the link to a version as text.`;
+  // A character that needs Alt or AltGr still arrives, with the event that follows `keydown`.
+  terminal.attachCustomKeyEventHandler((event) => event.type !== "keydown" || !isBrowserKey(event));
+  textarea.addEventListener("keydown", (event) => event.key === LEAVE_KEY && $("as-lines").focus());
+  onStrayKey(textarea, (event) => {
+    terminal.focus();
+    const isUnhandled = textarea.dispatchEvent(new KeyboardEvent("keydown", event));
+    if (!isUnhandled) event.preventDefault();
+  });
 }
 
 // Skips rows that have not changed. xterm.js 6.0 rebuilds every row between the first and the last
@@ -161,7 +202,9 @@ function addTouchKeys(terminal) {
     button.addEventListener("mousedown", (event) => event.preventDefault());
     button.addEventListener("click", () => {
       if (key) return terminal.input(key);
-      terminal.textarea.inputMode = terminal.textarea.inputMode === "none" ? "text" : "none";
+      // A tap on the header takes the focus, which closes the keyboard.
+      const isOpen = terminal.textarea.inputMode === "text" && document.activeElement === terminal.textarea;
+      terminal.textarea.inputMode = isOpen ? "none" : "text";
       terminal.blur();
       terminal.focus();
     });
@@ -224,15 +267,19 @@ function onExit(status) {
     else location.reload();
   });
   showNotice(status === 0 ? "laggard has ended. " : "laggard has ended with an error. ", again);
+  hasEnded = true;
+  again.focus();
 }
 
 // A preset or a saved session that is dropped on the page opens as a link.
-async function onDrop(event) {
+async function onDrop(event, isLinear) {
   event.preventDefault();
   const [file] = event.dataTransfer.files;
   if (!file) return;
   const letters = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte));
-  location.hash = `preset=${btoa(letters.join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")}`;
+  const text = btoa(letters.join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  const link = `#file=${encodeURIComponent(file.name)}&preset=${text}`;
+  location.hash = isLinear ? linearLink(link) : link;
 }
 
 // Returns the link that opens the same run as text, with `--linear`.
@@ -244,14 +291,14 @@ function linearLink(link) {
 
 async function main() {
   addEventListener("hashchange", () => location.reload());
-  addEventListener("dragover", (event) => event.preventDefault());
-  addEventListener("drop", onDrop);
 
   // `laggard handout --playable` writes its link into the page.
   const link = location.hash || document.querySelector("meta[name=laggard-run]").content || "#";
   const isLinear = link.split("&")[0].includes("--linear");
   $("as-lines").hidden = isLinear;
   $("as-lines").hash = linearLink(link);
+  addEventListener("dragover", (event) => event.preventDefault());
+  addEventListener("drop", (event) => onDrop(event, isLinear));
 
   const wasm = await loadProgram();
   $("notice").hidden = true;

@@ -346,6 +346,87 @@ test("--linear is a log and a field that screen readers know", async (t) => {
   await log.getByText(/wrote.*green/).waitFor();
 });
 
+test("the keys work after a click on the header, on the screen and as text", async (t) => {
+  const { page, shows, press } = await open(t, site);
+  await shows(FIRST_FRAME);
+  // xterm.js reads a capital letter from another event than a small one, and Esc has no character.
+  for (const [key, result] of [["w", /green/], ["K", /choose/], ["Escape", /Tab views/]]) {
+    await page.getByRole("heading").click();
+    await press(key);
+    await shows(result);
+  }
+
+  await press("F2");
+  await press("Enter");
+  await page.getByRole("log").getByText(/oslo/).first().waitFor();
+  await page.getByRole("heading").click();
+  await page.keyboard.type("write green\n");
+  await page.getByRole("log").getByText(/wrote.*green/).waitFor();
+});
+
+test("on a phone, the key for typing opens the keyboard again after a tap on the header", async (t) => {
+  const { page, shows } = await open(t, site, PHONE);
+  await shows(FIRST_FRAME);
+  const type = page.getByRole("button", { name: "type" });
+  const modes = [];
+  for (const place of [type, page.getByRole("heading"), type, type]) {
+    await place.tap();
+    modes.push(await page.evaluate(() => document.activeElement.inputMode));
+  }
+  assert.deepEqual(modes, ["text", "", "text", "none"]);
+});
+
+test("the browser keeps its own keys, and a link has the focus at the end", async (t) => {
+  const { page, shows, press } = await open(t, site);
+  await shows(FIRST_FRAME);
+  const keydown = await page.evaluateHandle(() => {
+    const seen = {};
+    addEventListener("keydown", (event) => (seen.last = event), { capture: true });
+    return seen;
+  });
+  for (const key of ["Control+c", "Control+f", "Control+l", "Control+r", "Control+z", "Control+Shift+O", "Alt+d", "F5", "F6", "F11", "F12"]) {
+    await press(key);
+    assert.equal(await keydown.evaluate(({ last }) => last.defaultPrevented), false, key);
+  }
+
+  await page.evaluate(() => navigator.clipboard.writeText("split-br"));
+  await press("Control+o");
+  await shows(/Presets/);
+  await press("Control+v");
+  await shows(/split-br(?!ain)/);
+  await press("Escape");
+  await shows(/Tab views/);
+  await press("q");
+  await page.getByRole("link", { name: "Begin again" }).and(page.locator(":focus")).waitFor();
+});
+
+test("a name in the address may have quotes, and as text a question keeps its lines", async (t) => {
+  const { page, shows } = await open(t, `${site}#lesson gossip --student "Ann Lee" --seed 3`);
+  await shows(/question 1 of 6/);
+  await page.getByRole("link", { name: /screen readers/ }).click();
+  await page.getByRole("log").getByText(/homework of Ann Lee\./).waitFor();
+  await page.getByRole("log").getByText(/^2\. \w+ and \w+$/).waitFor();
+});
+
+test("a dropped file opens, and its mistakes come with its name", async (t) => {
+  for (const [bytes, expected] of [
+    [Buffer.from("title: Grüße aus Köln\n"), /Grüße aus Köln/],
+    [Buffer.from("title: Mine\nnetwrok: {}\n"), /a & b\.yaml:2/],
+    [Buffer.from("title: Köln\n", "latin1"), /UTF-8/],
+  ]) {
+    const { page, shows, text } = await open(t, site);
+    await shows(FIRST_FRAME);
+    const dataTransfer = await page.evaluateHandle((content) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([new Uint8Array(content)], "a & b.yaml"));
+      return transfer;
+    }, [...bytes]);
+    await page.dispatchEvent("#screen", "drop", { dataTransfer });
+    await shows(expected);
+    assert.doesNotMatch(await text(), /the link|this link/);
+  }
+});
+
 test("what needs the native program says so", async (t) => {
   for (const words of ["serve quorum", "notes", "--serve=lan quorum", "play --serve=lan"]) await (await open(t, `${site}#${words}`)).shows(/Install laggard/);
   const { shows, command } = await open(t, site);
