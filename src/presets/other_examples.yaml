@@ -25,7 +25,7 @@
 - source: Kleppmann, Designing Data-Intensive Applications (DDIA), 1st edition
   place: chapter 5
   example: setting up a follower from a snapshot, and the formats of replication logs
-  missing: No log has a format, and only a leaderless cluster can grow.
+  missing: No log has a format.
   command: laggard cassandra-new-node
 
 - source: Kleppmann, Designing Data-Intensive Applications (DDIA), 1st edition

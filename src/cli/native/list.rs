@@ -1,5 +1,5 @@
 //! `laggard list [WORDS]`: lists the built-in presets that match all of the words. Without words,
-//! it lists all presets in groups. The published examples that have no preset come last.
+//! it lists all presets in groups. If no preset matches, it lists the published examples that do.
 
 use laggard_export::json_document;
 use laggard_preset::problem::quoted;
@@ -19,8 +19,7 @@ const HOW_TO_OPEN: &str =
     "`laggard NAME` opens a preset, and `laggard run NAME` prints its events.";
 /// Citations are wrapped at this column.
 const LINE_WIDTH: usize = 80;
-const LIST_ALL: &str =
-    "`laggard list` shows every preset, and the published examples that have none";
+const LIST_ALL: &str = "`laggard list` shows every preset";
 
 /// The reason why no preset matches.
 #[derive(Debug, thiserror::Error)]
@@ -51,13 +50,6 @@ pub(super) fn list(words: &[String], format: ReportFormat) -> CliResult {
         return Ok(0);
     }
     let found = found?;
-    // A terminal shows the end of a long text, so the presets come last.
-    if !others.is_empty() {
-        print(&format!("{others}\n"));
-        if !words.is_empty() {
-            print("Presets\n\n");
-        }
-    }
     let widths = found.iter().map(|preset| preset.name.len());
     let width = widths.max().unwrap_or_default();
     let indent = if words.is_empty() { "  " } else { "" };
