@@ -60,21 +60,25 @@ pub fn minutes(lessons: &[String]) -> u32 {
     lessons.iter().filter_map(minutes_of).sum()
 }
 
-/// Returns the text with which a lesson or a preset with a script opens: its `about` in one line, and
-/// then its source. The first preset, and one that opens on a tab of its own, ask the user to act
-/// instead.
+/// Returns true if the screen first asks for the script. The first preset, and one that opens on a tab
+/// of its own, ask the user to act instead.
+pub fn opens_with_script(scenario: &Scenario) -> bool {
+    let is_first = builtin_text(DEFAULT_PRESET) == Some(&*scenario.text);
+    let asks_to_act = scenario.script.is_empty() || scenario.view.is_some() || is_first;
+    !scenario.is_saved_session()
+        && (scenario.lesson.is_some() || !(asks_to_act || is_stage(scenario)))
+}
+
+/// Returns the text with which such a lesson or preset opens: its `about` in one line, and then its
+/// source.
 pub fn opening_story(scenario: &Scenario) -> Option<String> {
     let words: Vec<&str> = scenario.about.split_whitespace().collect();
-    if words.is_empty() || scenario.is_saved_session() {
+    if words.is_empty() || !opens_with_script(scenario) {
         return None;
     }
     let about = words.join(" ");
     if scenario.lesson.is_some() {
         return Some(about);
-    }
-    let is_first = builtin_text(DEFAULT_PRESET) == Some(&*scenario.text);
-    if scenario.script.is_empty() || scenario.view.is_some() || is_first || is_stage(scenario) {
-        return None;
     }
     Some(match Citation::all_in(&scenario.text).first() {
         Some(citation) => format!("{about} From {}.", citation.reference()),

@@ -31,7 +31,7 @@ pub(crate) use self::advice::Advice;
 #[cfg(test)]
 pub(crate) use self::advice::Purpose;
 use self::advice::{AdviceKind, NAME_WIDTH, clip_name, name, repair, run_until_converged};
-use crate::course::lessons::opening_story;
+use crate::course::lessons::opens_with_script;
 use crate::tui::{
     keys::{Action, main_key},
     state::{Requester, SidePanel, Ui, View, key_source, next_write},
@@ -254,8 +254,8 @@ fn about_beginning(snapshot: &Snapshot) -> Option<Advice> {
         };
         return Some(Advice::new(Action::NextSentence, purpose));
     }
-    opening_story(scenario)?;
-    Some(Advice::new(Action::NextSentence, "play the script").remedy())
+    opens_with_script(scenario)
+        .then(|| Advice::new(Action::NextSentence, "play the script").remedy())
 }
 
 /// Returns true if the last operation still waits, and will succeed without any help.

@@ -13,7 +13,7 @@ use laggard_sim::{
     action::{AntiEntropy, AntiEntropyMode, AntiEntropySchedule, Command, DigestKind},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
-    scenario::Scenario,
+    scenario::{OpeningView, Scenario},
 };
 use laggard_term::{
     event_loop::UserInput,
@@ -123,7 +123,7 @@ impl Driver {
     /// Opens a built-in preset without its opening, so that it begins with the usual advice.
     pub(crate) fn without_opening(name: &str) -> Self {
         Self::new(Scenario {
-            about: String::new(),
+            view: Some(OpeningView::Replicas),
             ..laggard_testkit::built_in(name)
         })
     }
