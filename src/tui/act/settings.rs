@@ -319,7 +319,11 @@ impl Ui {
     }
 
     /// Prepares the screen for a new run. Returns the request that begins it.
-    fn begin_run(&mut self, plan: RestartPlan, snapshot: &Snapshot) -> LaboratoryRequest {
+    pub(super) fn begin_run(
+        &mut self,
+        plan: RestartPlan,
+        snapshot: &Snapshot,
+    ) -> LaboratoryRequest {
         self.remember_run(snapshot);
         let settings = mem::take(&mut self.settings);
         let layout = mem::take(&mut self.frame.settings);
