@@ -33,6 +33,7 @@ mod lesson_menu;
 pub mod linear;
 pub mod notes;
 mod panels;
+mod phrases;
 pub(crate) mod preset_index;
 mod settings;
 pub mod state;

@@ -9,6 +9,7 @@
 //! explanation  the panels of `e` and Enter        settings   the settings panel
 //! links        the picked link                    exercise   practice and homework
 //! search       help, palette and presets          panel_pause  the clock behind a panel
+//! typed_line   what the line of a search means    wish       an everyday phrase as an entry
 //! ```
 
 mod cluster;
@@ -24,7 +25,9 @@ mod search;
 mod settings;
 mod snapshot;
 mod time;
+mod typed_line;
 mod typing;
+mod wish;
 
 use laggard_live::Snapshot;
 use laggard_sim::action::KeyOperation;

@@ -21,6 +21,7 @@
 //!                  admin_list, cache_messages
 //! topics           the index that help, the palette and the presets search
 //! typed_setting    a setting and its value, typed into that search
+//! setting_line     several settings, or one in everyday words
 //! settings_state   rows of the settings panel
 //! changed_settings the settings that the user has changed by hand
 //! inactive_runs    names of the runs that undo returns to
@@ -59,6 +60,7 @@ mod prompt_parser;
 mod question;
 mod selection;
 mod setting_entries;
+mod setting_line;
 mod settings_state;
 mod status_area;
 mod stop_list;

@@ -55,6 +55,7 @@ mod network_laws;
 mod operations;
 mod overrides;
 mod own_replica;
+mod phrases;
 mod picture_laws;
 pub(crate) mod pictures;
 mod practice;

@@ -126,7 +126,8 @@ impl Word {
     }
 }
 
-fn stem(word: &str) -> String {
+/// Returns a lower-case word without its ending, in American spelling.
+pub(crate) fn stem(word: &str) -> String {
     let mut word = word.to_owned();
     // In a short word such as "four", these letters are no British spelling.
     if word.len() > 5 {

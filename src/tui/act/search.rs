@@ -3,7 +3,7 @@
 
 use laggard_explain::{is_quiescent, why_never};
 use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
-use laggard_sim::action::Command;
+use laggard_sim::{NodeId, action::Command};
 
 use crate::{
     presets::problems_of,
@@ -32,6 +32,17 @@ impl Ui {
         let effects = self.open_list(kind, start);
         if let Some(list) = self.overlay.list_of(kind) {
             list.index = index.into_entries();
+        }
+        effects
+    }
+
+    /// Opens the presets at the group that begins with the preset `first`.
+    pub(super) fn open_group(&mut self, first: &'static str, snapshot: &Snapshot) -> Vec<Effect> {
+        let effects = self.open_search(ListKind::Preset, snapshot);
+        if let Some(list) = self.overlay.list_of(ListKind::Preset) {
+            let mut entries = list.entries.iter();
+            let place = entries.position(|entry| entry.choice == ListChoice::Preset(first));
+            list.selected = place.unwrap_or(list.selected);
         }
         effects
     }
@@ -76,20 +87,22 @@ impl Ui {
             (_, Some(ActionGroup::Remote)) => Err(refusal("press its key on a remote")),
             // A run with a program has no link, so there may be nothing to copy.
             (Action::CopyCommand, _) if snapshot.view.runs_program() => {
-                self.try_action(action, snapshot)
+                self.try_action(action, self.selection.replica, snapshot)
             }
             // These apply to every run, and some take long to try.
             (Action::Messages, _) | (_, Some(ActionGroup::Views | ActionGroup::Program)) => Ok(()),
-            _ => self.try_action(action, snapshot),
+            _ => self.try_action(action, self.selection.replica, snapshot),
         }
     }
 
-    fn try_action(&self, action: Action, snapshot: &Snapshot) -> Check {
+    /// Returns the reason why `action` would be refused if `replica` were selected.
+    pub(super) fn try_action(&self, action: Action, replica: NodeId, snapshot: &Snapshot) -> Check {
         let mut copy = Self {
             selection: self.selection.clone(),
             preset: self.preset.clone(),
             ..Self::default()
         };
+        copy.selection.replica = replica;
         for effect in copy.dispatch(action, snapshot)? {
             if let Effect::Request(request) = effect {
                 check_request(&request, snapshot)?;
@@ -138,7 +151,7 @@ fn check_request(request: &LaboratoryRequest, snapshot: &Snapshot) -> Check {
     }
 }
 
-fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
+pub(super) fn try_commands(commands: &[Command], snapshot: &Snapshot) -> Check {
     if let Some(attempt) = &snapshot.session.goal_attempt {
         require(
             attempt.allows_command(snapshot.run()),

@@ -6,6 +6,7 @@ use laggard_live::{
     LaboratoryRequest, Snapshot,
     sentences::{Headline, Refusal},
 };
+use laggard_preset::settings::Restart;
 use laggard_sim::{KeyId, action::Command};
 use laggard_support::text::capitalize;
 use laggard_term::guard::MouseCapture;
@@ -13,9 +14,10 @@ use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
     keys::Action,
+    settings::RestartPlan,
     state::{
-        ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
-        SidePanel, StatusLine, Toggle, Ui, refusal, request_from_key, stop_request,
+        ActionResult, Effect, ListChoice, ListKind, Overlay, Prompt, PromptKind, SidePanel,
+        StatusLine, Toggle, Ui, key_source, refusal, request_from_key, stop_request,
     },
 };
 
@@ -25,6 +27,17 @@ impl Ui {
         // The key that opens help also closes it, unless the user has begun to search.
         if self.overlay.shows_help_page() && text == "?" {
             return self.close();
+        }
+        // Each sequence of keys that the first page suggests begins with the number of a replica.
+        if self.overlay.shows_help_page()
+            && let Ok(number @ 1..=9) = text.parse()
+            && numbered_replica(number, snapshot).is_ok()
+        {
+            let mut effects = self.on_action(Action::Close, snapshot);
+            if !self.overlay.is_open() {
+                effects.extend(self.on_action(Action::Pick(number), snapshot));
+            }
+            return effects;
         }
         match &mut self.overlay {
             Overlay::Prompt(prompt) => {
@@ -43,24 +56,12 @@ impl Ui {
             }
             Overlay::Choice(_, list) => {
                 list.type_text(text);
-                self.offer_typed_setting(snapshot);
+                self.status.clear();
+                self.read_typed_line(snapshot);
             }
             Overlay::None | Overlay::Question => return self.refuse_action(Refusal::NothingTyped),
         }
         Vec::new()
-    }
-
-    /// Lets the search offer to set a setting, if its text is a setting and a value.
-    fn offer_typed_setting(&mut self, snapshot: &Snapshot) {
-        let entry = match &self.overlay {
-            Overlay::Choice(_, list) if !list.index.is_empty() => {
-                self.typed_setting_entry(list.filter(), &list.index, snapshot)
-            }
-            _ => return,
-        };
-        if let Overlay::Choice(_, list) = &mut self.overlay {
-            list.typed_setting = entry.map(Box::new);
-        }
     }
 
     /// Goes from the first page of help to its full list. Returns false if that page was not open.
@@ -84,7 +85,7 @@ impl Ui {
             Overlay::Choice(_, list) => list.edit_by(action),
             Overlay::None | Overlay::Question => return Err(Refusal::NothingTyped),
         }
-        self.offer_typed_setting(snapshot);
+        self.read_typed_line(snapshot);
         self.filter_as_typed();
         self.refilter(snapshot);
         Ok(Vec::new())
@@ -138,7 +139,14 @@ impl Ui {
                 }
                 result
             }
-            Overlay::Choice(kind, list) => self.choose(kind, list, snapshot),
+            Overlay::Choice(kind, list) => {
+                let choice = list.selected_choice();
+                let covers_question = list.covers_question;
+                if choice.keeps_list_open() {
+                    self.overlay = Overlay::Choice(kind, list);
+                }
+                self.choose(choice, covers_question, snapshot)
+            }
             closed @ (Overlay::None | Overlay::Question) => {
                 self.overlay = closed;
                 Err(Refusal::NothingTyped)
@@ -165,25 +173,11 @@ impl Ui {
     /// Carries out the selected entry of a list that has just been closed.
     fn choose(
         &mut self,
-        kind: ListKind,
-        mut list: FilterList,
+        choice: ListChoice,
+        covers_question: bool,
         snapshot: &Snapshot,
     ) -> ActionResult {
         let request = |request| vec![Effect::Request(request)];
-        let choice = list.selected_choice();
-        let covers_question = list.covers_question;
-        // Whoever searches for a word does not expect to lose the run.
-        if let (ListKind::Palette | ListKind::Help, &ListChoice::Preset(name)) = (kind, &choice)
-            && list.announced_preset.replace(name) != Some(name)
-        {
-            self.overlay = Overlay::Choice(kind, list);
-            return Err(refusal(format!(
-                "{name} would replace this run; press Enter again to open it"
-            )));
-        }
-        if choice.keeps_list_open() {
-            self.overlay = Overlay::Choice(kind, list);
-        }
         Ok(match choice {
             ListChoice::Action(action) | ListChoice::Unavailable(action) => {
                 if covers_question {
@@ -204,7 +198,7 @@ impl Ui {
             .map(Effect::Request)
             .into(),
             ListChoice::Term(term) => self.define(term.name, term.meaning, covers_question),
-            ListChoice::Gesture(name, effect) => self.define(name, effect, covers_question),
+            ListChoice::Note(name, text) => self.define(name, text, covers_question),
             ListChoice::Until(condition) => request(stop_request(condition)),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::CacheMessage(message) => self.open_cache_faults(&message, snapshot)?,
@@ -224,6 +218,26 @@ impl Ui {
             }],
             ListChoice::Lesson(name) => vec![Effect::OpenPreset(name)],
             ListChoice::Preset(name) => vec![Effect::OpenPreset(name.into())],
+            ListChoice::Group(first) => {
+                if covers_question {
+                    self.back_to_question();
+                }
+                self.open_group(first, snapshot)
+            }
+            ListChoice::Replica(node) => self.go_to_replica(node.index(), snapshot),
+            ListChoice::At(node, choice) => {
+                self.select_replica(node.index());
+                // The user has named the replica, so no route may choose another.
+                self.selection.is_routed = false;
+                self.choose(*choice, covers_question, snapshot)?
+            }
+            ListChoice::Prompt(kind, line) => {
+                self.close_settings();
+                self.accept_prompt(&Prompt::new(kind, line), snapshot)?
+            }
+            ListChoice::NewRun(restart, settings) => {
+                self.begin_run_with(&restart, settings, snapshot)?
+            }
             ListChoice::Value(setting, name) => self.set_value(setting, &name, snapshot)?,
             ListChoice::Setting(row) => {
                 self.show_setting(row);
@@ -239,6 +253,23 @@ impl Ui {
             ListChoice::Heading => return Err(Refusal::NoMatch),
             option => self.set_option(&option),
         })
+    }
+
+    /// Begins a new run that also has the given settings.
+    fn begin_run_with(
+        &mut self,
+        restart: &Restart,
+        settings: Vec<Command>,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
+        let source = key_source(Action::Settings);
+        let mut plan = RestartPlan::new(restart, snapshot, source).map_err(refusal)?;
+        plan.run.commands.extend(settings);
+        // The next change of a setting is an action of its own.
+        let leave = LaboratoryRequest::LeaveSettings { back_to: None };
+        Ok([self.begin_run(plan, snapshot), leave]
+            .map(Effect::Request)
+            .into())
     }
 
     /// Lets the caption explain `name` until the next key.

@@ -17,8 +17,9 @@ pub(crate) struct FilterList {
     pub(crate) entries: Vec<ListEntry>,
     /// What typing searches in place of `entries`, unless it is empty.
     pub(crate) index: Vec<ListEntry>,
-    /// The entry for a filter that is a setting and a value. It comes before the matches.
-    pub(crate) typed_setting: Option<Box<ListEntry>>,
+    /// The entry for a filter that is more than a name, such as a setting and its value. It comes
+    /// before the matches.
+    pub(crate) typed_entry: Option<Box<ListEntry>>,
     /// The places in `index` that match the filter. They are kept, because every frame needs them.
     found: OnceCell<Vec<usize>>,
     /// True if only the group of the selected entry is open, and the page keys move by groups.
@@ -32,8 +33,6 @@ pub(crate) struct FilterList {
     pub(crate) covers_question: bool,
     /// The words for the message that a list of faults is about.
     pub(crate) subject: String,
-    /// The preset about which the screen has said that it will replace the run.
-    pub(crate) announced_preset: Option<&'static str>,
 }
 
 impl FilterList {
@@ -45,7 +44,7 @@ impl FilterList {
         Self {
             entries,
             index: Vec::new(),
-            typed_setting: None,
+            typed_entry: None,
             found: OnceCell::new(),
             is_folded: false,
             filter: String::new(),
@@ -53,7 +52,6 @@ impl FilterList {
             has_had_input: false,
             covers_question: false,
             subject: String::new(),
-            announced_preset: None,
         }
     }
 
@@ -65,8 +63,8 @@ impl FilterList {
         !self.filter.trim().is_empty()
     }
 
-    /// Returns the entries that match the filter, the best first. Headings are included only while
-    /// the filter is empty.
+    /// Returns the entries that match the filter, the best first. The headings of groups are
+    /// included only while the filter is empty.
     pub(crate) fn filtered(&self) -> Vec<&ListEntry> {
         if !self.is_filtered() {
             self.entries.iter().collect()
@@ -75,7 +73,7 @@ impl FilterList {
             found.iter().map(|at| &self.entries[*at]).collect()
         } else {
             let found = self.found.get_or_init(|| search(&self.index, &self.filter));
-            let typed = self.typed_setting.as_deref();
+            let typed = self.typed_entry.as_deref();
             let matches = found.iter().map(|at| &self.index[*at]);
             let others = matches.filter(|entry| typed.is_none_or(|it| it.choice != entry.choice));
             typed.into_iter().chain(others).collect()

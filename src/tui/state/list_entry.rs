@@ -3,19 +3,20 @@
 use std::sync::Arc;
 
 use laggard_live::{CompareWith, sentences::Refusal};
-use laggard_preset::settings::Setting;
+use laggard_preset::settings::{Restart, Setting, SettingKind};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
-    action::{AdminOrder, Condition, PromotionMethod},
+    action::{AdminOrder, Command, Condition, PromotionMethod},
     cache::CacheMessage,
     scenario::Drawing,
+    units::normalized,
 };
 use laggard_support::distinct;
 use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 
-use super::{CommandPlan, Motion, SettingRow, Toggle};
+use super::{CommandPlan, Motion, PromptKind, SettingRow, Toggle};
 use crate::tui::{
     keys::{Action, View},
     preset_index::SearchablePreset,
@@ -70,8 +71,8 @@ pub(crate) enum ListChoice {
     Replay,
     /// A term of the glossary. Choosing it shows its definition, and changes nothing.
     Term(&'static GlossaryTerm),
-    /// A gesture of the mouse, with its effect. Choosing it only shows both.
-    Gesture(&'static str, &'static str),
+    /// A name and a sentence about it, such as a gesture of the mouse. Choosing it only shows both.
+    Note(&'static str, &'static str),
     Picture(Drawing),
     Theme(ThemeKind),
     Motion(Motion),
@@ -87,6 +88,15 @@ pub(crate) enum ListChoice {
     },
     /// A built-in preset to open.
     Preset(&'static str),
+    /// The group of presets that begins with this one.
+    Group(&'static str),
+    Replica(NodeId),
+    /// A replica to select, and what to do there.
+    At(NodeId, Box<Self>),
+    /// A line to accept as if it had been typed into this prompt.
+    Prompt(PromptKind, String),
+    /// A new run, and the settings that it begins with.
+    NewRun(Restart, Vec<Command>),
     /// A row of the settings panel to go to.
     Setting(SettingRow),
     /// A setting, and the listed or typed value that it gets at once.
@@ -99,6 +109,20 @@ impl ListChoice {
     pub(crate) fn keeps_list_open(&self) -> bool {
         use ListChoice::{Heading, Refused};
         matches!(self, Refused(_) | Heading)
+    }
+
+    /// Returns true if the choice ends the present run, or puts another one in its place.
+    pub(crate) fn leaves_run(&self) -> bool {
+        match self {
+            Self::Action(action) => {
+                matches!(action, Action::StartOver | Action::Resume | Action::Quit)
+            }
+            Self::Value(setting, _) => setting.kind != SettingKind::Live,
+            Self::Preset(_) | Self::Lesson(_) | Self::ResumeLesson { .. } | Self::NewRun(..) => {
+                true
+            }
+            _ => false,
+        }
     }
 }
 
@@ -166,6 +190,23 @@ impl ListEntry {
             paragraphs.extend(preset.description());
         }
         paragraphs
+    }
+
+    /// Returns true if a `query` that finds the entry with this `rank` surely asks for it. The more
+    /// a mistake would cost, the better the match must be.
+    pub(crate) fn is_meant_by(&self, query: &Query, rank: MatchRank) -> bool {
+        use ListChoice::{Motion, Mouse, Preset, Remote, Term, Theme, View};
+        match &self.choice {
+            // The title does not count, because many titles are everyday phrases.
+            Preset(name) => normalized(name).starts_with(&normalized(query.text())),
+            choice if choice.leaves_run() => rank <= MatchRank::StartOfName,
+            // The text of an option is its value.
+            Motion(_) | Mouse(_) | Remote(_) | Theme(_) | View(_) if rank <= MatchRank::Words => {
+                true
+            }
+            Term(_) if rank == MatchRank::Broader => true,
+            _ => rank <= MatchRank::PartOfSynonym || rank == MatchRank::MisspeltName,
+        }
     }
 
     pub(crate) fn match_rank(&self, query: &Query) -> Option<MatchRank> {
@@ -266,7 +307,10 @@ fn prefer_present_run(found: &mut [usize], entries: &[ListEntry], query: &Query)
     let stays = |at: &usize| {
         !matches!(
             entries[*at].choice,
-            ListChoice::Preset(_) | ListChoice::Lesson(_) | ListChoice::ResumeLesson { .. }
+            ListChoice::Preset(_)
+                | ListChoice::Group(_)
+                | ListChoice::Lesson(_)
+                | ListChoice::ResumeLesson { .. }
         )
     };
     if let Some(place) = found.iter().position(stays)

@@ -15,7 +15,7 @@ use crate::{
     presets::LESSON_PREFIX,
     tui::{
         keys::{self, Action, ActionEntry, TABLE},
-        preset_index::{PRESETS, SearchablePreset},
+        preset_index::{PRESETS, SearchablePreset, heading_before},
         word_search::SearchWords,
     },
 };
@@ -50,6 +50,13 @@ const GESTURES: [(&str, &str); 10] = [
     ("turn the wheel", "Scroll a list or a panel."),
 ];
 
+/// How to begin the game, which has a screen of its own.
+const GAME: &str = if cfg!(feature = "native") {
+    "Play as the network: quit, and run `laggard play`."
+} else {
+    "Play as the network: end this page's address with #play."
+};
+
 /// Everything that a search can find in one run.
 #[derive(Debug)]
 pub(crate) struct SearchIndex {
@@ -60,6 +67,8 @@ pub(crate) struct SearchIndex {
     pub(super) pictures: Vec<ListEntry>,
     pub(super) options: Vec<ListEntry>,
     presets: Vec<ListEntry>,
+    /// The course, and the groups of presets.
+    groups: Vec<ListEntry>,
 }
 
 impl SearchIndex {
@@ -82,6 +91,7 @@ impl SearchIndex {
             values,
             pictures: picture_entries(snapshot),
             options,
+            groups: group_entries(presets.clone()),
             presets: presets.map(preset_entry).collect(),
         }
     }
@@ -96,7 +106,9 @@ impl SearchIndex {
             self.pictures,
             gesture_entries(),
             self.options,
+            vec![game_entry()],
             self.presets,
+            self.groups,
         ];
         parts.into_iter().flatten().collect()
     }
@@ -116,7 +128,7 @@ pub(super) fn gesture_entries() -> Vec<ListEntry> {
             ["mouse", "gesture", gesture],
             "",
         ))),
-        ..ListEntry::new(ListChoice::Gesture(gesture, effect), gesture, effect)
+        ..ListEntry::new(ListChoice::Note(gesture, effect), gesture, effect)
     };
     GESTURES.map(entry).into()
 }
@@ -163,6 +175,31 @@ fn replay_entry() -> ListEntry {
         words: Some(Arc::new(words)),
         ..ListEntry::new(ListChoice::Replay, "replay", doc)
     }
+}
+
+fn game_entry() -> ListEntry {
+    ListEntry::new(ListChoice::Note("game", GAME), "game", GAME)
+}
+
+/// Returns the entry of the course, and one for each heading above the `offered` presets.
+fn group_entries<'a>(
+    offered: impl Iterator<Item = &'a SearchablePreset> + Clone,
+) -> Vec<ListEntry> {
+    let mut names = offered.map(|preset| preset.name);
+    let groups = names.clone().filter_map(|first| {
+        let heading = heading_before(first)?;
+        Some(ListEntry {
+            words: Some(Arc::new(SearchWords::default().with_keywords([&*heading]))),
+            ..ListEntry::new(ListChoice::Group(first), "presets", heading)
+        })
+    });
+    let course = names
+        .find(|name| name.starts_with(LESSON_PREFIX))
+        .map(|first| {
+            let text = "List the lessons, beginning with the first.";
+            ListEntry::new(ListChoice::Group(first), "course", text)
+        });
+    course.into_iter().chain(groups).collect()
 }
 
 fn preset_entry(preset: &SearchablePreset) -> ListEntry {

@@ -39,14 +39,14 @@ enum Naming {
 }
 
 impl Ui {
-    /// Returns the entry that sets what `text` says, or that tells why it cannot be set. Returns
+    /// Returns the entry that sets what `text` says, or the reason why it cannot be set. Returns
     /// `None` if `text` is an ordinary search of `index`.
     pub(crate) fn typed_setting_entry(
         &self,
         text: &str,
         index: &[ListEntry],
         snapshot: &Snapshot,
-    ) -> Option<ListEntry> {
+    ) -> Option<Result<ListEntry, Refusal>> {
         let text = text.trim();
         let mut splits: Vec<usize> = text.find('=').into_iter().collect();
         splits.extend(text.rmatch_indices(' ').map(|(at, _)| at));
@@ -61,7 +61,7 @@ impl Ui {
             Some((name, value, result))
         })?;
         let why = match result {
-            Ok(entry) => return Some(entry),
+            Ok(entry) => return Some(Ok(entry)),
             Err(why) => why,
         };
         // "read repair" is a term, and not a wrong value of the read level. After the whole label of
@@ -80,8 +80,7 @@ impl Ui {
         if !text.contains('=') && !is_numeric(value) && index.iter().any(is_found) {
             return None;
         }
-        let reason = why.to_string();
-        Some(ListEntry::new(ListChoice::Refused(why), text, reason))
+        Some(Err(why))
     }
 
     /// Returns how the run gets the value `text`, which is listed or typed, or `None` if it has it.
@@ -107,17 +106,29 @@ impl Ui {
     ) -> Option<Result<ListEntry, Refusal>> {
         let context = client_context(self.selection.client, snapshot);
         let (setting, value) = find_setting(name, value, context)?;
+        Some(self.value_entry(setting, value, snapshot))
+    }
+
+    /// Returns the entry that gives a setting a listed or typed value.
+    pub(crate) fn value_entry(
+        &self,
+        setting: &'static Setting,
+        value: String,
+        snapshot: &Snapshot,
+    ) -> Result<ListEntry, Refusal> {
         let text = self.value_text(setting, &value, snapshot);
-        Some(self.change_to(setting, &value, snapshot).map(|change| {
-            let effect = match change {
-                None => "keeps",
-                Some(RowChange::Restart(_)) => "begins a new run with",
-                Some(_) => "sets",
-            };
-            let label = format!("{} {value}", setting.label);
-            let choice = ListChoice::Value(setting, value);
-            ListEntry::new(choice, label, format!("Enter {effect} {text}."))
-        }))
+        let effect = match self.change_to(setting, &value, snapshot)? {
+            None => "keeps",
+            Some(RowChange::Restart(_)) => "begins a new run with",
+            Some(_) => "sets",
+        };
+        let label = format!("{} {value}", setting.label);
+        let choice = ListChoice::Value(setting, value);
+        Ok(ListEntry::new(
+            choice,
+            label,
+            format!("Enter {effect} {text}."),
+        ))
     }
 
     /// Handles the paths of `--set` that stand for both levels, or that say which clients they mean.
@@ -171,7 +182,7 @@ impl Ui {
 }
 
 /// Returns the setting that `name` stands for, and `value` as its row spells it.
-fn find_setting(
+pub(super) fn find_setting(
     name: &str,
     value: &str,
     context: Context<'_>,
@@ -240,7 +251,7 @@ fn preset_path(setting: &'static Setting, context: Context<'_>) -> String {
 }
 
 /// Returns the change to the value `text`. A wrong value gets the error of a preset that has it.
-fn parse_value(
+pub(super) fn parse_value(
     setting: &'static Setting,
     text: &str,
     context: Context<'_>,

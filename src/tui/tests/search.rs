@@ -131,11 +131,7 @@ fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Driver) {
         tried.push(entry.choice.clone());
         driver.ui.open_list(ListKind::Palette, vec![entry.clone()]);
         let before = driver.snapshot().view.position;
-        driver.keys(if entry.preset().is_some() {
-            "⏎⏎"
-        } else {
-            "⏎"
-        });
+        driver.keys("⏎");
         let snapshot = driver.snapshot();
         // An action that has moved the run was carried out, even if it then waited in vain.
         if snapshot.view.position == before {
@@ -157,7 +153,7 @@ fn press_enter_on_every_result(name: &str, new_stage: impl Fn() -> Driver) {
                 assert_eq!(driver.ui.settings.chosen, row, "{name}");
                 assert!(SettingRow::all(&snapshot).contains(&row), "{name}: {row:?}");
             }
-            ListChoice::Term(_) | ListChoice::Gesture(..) => {}
+            ListChoice::Term(_) | ListChoice::Note(..) => {}
             _ => driver = new_stage(),
         }
     }
@@ -266,10 +262,9 @@ fn the_three_lists_find_the_same_things() {
             let found = open_list(&mut driver).filtered().into_iter();
             found.map(|entry| entry.choice.clone()).collect::<Vec<_>>()
         });
-        assert!(
-            !palette.is_empty() && palette == help && help == presets,
-            "{typed}"
-        );
+        // The palette may also offer the word as a command.
+        let has_all = help.iter().all(|choice| palette.contains(choice));
+        assert!(!help.is_empty() && has_all && help == presets, "{typed}");
     }
 }
 
@@ -281,14 +276,11 @@ fn the_name_of_an_action_that_does_not_apply_runs_nothing_else() {
 }
 
 #[test]
-fn a_preset_replaces_the_run_only_after_the_screen_has_said_so() {
-    for keys in [":sixty-four⏎", "?sixty-four⏎"] {
-        let mut driver = after("favorite-color", keys);
-        assert!(driver.effects.is_empty(), "{keys}");
-        driver.assert_shows(&["would replace this run"]);
+fn the_name_of_a_preset_opens_it_with_one_enter() {
+    for keys in [":sixty-four⏎", "?sixty-four⏎", ":sixty-f⏎"] {
+        let driver = after("favorite-color", keys);
+        assert!(matches!(&driver.effects[..], [Effect::OpenPreset(name)] if name == "sixty-four"));
     }
-    let driver = after("favorite-color", ":sixty-four⏎⏎");
-    assert!(matches!(&driver.effects[..], [Effect::OpenPreset(name)] if name == "sixty-four"));
 }
 
 /// Returns true if `word` is a name of the entry, and not only related to it.
@@ -559,7 +551,7 @@ fn a_wrong_value_gets_the_error_of_a_preset() {
         ("latency 5parsecs", "network.latency=5parsecs"),
         ("write level banana", "leaderless.write=banana"),
         ("read level any", "leaderless.read=any"),
-        ("copies 9", "leaderless.n=9"),
+        ("leaderless.n=9", "leaderless.n=9"),
     ] {
         let mut driver = after("favorite-color", "");
         let changed = driver

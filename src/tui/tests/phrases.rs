@@ -1,0 +1,70 @@
+//! The search understands everyday words. The phrases are data in `phrases.yaml`, beside this file.
+
+use std::{collections::BTreeMap, fs};
+
+use laggard_testkit::{built_in, repository};
+use serde::Deserialize;
+
+use super::driver::Driver;
+use crate::tui::{
+    keys::{self, Action, KeymapLayer},
+    phrases::all_meanings,
+    state::{ListChoice, ListKind, Overlay},
+};
+
+/// The phrases that are typed after some keys, between semicolons, by the row that they select.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Scene {
+    preset: String,
+    keys: String,
+    selects: BTreeMap<String, String>,
+}
+
+/// Returns the label of the row that `phrase` selects in the open palette, with "!" before one that is refused.
+fn selected_by(phrase: &str, driver: &mut Driver) -> String {
+    driver.act(KeymapLayer::Choice, Action::EraseAll);
+    driver.paste(phrase);
+    let Overlay::Choice(ListKind::Palette, list) = &driver.ui.overlay else {
+        panic!("the palette is open");
+    };
+    let Some(entry) = list.filtered().get(list.selected).copied() else {
+        return "nothing".into();
+    };
+    match entry.choice {
+        ListChoice::Heading => "nothing".into(),
+        ListChoice::Refused(_) | ListChoice::Unavailable(_) => format!("!{}", entry.label),
+        ListChoice::Term(_) => format!("term {}", entry.label),
+        ListChoice::View(_) | ListChoice::Theme(_) => format!("{} {}", entry.label, entry.text),
+        _ if entry.label == "settings" && entry.text.starts_with("Enter") => entry.text.clone(),
+        _ => entry.label.clone(),
+    }
+}
+
+#[test]
+fn each_phrase_selects_its_row() {
+    let text = fs::read_to_string(repository().join("src/tui/tests/phrases.yaml"));
+    let scenes: Vec<Scene> = serde_yaml::from_str(&text.expect("the phrases")).expect("scenes");
+    let mut wrong = Vec::new();
+    for scene in scenes {
+        let mut driver = Driver::played(built_in(&scene.preset), &(scene.keys + ":"));
+        for (row, phrases) in &scene.selects {
+            for phrase in phrases.split(';').map(str::trim) {
+                let selected = selected_by(phrase, &mut driver);
+                if selected != *row {
+                    wrong.push(format!("{phrase} => {selected}, and not {row}"));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn each_meaning_of_a_wish_is_an_action_or_selects_a_row_of_its_own() {
+    let mut driver = Driver::played(built_in("favorite-color"), ":");
+    for name in all_meanings().filter(|name| *name != "term" && keys::named(name).is_none()) {
+        let selected = selected_by(name, &mut driver);
+        assert!(selected.contains(name.as_str()), "{name} => {selected}");
+    }
+}
