@@ -34,6 +34,12 @@ pub(crate) const CLOCK_RULES: [&str; 3] = [
 ];
 /// The row below the keys. The full list has every gesture.
 const MOUSE: &str = "click a card, a gap, a link, a message or the header; drag a card";
+/// What to type for each place to learn, and a note for a wide page.
+const PLACES: [(&str, &str); 3] = [
+    (":examples", "or Ctrl-O"),
+    (":course", "short lessons"),
+    (":game", "play as the network"),
+];
 /// The least width of a key, including the space after it.
 const KEY_WIDTH: u16 = 6;
 /// A group of keys needs this many columns for its short labels.
@@ -48,7 +54,7 @@ const EXAMPLE_WIDTH: u16 = 12;
 const LEGEND_HEIGHT: u16 = 6;
 /// From this width on the note beside the title has its long form.
 const LONG_TITLE_WIDTH: u16 = 50;
-/// From this width on the legend has its long texts.
+/// From this width on the legend and the places to learn have their long texts.
 const LONG_LEGEND_WIDTH: u16 = 70;
 const SHORT_LEGEND_WIDTH: u16 = 36;
 /// From this width on the rules of the clock fit beside the legend.
@@ -69,7 +75,6 @@ impl KeyHelp {
     fn keys(&self) -> String {
         let key = |action: &Action| match action {
             Action::Pick(number) if self.actions.len() > 1 => number.to_string(),
-            Action::Right => "→".to_owned(),
             action => main_key(*action),
         };
         join(self.actions.iter().map(key), " ")
@@ -88,21 +93,22 @@ const fn keys(actions: &'static [Action], long: &'static str, short: &'static st
 const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
     ("Do", [
         keys(&[Action::Write, Action::Read], "write, read here", "write, read"),
+        keys(&[Action::WriteTyped], "write your value", "own value"),
         keys(&[Action::Pick(1)], "pick a replica", "pick replica"),
         keys(&[Action::Client], "change client", "next client"),
-        keys(&[Action::Undo, Action::StartOver], "undo, start over", "undo, reset"),
     ]),
     ("Break", [
         keys(&[Action::Isolate, Action::Heal], "cut off, heal", "cut off, heal"),
         keys(&[Action::PickLink, Action::LessLatency, Action::MoreLatency], "pick link, latency", "link, latency"),
-        keys(&[Action::Messages], "the messages", "messages"),
         keys(&[Action::Crash, Action::Restart], "crash, restart", "crash, start"),
+        keys(&[Action::Undo, Action::StartOver], "undo, start over", "undo, reset"),
     ]),
+    // Each row begins with a digit, which closes the page. A letter would begin a search.
     ("Try, key by key", [
+        keys(&[Action::Pick(1), Action::Write, Action::Pick(2), Action::Read], "a stale read", "stale read"),
         keys(&[Action::Pick(1), Action::Isolate, Action::Pick(2), Action::Isolate], "two sides", "two sides"),
         keys(&[Action::Pick(2), Action::PickLink, Action::Pick(3), Action::CutOneWay], "one-way cut", "one way"),
         keys(&[Action::Pick(2), Action::PickLink, Action::Pick(3), Action::MoreLatency], "slow link", "slow link"),
-        keys(&[Action::Settings, Action::Right, Action::Right], "five replicas", "5 replicas"),
     ]),
     ("Time", [
         keys(&[Action::PauseOrRun], "pause, run", "pause, run"),
@@ -154,6 +160,18 @@ impl HelpPage<'_> {
     fn paragraph(&self, heading: &str, text: &str, width: u16) -> Vec<Line<'static>> {
         let heading = self.styles.span(heading, ColourRole::Title);
         flow(&[heading, self.styles.span(text, ColourRole::Text)], width)
+    }
+
+    /// Returns the row that leads to the examples, the course and the game.
+    fn places(&self, width: u16) -> Line<'static> {
+        let mut line = Line::from(self.styles.span("Learn:", ColourRole::Title));
+        for (command, note) in PLACES {
+            line.push_span(self.styles.span(format!(" {command} "), ColourRole::Accent));
+            if width >= LONG_LEGEND_WIDTH {
+                line.extend([note, " "].map(Span::raw));
+            }
+        }
+        line
     }
 
     fn render_group(&self, heading: &str, group: &[KeyHelp], area: Rect, buffer: &mut Buffer) {
@@ -266,7 +284,8 @@ impl Widget for HelpPage<'_> {
             .areas(area);
         let columns = usize::from((area.width / MIN_GROUP_WIDTH).clamp(1, MAX_COLUMNS));
         let bands = GROUPS.chunks(columns);
-        let definition = self.definition(area.width);
+        let mut definition = self.definition(area.width);
+        definition.push(self.places(area.width));
 
         let mouse = self.paragraph("Mouse:", MOUSE, area.width);
 

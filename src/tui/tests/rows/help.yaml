@@ -3,7 +3,7 @@
   steps:
     - keys: "? (resize 60x18)"
       shows: &page ["Eventual consistency: Replicas may disagree for a while.", "w r write, read",
-        messages, < > slow, K settings, ": any action", q quit]
+        < > slow, K settings, ": any action", q quit]
     - {keys: (resize 40x28), shows: *page, counts: &wall {┃ ×: 1}}
     - {keys: (resize 80x24), shows: *page, counts: *wall}
     - {keys: (resize 200x55), shows: *page, counts: *wall}
@@ -20,3 +20,18 @@
   steps:
     - {keys: "? e v e n t u a l", shows: [► eventual consist]}
     - {keys: "Esc ? s a v e", shows: [► save]}
+
+- rule: the first page of the help names the examples, the course, the game and a value of one's own
+  preset: favorite-color
+  steps:
+    - {keys: "?", shows: [W write your value, ":examples or Ctrl-O", ":course", ":game", Mouse]}
+    - {keys: (resize 60x18), shows: &places [W own value, ":examples", ":course", ":game"]}
+    - {keys: (resize 40x28), shows: *places}
+    - {keys: "(resize 80x24) : c o u r s e Enter", shows: ["part 1: The basics (7) ►"]}
+
+- rule: the keys that the help suggests work on its first page
+  preset: favorite-color
+  steps:
+    - {keys: "? 1 w 2 r", shows: [STALE], lacks: [Eventual consistency]}
+    - {keys: "? 1 p 2 p", shows: [┃], lacks: [Eventual consistency]}
+    - {keys: "P ? 2 l 3 o", shows: [one way]}
