@@ -194,10 +194,10 @@ impl Pattern {
             OtherWords::Any => true,
             OtherWords::Value => {
                 // A value is in one piece, and follows the verb. "Slow writes" has none.
-                let first = words.iter().find(|word| !word.is_filler());
+                let mut before_verb = words.iter().take_while(|it| !it.is_among(&self.items[0]));
                 let pieces = words.split(|word| !is_unknown(word));
                 !is_doubtful
-                    && !first.is_some_and(is_unknown)
+                    && !before_verb.any(is_unknown)
                     && pieces.filter(|piece| !piece.is_empty()).count() <= 1
             }
             OtherWords::Few => {

@@ -23,6 +23,9 @@ use crate::tui::{
     word_search::{MatchRank, Query, SearchWords, ranked_matches},
 };
 
+/// A search that has this many consecutive words of a description asks for its entry.
+const MIN_QUOTED_WORDS: usize = 3;
+
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {
     pub(crate) choice: ListChoice,
@@ -204,6 +207,7 @@ impl ListEntry {
             Motion(_) | Mouse(_) | Remote(_) | Theme(_) | View(_) if rank <= MatchRank::Words => {
                 true
             }
+            _ if rank == MatchRank::Phrase => query.text().split(' ').count() >= MIN_QUOTED_WORDS,
             Term(_) if rank == MatchRank::Broader => true,
             _ => rank <= MatchRank::PartOfSynonym || rank == MatchRank::MisspeltName,
         }

@@ -225,12 +225,13 @@ fn the_keys_on_the_first_page_of_help_make_the_four_demonstrations() {
             .next()
             .expect("keys");
         assert!(keys.split(' ').count() <= 5, "{keys}");
-        after(&keys.replace(' ', "").replace('→', "►"))
+        after(&format!("?{}", keys.replace(' ', "")))
     };
     let lima = NodeId(1);
     let tokyo = NodeId(2);
     assert_eq!(sides(&demonstrate("two sides")), "12|3");
-    assert_eq!(sides(&demonstrate("five replicas")), "12345");
+    let stale = demonstrate("a stale read").snapshot();
+    assert!(stale.anomaly_counts().so_far > 0);
     let cut = demonstrate("one-way cut").snapshot();
     assert!(cut.blocks(lima, tokyo) && !cut.blocks(tokyo, lima));
     let slow = demonstrate("slow link").snapshot();
