@@ -15,7 +15,7 @@ use laggard_live::Snapshot;
 
 use crate::tui::{
     phrases::{is_command, readings, split_words},
-    state::{ListChoice, ListEntry, ListKind, Overlay, Ui, search},
+    state::{FilterList, ListChoice, ListEntry, ListKind, Overlay, Ui},
     word_search::{MatchRank, Query},
 };
 
@@ -27,7 +27,7 @@ impl Ui {
     pub(super) fn read_typed_line(&mut self, snapshot: &Snapshot) {
         let entry = match &self.overlay {
             Overlay::Choice(kind, list) if !list.index.is_empty() && list.is_filtered() => {
-                self.typed_entry(list.filter(), *kind, &list.index, snapshot)
+                self.typed_entry(*kind, list, snapshot)
             }
             _ => return,
         };
@@ -39,18 +39,19 @@ impl Ui {
     /// Returns the entry to select, or `None` if that is the first result of the search.
     fn typed_entry(
         &self,
-        text: &str,
         kind: ListKind,
-        index: &[ListEntry],
+        list: &FilterList,
         snapshot: &Snapshot,
     ) -> Option<ListEntry> {
+        let text = list.filter();
+        let index = &list.index;
         let mut refused = match self.typed_setting_entry(text, index, snapshot) {
             Some(Ok(entry)) => return Some(entry),
             Some(Err(why)) => Some(why),
             None => None,
         };
         let query = Query::new(text);
-        let first = search(index, text).first().map(|at| &index[*at]);
+        let first = list.matches_in_index().next();
         let first_rank = first.and_then(|entry| {
             let rank = entry.match_rank(&query)?;
             entry.is_meant_by(&query, rank).then_some(rank)

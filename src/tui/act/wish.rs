@@ -84,9 +84,15 @@ impl Wish<'_> {
                 .filter(|_| !query.text().is_empty())
                 .cloned();
         }
-        let offer = (keys::named(name).and_then(|action| self.offer(action)))
-            .or_else(|| self.ui.typed_setting_entry(name, index, self.snapshot));
-        let Some(offer) = offer else {
+        let offer = if let Some(action) = keys::named(name) {
+            let Some(offer) = self.offer(action) else {
+                // The actions come first in the index.
+                return index.iter().find(|entry| entry.label == name).cloned();
+            };
+            offer
+        } else if let Some(offer) = self.ui.typed_setting_entry(name, index, self.snapshot) {
+            offer
+        } else {
             let query = Query::new(name);
             let found = &index[*search(index, name).first()?];
             let is_named = found.is_meant_by(&query, found.match_rank(&query)?);

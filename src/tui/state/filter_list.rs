@@ -72,12 +72,17 @@ impl FilterList {
             let found = search(&self.entries, &self.filter);
             found.iter().map(|at| &self.entries[*at]).collect()
         } else {
-            let found = self.found.get_or_init(|| search(&self.index, &self.filter));
             let typed = self.typed_entry.as_deref();
-            let matches = found.iter().map(|at| &self.index[*at]);
+            let matches = self.matches_in_index();
             let others = matches.filter(|entry| typed.is_none_or(|it| it.choice != entry.choice));
             typed.into_iter().chain(others).collect()
         }
+    }
+
+    /// Returns the entries of the index that match the filter, the best first.
+    pub(crate) fn matches_in_index(&self) -> impl Iterator<Item = &ListEntry> {
+        let found = self.found.get_or_init(|| search(&self.index, &self.filter));
+        found.iter().map(|at| &self.index[*at])
     }
 
     /// Returns the indices of the entries in the open group, if the other groups are folded.
