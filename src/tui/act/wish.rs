@@ -74,15 +74,15 @@ impl Ui {
 impl Wish<'_> {
     fn entry(&self, name: &str, index: &[ListEntry]) -> Option<ListEntry> {
         if name == "term" {
+            if self.reading.rest.is_empty() {
+                return None;
+            }
             let query = Query::new(&join(self.reading.rest.iter().map(|word| &word.text), " "));
             let is_named = |entry: &&ListEntry| {
                 (entry.match_rank(&query)).is_some_and(|rank| rank <= MatchRank::WithoutFillers)
             };
             let mut terms = index.iter().filter(|entry| entry.term().is_some());
-            return terms
-                .find(is_named)
-                .filter(|_| !query.text().is_empty())
-                .cloned();
+            return terms.find(is_named).cloned();
         }
         let offer = if let Some(action) = keys::named(name) {
             let Some(offer) = self.offer(action) else {
