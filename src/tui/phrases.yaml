@@ -116,7 +116,7 @@ wishes:
       <stale> <value>|answer|result, reason, cause <stale> ...,
       diagnose|debug ..., not understand|get ..., who has ..., tell happened|why ...,
       @ up date,
-      fix|solve problem|bug|anomaly|issue|this ..., solution|remedy|cure|suggest|suggestion|advice ...
+      avoid|prevent this|that|it, how avoid|prevent, fix|solve problem|bug|anomaly|issue|this ..., solution|remedy|cure|suggest|suggestion|advice ...
   - means: [heal, restart, explain]
     say: fix
   - means: [heal, restart, read repair]
@@ -171,7 +171,7 @@ wishes:
       create|add|start <network> <partition>, divide, divide <network>, wall, wall off, build wall,
       <network> problem|trouble|fault, no <network>, @|<replica> offline|unreachable|alone,
       not talk|reach|hear|communicate ..., stop talk|communicate ..., # island|group|camp|team|side, pull plug|cable,
-      @ @ /|vs|versus|against, airplane mode, go offline
+      @ @ /|vs|versus|against, airplane mode, go offline, disagree|diverge
   - means: [one-way]
     say: one way <network>|<cut>
   - means: [more-latency]
@@ -344,7 +344,7 @@ wishes:
       where start|begin, show around|ropes, walk through
   - means: [open-preset]
     say: >
-      <example>, <example> list|open|load|browse|more|other|pick|choose|ready|famous|real|built ...,
+      <example>, <example> <stale>|<conflict>|<partition>|lost ..., <example> list|open|load|browse|more|other|pick|choose|ready|famous|real|built ...,
       open|load|browse, open|load file, something else, show something, real world|life ..., interesting|cool|famous|classic ...,
       ready made, premade|prebuilt|canned|builtin, what else, case study, use case
   - means: [game]
@@ -362,6 +362,10 @@ wishes:
     say: screenshot ..., picture|image|photo|svg|png|snapshot, picture|image|svg|png save|export, capture|print screen
   - means: [record]
     say: video|gif|movie|screencast, record video|gif|screen
+  - means: [keep]
+    say: >
+      keep|apply|adopt|accept, keep|apply|adopt|accept|use fix|solution|remedy, use this|that,
+      keep|apply|use right side
   - means: [compare]
     say: compare|comparison ..., side by side, before after, difference|diff
   - means: [timeline]

@@ -148,7 +148,14 @@ impl Wish<'_> {
         };
         Some(plan.and_then(|plan| {
             let text = format!("After Enter: {}.", plan.confirmation);
-            self.plan_entry(action, &self.nodes, plan, text)
+            // Sides that have every replica isolate none of them.
+            let has_all = self.nodes.len() == self.snapshot.present_replicas().len();
+            let named = if action == Isolate && has_all {
+                &[][..]
+            } else {
+                &self.nodes
+            };
+            self.plan_entry(action, named, plan, text)
         }))
     }
 

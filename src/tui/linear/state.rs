@@ -8,7 +8,9 @@ use laggard_live::{
     Notification, ReplicaFreshness, Snapshot, SqlStatus,
     sentences::{GOAL_MISSED, goal_reached, promotion_text},
 };
-use laggard_preset::settings::{Choice, Section, Setting, TABLE, client::guarantee_setting};
+use laggard_preset::settings::{
+    Choice, Section, Setting, TABLE, client::guarantee_setting, network::LATENCY,
+};
 use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::Scenario};
 use laggard_support::text::{capitalize, join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
@@ -100,7 +102,7 @@ pub(super) fn print_session(ui: &Ui, snapshot: &Snapshot, say: LineOutput<'_>) {
         let Ok(current) = setting.current(client_context(client, snapshot)) else {
             continue;
         };
-        let mut line = describe_setting(setting, &current);
+        let mut line = describe_setting(setting, &current, snapshot);
         let tally = tallies
             .iter()
             .find(|tally| guarantee_setting(tally.guarantee) == setting);
@@ -127,7 +129,7 @@ pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
         .filter(|setting| setting.section != Section::Client)
     {
         if let Ok(current) = setting.current(snapshot.setting_context()) {
-            say(&describe_setting(setting, &current));
+            say(&describe_setting(setting, &current, snapshot));
         }
     }
     if let Some(promotion) = promotion_text(&snapshot.view.settings.protocol) {
@@ -138,7 +140,13 @@ pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
     }
 }
 
-fn describe_setting(setting: &Setting, current: &Choice) -> String {
+fn describe_setting(setting: &Setting, current: &Choice, snapshot: &Snapshot) -> String {
+    if *setting == LATENCY {
+        return format!(
+            "latency: {}. A message typically takes this long.",
+            snapshot.latency()
+        );
+    }
     let line = format!(
         "{}: {}. {}.",
         setting.label,

@@ -117,6 +117,7 @@ impl SettingRow {
             _ if self.changes_members(snapshot) => {
                 Some(staying_replicas(snapshot).len().to_string())
             }
+            Self::Run(setting) if *setting == LATENCY => Some(snapshot.latency().to_string()),
             Self::Run(setting) => {
                 Some(setting.current(client_context(client, snapshot)).ok()?.name)
             }
@@ -247,7 +248,7 @@ impl SettingsVisit {
     /// Returns true if every row that the user has changed has its old value again.
     pub(crate) fn ends_where_it_began(&self, after: &Snapshot) -> bool {
         self.changed.iter().all(|&(row, client)| {
-            // The row's value is a factor, but a typed latency changes the delay of the links instead.
+            // A typed latency may give the links other delays within the same range.
             let has_other_delay = row == SettingRow::Run(&LATENCY)
                 && after.view.links.delay != self.before.view.links.delay;
             !has_other_delay && row.value_for(client, after) == row.value_for(client, &self.before)

@@ -22,8 +22,8 @@
       isolate tokyo; cut off tokyo; cut tokyo off; disconnect tokyo; unplug tokyo's cable;
       partition tokyo; take tokyo offline; tokyo can't talk to the others; isolate 3;
       make tokyo unreachable; separate tokyo from the rest; tokyo loses connection; block tokyo
-    isolate oslo, lima, tokyo: oslo lima | tokyo; split oslo and lima from tokyo; oslo vs lima tokyo
     isolate: >
+      oslo lima | tokyo; split oslo and lima from tokyo; oslo vs lima tokyo; make them disagree;
       split the network; partition; network partition; cut off; break the network; disconnect;
       split in two; network failure; create a partition; netsplit; cut the cable; split the cluster
     cut-link: cut the link between oslo and tokyo; cut link oslo lima; break the oslo-lima connection
@@ -73,7 +73,7 @@
     conflict rule: who wins; resolve conflicts; conflict resolution
     explain: >
       why; why old value; that's wrong; where's my write; what happened; what went wrong?; fix; fix it;
-      how do I fix this; explain that; why did I get blue
+      how do I fix this; how to avoid this; explain that; why did I get blue
     explain lima: why is lima stale; lima is still blue
     term partition: what is a partition; define partition
     term quorum: what is a quorum; explain quorum; what does quorum mean
@@ -92,7 +92,7 @@
     course: >
       course; tutorial; teach me; i'm new; lessons; first lesson; start the course; getting started;
       I want to learn
-    open-preset: examples; show me examples; list scenarios; load an example; other demos
+    open-preset: examples; show me examples; list scenarios; load an example; other demos; stale read example
     game: i want to play; game; play a game; play the game; puzzles
     help: help me; what can I do; keyboard shortcuts; how does this work; list commands
     view timeline: show the timeline; history

@@ -11,7 +11,7 @@ use super::{Incident, IncidentKind};
 impl Incident {
     /// Returns the incident as the pictures tell it. An operation of a script with sentences is
     /// judged only by the guarantees that the preset sets or claims. A stale read stays stale.
-    pub(crate) fn as_asked(self, timeline: &Timeline) -> Option<Self> {
+    pub(crate) fn narrowed_to_asked(self, timeline: &Timeline) -> Option<Self> {
         let is_stale_read = self.word() == IncidentKind::StaleRead.word();
         if is_stale_read || self.kind.guarantee().is_none() || self.is_asked_for(timeline) {
             return Some(self);

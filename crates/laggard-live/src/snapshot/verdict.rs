@@ -65,7 +65,7 @@ impl Snapshot {
             return Some(verdict);
         };
         Some(Verdict {
-            kind: VerdictKind::Anomaly(incident.as_asked(&self.run)?),
+            kind: VerdictKind::Anomaly(incident.narrowed_to_asked(&self.run)?),
             ..verdict
         })
     }

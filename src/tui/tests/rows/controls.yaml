@@ -28,6 +28,11 @@
     - {keys: u, shows: [write waits for 1 · read waits for 1], lacks: [two runs]}
     - {keys: ': "redo" Enter', shows: [write waits for 2]}
 
+- rule: the search keeps a fix
+  preset: favorite-color
+  steps:
+    - {keys: 'w 2 r e (1 s) Enter (15 s) : "use this" Enter', shows: [write waits for 2], lacks: [two runs]}
+
 - rule: a fix that is kept at once still gets the commands that wait for it
   preset: favorite-color
   steps:

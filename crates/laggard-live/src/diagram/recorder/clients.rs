@@ -301,7 +301,7 @@ impl Recorder {
         }
         let incident = match step.judged.history().operation(op) {
             Some(read) if request.is_read => {
-                incident_of_read(step.judged, read).and_then(|it| it.as_asked(step.judged))
+                incident_of_read(step.judged, read).and_then(|it| it.narrowed_to_asked(step.judged))
             }
             _ => None,
         };
@@ -404,7 +404,9 @@ impl Recorder {
                 continue;
             }
             let (word, write) = match &incident {
-                Some(incident) if incident.clone().as_asked(step.judged).is_none() => continue,
+                Some(incident) if incident.clone().narrowed_to_asked(step.judged).is_none() => {
+                    continue;
+                }
                 Some(incident) => (
                     incident.word(),
                     witness.and_then(laggard_run::check::run_history::RunOperation::write),
