@@ -14,6 +14,7 @@ use std::{
 use laggard_preset::problem::{DocumentError, DocumentErrors, quoted};
 use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
 use laggard_support::files::{YAML_EXTENSIONS, has_extension};
+pub(crate) use levels::builtin_levels;
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};

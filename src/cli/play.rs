@@ -22,7 +22,7 @@ use super::{
     screen::{resolve_appearance, run_screen},
 };
 use crate::{
-    presets::{builtin_level, builtin_level_names, builtin_text},
+    presets::{builtin_level, builtin_level_names, builtin_levels, builtin_text},
     tui::{
         files::unsaved::UnsavedWork,
         game::{self, GameClass, GameScreen, ProgressFile},
@@ -54,7 +54,7 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
         _ => None,
     };
     if levels.is_empty() || (builtin.is_some() && !args.solve) {
-        levels = builtin_level_names().filter_map(builtin_level).collect();
+        levels = builtin_levels();
         first = builtin;
     }
 

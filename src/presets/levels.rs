@@ -24,6 +24,11 @@ pub fn builtin_level_names() -> impl Iterator<Item = &'static str> + Clone {
     LEVELS.iter().map(|(name, _)| *name)
 }
 
+/// Loads the built-in levels in the order of the game.
+pub(crate) fn builtin_levels() -> Vec<NamedLevel> {
+    builtin_level_names().filter_map(builtin_level).collect()
+}
+
 /// Loads the built-in level with this name.
 pub fn builtin_level(name: &str) -> Option<NamedLevel> {
     let (name, text) = LEVELS.iter().find(|(known, _)| *known == name)?;

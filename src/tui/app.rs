@@ -3,6 +3,7 @@
 
 use std::{io, ops::ControlFlow, path::PathBuf, sync::Arc, time::Duration};
 
+use laggard_game::{GameChoice, GameSession};
 use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryRequest, PauseKind, Snapshot,
     class::participants::ClassState, sentences::Refusal,
@@ -36,12 +37,13 @@ use super::{
         watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
     },
     frame::draw::{is_large_enough, present},
+    game::{self, GameScreen, ProgressFile},
     keys::{self, Action, KeymapLayer, lookup},
     state::{Effect, Exercise, Motion, Ui, refusal},
 };
 use crate::{
     course::bookmark::{BookmarkWriter, OpenLesson},
-    presets::find_in_place_of,
+    presets::{builtin_levels, find_in_place_of},
 };
 
 /// The time between two frames while only the clock moves, which shows tenths of a second.
@@ -51,7 +53,8 @@ const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
 /// program.
 const MAX_PROGRAM_WAIT: Duration = Duration::from_millis(400);
 
-/// Runs the screen until the user quits, and then saves what is unsaved.
+/// Runs the screen until the user quits, and then saves what is unsaved. The game follows, if the
+/// user has left for it.
 pub(crate) async fn run(
     guard: &mut TerminalGuard,
     ui: Ui,
@@ -86,6 +89,16 @@ pub(crate) async fn run(
         // A recording plays even without its last line, so a failure to write it is harmless.
         drop(recording.finish(app.size));
     }
+    if app.opens_game {
+        let (file, progress) = ProgressFile::of_user();
+        let mut session = GameSession::new(builtin_levels(), progress);
+        session.choose(GameChoice::Levels);
+        let mut game = GameScreen::new(session, file, app.ui.options.motion, None);
+        game.set_appearance(app.ui.theme, app.ui.glyphs);
+        let played = Box::pin(game::run(guard, game, queries)).await;
+        ending.status = played.status;
+        ending.saves.extend(played.saves);
+    }
     ending
 }
 
@@ -107,6 +120,8 @@ pub(super) struct App {
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
     watched: Option<WatchedFile>,
+    /// True if the user has left for the game.
+    opens_game: bool,
 }
 
 /// The watcher of the preset file, and the time of its next poll.
@@ -178,6 +193,10 @@ impl Application for App {
         for effect in effects {
             let is_request = match effect {
                 Effect::Quit => return ControlFlow::Break(()),
+                Effect::OpenGame => {
+                    self.opens_game = true;
+                    return ControlFlow::Break(());
+                }
                 Effect::Request(_) | Effect::OpenPreset(_) | Effect::Resume => true,
                 _ => false,
             };
@@ -273,6 +292,7 @@ impl App {
             copy_file: None,
             resumer,
             bookmark,
+            opens_game: false,
             watched: watcher.map(|watcher| WatchedFile {
                 watcher,
                 next_poll: now(),
@@ -389,7 +409,7 @@ impl App {
             Effect::Suspend => screen.output.suspend().map_err(|error| error.to_string())?,
             Effect::Repaint => screen.repaint(),
             // `Ui::on_action` and `on_input` have already handled these.
-            Effect::Action(_) | Effect::Quit => {}
+            Effect::Action(_) | Effect::Quit | Effect::OpenGame => {}
         }
         Ok(())
     }

@@ -97,7 +97,11 @@ pub async fn run_on_terminal(
     queries: Queries,
     application: &mut impl Application,
 ) -> io::Result<u8> {
-    let input = InputStream::start(guard)?;
+    let input = match guard.input.take() {
+        Some(input) => input,
+        None => InputStream::start(guard)?,
+    };
+    let input = guard.input.insert(input);
     run(input, Screen::new(input::size()), queries, application).await
 }
 
@@ -107,7 +111,7 @@ pub async fn run_on_terminal(
 ///
 /// Fails if [`Application::advance`] does.
 pub async fn run(
-    input: InputStream,
+    input: &mut InputStream,
     screen: Screen,
     queries: Queries,
     application: &mut impl Application,
@@ -118,7 +122,7 @@ pub async fn run(
         queries,
         pacer: FramePacer::default(),
     };
-    queries.ask(&mut event_loop.input, &mut *event_loop.screen.output);
+    queries.ask(event_loop.input, &mut *event_loop.screen.output);
     loop {
         if application.show(&mut event_loop.screen).await.is_err() {
             return Ok(TerminationSignal::HANGUP.exit_status());
@@ -132,14 +136,14 @@ pub async fn run(
     }
 }
 
-struct EventLoop {
-    input: InputStream,
+struct EventLoop<'a> {
+    input: &'a mut InputStream,
     screen: Screen,
     queries: Queries,
     pacer: FramePacer,
 }
 
-impl EventLoop {
+impl EventLoop<'_> {
     /// Waits for an input event. Returns `None` if a frame must be drawn before one arrives.
     async fn next_event(
         &mut self,

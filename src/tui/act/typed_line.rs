@@ -52,6 +52,16 @@ impl Ui {
         };
         let query = Query::new(text);
         let first = list.matches_in_index().next();
+        // Among the presets, a term or a setting stands for the first preset that shows it.
+        let is_preset = |entry: &&ListEntry| matches!(entry.choice, ListChoice::Preset(_));
+        if kind == ListKind::Preset
+            && first.is_some_and(|entry| {
+                !is_preset(&entry) && !matches!(entry.choice, ListChoice::Action(_))
+            })
+            && let Some(preset) = list.matches_in_index().find(is_preset)
+        {
+            return Some(preset.clone());
+        }
         let first_rank = first.and_then(|entry| {
             let rank = entry.match_rank(&query)?;
             entry.is_meant_by(&query, rank).then_some(rank)

@@ -199,6 +199,7 @@ impl Ui {
             .into(),
             ListChoice::Term(term) => self.define(term.name, term.meaning, covers_question),
             ListChoice::Note(name, text) => self.define(name, text, covers_question),
+            ListChoice::Game => vec![Effect::OpenGame],
             ListChoice::Until(condition) => request(stop_request(condition)),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::CacheMessage(message) => self.open_cache_faults(&message, snapshot)?,

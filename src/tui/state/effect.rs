@@ -42,6 +42,8 @@ pub enum Effect {
     ToggleRecording,
     Suspend,
     Quit,
+    /// Ends the sitting as `Quit` does, and opens the game.
+    OpenGame,
 }
 
 pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;

@@ -76,6 +76,7 @@ pub(crate) enum ListChoice {
     Term(&'static GlossaryTerm),
     /// A name and a sentence about it, such as a gesture of the mouse. Choosing it only shows both.
     Note(&'static str, &'static str),
+    Game,
     Picture(Drawing),
     Theme(ThemeKind),
     Motion(Motion),

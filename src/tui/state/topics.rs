@@ -50,7 +50,7 @@ const GESTURES: [(&str, &str); 10] = [
     ("turn the wheel", "Scroll a list or a panel."),
 ];
 
-/// How to begin the game, which has a screen of its own.
+/// How to begin the game from a sitting that it must not end.
 const GAME: &str = if cfg!(feature = "native") {
     "Play as the network: quit, and run `laggard play`."
 } else {
@@ -69,6 +69,7 @@ pub(crate) struct SearchIndex {
     presets: Vec<ListEntry>,
     /// The course, and the groups of presets.
     groups: Vec<ListEntry>,
+    game: ListEntry,
 }
 
 impl SearchIndex {
@@ -91,6 +92,7 @@ impl SearchIndex {
             values,
             pictures: picture_entries(snapshot),
             options,
+            game: game_entry(ui),
             groups: group_entries(presets.clone()),
             presets: presets.map(preset_entry).collect(),
         }
@@ -106,7 +108,7 @@ impl SearchIndex {
             self.pictures,
             gesture_entries(),
             self.options,
-            vec![game_entry()],
+            vec![self.game],
             self.presets,
             self.groups,
         ];
@@ -177,7 +179,12 @@ fn replay_entry() -> ListEntry {
     }
 }
 
-fn game_entry() -> ListEntry {
+fn game_entry(ui: &Ui) -> ListEntry {
+    let is_alone = ui.options.server.is_none() && !ui.exercise.is_active();
+    if cfg!(feature = "native") && is_alone {
+        let text = "Leave this run, and play as the network (`laggard play`).";
+        return ListEntry::new(ListChoice::Game, "game", text);
+    }
     ListEntry::new(ListChoice::Note("game", GAME), "game", GAME)
 }
 

@@ -100,7 +100,7 @@ impl Emulator {
         let mut application = runtime.block_on(async { create() });
 
         let (keyboard, bytes) = mpsc::channel(1);
-        let input = InputStream::from_bytes(bytes);
+        let mut input = InputStream::from_bytes(bytes);
         let display = Rc::<RefCell<Display>>::default();
         let size = Size::new(WIDTH.get(), HEIGHT.get());
         let output = Output {
@@ -108,7 +108,7 @@ impl Emulator {
         };
         let screen = Screen::with_output(size, Box::new(output));
         let program =
-            async move { event_loop::run(input, screen, queries, &mut application).await };
+            async move { event_loop::run(&mut input, screen, queries, &mut application).await };
 
         let mut emulator = Self {
             program: Box::pin(program),

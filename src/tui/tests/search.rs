@@ -264,7 +264,14 @@ fn the_three_lists_find_the_same_things() {
         });
         // The palette may also offer the word as a command.
         let has_all = help.iter().all(|choice| palette.contains(choice));
-        assert!(!help.is_empty() && has_all && help == presets, "{typed}");
+        assert!(!help.is_empty() && has_all, "{typed}");
+        // Among the presets, the best preset moves to the front.
+        let mut promoted = help.clone();
+        let is_preset = |choice: &ListChoice| matches!(choice, ListChoice::Preset(_));
+        if let Some(place) = help.iter().position(is_preset) {
+            promoted[..=place].rotate_right(1);
+        }
+        assert!(presets == help || presets == promoted, "{typed}");
     }
 }
 

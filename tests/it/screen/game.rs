@@ -48,6 +48,17 @@ fn the_first_level_is_won_and_fixed_and_the_next_start_knows_it() {
 }
 
 #[test]
+fn the_search_opens_the_game_and_the_next_start_knows_what_was_won() {
+    let home = Home::new();
+    let mut pty = home.start(&["--motion", "off"]);
+    answer(&mut pty, &[("Favorite color", ":game\r"), ("0 of ", "\r")]);
+    win_first_level(&mut pty);
+    quit(&mut pty);
+
+    home.start(&["play"]).wait_text("1 of ");
+}
+
+#[test]
 fn a_damaged_file_of_progress_is_reported_and_left_alone() {
     let home = Home::new();
     home.write("state/laggard/play.json", "{\"old");

@@ -32,7 +32,13 @@
   steps:
     - {keys: ": c o u r s e Enter", shows: ["part 1: The basics (7) ►"]}
     - {keys: "l a r g e Space c l u s t e r s", shows: [Large clusters]}
-    - {keys: "Esc : g a m e Enter", shows: [laggard play]}
+    - {keys: "Esc : g a m e", shows: [► game, Leave this run]}
+
+- rule: among the presets, a term or a setting selects a preset
+  preset: favorite-color
+  steps:
+    - {keys: "Ctrl-O c o n f l i c t", shows: [► lesson-conflicts]}
+    - {keys: "Esc Ctrl-O q u o r u m", shows: ["preset: Quorum: two out of three", This preset replaces]}
 
 - rule: a preset with a script opens with n, even if it does not say what it is about
   preset: |
