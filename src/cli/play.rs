@@ -133,7 +133,7 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
         .transpose()?
         .unzip();
     flush();
-    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
+    let guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
         EnterError::NoTerminal => CliError::terminal(PlayError::NoTerminal),
         error => CliError::terminal(error),
     })?;
@@ -142,7 +142,7 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
     let mut screen = Box::new(GameScreen::new(session, file, motion, class));
     screen.set_appearance(appearance.theme, appearance.glyphs);
     Ok(run_screen(async move {
-        Box::pin(game::run(&mut guard, *screen, appearance.queries)).await
+        Box::pin(game::run(&mut guard.into(), *screen, appearance.queries)).await
     }))
 }
 

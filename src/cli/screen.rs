@@ -218,7 +218,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let server = open_server(&args.server)?;
     let server_info = server.as_ref().map(Server::info);
 
-    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
+    let guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
     let mut ui = new_ui(&options, args, &appearance, server_info.clone());
     let mut first_effects = Vec::new();
     match options.opening {
@@ -256,7 +256,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
             }
         }
         Box::pin(app::run(
-            &mut guard,
+            &mut guard.into(),
             ui,
             handle,
             appearance.queries,

@@ -12,8 +12,8 @@ use laggard_sim::protocol::program::NotForPrograms;
 use laggard_support::files::state_folder;
 use laggard_term::{
     clipboard,
-    event_loop::{self, Application, FRAME_INTERVAL, UserInput},
-    guard::{TerminalGone, TerminalGuard},
+    event_loop::{Application, FRAME_INTERVAL, Terminal, UserInput},
+    guard::TerminalGone,
     input::{now, sleep_until},
     platform::{
         CLIPBOARD_OWNER,
@@ -56,7 +56,7 @@ const MAX_PROGRAM_WAIT: Duration = Duration::from_millis(400);
 /// Runs the screen until the user quits, and then saves what is unsaved. The game follows, if the
 /// user has left for it.
 pub(crate) async fn run(
-    guard: &mut TerminalGuard,
+    terminal: &mut Terminal,
     ui: Ui,
     actor: ActorHandle,
     queries: Queries,
@@ -72,7 +72,7 @@ pub(crate) async fn run(
     if cfg!(feature = "native") {
         app.copy_file = state_folder().map(|folder| folder.join("copied.txt"));
     }
-    let status = event_loop::run_on_terminal(guard, queries, &mut app).await;
+    let status = terminal.run(queries, &mut app).await;
     // These files come first, because a signal leaves the program only a second.
     let mut ending = Ending::after_saving(status, app.saver.unsaved(&app.ui));
 
@@ -95,7 +95,7 @@ pub(crate) async fn run(
         session.choose(GameChoice::Levels);
         let mut game = GameScreen::new(session, file, app.ui.options.motion, None);
         game.set_appearance(app.ui.theme, app.ui.glyphs);
-        let played = Box::pin(game::run(guard, game, queries)).await;
+        let played = Box::pin(game::run(terminal, game, queries)).await;
         ending.status = played.status;
         ending.saves.extend(played.saves);
     }

@@ -7,8 +7,8 @@ use laggard_live::class::speaker_notes::{NotesRow, speaker_notes};
 use laggard_sim::scenario::Scenario;
 use laggard_support::text::clip;
 use laggard_term::{
-    event_loop::{self, Application, UserInput},
-    guard::{TerminalGone, TerminalGuard},
+    event_loop::{Application, Terminal, UserInput},
+    guard::TerminalGone,
     paint::wrap,
     platform::events::{KeyCode, KeyModifiers},
     queries::Queries,
@@ -121,7 +121,7 @@ enum NotesView {
 
 /// Follows the lesson until the speaker quits. Returns the exit status.
 pub async fn run(
-    guard: &mut TerminalGuard,
+    terminal: &mut Terminal,
     theme: Theme,
     glyphs: &'static Glyphs,
     queries: Queries,
@@ -136,7 +136,7 @@ pub async fn run(
         view: NotesView::Text,
         warning: None,
     };
-    event_loop::run_on_terminal(guard, queries, &mut app).await
+    terminal.run(queries, &mut app).await
 }
 
 fn empty_page() -> NotesPage {

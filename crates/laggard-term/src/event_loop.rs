@@ -87,22 +87,38 @@ pub trait Application {
     }
 }
 
-/// Calls [`run`] with the input and output of the terminal that `guard` holds.
-///
-/// # Errors
-///
-/// Fails if reading the terminal cannot start, or if [`run`] fails.
-pub async fn run_on_terminal(
-    guard: &mut TerminalGuard,
-    queries: Queries,
-    application: &mut impl Application,
-) -> io::Result<u8> {
-    let input = match guard.input.take() {
-        Some(input) => input,
-        None => InputStream::start(guard)?,
-    };
-    let input = guard.input.insert(input);
-    run(input, Screen::new(input::size()), queries, application).await
+/// A terminal on which screens run one after the other. They share one reader, because a second
+/// one would take keys from the first.
+#[derive(Debug)]
+pub struct Terminal {
+    input: Option<InputStream>,
+    guard: TerminalGuard,
+}
+
+impl From<TerminalGuard> for Terminal {
+    fn from(guard: TerminalGuard) -> Self {
+        Self { input: None, guard }
+    }
+}
+
+impl Terminal {
+    /// Calls [`run`] with the input and output of this terminal.
+    ///
+    /// # Errors
+    ///
+    /// Fails if reading the terminal cannot start, or if [`run`] fails.
+    pub async fn run(
+        &mut self,
+        queries: Queries,
+        application: &mut impl Application,
+    ) -> io::Result<u8> {
+        let input = match self.input.take() {
+            Some(input) => input,
+            None => InputStream::start(&mut self.guard)?,
+        };
+        let input = self.input.insert(input);
+        run(input, Screen::new(input::size()), queries, application).await
+    }
 }
 
 /// Runs `application` until the user quits or a signal ends it, and returns the exit status.

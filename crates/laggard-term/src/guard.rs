@@ -12,10 +12,7 @@ use std::io::{IsTerminal as _, stdout};
 use tokio::sync::mpsc::UnboundedReceiver;
 
 pub use crate::platform::{MouseCapture, TerminationSignal};
-use crate::{
-    input::InputStream,
-    platform::{SignalEvent, plain_output_reason, watch_signals},
-};
+use crate::platform::{SignalEvent, plain_output_reason, watch_signals};
 
 pub(crate) use ownership::write;
 pub use ownership::{EnterError, SuspendError, TerminalGone, restore, set_mouse, suspend};
@@ -24,8 +21,6 @@ pub use ownership::{EnterError, SuspendError, TerminalGone, restore, set_mouse, 
 #[derive(Debug)]
 pub struct TerminalGuard {
     signals: Option<UnboundedReceiver<SignalEvent>>,
-    /// The input that one screen leaves to the next. A terminal can have only one reader.
-    pub(crate) input: Option<InputStream>,
 }
 
 impl TerminalGuard {
@@ -46,7 +41,6 @@ impl TerminalGuard {
         ownership::PANIC_HOOK.call_once(ownership::restore_before_panics_are_printed);
         let guard = Self {
             signals: Some(watch_signals(ownership::TERMINAL_HOOKS)?),
-            input: None,
         };
         ownership::acquire(&mut ownership::lock(), mouse)?;
         Ok(guard)

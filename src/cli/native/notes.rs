@@ -28,11 +28,11 @@ pub(super) fn notes(args: &AppearanceArgs) -> CliResult {
         return print_result(&page.text());
     }
     let appearance = resolve_appearance(args)?;
-    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
+    let guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
 
     Ok(run_screen(async move {
         let status = notes::run(
-            &mut guard,
+            &mut guard.into(),
             appearance.theme,
             appearance.glyphs,
             appearance.queries,

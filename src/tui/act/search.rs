@@ -74,6 +74,10 @@ impl Ui {
                 "there is no session to resume",
             ),
             (Action::StartOver, _) => self.check_start_over(snapshot),
+            (Action::Keep, _) => {
+                require(snapshot.comparison.is_some(), "there is no comparison")?;
+                self.check_start_over(snapshot)
+            }
             (Action::SaveVotes, _) => require(!self.vote_log.is_empty(), "nobody has voted yet"),
             (Action::Practice, _) => require(
                 !is_exercise && problems_of(&snapshot.scenario).is_ok_and(|all| !all.is_empty()),

@@ -113,6 +113,7 @@ impl Hints {
             Action::PauseOrRun => "run",
             Action::RunUntilConverged => "until all agree",
             Action::Inspect => "details",
+            Action::Isolate => "cut off",
             Action::PreviousSentence => "back",
             _ => keys::entry(action).map_or("", |entry| entry.label),
         };

@@ -4,8 +4,8 @@ use std::{io, ops::ControlFlow, sync::Arc};
 
 use laggard_live::class::participants::ClassState;
 use laggard_term::{
-    event_loop::{self, Application, UserInput},
-    guard::{TerminalGone, TerminalGuard},
+    event_loop::{Application, Terminal, UserInput},
+    guard::TerminalGone,
     queries::Queries,
     screen::Screen,
     theme::{Glyphs, Theme},
@@ -19,9 +19,9 @@ use super::{
 use crate::tui::files::unsaved::{Ending, UnsavedWork};
 
 /// Runs until the player quits, and then saves the progress if that has failed before.
-pub(crate) async fn run(guard: &mut TerminalGuard, game: GameScreen, queries: Queries) -> Ending {
+pub(crate) async fn run(terminal: &mut Terminal, game: GameScreen, queries: Queries) -> Ending {
     let mut app = GameApp::new(game);
-    let status = event_loop::run_on_terminal(guard, queries, &mut app).await;
+    let status = terminal.run(queries, &mut app).await;
     Ending::after_saving(status, UnsavedWork::of_game(&app.game.file))
 }
 

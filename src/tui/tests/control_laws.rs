@@ -14,11 +14,12 @@ pub(super) const LAWS: &[Law] = &[Law::when(
     keys_stay,
 )];
 
-/// Returns each of these keys in the last row, with its column.
+/// Returns each of these keys in the last row, with its column. A remote has a row of its own.
 fn fixed_keys(moment: &Moment) -> Vec<(Action, u16)> {
     let last_row = moment.frame.hints.iter().map(|(area, _)| area.y).max();
     let hints = moment.frame.hints.iter().filter(|(area, action)| {
         Some(area.y) == last_row
+            && !moment.has_remote
             && matches!(
                 action,
                 Action::Write | Action::Read | Action::Isolate | Action::Crash
@@ -33,7 +34,11 @@ fn keys_stay(moment: &Moment) -> Verdict {
         .history()
         .filter(|it| it.frame.size == moment.frame.size);
     let mut rows = earlier.map(fixed_keys).filter(|keys| !keys.is_empty());
-    let other = rows.find(|keys| *keys != now);
+    // A narrower row has fewer fixed places, and may suggest one of the other keys.
+    let has_all = moment.frame.size.width >= 80;
+    let has_moved =
+        |(action, column): &(Action, u16)| now.iter().any(|it| it.0 == *action && it.1 != *column);
+    let other = rows.find(|keys| keys.iter().any(has_moved) || (has_all && *keys != now));
     require(other.is_none(), || {
         format!("they were at {other:?}, and are at {now:?}")
     })

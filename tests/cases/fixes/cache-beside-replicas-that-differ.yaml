@@ -1,3 +1,4 @@
+# why:
 # says: Commits that wait for a standby
 # never says: In the end, reads return no value
 title: No final value is named while a cache may be filled from a replica that differs

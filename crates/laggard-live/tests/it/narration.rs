@@ -173,7 +173,7 @@ fn changed_settings_are_narrated() {
             all(LinkChange::Delay(LatencyDistribution::Fixed(
                 SimDuration::millis(300),
             ))),
-            "The latency on all links became 300 ms",
+            "The latency became 300 ms",
         ),
         (
             link(

@@ -31,7 +31,7 @@ use crate::tui::{
         notice,
     },
     keys::KeyChord,
-    state::{LastFrame, Overlay, Selection, SidePanel, SummaryPage, View},
+    state::{LastFrame, Overlay, Selection, SidePanel, SummaryPage, Toggle, View},
     tests::{
         captions::caption,
         driver::{Driver, rows},
@@ -60,6 +60,8 @@ pub(crate) struct Moment {
     /// True if a page, such as the help, covers the tab.
     pub(crate) is_behind_page: bool,
     pub(crate) has_refusal: bool,
+    /// True if the keys are those of a presenter's remote.
+    pub(crate) has_remote: bool,
     /// True if the caption says at what the laboratory has stopped.
     pub(crate) has_finding: bool,
     /// The rows of the caption on a screen of 80 columns.
@@ -104,6 +106,7 @@ impl Moment {
             shows_footer: ui.frame.footer_text.is_some() && !is_behind_page,
             is_behind_page,
             has_finding: notice::finding(ui, &newest).is_some(),
+            has_remote: ui.options.remote == Toggle::On,
             has_refusal: driver.refusal().is_some(),
             caption: caption(driver),
             exposed: None,
