@@ -115,7 +115,12 @@ fn each_latency_on_the_screen_is_the_time_that_the_links_take() {
                     && !last.contains('›')
                     && !moment.has_refusal
                 {
-                    assert_eq!(last.trim(), range, "{context}");
+                    // A label that is repeated ends with its count.
+                    assert_eq!(
+                        last.split(" (").next().map(str::trim),
+                        Some(&*range),
+                        "{context}"
+                    );
                 }
                 walker.give_all(&parse("Tab"));
             }

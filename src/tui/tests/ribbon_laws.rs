@@ -86,6 +86,8 @@ impl<'a> Ribbons<'a> {
 
     fn is_event(&self, fact: &Fact) -> bool {
         match fact.kind {
+            // A question hides what a replica holds, and so also when it changed.
+            EventKind::Stored { node, .. } if self.snapshot.hidden_ribbon() == Some(node) => false,
             EventKind::Stored { key, .. } => key == self.layout.key && fact.position.step > 0,
             EventKind::NodeFault { .. }
             | EventKind::Asked { .. }

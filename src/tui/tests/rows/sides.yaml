@@ -67,3 +67,13 @@
     data: {k: start}
   steps:
     - {keys: w Tab, shows: [ast-1, ast-2, est-3], lacks: [node-…]}
+
+- rule: a request that begins at a cache takes its client to the side that it names
+  preset: |
+    system: mariadb
+    cluster: {replicas: [a, b, c]}
+    cache: {ttl: 2s}
+    clients: [{name: ann, at: b, route: fixed}]
+    data: {x: old}
+  steps:
+    - {keys: 3 r p Tab m, shows: [3 c Ann]}

@@ -125,7 +125,9 @@ impl Recorder {
                     self.requests.open.insert(op, request);
                     self.flights.allow_repeats();
                     self.count_waits(client);
-                    if !begins_at_cache(op, step, to_caches) {
+                    if begins_at_cache(op, step, to_caches) {
+                        self.follow_client(client, op, node, step);
+                    } else {
                         self.send_request(op, node, step);
                     }
                 }
