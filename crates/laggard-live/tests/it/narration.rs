@@ -199,7 +199,7 @@ fn changed_settings_are_narrated() {
         ),
         (
             Command::Set(SettingChange::LatencyPercent(150)),
-            "An operator set the latency to 150% of its base value",
+            "The latency became 450 ms",
         ),
         (
             Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum)),
