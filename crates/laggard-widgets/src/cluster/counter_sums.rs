@@ -13,8 +13,9 @@ use ratatui::{
     text::Line,
     widgets::Widget,
 };
+use unicode_width::UnicodeWidthStr;
 
-use super::{canvas::first_fitting, placement::Placement, scene::Scene};
+use super::{placement::Placement, scene::Scene};
 use crate::spacing::row_if;
 
 pub(super) struct CounterSums<'a> {
@@ -134,14 +135,19 @@ impl Widget for CounterSums<'_> {
             }
             let column = Rect::new(card.area.x, area.y, card.area.width, area.height);
             let rows = self.rows(card.node, area.height);
-            for (row, (labels, number)) in column.inner(Margin::new(1, 0)).rows().zip(rows) {
-                let sums = Line::from(number).right_aligned();
-                let labels =
-                    labels.map(|label| Line::from(self.scene.styles.span(label, ColourRole::Dim)));
-                let room = row.width.saturating_sub(cells(sums.width() + 1));
-                if let Some(label) = first_fitting(labels, room) {
+            let column = column.inner(Margin::new(1, 0));
+            let fits = |label: &str, number: &str| {
+                label.width() + 1 + number.width() <= usize::from(column.width)
+            };
+            // All rows of a card use the same form of their labels.
+            let is_short = !rows.iter().all(|([long, _], number)| fits(long, number));
+            for (row, (labels, number)) in column.rows().zip(&rows) {
+                let label = &labels[usize::from(is_short)];
+                if fits(label, number) {
+                    let label = self.scene.styles.span(label.clone(), ColourRole::Dim);
                     label.render(row, buffer);
                 }
+                let sums = Line::from(number.as_str()).right_aligned();
                 sums.render(row, buffer);
             }
         }
