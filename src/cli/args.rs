@@ -280,11 +280,11 @@ pub(super) struct PictureArgs {
     pub(super) at: Option<String>,
 
     /// The moment of this sentence or question of the script, counted from 1 as on the screen
-    #[arg(long, value_name = "N", conflicts_with_all = ["at", "act"])]
+    #[arg(long, value_name = "N", value_parser = parse_ordinal, conflicts_with_all = ["at", "act"])]
     pub(super) sentence: Option<NonZeroUsize>,
 
     /// Show only this act, counted from 1; a change of settings between requests begins a new one
-    #[arg(long, value_name = "N", conflicts_with_all = ["from", "at"])]
+    #[arg(long, value_name = "N", value_parser = parse_ordinal, conflicts_with_all = ["from", "at"])]
     pub(super) act: Option<NonZeroUsize>,
 
     /// svg, cast: the view [default: the one that the script shows]
@@ -321,4 +321,9 @@ impl ValueEnum for View {
     fn to_possible_value(&self) -> Option<PossibleValue> {
         Some(PossibleValue::new(self.name()).help(self.doc()))
     }
+}
+
+fn parse_ordinal(text: &str) -> Result<NonZeroUsize, &'static str> {
+    text.parse()
+        .map_err(|_| "write a whole number, counted from 1")
 }

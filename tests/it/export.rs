@@ -108,6 +108,7 @@ fn a_refusal_says_what_to_try() {
         "--view=timeline --act=1 --from=1s",
         "--from=1s",
         "--sentence=2",
+        "--sentence=0",
         "--sentence=1 --at=1s",
         "--bare --animate",
         "--size=30x10",
