@@ -594,12 +594,13 @@ fn misses_lost_write(
         _ => BTreeSet::new(),
     };
     let own = operation_of(run, anomaly).and_then(|read| read.answer);
-    let missed = run
-        .history()
-        .operations
-        .iter()
-        .find(|it| it.write().is_some() && it.write() == anomaly.write);
-    let same = missed.and_then(|write| other.history().counterpart(write)?.write());
+    let time = anomaly.position.time;
+    let is_missed = |it: &RunOperation| it.write().is_some() && it.write() == anomaly.write;
+    let same = find_operation(run, time, is_missed).and_then(|write| {
+        let mut then = other.copy(None);
+        then.seek(read.returned?.position);
+        then.history().counterpart(&write)?.write()
+    });
     let is_lost = |run: &Timeline, position, write| {
         let mut then = run.copy(None);
         then.seek(position);
