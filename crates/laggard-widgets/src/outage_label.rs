@@ -40,13 +40,13 @@ impl OutageLabel {
     }
 }
 
-/// Describes what happened to the messages for a replica that is not up.
+/// Describes what happens to the messages for a replica that is not up.
 pub fn describe_messages(replica: &ReplicaView) -> String {
     if replica.status.queues_messages() {
         format!("messages waiting: {}", replica.inbox)
     } else if replica.status == NodeStatus::Up {
         "its host is up".to_owned()
     } else {
-        format!("messages dropped: {}", replica.dropped)
+        "messages to it are dropped".to_owned()
     }
 }

@@ -5,11 +5,12 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_live::diagram::{Actor, Content, Diagram, Fate, Presence, Selection, Sign, State};
 use laggard_sim::{EventKind, Fact, data::CausalOrder};
+use laggard_testkit::scenario;
 use laggard_widgets::diagram::DiagramLayout;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::walk::{Law, Moment, Verdict, require};
+use super::walk::{Law, Moment, Start, Verdict, assert_laws_hold, require};
 
 pub(super) const LAWS: &[Law] = &[
     Law::when(
@@ -387,4 +388,31 @@ fn causes_agree_with_clocks(diagram: &Diagram) -> Verdict {
         }
     }
     Ok(())
+}
+
+#[test]
+fn the_cross_of_a_lost_copy_does_not_stand_on_the_line_of_another_copy() {
+    let preset = "
+seed: 74
+system: dynamo
+cluster:
+  replicas: [{name: a}, {name: b, clock: {skew: -5s}}, {name: c}]
+  replication: {leaderless: {read_repair: blocking, timeout: 1s}}
+network: {latency: {exponential: {mean: 60ms}}}
+clients:
+  - {name: ann, at: a, on_timeout: {retry_after: 100ms, idempotency_key: false}}
+keys: [x]
+data: {x: old-x, likes: {counter: 10}}
+script:
+  - isolate: a
+  - delete: {by: ann, at: c, key: x}
+  - {read: {by: ann, at: a, key: x}, after: 500ms}
+  - {heal: all, after: 1s}
+  - {write: {by: ann, at: c, key: x, value: ann-5}, after: 200ms}
+  - {crash: a, after: 20ms}
+  - {restart: a, after: 500ms}
+  - {read: {by: ann, at: c, key: x}, after: 1s}
+";
+    let keys = "2 p 1 w (4 s) p Tab×4 (resize 76x34) Tab;";
+    assert_laws_hold(&Start::new(scenario(preset)), keys);
 }

@@ -9,6 +9,7 @@ use laggard_run::check::{
     run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{NodeId, NodeStatus, net::PartitionShape};
+use laggard_term::paint::cells;
 use laggard_testkit::scenario;
 use laggard_widgets::drawn::{DrawnItem, WordKind};
 use ratatui::buffer::Buffer;
@@ -59,11 +60,14 @@ fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
+fn is_spelled_out(sign: char, moment: &Moment) -> bool {
+    moment.styles().glyphs.is_ascii() && "→←↔±≥≤°".contains(sign)
+}
+
 /// Returns the parts of `text` as a finished frame holds them. ASCII spells some signs out in as many
 /// cells as are free, so the text is divided at those.
 fn in_cells(text: &str, moment: &Moment) -> Vec<String> {
-    let is_ascii = moment.styles().glyphs.is_ascii();
-    let parts = text.split(|sign| sign == '\n' || (is_ascii && "→←↔±≥≤°".contains(sign)));
+    let parts = text.split(|sign| sign == '\n' || is_spelled_out(sign, moment));
     let finished = parts.map(|part| {
         let mut buffer = Buffer::with_lines([part]);
         moment.styles().finish_frame(&mut buffer);
@@ -75,7 +79,8 @@ fn in_cells(text: &str, moment: &Moment) -> Vec<String> {
 /// Returns true if the cells still hold the text that a picture has drawn for an item.
 fn is_readable(DrawnItem { item, text, area }: &DrawnItem, moment: &Moment) -> bool {
     // A sign that ASCII spells out pushes the rest of its row to the right.
-    let spill = u16::from(moment.styles().glyphs.is_ascii());
+    let signs = text.matches(|sign| is_spelled_out(sign, moment)).count();
+    let spill = u16::from(moment.styles().glyphs.is_ascii()).max(cells(2 * signs));
     let area = &ratatui::layout::Rect {
         width: area.width + spill,
         ..*area
@@ -328,4 +333,9 @@ fn a_question_hides_no_value_from_which_its_answer_follows() {
         driver.wait_for_script();
     }
     assert_eq!(driver.snapshot().hidden_replica(), None);
+}
+
+#[test]
+fn a_wall_does_not_divide_the_line_of_two_clients_at_one_replica() {
+    assert_laws_hold(&Start::built_in("chain"), "n×2 2 r (2500 ms) n×2 i p r;");
 }

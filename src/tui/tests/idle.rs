@@ -65,3 +65,14 @@ fn a_screen_is_not_idle_before_a_replica_behind_a_wall_has_given_up_connecting()
     let keys = "n×2 (2500 ms) n Esc p 1 w×2 n l + n×2 (60 s); (60 s);";
     assert_laws_hold(&Start::built_in("mysql-replica-gives-up"), keys);
 }
+
+#[test]
+fn the_details_of_a_crashed_replica_stand_still_while_the_screen_is_idle() {
+    assert_laws_hold(&Start::built_in("lesson-lag"), "c e Space; (60 s);");
+}
+
+#[test]
+fn the_rounds_of_a_write_that_no_replica_has_stand_still_while_the_screen_is_idle() {
+    let keys = r#"Tab×4 n×2 : "add-empty-replica" Enter (1 s) (1 s) 7 p W "4 key=qc" Enter (12 s); (60 s);"#;
+    assert_laws_hold(&Start::built_in("lesson-gossip"), keys);
+}

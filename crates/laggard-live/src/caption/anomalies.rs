@@ -131,8 +131,17 @@ impl Captions<'_> {
             (Some(winner), _) => {
                 format!("The write of {winner} won, because its timestamp was the latest.")
             }
-            (None, Some(text)) if losses.iter().all(is_alike) => format!("In each case, {text}."),
-            (None, Some(text)) => format!("In one case, {text}."),
+            (None, Some(text)) => {
+                let which = if losses.iter().all(is_alike) {
+                    "each"
+                } else {
+                    "one"
+                };
+                match text.strip_prefix("it ") {
+                    Some(fate) => format!("{} {fate}.", capitalize(which)),
+                    None => format!("In {which} case, {text}."),
+                }
+            }
             (None, None) => String::new(),
         };
         Caption::new(kind, lead.unwrap_or(format!("{count}.")), rest)

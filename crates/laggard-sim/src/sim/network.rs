@@ -158,10 +158,8 @@ impl Simulation {
         } else if let Some(partition) = self.partitions.drop_message(message.from, message.to) {
             Some(DropReason::Partition(partition))
         } else if target.status == NodeStatus::Crashed {
-            target.dropped += 1;
             Some(DropReason::Down)
         } else if target.status.queues_messages() && target.inbox.len() >= MAX_INBOX {
-            target.dropped += 1;
             Some(DropReason::InboxFull)
         } else {
             None

@@ -182,8 +182,6 @@ pub struct ReplicaView {
     pub membership: Membership,
     /// The number of messages that wait until it thaws.
     pub inbox: usize,
-    /// The number of messages that were dropped because it was down.
-    pub dropped: u64,
     /// Nanoseconds by which its clock is ahead, drift included.
     pub skew: i64,
     /// The last timestamp that the replica issued. A logical clock also counts the timestamps of
@@ -388,7 +386,6 @@ fn replica_view(simulation: &Simulation, id: NodeId) -> ReplicaView {
         will_own,
         membership: simulation.membership(id),
         inbox: node.inbox.len(),
-        dropped: node.dropped,
         skew: simulation.skew(id),
         last_timestamp: node.replica.last_timestamp(),
         held_back: simulation.held_back(id).collect(),

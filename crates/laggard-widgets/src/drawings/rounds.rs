@@ -53,7 +53,7 @@ pub(super) fn lines(
 ) -> Option<Vec<Line<'static>>> {
     let spread = Spread::of(snapshot)?;
     let period = snapshot.view.settings.anti_entropy.periodic()?.every;
-    let counts = spread.counts(period, snapshot.view.position.time);
+    let counts = spread.counts(period, snapshot.clock.shown_time);
     let height = usize::from(area.height).checked_sub(TEXT_ROWS)?;
     let left = spread_lines(&spread, &counts, height.min(MAX_BAR_HEIGHT), styles);
 

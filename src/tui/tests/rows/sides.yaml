@@ -32,6 +32,12 @@
       counts: {LOST: 4}
     - {keys: Tab, shows: [partition into 3 sides, Ann writes green, green LOST, red LOST], lacks: [1 LOST]}
 
+- rule: two writes that a wrong clock loses are told in two rows
+  preset: lab-6
+  steps:
+    - keys: p 2 p×2 1 w 2 w 3 w P (12 s)
+      shows: ["lost: red and lilac. One lost to an earlier write, and the clock of oslo was 10 min ahead."]
+
 - rule: a band has its verdict, and a label is whole
   preset: favorite-color
   steps:

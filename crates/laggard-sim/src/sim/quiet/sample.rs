@@ -487,7 +487,6 @@ impl Simulation {
     fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
         for node in &mut self.nodes {
             node.replica.visit_progress(visitor);
-            visitor.counter(&mut node.dropped);
         }
         self.partitions.visit_progress(visitor);
         self.master.visit_progress(visitor);

@@ -30,8 +30,6 @@ pub(crate) struct SimulatedNode {
     pub(in crate::sim) life: u32,
     /// Its own beliefs about the others, if the protocol has a failure detector.
     pub(in crate::sim) liveness: Option<Box<PeerLiveness>>,
-    /// Messages that were dropped because it was down.
-    pub(in crate::sim) dropped: u64,
     pub(super) has_gossip_timer: bool,
     /// True from the loss of its disk until it starts again.
     pub(in crate::sim) has_blank_disk: bool,
@@ -78,7 +76,6 @@ impl SimulatedNode {
             fired_timers: Vec::new(),
             life: 0,
             liveness: detects.then(|| Box::new(PeerLiveness::all_up(count))),
-            dropped: 0,
             has_gossip_timer: false,
             has_blank_disk: false,
         }
@@ -105,7 +102,6 @@ impl SimulatedNode {
         self.life += 1;
         self.fired_timers.clear();
         self.requests.clear();
-        self.dropped += self.inbox.len() as u64;
         std::mem::take(&mut self.inbox)
     }
 }

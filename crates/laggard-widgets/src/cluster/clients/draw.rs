@@ -50,7 +50,12 @@ impl AnchoredLine<'_> {
         if let Some((index, offset)) = find_arrow(&form, styles)
             && !(self.card.left()..self.card.right()).contains(&(x + offset))
         {
-            form.spans[index] = Span::raw(" ");
+            if index == 0 {
+                form.spans[0] = Span::raw(" ");
+            } else {
+                // A wall could stand in the gap, and divide the line.
+                form.spans.drain(index..=index + 1);
+            }
         }
         form
     }
