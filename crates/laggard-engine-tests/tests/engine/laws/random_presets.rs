@@ -15,7 +15,7 @@ use laggard_sim::{
 };
 use laggard_testkit::{random_preset, runs, seeds};
 
-use super::verdicts::is_violated_by_values;
+use super::verdicts::{has_write_in_a_busy_instant, is_violated_by_values};
 
 /// Returns random scenarios, each with the text of its preset.
 pub(super) fn random_scenarios() -> impl Iterator<Item = (Arc<Scenario>, String)> {
@@ -52,7 +52,10 @@ fn a_run_and_its_exported_history_are_equally_linearizable() {
             model: HistoryModel::Linearizable,
             keys: None,
         }) {
-            Verdict::Holds => assert!(!is_violated, "{text}"),
+            Verdict::Holds => assert!(
+                !is_violated || has_write_in_a_busy_instant(run.history()),
+                "{text}"
+            ),
             // By its value, a read that found nothing may have seen such a delete. The run knows
             // whether the delete happened.
             Verdict::Violated(_) if has_uncertain_delete(run) => {}

@@ -114,7 +114,7 @@ pub(super) fn is_violated_by_values(
 /// Returns true if a write began at an instant at which both its own client and another client had
 /// finished an operation. The order of the history's lines then implies an order of operations that
 /// the run does not have.
-fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
+pub(super) fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
     let all = || history.operations.iter();
     all()
         .filter(|write| matches!(*write.act, KeyOperation::Write { .. }))
