@@ -172,7 +172,7 @@ impl<'a> PresetPlayer<'a> {
 
         let mut record = self.record;
         for mut event in self.servers.events() {
-            event.after_step = last_action(scenario, |step| record.step_start(step) <= event.at);
+            event.after_step = last_action(scenario, |step| record.had_begun(step, event.at));
             record.events.push(event);
         }
         record

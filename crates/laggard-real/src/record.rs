@@ -237,6 +237,11 @@ impl RunRecord {
         }
     }
 
+    /// Returns true if `step` had begun by `time`. A run may end before its script does.
+    pub(crate) fn had_begun(&self, step: usize, time: Duration) -> bool {
+        step <= self.step_ends.len() && self.step_start(step) <= time
+    }
+
     /// Returns how long `step` took, or `None` if it never ended.
     pub(crate) fn step_duration(&self, step: usize) -> Option<Duration> {
         let end = self.step_ends.get(step)?;
@@ -256,5 +261,21 @@ fn changes_cluster(step: &ScriptStep) -> bool {
     match &step.action {
         StepAction::Do(command) => !matches!(command, Command::Submit(_)),
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_that_the_run_never_reached_has_not_begun() {
+        let record = RunRecord {
+            step_ends: vec![Duration::from_secs(1)],
+            ..RunRecord::default()
+        };
+        let begun = [0, 1, 2, 3].map(|step| record.had_begun(step, Duration::from_secs(5)));
+        assert_eq!(begun, [true, true, false, false]);
+        assert!(!record.had_begun(1, Duration::ZERO));
     }
 }
