@@ -32,3 +32,10 @@
     - {keys: w, shows: [Ann increments by 1]}
     - {keys: (500 ms), shows: [Ann incremented by 1]}
     - {keys: Tab m (resize 120x36), shows: [increment +1]}
+
+- rule: the sums below one card have labels of one form
+  preset: counter
+  steps:
+    - keys: n n (resize 68x24)
+      shows: [ams +1 -4]
+      counts: {counted at ams: 2, counted at nyc: 2}
